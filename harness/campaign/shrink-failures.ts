@@ -16,13 +16,8 @@ import { isExpected } from "./verdict.ts";
 /** Which failing seeds are shrunk. "first": the lowest of each shape. "unexpected": the same, but skips expected violations. */
 export type Shrinking = "first" | "unexpected" | "all" | "none";
 
-/** With "none", a run that took this long is not repeated, neither to check its determinism nor to record its trace. */
+/** With "none", a run that took this long is not repeated to check its determinism. A failure is still repeated for its trace. */
 export const maxRepeatedMs = 30_000;
-
-/** The run of a server may be slow only because the machine is busy, so its work must be as long too. */
-export function isTooLongToRepeat({ slow, activity }: Run): boolean {
-  return Math.min(slow?.tookMs ?? 0, (activity?.workUs ?? Number.POSITIVE_INFINITY) / 1_000) >= maxRepeatedMs;
-}
 
 /** Several failures of Linux servers share the work for shrinking, but each gets at least the share that one of so many would. */
 const maxSharing = 3;
@@ -76,7 +71,6 @@ export function* shrinkFailures(
       futures,
       analyses,
       ...common,
-      isUntraced: shrink === "none" && isTooLongToRepeat(run),
     }),
   );
   // The runs that pass during shrinking differ little from the failure, so they tell best which of its log lines are usual.

@@ -99,18 +99,14 @@ describe("a run that takes long", () => {
     expect([ended, reason]).toEqual([2, expect.stringContaining("interrupted after 2 of 100000 runs")]);
   });
 
-  it.each([
-    ["none", 30_000, false],
-    ["none", 29_999, true],
-    ["first", 30_000, true],
-  ] as const)("with --shrink %s and after %i ms, is repeated: %s", async (shrink, tookMs, isRepeated) => {
+  it.each(["none", "first"] as const)("is repeated for its story with --shrink %s, however long it took", async (shrink) => {
     let runs = 0;
     const runner = new TaskRunner(catalogue);
-    const observer = { nowMs: () => runs * tookMs, watcher: { begins: () => void runs++ } };
+    const observer = { nowMs: () => runs * 600_000, watcher: { begins: () => void runs++ } };
     const executor: Executor = { workers: 0, submit: async (task) => runner.do(task, observer), close: async () => {} };
     const { failures } = await runCampaign(executor, scenario("wrong"), catalogue, { baseSeed: 1, shrink });
-    const [{ untraced, scenario: counterexample }] = failures as [(typeof failures)[number]];
-    expect([runs > 1, untraced !== true]).toEqual([isRepeated, isRepeated]);
+    const [{ untraced, run, scenario: counterexample }] = failures as [(typeof failures)[number]];
+    expect([untraced, run.trace.length > 0, run.history.length > 0]).toEqual([undefined, true, true]);
     expect((await campaign(counterexample)).failures[0]!.violation.check).toBe("linearizable");
   });
 

@@ -67,13 +67,10 @@ export async function shrinkFailure(executor: Executor, task: FailureTask, catal
 async function smallestFailure(executor: Executor, task: FailureTask, catalogue: Catalogue): Promise<FoundFailure> {
   const { scenario, run, budget } = task;
   if (isUnfinished(run)) return failureOfUnfinished(executor, scenario, run, catalogue);
-  const untraced =
-    run.slow && ((): FoundFailure => ({ ...untracedFailure(scenario, catalogue, run, run.slow!.plan), untraced: true }));
-  if (task.isUntraced === true && untraced !== undefined) return untraced();
   return (
     (budget === 0 ? undefined : await unlessHung(executor.submit(task))) ??
     (await unlessHung(executor.submit({ ...task, budget: 0 }))) ??
-    untraced?.() ??
+    (run.slow && { ...untracedFailure(scenario, catalogue, run, run.slow.plan), untraced: true }) ??
     untracedFailure(scenario, catalogue, run, await unlessHung(executor.submit({ kind: "plan", scenario, seed: run.seed })))
   );
 }

@@ -103,7 +103,7 @@ export interface Run {
   /** Names of the facts that were stated; only beside `silent`. */
   readonly facts?: readonly string[];
   readonly figures: Figures;
-  /** Only for a run of a campaign that failed and took long: its time in ms, and its plan, with which it can be reported without a further run. */
+  /** Only for a run of a campaign that failed and took long: its time in ms, and its plan, with which it can be reported after an interrupt. */
   readonly slow?: { readonly tookMs: number; readonly plan: Plan };
   /** With `observe`: how each alert fared. */
   readonly alerts?: Scores;
@@ -141,6 +141,10 @@ export interface TracedRun extends Run {
   readonly passesOnExt4?: number;
   /** For the report of Linux servers: what the passing runs of the campaign logged. */
   readonly usualLogs?: UsualLogs;
+  /** For the report of Linux servers: the hashes of the patterns that its plan logs without faults. */
+  readonly patternsWithoutFaults?: readonly number[];
+  /** For the report of a failure that was shrunk: `writes` of the run as it was found. */
+  readonly writesAsFound?: WriteCounts;
   /** Its plan never failed in this way after a warm start. */
   readonly needsFirstStart?: true;
   /** For the report of an app that failed. */

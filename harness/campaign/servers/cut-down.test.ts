@@ -2,7 +2,6 @@ import { expect, test, vi } from "vitest";
 import { faults } from "../../faults/index.ts";
 import type { Protocol } from "../../protocol.ts";
 import { prepare } from "../../run/prepare.ts";
-import type { Run } from "../../run/run.ts";
 import { runOnce, watchingRuns } from "../../run/simulate.ts";
 import { loadScenario } from "../../scenario/index.ts";
 import { workloads } from "../../workloads/index.ts";
@@ -13,7 +12,6 @@ import type { Dispatch } from "../dispatch.ts";
 import { TaskRunner } from "../executors/task-runner.ts";
 import { type CampaignOptions, campaignLoop } from "../loop.ts";
 import { otherRunNotes } from "../notes.ts";
-import { isTooLongToRepeat } from "../shrink-failures.ts";
 
 /** Any run with a restart could fail, but only one in five does, and any change to the run can alter the result. */
 const chaotic = {
@@ -115,11 +113,6 @@ test("the unshrunk failure is announced before any cut, and an interrupt keeps t
   expect(cuts).toBe(20);
   expect(failure!.after.faults).toBeLessThan(failure!.before.faults);
   expect(failure!.run.violation?.check).toBe("lucky");
-});
-
-test("traces the failure of a server that was slow only because the machine was busy", () => {
-  const runOf = (tookMs: number, workUs?: number) => ({ slow: { tookMs }, ...(workUs && { activity: { workUs } }) }) as Run;
-  expect([runOf(60_000, 5e6), runOf(60_000, 50e6), runOf(60_000)].map(isTooLongToRepeat)).toEqual([false, true, true]);
 });
 
 test("repeats the whole failing plan only for its story, and once more to begin shrinking", () => {

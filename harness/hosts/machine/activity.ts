@@ -28,7 +28,8 @@ class ActivityCounter {
   private readonly patterns = new Map<string, number>();
   private lines = 0;
   private readonly blocks = new Map<string, Buffer>();
-  private readonly started = new Set<string>();
+  /** Of the nodes that have started a process. */
+  private readonly addresses = new Map<string, string>();
   private workUs = 0;
   /** False once an executable has done what a tape cannot replay. */
   fitsTape = true;
@@ -56,10 +57,9 @@ class ActivityCounter {
     else this.failedMaintenance.set(name, (this.failedMaintenance.get(name) ?? 0) + 1);
   }
 
-  /** `server`: undefined for a client. */
-  onStart(server?: string): void {
-    if (server !== undefined && this.started.has(server)) this.patterns.set(restartPattern, 1);
-    if (server !== undefined) this.started.add(server);
+  onStart(node: string, address: string, isClient: boolean): void {
+    if (!isClient && this.addresses.has(node)) this.patterns.set(restartPattern, 1);
+    this.addresses.set(node, address);
     this.workUs += costUs.start;
   }
 
@@ -87,6 +87,7 @@ class ActivityCounter {
       ...(this.failedMaintenance.size > 0 && { failedMaintenance: Object.fromEntries(this.failedMaintenance) }),
       ...this.assertions.result(),
       ...(this.commands.size > 0 && { commands: Object.fromEntries(this.commands) }),
+      nodesByAddress: Object.fromEntries([...this.addresses].map(([node, address]) => [address, node])),
       logPatterns: [...this.patterns.keys()].map(hashText),
       hasThreads: this.hasThreads,
       ...(this.usesUdp && { usesUdp: true }),

@@ -600,7 +600,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     // An upgrade may change the language of a role.
     if (this.executable === undefined) discovery?.executables.delete(this.id);
     else discovery?.executables.add(this.id);
-    activity?.onStart(this.isClient ? undefined : this.id);
+    activity?.onStart(this.id, this.address(this.id), this.isClient);
     this.life?.onStart();
     onBoot?.(this.id);
     this.finished = undefined;

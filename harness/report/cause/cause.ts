@@ -6,7 +6,7 @@ import { isOfApp } from "../../run/run.ts";
 import { lastLinesOf } from "../failure/last-lines.ts";
 import type { Words } from "../reporter.ts";
 import { adviceOf } from "../words/findings.ts";
-import { operationWords } from "../words/operations.ts";
+import { type OperationWords, operationWords } from "../words/operations.ts";
 import { visible } from "../words/text.ts";
 import { appStory } from "./apps/steps.ts";
 import { diskModelSentence } from "./disk-model.ts";
@@ -14,9 +14,12 @@ import { goroutineStory } from "./goroutines.ts";
 import { headline } from "./headline.ts";
 import type { Cause } from "./model.ts";
 import { findDeparture } from "./right-code.ts";
+import { focusOf } from "./servers/focus.ts";
 import { inspectionOf } from "./servers/inspection.ts";
+import { lostWritesSentence, settingAdvice } from "./servers/lost-writes.ts";
+import { roleSteps } from "./servers/roles.ts";
 import { roomIn } from "./servers/room.ts";
-import { serverSteps } from "./servers/steps.ts";
+import { type ServerOptions, serverSteps } from "./servers/steps.ts";
 import { listAbridger } from "./servers/values.ts";
 import { sliceSteps } from "./slice/index.ts";
 import { stallOf } from "./stall/index.ts";
@@ -63,28 +66,45 @@ export function causeOf(
   const overlap =
     race !== undefined && run.nearest?.change.kind === "apart" ? `"${race[0]}" and "${race[1]}" overlapped` : undefined;
   const sentence = abridge(summary.because?.(difference?.repeated ?? overlap) ?? summary.sentence);
-  const findings = goroutines.sentence ?? stall?.sentence ?? "";
+  const findings = [goroutines.sentence ?? stall?.sentence, lostWritesSentence(run)].filter(Boolean).join(" ");
   const cause: Cause = {
     headline: findings === "" ? sentence : `${sentence.replace(/\.?$/, ".")} ${findings}`,
-    steps: [violationStep(run)],
+    steps: chosen,
     ...((stall !== undefined || sections.length > 0) && { sections }),
     ...(departure && { departure }),
     ...(race && { race }),
     ...(nearest !== undefined && { nearest }),
     ...adviceOf(run.violation),
   };
-  const complete = (steps: readonly CauseStep[]): CauseStep[] => [
-    ...withVersionSteps(run, steps).sort((a, b) => a.atUs - b.atUs || a.n - b.n),
-    ...cause.steps,
-  ];
-  if (!hasServers) return { ...cause, steps: complete(chosen) };
-  const room = roomIn({ ...cause, steps: complete([]) }, lastLinesOf(run));
+  if (!hasServers) return { ...cause, steps: completeSteps(run, chosen) };
   const finding = { named: operations, wrong: app?.wrong, silent: goroutines.deadlocked ?? stall?.suspect };
+  return causeOfServers(run, words, cause, { ...finding, isMinimal, isShrunk });
+}
+
+/** In the order of time, with the changes of version and the violation. */
+function completeSteps(run: TracedRun, steps: readonly CauseStep[]): CauseStep[] {
+  return [...withVersionSteps(run, steps).sort((a, b) => a.atUs - b.atUs || a.n - b.n), violationStep(run)];
+}
+
+/** Adds the evidence that only Linux servers have. The steps of `general` are those of any app, the most important first. */
+function causeOfServers(
+  run: TracedRun,
+  words: OperationWords,
+  general: Cause,
+  options: Omit<ServerOptions, "fits" | "output" | "roles">,
+): Cause {
+  const remedy = general.remedy ?? settingAdvice(run, focusOf(run, options).fromUs);
+  const cause = { ...general, ...(remedy !== undefined && { remedy }) };
+  const roles = roleSteps(run);
+  // Roles and advice take no room from the other steps, which would lose evidence where more is known.
+  const room = roomIn({ ...general, steps: completeSteps(run, []) }, lastLinesOf(run));
+  const { steps, sections } = serverSteps(run, words, general.steps, { ...options, ...room, roles });
   return {
     ...cause,
+    ...(sections.length > 0 && { sections: [...sections, ...(general.sections ?? [])] }),
     output: room.output,
-    inspection: inspectionOf(run, finding),
-    steps: complete(serverSteps(run, words, chosen, { ...finding, ...room, isMinimal, isShrunk })),
+    inspection: inspectionOf(run, options),
+    steps: completeSteps(run, [...steps, ...roles]),
   };
 }
 

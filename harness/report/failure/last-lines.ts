@@ -2,6 +2,7 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import { isLoggedForFault, repeatsMessage } from "../cause/repeated-logs.ts";
+import { withNodeNames } from "../words/addresses.ts";
 import { cut, visible } from "../words/text.ts";
 import { stackTracesOf } from "./stack-traces.ts";
 import { connectionStates, isStuck } from "./stuck.ts";
@@ -46,7 +47,8 @@ export function lastLinesOf(run: TracedRun): string[] {
 }
 
 /** A line that is repeated is shown once, so that a retry loop does not hide what came before it. `shown`: lines to leave out. */
-function printedLines({ violation, trace }: TracedRun, node: string, shown: readonly string[] = []): string[] {
+function printedLines(run: TracedRun, node: string, shown: readonly string[] = []): string[] {
+  const { violation, trace } = run;
   const lines = trace.flatMap((record) =>
     record.kind === "log" && record.node === node && !repeatsMessage(trace, record) && !isLoggedForFault(trace, record)
       ? [String(record.message), ...(record.more ?? [])]
@@ -63,7 +65,7 @@ function printedLines({ violation, trace }: TracedRun, node: string, shown: read
     else runs.push({ line, times: 1 });
   }
   const last = lastWithHeading(runs).map(
-    ({ line, times }) => `  ${visible(cut(line, longest))}${times > 1 ? ` (${times} times)` : ""}`,
+    ({ line, times }) => `  ${visible(cut(withNodeNames(run, line), longest))}${times > 1 ? ` (${times} times)` : ""}`,
   );
   return last.length === 0 ? [] : ["", `${node} printed last:`, ...last];
 }

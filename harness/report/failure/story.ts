@@ -27,7 +27,7 @@ export function storyLines(reported: ReportedRun, setting: Setting, width = file
     return [
       "",
       ...wrapped(
-        "This run was not repeated for its trace, for lack of time or after Ctrl-C. Replay it to see its story.",
+        "This run was not repeated for its trace, because the command was interrupted or ran out of time. Replay it to see its story.",
         "",
         "",
         width,

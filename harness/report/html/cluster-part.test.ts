@@ -10,32 +10,46 @@ const send = (node: string, to: string) => ({ kind: "send", node, to, tcp: "data
 const log = (node: string, message: string) => ({ kind: "log", node, message });
 
 /** The records are 1 µs apart. */
-function partOf(records: readonly Fields[], held: readonly HolderPeriod[] = [], states: readonly Fields[] = []) {
+function partOf(
+  records: readonly Fields[],
+  held: readonly HolderPeriod[] = [],
+  states: readonly Fields[] = [],
+  fields: Fields = {},
+) {
   const trace = records.map((record, i) => ({ n: i + 1, atUs: i, cause: i, ...record }));
-  const run = { trace, states, history: [], goals: [] } as unknown as TracedRun;
+  const run = { trace, states, history: [], goals: [], ...fields } as unknown as TracedRun;
   return clusterPart(run, ["a", "b", "c"], held, { ...words, describe: ({ f }) => f });
 }
 
-it("takes the leader from the logs, until another one is elected or it goes down", () => {
-  const records = [log("a", "became leader in term 1"), log("b", "became leader in term 2"), { kind: "crash", node: "b" }, {}];
-  const { leaders, down } = partOf(records, [], [{ n: 1, node: "b", changed: { process: "up" } }]);
-  expect(leaders).toEqual([
-    { node: "a", fromUs: 0, toUs: 1, label: "became leader in term 1" },
-    { node: "b", fromUs: 1, toUs: 2, label: "became leader in term 2" },
+it("takes the leader only from the roles, until it reports another one or goes down", () => {
+  const changes = [
+    { atUs: 0, node: "a", role: "primary" },
+    { atUs: 0, node: "b", role: "replica", follows: "a" },
+    { atUs: 1, node: "b", role: "primary" },
+    { atUs: 2, node: "a", role: "replica", follows: "b" },
+  ];
+  const records = [log("c", "became leader in term 1"), {}, {}, { kind: "crash", node: "b" }, {}];
+  const held = [{ selector: "leader", node: "c", fromUs: 0, toUs: 4 }];
+  const states = [{ n: 1, node: "b", changed: { process: "up" } }];
+  const { source, leaders, down } = partOf(records, held, states, { roles: { initial: {}, changes } });
+  expect([source, ...leaders]).toEqual([
+    "roles",
+    { node: "a", fromUs: 0, toUs: 2, label: "primary" },
+    { node: "b", fromUs: 1, toUs: 3, label: "primary" },
   ]);
-  expect(down).toEqual([{ node: "b", fromUs: 2, toUs: 3, label: "down" }]);
+  expect(down).toEqual([{ node: "b", fromUs: 3, toUs: 4, label: "down" }]);
+  expect(partOf(records, held)).toMatchObject({ source: "facts", leaders: [{ node: "c" }] });
 });
 
-it("takes no failed election, and no report of another server's, for a server's own", () => {
-  const records = [log("a", "a became leader"), log("b", "peer a became leader"), log("c", "failed before becoming leader"), {}];
-  expect(partOf(records).leaders.map(({ node }) => node)).toEqual(["a"]);
+it("takes no log line for evidence of who leads", () => {
+  expect(partOf([log("a", "became leader in term 1"), log("b", "became leader in term 2"), {}]).leaders).toEqual([]);
 });
 
 it("does not call a server the likely leader that only responds to another", () => {
   const records = [send("a", "b"), send("a", "c"), send("b", "a"), send("c", "a"), {}];
   const held = ["a", "b", "c"].map((node, i) => ({ selector: "likely-leader", node, fromUs: i === 0 ? 0 : i + 1, toUs: i + 2 }));
   held.push({ selector: "likely leader", node: "c", fromUs: 0, toUs: 4 });
-  expect(partOf(records, held)).toMatchObject({ source: "traffic", leaders: [{ node: "a" }] });
+  expect(partOf(records, held)).toMatchObject({ source: "traffic", leaders: [{ node: "a", label: "inferred leader" }] });
 });
 
 it("gives each success to the server that responded", () => {

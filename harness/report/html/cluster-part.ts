@@ -3,13 +3,12 @@
 import { evidenceOf } from "../../run/evidence.ts";
 import type { HolderPeriod } from "../../run/metrics/holders.ts";
 import type { TracedRun } from "../../run/run.ts";
+import type { RoleLog } from "../../sim/model/roles.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { groupBy } from "../cause/group-by.ts";
-import { serverLines } from "../cause/servers/log-lines.ts";
-import { takeoverLines } from "../cause/servers/logs.ts";
 import type { Words } from "../reporter.ts";
 import { operationWords } from "../words/operations.ts";
-import { cut, visible } from "../words/text.ts";
+import { cut } from "../words/text.ts";
 import type { NodePeriod, PageCluster } from "./model.ts";
 
 const max = { label: 60, responses: 2_000 } as const;
@@ -34,16 +33,16 @@ function downPeriods({ trace, states }: TracedRun, node: string, endUs: number):
   });
 }
 
-/** Each lasts until the next such line. */
-function loggedLeaders(run: TracedRun, endUs: number): NodePeriod[] {
-  // Also the lines after the violation. The copy of the trace keeps them out of the story's cached lines.
-  const { violation: _, ...whole } = run;
-  const lines = serverLines({ ...whole, trace: [...run.trace] });
-  const found = takeoverLines(groupBy(lines, ({ pattern }) => pattern));
-  return found.map(({ record, text }, i) => {
-    const toUs = found[i + 1]?.record.atUs ?? endUs;
-    return { node: record.node, fromUs: record.atUs, toUs, label: cut(visible(text), max.label) };
-  });
+/** Several may overlap, as when a deposed primary does not know it yet. One that stops responding leads only from when it says so again. */
+function reportedLeaders({ changes }: RoleLog, endUs: number): NodePeriod[] {
+  const periods = [...groupBy(changes, ({ node }) => node).values()].flatMap((own) =>
+    own.flatMap(({ node, role, atUs }, i) => {
+      if (role !== "primary" || own[i - 1]?.role === "primary") return [];
+      const end = own.slice(i).find((later) => later.role !== "primary");
+      return { node, fromUs: atUs, toUs: end?.atUs ?? Math.max(atUs, endUs), label: "primary" };
+    }),
+  );
+  return periods.sort((a, b) => a.fromUs - b.fromUs);
 }
 
 /** The selector picks some server in any case. Its guess is shown only where that server has sent to several others, and more than any of them. */
@@ -59,19 +58,23 @@ function guessedLeaders({ trace }: TracedRun, servers: readonly string[], held: 
     const bySender = groupBy(sends.slice(first, next), (send) => send.node);
     const own = bySender.get(node) ?? [];
     const sendsMost = [...bySender.values()].every((other) => other === own || other.length < own.length);
-    if (sendsMost && new Set(own.map(({ to }) => to)).size > 1) periods.push({ node, fromUs, toUs, label: "likely leader" });
+    if (sendsMost && new Set(own.map(({ to }) => to)).size > 1) periods.push({ node, fromUs, toUs, label: "inferred leader" });
   }
   return periods;
 }
 
 /** From the best evidence that the run has. */
 function leadersOf(run: TracedRun, servers: readonly string[], held: readonly HolderPeriod[], endUs: number) {
+  if (run.roles !== undefined) return { source: "roles", leaders: reportedLeaders(run.roles, endUs) } as const;
   const declared = held.filter(({ selector }) => !guesses.includes(selector) && leaderName.test(selector));
   if (declared.length > 0)
     return { source: "facts", leaders: declared.map(({ selector, ...period }) => ({ ...period, label: selector })) } as const;
-  const logged = loggedLeaders(run, endUs);
-  if (logged.length > 0) return { source: "logs", leaders: logged } as const;
   return { source: "traffic", leaders: guessedLeaders(run, servers, held) } as const;
+}
+
+/** The selectors that a page shows beside its cluster. Who led is left to that, so that the two cannot disagree. */
+export function withoutLeaders(held: readonly HolderPeriod[]): HolderPeriod[] {
+  return held.filter(({ selector }) => !leaderName.test(selector));
 }
 
 /** The successful operations whose client got data from only one server. Of too many, those of the violation and the last ones. */

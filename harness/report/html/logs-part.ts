@@ -2,6 +2,7 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import { parseLogLine } from "../../text/log-lines.ts";
+import { withNodeNames } from "../words/addresses.ts";
 import { eventWords } from "../words/events.ts";
 import { withEveryLine } from "../words/floods.ts";
 import { cut, visible } from "../words/text.ts";
@@ -11,13 +12,13 @@ const max = { lines: 20_000, length: 600 } as const;
 const noOperations = { asked: (op: string) => op, outcome: () => "" };
 const faultKinds: ReadonlySet<string> = new Set(["crash", "restart", "pause", "resume", "wipe", "disk"]);
 
-export function logsPart({ trace }: TracedRun): PageLogs {
-  const records = withEveryLine(trace).filter(({ kind }) => kind === "log" || faultKinds.has(kind));
+export function logsPart(run: TracedRun): PageLogs {
+  const records = withEveryLine(run.trace).filter(({ kind }) => kind === "log" || faultKinds.has(kind));
   const lines = records.slice(-max.lines).map((record): PageLogs["lines"][number] => {
     const { n, atUs, node } = record;
     if (record.kind !== "log") return [n, atUs, node, "fault", eventWords(record, noOperations).text];
     const { level = "", text } = parseLogLine(record.message);
-    return [n, atUs, node, level, cut(visible(text), max.length)];
+    return [n, atUs, node, level, cut(visible(withNodeNames(run, text)), max.length)];
   });
   return { lines, left: records.length - lines.length };
 }

@@ -70,8 +70,8 @@ export interface NodePeriod {
 /** Who led and who served. */
 export interface PageCluster {
   readonly servers: readonly string[];
-  /** What `leaders` is known from: the app's declared facts, log lines, or a guess from the traffic between servers. */
-  readonly source: "facts" | "logs" | "traffic";
+  /** What `leaders` is known from: the roles that the servers report, the app's declared facts, or a guess from the traffic between servers. */
+  readonly source: "roles" | "facts" | "traffic";
   readonly leaders: readonly NodePeriod[];
   readonly down: readonly NodePeriod[];
   /** `isNamed`: the violation is about this operation. */

@@ -18,7 +18,7 @@ import { withExample } from "../words/sentences.ts";
 import { endedEarly, isFromSearch } from "../words/sizes.ts";
 import { count, visible } from "../words/text.ts";
 import { causePart, sourcePart } from "./cause-part.ts";
-import { clusterPart } from "./cluster-part.ts";
+import { clusterPart, withoutLeaders } from "./cluster-part.ts";
 import { faultBands } from "./fault-bands.ts";
 import { runHistory } from "./history-part.ts";
 import { logsPart } from "./logs-part.ts";
@@ -52,6 +52,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   const held = setting.holders?.(scenario, run.trace, run.virtualUs) ?? [];
   const servers = scenario.servers.map(({ id }) => id);
   const hasCluster = run.story === "servers" && servers.length > 1;
+  const otherHolders = hasCluster ? withoutLeaders(held) : held;
   return {
     page: "run",
     format: pageFormat,
@@ -85,7 +86,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     ...(run.samples.length === 0 ? {} : { samples: run.samples }),
     ...part("dashboard", () => dashboardPart(reported)),
     ...(correlation.length === 0 ? {} : { correlation }),
-    ...(held.length === 0 ? {} : { held }),
+    ...(otherHolders.length === 0 ? {} : { held: otherHolders }),
     ...(hasCluster && part("cluster", () => clusterPart(run, servers, held, words))),
     ...(lacks.length === 0 ? {} : { missing: lacks }),
   };

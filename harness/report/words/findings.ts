@@ -7,7 +7,7 @@ import { wrapped } from "./wrap.ts";
 export interface Advice {
   /** The rows of the database that differ from those of a serial ordering. */
   readonly rows?: readonly string[];
-  /** The usual remedy for the pattern of the violation. */
+  /** The usual remedy for the pattern of the violation, or the setting of a server that would have prevented it. */
   readonly remedy?: string;
 }
 

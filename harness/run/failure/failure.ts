@@ -20,6 +20,7 @@ import { type ServerShrinking, type Sizes, shrink, sizes } from "./shrink/shrink
 import { signature } from "./signature.ts";
 import { withSingleVersions } from "./single-versions.ts";
 import { violationShape } from "./violation-shape.ts";
+import { withPatternsWithoutFaults } from "./without-faults.ts";
 
 /** One failure of a campaign, shrunk. */
 export interface Failure {
@@ -43,7 +44,7 @@ export interface Failure {
   readonly noReturn?: NoReturn;
   /** A search found it and was interrupted before it could be replayed. Its run has no trace, and its digest is all zeros. */
   readonly unconfirmed?: true;
-  /** Its run was not repeated for a trace, for lack of time or after an interruption, so it has no story. Replaying its counterexample gives one. */
+  /** Its run was not repeated for a trace, because the command was interrupted, so it has no story. Replaying its counterexample gives one. */
   readonly untraced?: true;
   /** Equal for failures that are the same bug, as far as their stories tell. */
   readonly signature: string;
@@ -76,8 +77,6 @@ export interface FailureTask extends ServerShrinking {
   readonly run: Run;
   /** Runs that shrinking may take; 0 leaves the plan as it is, or as `from` has it. */
   readonly budget: number;
-  /** Report the failure without running it again. Only for a run that has kept its plan: see `Run.slow`. */
-  readonly isUntraced?: boolean;
   /** This command has made the run on this computer, so it must repeat exactly. One from a journal or a queue may have had other programs. */
   readonly isLocal?: boolean;
   /** How many futures are played from each side of the point of no return, instead of the usual number. */
@@ -111,7 +110,8 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
       const checked = checkRepetition(prepared, first, runOnce(prepared, run.seed));
       if (checked.violation?.check === "determinism") return failure(prepared, catalogue, { ...task, run: checked }, watch);
     }
-    const traced = stoppable(watch.interrupted, () => withFirstStart(prepared, found)) ?? found;
+    const traced =
+      stoppable(watch.interrupted, () => withPatternsWithoutFaults(prepared, withFirstStart(prepared, found))) ?? found;
     // What else a run has violated that does not repeat must not become its story.
     const { violation: _other, ...withoutViolation } = traced;
     const shown = violation.check === "determinism" ? withoutViolation : traced;
@@ -140,7 +140,10 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     foundDigest: run.digest,
     violation: traced.violation!,
     scenario: small.scenario,
-    run: stoppable(watch.interrupted, () => withRelatedRuns(left, traced)) ?? traced,
+    run: {
+      ...(stoppable(watch.interrupted, () => withRelatedRuns(left, traced)) ?? traced),
+      ...(run.writes && { writesAsFound: run.writes }),
+    },
     before: small.before,
     after: small.after,
     shrinkRuns: small.runs,
@@ -213,9 +216,10 @@ export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: 
   return seeksNearest ? withRelatedRuns(prepared, run) : run;
 }
 
-/** Adds what similar runs show: the nearest one that passes, those with a single version, and those with another disk model or start. */
+/** Adds what similar runs show: the nearest one that passes, those with a single version, with another disk model or start, and without faults. */
 function withRelatedRuns(prepared: Prepared, run: TracedRun): TracedRun {
-  return withFirstStart(prepared, withDiskModel(prepared, withSingleVersions(prepared, withNearest(prepared, run))));
+  const additions = [withNearest, withSingleVersions, withDiskModel, withFirstStart, withPatternsWithoutFaults];
+  return additions.reduce((soFar, add) => add(prepared, soFar), run);
 }
 
 /** Adds to a failing run how it goes without the mutant or the planted bug, so that its report can show where the two part. */

@@ -61,6 +61,8 @@ export interface ServerActivity {
   readonly usesUdp?: true;
   /** How often each test command has completed. */
   readonly commands?: Readonly<Record<string, number>>;
+  /** The nodes that have started a process, by their IP addresses. */
+  readonly nodesByAddress?: Readonly<Record<string, string>>;
   /** The hashes of the patterns of all lines that were logged. */
   readonly logPatterns: readonly number[];
   /** By program: a bit for each block of its `CodeMap` that ran, in base64. Absent without coverage. */

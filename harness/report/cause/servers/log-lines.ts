@@ -3,6 +3,7 @@
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { type LogLine, parseLogLine, patternOf } from "../../../text/log-lines.ts";
+import { withNodeNames } from "../../words/addresses.ts";
 import type { RecordOf } from "../../words/events.ts";
 import { isLoggedForFault } from "../repeated-logs.ts";
 import { isSearchFault } from "../unnamed.ts";
@@ -33,7 +34,8 @@ export function serverLines(run: TracedRun): readonly Line[] {
   return known.get(run.trace)!;
 }
 
-function readLines({ trace, goals, history, violation }: TracedRun): Line[] {
+function readLines(run: TracedRun): Line[] {
+  const { trace, goals, history, violation } = run;
   // A client's lines repeat its operations.
   const clients = new Set(history.map(({ client }) => client));
   const restarts = new Map<string, { readonly crash: TraceRecord; atUs: number; lines: number }>();
@@ -52,7 +54,8 @@ function readLines({ trace, goals, history, violation }: TracedRun): Line[] {
     if (fact === undefined && stackTraceLine.test(record.message)) continue;
     const isRestarting = last !== undefined && (last.lines++ < restart.lines || atUs <= last.atUs + restart.us);
     const parsed = parseLogLine(record.message);
-    const { level, text, message } = parsed;
+    const { level, message } = parsed;
+    const text = withNodeNames(run, parsed.text);
     const crash = isRestarting ? last.crash : undefined;
     lines.push({ level, text, message, record, pattern: patternOf(parsed), fact, isOfFirstStart, crash });
   }

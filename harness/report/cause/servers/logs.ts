@@ -5,11 +5,14 @@
 
 import { shareOfRuns } from "../../../run/metrics/servers.ts";
 import type { TracedRun } from "../../../run/run.ts";
+import { hashText } from "../../../sim/core/chance.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { restartPattern } from "../../../text/log-lines.ts";
+import { withNodeNames } from "../../words/addresses.ts";
 import { hasFlood } from "../../words/floods.ts";
-import { cut, visible } from "../../words/text.ts";
+import { cut, ms, visible } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
+import type { Section } from "../stall/index.ts";
 import type { CauseStep } from "../step.ts";
 import { stepAt } from "./clue.ts";
 import { decreasedCounters } from "./counters.ts";
@@ -22,7 +25,7 @@ const weights = { error: 3, rare: 2.5, warning: 2, decrease: 2, value: 1.5, unkn
 const minRuns = 3;
 /** The shares of passing runs up to which a line is rare, and from which it is routine. A run may end before its restart is complete. */
 const shares = { rare: 0.1, routine: 0.9 } as const;
-const max = { length: 165, counterLength: 125, lines: 20, unknownLines: 3, responderLines: 2 } as const;
+const max = { length: 165, counterLength: 125, lines: 20, unknownLines: 3, responderLines: 2, newProblems: 10 } as const;
 
 const isProblem = ({ level }: Line): boolean => level === "error" || level === "warning";
 
@@ -64,34 +67,6 @@ function hasValue({ text, record }: Line, { numbers, fromUs }: Focus): boolean {
   if (record.atUs < fromUs) return false;
   for (const number of numbers) if (number.length > 1 && text.includes(number) && numbersIn(text).includes(number)) return true;
   return false;
-}
-
-const electionLine = /\bbec(?:ame|oming) (?:the )?(?:leader|primary|master)\b/i;
-const negation = /\b(?:not|never|cannot|fail\w*|unable|without|before)\b|n't\b/i;
-
-/** Whether a server says that it has won an election, and not that it has lost, or that another of these nodes has won. */
-function isOwnElection({ text, record }: Line, nodes: ReadonlySet<string>): boolean {
-  const index = text.search(electionLine);
-  if (index < 0 || negation.test(text.slice(0, index))) return false;
-  const subject = /([\w.-]+)\W*(?: has)? $/.exec(text.slice(Math.max(0, index - 100), index))?.[1] ?? record.node;
-  return subject === record.node || !nodes.has(subject);
-}
-
-/**
- * Stands in for a declared fact such as `leader`: the lines that say so in the usual words, or else the rarest pattern that only one server
- * printed at the first start, and that another one printed later.
- */
-export function takeoverLines(byPattern: ReadonlyMap<string, readonly Line[]>): readonly Line[] {
-  const lines = [...byPattern.values()].flat();
-  const nodes = new Set(lines.map(({ record }) => record.node));
-  const elections = lines.filter((line) => isOwnElection(line, nodes));
-  if (elections.length > 0) return elections.sort((a, b) => a.record.n - b.record.n);
-  const candidates = [...byPattern.values()].filter((same) => {
-    const [first] = same;
-    if (!first!.isOfFirstStart || isProblem(first!)) return false;
-    return same.find(({ record }) => record.node !== first!.record.node)?.isOfFirstStart === false;
-  });
-  return candidates.sort((a, b) => a.length - b.length)[0] ?? [];
 }
 
 /** What seedquake logs for a test command. A pattern leaves out its path and its exit code, which are all that such lines say. */
@@ -144,6 +119,8 @@ export interface RankedLogs {
   complaintAfter(crash: TraceRecord): number;
   /** If this crash has lost data: the first warning or error of the restart that is not routine. Later ones tend to be its consequences. */
   firstProblemAfter(crash: TraceRecord): CauseStep | undefined;
+  /** The warnings and errors that the run without faults lacks, apart from those among these steps. */
+  newProblemsBeside(steps: readonly CauseStep[]): Section[];
 }
 
 /** `output`: lines that the story has anyway. */
@@ -160,7 +137,7 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
   const withState = [...byPattern.values()].filter(([first]) => !isProblem(first!) && first!.text.length <= max.counterLength);
   const decreased = decreasedCounters(run.trace, isFlooded ? [] : withState);
   const printed = output.join("\n");
-  const isUnprinted = ({ record }: Line): boolean => !printed.includes(visible(record.message));
+  const isUnprinted = ({ record }: Line): boolean => !printed.includes(visible(withNodeNames(run, record.message)));
   const rank = (isWanted: (line: Line) => boolean): WeighedLine[] =>
     [...byPattern.values()]
       .flatMap((same) => bestOf(same.filter(isWanted), focus, weightOf, decreased) ?? [])
@@ -180,16 +157,52 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
       : repeatsOf(line, byPattern.get(line.pattern)!, isFlooded);
   return {
     logs: [...ofResponder, ...others].slice(0, max.lines).map((line) => stepOf(line, remarkOn(line))),
-    facts: rankFacts(facts.length > 0 ? facts : takeoverLines(byPattern), focus).map((line) => stepOf(line)),
+    facts: rankFacts(facts, focus).map((line) => stepOf(line)),
     complaintAfter: (crash) =>
       namesLoss(printed, crash) ? 1 : Math.min(1, (shown.find(({ line }) => line.crash === crash)?.weight ?? 0) / weights.error),
     firstProblemAfter(crash) {
       if (crash.kind !== "crash" || !crash.losses?.length) return undefined;
       const problems = all.filter((line) => line.crash === crash && isProblem(line));
       const first = problems.find((line) => weightOf(line) !== undefined);
-      return first === undefined || printed.includes(visible(first.record.message)) ? undefined : stepOf(first);
+      return first !== undefined && isUnprinted(first) ? stepOf(first) : undefined;
     },
+    newProblemsBeside: (steps) => newProblems(run, [...byPattern.values()], steps, weightOf, isUnprinted),
   };
+}
+
+/**
+ * The first line of each pattern, in the order of time. A chain of warnings often names its cause only at its end, for which the steps have no
+ * room. Of too many, it keeps those that say most, and then those that were repeated last.
+ */
+function newProblems(
+  run: TracedRun,
+  byPattern: readonly (readonly Line[])[],
+  steps: readonly CauseStep[],
+  weightOf: (line: Line) => number | undefined,
+  isUnprinted: (line: Line) => boolean,
+): Section[] {
+  if (run.patternsWithoutFaults === undefined) return [];
+  const usual = new Set(run.patternsWithoutFaults);
+  const told = new Set(steps.filter(({ weight }) => weight === "fact").map(({ n }) => n));
+  const lacking = byPattern.filter(
+    ([first]) => isProblem(first!) && !first!.isOfFirstStart && !usual.has(hashText(first!.pattern)),
+  );
+  const untold = lacking.filter((same) => same.every((line) => !told.has(line.record.n)) && isUnprinted(same[0]!));
+  const weight = ([first]: readonly Line[]): number => weightOf(first!) ?? 0;
+  const best = untold
+    .toSorted((a, b) => weight(b) - weight(a) || b.at(-1)!.record.n - a.at(-1)!.record.n)
+    .slice(0, max.newProblems);
+  const isFlooded = hasFlood(run.trace);
+  const lines = untold
+    .filter((same) => best.includes(same))
+    .map((same) => {
+      const { record, text } = same[0]!;
+      const remark = repeatsOf(same[0]!, same, isFlooded);
+      return `${ms(record.atUs)} ms, ${record.node}: ${cut(visible(text), max.length - remark.length)}${remark}`;
+    });
+  if (untold.length > best.length) lines.push(`and ${untold.length - best.length} more, which run.log has`);
+  const title = `${untold.length < lacking.length ? "Other warnings" : "Warnings"} that the run without faults lacks`;
+  return lines.length === 0 ? [] : [{ title, lines }];
 }
 
 /** The best evidence of the server that gave the wrong response, or else what it printed last. */

@@ -1,98 +1,21 @@
 import { describe, expect, it } from "vitest";
-import { ServerTotals } from "../../../run/metrics/servers.ts";
 import type { TracedRun } from "../../../run/run.ts";
-import { hashText } from "../../../sim/core/chance.ts";
-import { parseLogLine, patternOf, restartPattern } from "../../../text/log-lines.ts";
-import type { Op } from "../../../workloads/workload.ts";
-import { storyFile } from "../../failure/story.ts";
-import { reportedRun } from "../../reported-run.ts";
-import { scenario, setting, words } from "../../testing/sample.ts";
-import { listAbridger } from "./values.ts";
-
-type Fields = Record<string, unknown>;
-
-const log = (message: string, node = "kv1") => ({ kind: "log", node, message });
-const begin = (id: string, fault: string) => ({ kind: "fault", node: "", phase: "begin", id, fault, what: fault });
-const crash = (by: string, fields: Fields = {}) => [
-  begin(by, "power-cut"),
-  { kind: "crash", node: "kv1", how: "power-cut", lost: 0, torn: 0, by, losses: [], ...fields },
-  { kind: "restart", node: "kv1" },
-];
-const delay = (by: string, line: string, forUs = 1_000) => [
-  begin(by, "delay-goroutine"),
-  { kind: "delay", node: "kv1", line, operation: "Lock", forUs, by },
-];
-const invoke = (op: string, f: string, maintenance = false) => ({ kind: "invoke", node: "c1", op, input: { f, maintenance } });
-const respond = { kind: "send", node: "kv1", to: "c1", tcp: "data", fate: "sent", channel: "message", message: {} };
-const receive = (op: string, output?: unknown) => [
-  { kind: "deliver", node: "c1", from: "kv1", tcp: "data", channel: "message", message: {} },
-  { kind: "return", node: "c1", op, outcome: "ok", output },
-];
-const operation = (op: string, f: string, output?: unknown) => [
-  invoke(op, f, op.startsWith("m")),
+import { restartPattern } from "../../../text/log-lines.ts";
+import {
+  begin,
+  crash,
+  delay,
+  type Fields,
+  invoke,
+  log,
+  many,
+  operation,
+  receive,
   respond,
-  ...receive(op, output),
-];
-const many = (count: number, make: (i: number) => readonly Fields[]): Fields[] =>
-  Array.from({ length: count }, (_, i) => make(i)).flat();
-
-/** The story.txt of a run with these records, one every 10 ms. The finding names every operation but maintenance. Each passing run has printed `usual`. */
-function storyText(records: readonly Fields[], usual: readonly string[] = [], fields: Fields = {}, failure?: Fields): string {
-  const trace = records.map((record, i): Fields & { atUs: number } => {
-    const cause = record["kind"] === "deliver" ? records.slice(0, i).findLastIndex(({ kind }) => kind === "send") + 1 : 0;
-    return { n: i + 1, atUs: 10_000 * i, cause, ...record };
-  });
-  const operations = trace
-    .filter(({ kind }) => kind === "invoke")
-    .map(({ op, input, atUs, node }) => {
-      const end = trace.find((one) => one["kind"] === "return" && one["op"] === op);
-      const { outcome = "info", output, reason, atUs: returnedAtUs = Number.POSITIVE_INFINITY }: Fields = end ?? {};
-      return {
-        id: op,
-        client: node,
-        reason,
-        timedOut: reason === "timeout",
-        input: input as Op,
-        outcome,
-        output,
-        invoked: atUs,
-        returned: returnedAtUs,
-        invokedAtUs: atUs,
-        returnedAtUs,
-      };
-    });
-  const history = operations.filter(({ input }) => input["maintenance"] !== true);
-  const totals = new ServerTotals();
-  const logPatterns = usual.map((line) => hashText(line === restartPattern ? line : patternOf(parseLogLine(line))));
-  for (let i = 0; i < 5; i++) totals.add({ facts: {}, logPatterns, workUs: 0 }, true);
-  const faults = trace.filter(({ kind }) => kind === "fault");
-  const run = {
-    ...{ story: "servers", seed: 1, digest: "0", activity: {}, states: [], goals: ["leader"], effects: {}, trace, history },
-    maintenance: operations.filter((one) => !history.includes(one)),
-    violation: { check: "watches", atUs: trace.at(-1)!.atUs, sentence: "c1 missed a revision after 80 keys" },
-    judgements: [{ check: "watches", evidence: { core: history.map((_, i) => i), anomalies: [{ values: [57] }] } }],
-    plan: { operations: operations.map(({ id, input }) => ({ id, op: input })), faults },
-    usualLogs: totals.usualLogs(),
-    ...fields,
-  };
-  const describe = ({ f }: Op, result: unknown): string => (result === undefined ? f : `${f} -> ${result}`);
-  const reported = reportedRun(scenario, run as unknown as TracedRun);
-  return storyFile.render(
-    { ...reported, ...(failure && { failure: { ...failure, run } as never }) },
-    {
-      ...setting,
-      words: () => ({ ...words, describe }),
-    },
-  )!;
-}
-
-/** The steps and their details, without times and nodes. */
-function story(records: readonly Fields[], usual: readonly string[] = []): string[] {
-  const steps = storyText(records, usual).split("\n\n")[2]!;
-  return steps
-    .split(/\n *(?:[\d.]+ ms {2}|- )/)
-    .map((step) => step.replace(/\s+/g, " ").replace(/^.*? ms (?=kv)|^ ?(?:kv1|c1|fault)? /, ""));
-}
+  story,
+  storyText,
+} from "../../testing/server-stories.ts";
+import { listAbridger } from "./values.ts";
 
 it("shows a counter that a crash has set back, and no other number", () => {
   const usual = [restartPattern, "in term 1", "at index 1", "uses slot 1", "forks pid 1", "has 1 of 2 keys"];
@@ -334,16 +257,6 @@ it("shows the line of a pattern that is nearest to the failure, and does not cal
   expect(logsIn(lines)).toEqual(["warns: slow disk 2 (one of 4 such lines)"]);
 });
 
-it("shows a line with which one server takes the place of another, but none that all print at their start", () => {
-  const start = [log("is up"), log("is up", "kv2"), log("leads term 1")];
-  const text = storyText(
-    [...start, ...operation("o1", "put"), log("is up", "kv2"), log("leads term 2", "kv2")],
-    ["is up", "leads term 1"],
-  );
-  expect(text).toMatch(/kv1 +logs: leads term 1.*kv2 +logs: leads term 2/s);
-  expect(text).not.toContain("is up");
-});
-
 it("shows every transaction of a long cycle, and each fault with what it did", () => {
   const core = Array.from({ length: 40 }, (_, i) => i);
   const refusal = { kind: "disk", node: "kv1", by: "full", says: "fails to write", isRefusal: true, stack: [{ name: "save" }] };
@@ -564,7 +477,7 @@ it("does not count the requests of a membership change as its effects", () => {
 });
 
 it.each([
-  ["an election", [log("became leader in term 2", "kv2")]],
+  ["an election", [log("became leader in term 2", "kv2"), { kind: "fact", node: "kv2", name: "leader", data: {} }]],
   ["the beginning of an outage", [begin("split", "partition")]],
 ])("shows the request of a write that was pending across %s", (_, events) => {
   const records = [invoke("o1", "put"), ...events, respond, ...receive("o1"), ...operation("o2", "get")];

@@ -10,6 +10,7 @@ import { describeEnd } from "../../../text/exits.ts";
 import type { OperationWords } from "../../words/events.ts";
 import { count, visible } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
+import type { Section } from "../stall/index.ts";
 import type { CauseStep } from "../step.ts";
 import type { Clue } from "./clue.ts";
 import { rankDelays } from "./delays.ts";
@@ -33,6 +34,8 @@ export interface ServerOptions extends Finding {
   readonly fits: (steps: readonly CauseStep[]) => boolean;
   /** The lines of output that follow the steps, and need not be among them. */
   readonly output: readonly string[];
+  /** The changes of role, which the story has anyway. */
+  readonly roles: readonly CauseStep[];
 }
 
 /** With no more faults than this, each is shown, whatever it did. */
@@ -112,16 +115,16 @@ function precedingSteps(run: TracedRun, words: OperationWords, { named, wrong }:
   return wrong !== undefined && isUnexplained ? stepsOf(rankPrecedingOperations(run, words, wrong)) : [];
 }
 
-/** `given`: the steps of the operations and the facts that the finding uses, the most important first. The result is unsorted. */
+/** `given`: the steps of the operations and the facts that the finding uses, the most important first. The steps are unsorted. */
 export function serverSteps(
   run: TracedRun,
   words: OperationWords,
   given: readonly CauseStep[],
   options: ServerOptions,
-): CauseStep[] {
+): { readonly steps: CauseStep[]; readonly sections: readonly Section[] } {
   const focus = focusOf(run, options);
   const isSmall = options.isMinimal || faultCount(run.plan) <= (options.isShrunk ? maxShrunkFaults : fewFaults);
-  const { logs, facts, complaintAfter, firstProblemAfter } = rankLogLines(run, focus, options.output);
+  const { logs, facts, complaintAfter, firstProblemAfter, newProblemsBeside } = rankLogLines(run, focus, options.output);
   const faults = rankFaults(run, words, focus, complaintAfter);
   const delays = rankDelays(run, words, focus, isSmall);
   const maintenance = rankMaintenance(run, words, focus);
@@ -146,7 +149,7 @@ export function serverSteps(
     ),
     preceding: precedingSteps(run, words, options),
     stall: isStall ? stepsOf(rankStallOperations(run, words, focus)) : [],
-    requests: requestSteps(run, words, focus, [...stepsOf(disturbances), ...facts]),
+    requests: requestSteps(run, words, focus, [...stepsOf(disturbances), ...facts, ...options.roles]),
     others: run.plan.operations.length <= fewOperations ? stepsOf(rankOtherOperations(run, words, focus)) : [],
     needed: isSmall ? stepsOf(faults) : [],
     damage: stepsOf(ofKind("damage")),
@@ -178,7 +181,7 @@ export function serverSteps(
   const beyondRoom = [...(options.isShrunk ? ofEachFault : []), ...(areLogsCrowdedOut ? problems.slice(0, minLogs) : [])];
   for (const step of beyondRoom) if (!shown.has(step.n)) shown.set(step.n, step);
   for (const step of missingWrites(run, words, [...shown.values()])) shown.set(step.n, step);
-  return withOmitted(shown);
+  return { steps: withOmitted(shown), sections: newProblemsBeside([...shown.values()]) };
 }
 
 /** The required steps and as many others as fit, by their numbers in the trace. */
