@@ -38,7 +38,7 @@ export interface Campaign {
   readonly effects: Readonly<Record<string, { readonly planned: number; readonly effective: number; readonly effects: number }>>;
   /** Every goal of the protocol, and in how many runs it was reached. */
   readonly goals: Readonly<Record<string, number>>;
-  /** What the limited figures came to, by the limit's name: microseconds, or messages. */
+  /** What the limited figures came to, by the limit's name: microseconds, or a count. */
   readonly figures: Readonly<Record<string, number>>;
   readonly metrics: CampaignMetrics;
   /** With `observe`: how each alert fared, and when clients suffered although none fired. */
@@ -52,6 +52,8 @@ export interface Campaign {
   readonly silent?: readonly string[];
   /** What checkers want the user to know, such as which operations of an API never succeeded. */
   readonly notes?: readonly string[];
+  /** For Linux servers: routine notes on how far the search went. Reports have them among the notes, and the console only with `--verbose`. */
+  readonly statistics?: readonly string[];
   /** The warnings and unplanned exits of its runs. The most frequent ones are also in `notes`, as sentences. */
   readonly remarks?: readonly CountedRemark[];
   /** With the workload `api`: which operations, pairs and interleavings were tested. */

@@ -15,8 +15,9 @@ import { formatUs } from "../text/units.ts";
 import type { System, World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import { assertionNotes } from "./servers/assertion-notes.ts";
+import { clientNotes } from "./servers/client-notes.ts";
 import { unaskedNotes } from "./servers/requests.ts";
-import { searchNotes } from "./servers/search-notes.ts";
+import { durationNotes, searchStatistics } from "./servers/search-notes.ts";
 import { untestedNotes } from "./servers/untested.ts";
 
 type Results = Pick<
@@ -24,43 +25,33 @@ type Results = Pick<
   "runs" | "valid" | "invalid" | "operations" | "metrics" | "notes" | "remarks" | "coverage" | "effects" | "failures"
 >;
 
-/** The field `notes`, which is absent if there are none. */
-export function notesOf(
-  { scenario, protocol, world }: Prepared,
-  results: Results,
-  requests?: ServerRequests,
-): Pick<Campaign, "notes"> {
+/** The fields `notes` and `statistics`, which are absent if they are empty. */
+export function notesOf(prepared: Prepared, results: Results, requests?: ServerRequests): Pick<Campaign, "notes" | "statistics"> {
+  const { scenario, protocol, world } = prepared;
+  const { metrics } = results;
   const isPass = results.invalid === 0 && (results.valid > 0 || results.runs === 0) && scenario.explicit === undefined;
   const { notes: ofSystem = [], maintenance = [] } = protocol as System;
+  const delays = delayNotes(scenario, results);
+  const statistics = [...(isPass && metrics.search ? searchStatistics(metrics.search) : []), ...delays.statistics];
+  // Linux servers have so many that they would bury the result.
+  const areApart = metrics.facts !== undefined;
   const notes = [
     ...(scenario.notes ?? []),
-    ...clientNotes(protocol, scenario, results),
+    ...clientNotes(prepared, results),
     ...ofSystem,
     ...trafficNotes(results),
     ...(scenario.explicit === undefined ? membershipNotes(scenario, results) : []),
-    ...(isPass && results.metrics.search ? searchNotes(results.metrics.search) : []),
-    ...(isPass && results.valid > 0 ? assertionNotes(scenario, results.metrics) : []),
-    ...delayNotes(scenario, results),
+    ...(isPass ? durationNotes(metrics) : []),
+    ...(isPass && results.valid > 0 ? assertionNotes(scenario, metrics) : []),
+    ...delays.warnings,
+    ...(areApart ? [] : statistics),
     ...(results.notes ?? []),
     ...remarkKinds.flatMap((kind) => remarkNotes(kind, results)),
     ...(results.coverage === undefined ? [] : kindsLeftOut(scenario, world)),
     ...(isPass ? unaskedNotes(requests) : []),
     ...(isPass ? [...(scenario.notesOnPass ?? []), ...untestedNotes(scenario, maintenance, results)] : []),
   ];
-  return notes.length === 0 ? {} : { notes };
-}
-
-/** What a built-in client has asked for, and after a wrong response the loss that the system documents. */
-function clientNotes({ builtInClient }: System, { check }: Prepared["scenario"], { invalid, failures }: Results): string[] {
-  if (builtInClient === undefined) return [];
-  const { summary, settings, documentedLoss } = builtInClient.guarantee;
-  const asked = `the ${builtInClient.name} client asks for ${summary}${settings.length > 0 ? ` (${settings.join("; ")})` : ""}`;
-  // A documented loss does not explain a server that cannot start, or that never responds again.
-  const hasWrongResponse = failures.some(({ violation }) => ["linearizable", "checker"].includes(violation.family));
-  if (invalid > 0) return documentedLoss !== undefined && hasWrongResponse ? [asked, documentedLoss] : [asked];
-  const limit =
-    "replicas-agree compares only the servers that the connection string names; behind a proxy, with Sentinel, in Redis Cluster and in Kafka, it reads only the primary";
-  return check.includes("replicas-agree") ? [asked, limit] : [asked];
+  return { ...(notes.length > 0 && { notes }), ...(areApart && statistics.length > 0 && { statistics }) };
 }
 
 /** Of each kind. summary.json has the others. */
@@ -110,24 +101,28 @@ function membershipNotes({ settleUs }: Prepared["scenario"], { valid, invalid, m
 const threadAdvice =
   "each of `lines` needs a lock or an atomic that runs while its fault lasts, and each of `threads` a system call. SEEDQUAKE_STRACE shows the names of threads";
 
+const goroutineAdvice =
+  "each of `lines` needs a lock, a channel operation, an atomic or a server's system call that runs while its fault lasts";
+
 /** Only for a pass of a scenario that asks for delays, since the figure says how much that pass means. */
-function delayNotes(scenario: Prepared["scenario"], { valid, invalid, metrics: { delaySites } }: Results): string[] {
+function delayNotes(
+  scenario: Prepared["scenario"],
+  { valid, invalid, metrics: { delaySites } }: Results,
+): { readonly warnings: string[]; readonly statistics: string[] } {
   const hasThreads = scenario.faults.some(({ fault }) => fault === "delay-thread");
   const hasDelays = hasThreads || scenario.faults.some(({ fault }) => fault === "delay-goroutine");
-  if (delaySites === undefined || valid === 0 || invalid > 0 || !hasDelays) return [];
+  if (delaySites === undefined || valid === 0 || invalid > 0 || !hasDelays) return { warnings: [], statistics: [] };
   const { ran, delayed, listed = [] } = delaySites;
   const missed = listedLines(scenario).filter((entry) => !listed.includes(entry));
   if (hasThreads)
-    return [
-      ...(missed.length === 0 ? [] : [warning(`no delay has matched ${missed.join(", ")}; ${threadAdvice}`)]),
-      `threads were delayed at ${delayed} of the ${countOf(ran, "delay point")} that ran`,
-    ];
-  const advice =
-    "each of `lines` needs a lock, a channel operation, an atomic or a server's system call that runs while its fault lasts";
-  return [
-    ...(missed.length === 0 ? [] : [warning(`no goroutine was delayed at ${missed.join(", ")}; ${advice}`)]),
-    `goroutines were delayed at ${delayed} of the ${countOf(ran, "line")} with a delay point that ran`,
-  ];
+    return {
+      warnings: missed.length === 0 ? [] : [warning(`no delay has matched ${missed.join(", ")}; ${threadAdvice}`)],
+      statistics: [`threads were delayed at ${delayed} of the ${countOf(ran, "delay point")} that ran`],
+    };
+  return {
+    warnings: missed.length === 0 ? [] : [warning(`no goroutine was delayed at ${missed.join(", ")}; ${goroutineAdvice}`)],
+    statistics: [`goroutines were delayed at ${delayed} of the ${countOf(ran, "line")} with a delay point that ran`],
+  };
 }
 
 /** With a smaller share of the planned operations, the figures describe a much lighter load than the scenario states. */

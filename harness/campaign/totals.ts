@@ -75,6 +75,8 @@ export interface TotalsData {
   readonly behaviours?: DistinctData;
   readonly withoutExtras?: Readonly<ResponseCounts>;
   readonly withoutAddedFaults?: Readonly<ResponseCounts>;
+  /** Absent if 0. */
+  readonly withoutWorkload?: number;
   readonly alerts?: Scores;
   readonly serverRequests?: ServerRequests;
 }
@@ -95,6 +97,8 @@ export class CampaignTotals {
   readonly withoutAddedFaults: ResponseCounts = { runs: 0, asked: 0, answered: 0 };
   /** Of the runs without `hasExtras`. Those with `hasAddedFaults` count as runs, but their operations do not. */
   readonly withoutExtras: ResponseCounts = { runs: 0, asked: 0, answered: 0 };
+  /** The number of runs with `skipsWorkload`. */
+  withoutWorkload = 0;
   readonly effects = new Map<string, Effects>();
   readonly goals = new Map<string, number>();
   readonly figures: FigureTotals;
@@ -149,11 +153,13 @@ export class CampaignTotals {
     for (const goal of Object.keys(run.activity?.assertions ?? {})) if (!this.goals.has(goal)) this.goals.set(goal, 0);
     for (const goal of run.goals) this.goals.set(goal, (this.goals.get(goal) ?? 0) + 1);
     this.figures.add(run.seed, run.figures);
+    this.figures.addDisruptions(run.seed, run.search?.disruptions ?? []);
     this.metrics.add(run);
     this.alerts = addScores(this.alerts, run.alerts);
     this.serverRequests = addRequests(this.serverRequests, run.serverRequests);
     this.distinct.add(run.digest);
-    this.behaviours?.add(behaviourOf(run));
+    if (run.skipsWorkload === true) this.withoutWorkload++;
+    else this.behaviours?.add(behaviourOf(run));
     this.addDigest(digestAt(run.seed, run.digest));
     if (run.verdict === "unknown") {
       const sentence = [run.unknown, ...(run.setUpEvidence ?? [])].join("\n");
@@ -181,6 +187,7 @@ export class CampaignTotals {
     this.events += part.events;
     this.virtualUs += part.virtualUs;
     for (const key of ["asked", "ok", "fail", "info"] as const) this.operations[key] += part.operations[key];
+    this.withoutWorkload += part.withoutWorkload ?? 0;
     if (part.withoutExtras !== undefined) addResponses(this.withoutExtras, part.withoutExtras);
     if (part.withoutAddedFaults !== undefined) addResponses(this.withoutAddedFaults, part.withoutAddedFaults);
     for (const [id, { planned, effective, effects }] of part.effects) {
@@ -223,6 +230,7 @@ export class CampaignTotals {
       operations: { ...operations },
       withoutExtras: { ...this.withoutExtras },
       withoutAddedFaults: { ...this.withoutAddedFaults },
+      ...(this.withoutWorkload > 0 && { withoutWorkload: this.withoutWorkload }),
       effects: [...this.effects],
       goals: [...this.goals],
       figures: figures.data(),
@@ -248,6 +256,11 @@ export class CampaignTotals {
     return [...this.silentRuns]
       .filter(([, { runs }]) => runs === this.runs)
       .map(([check, { waitsFor }]) => ({ check, waitsFor }));
+  }
+
+  /** In how many runs a check observed nothing. */
+  silentRunsOf(check: string): number {
+    return this.silentRuns.get(check)?.runs ?? 0;
   }
 
   /** 16 hexadecimal digits: a sum over all runs, each with its seed, so that it does not depend on how they are divided. */

@@ -53,7 +53,7 @@ it("gives ten seeds in a row the same boot if that is very long", () => {
 
 it("makes the same runs from a kept boot as from new processes, and counts that boot once", { tags: "gate" }, async () => {
   define(server(8_000, MAP_SHARED));
-  const { status, said } = await run("ids.yaml", "--runs", "6", "--check-determinism");
+  const { status, said } = await run("ids.yaml", "--runs", "6", "--check-determinism", "--verbose");
   expect(status).toBe(0);
   expect(said).toContain("6 runs shared 3 boots");
   expect(said).not.toContain("certainty");

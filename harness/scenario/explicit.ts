@@ -182,6 +182,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     openWithSteadyTimers: _steady,
     longestOutageUs: _longest,
     hasExtraClients: _extra,
+    supports: _supports,
     ...own
   } = sized(scenario, seed);
   const { options = scenario.options, profile: _profile, reactive, start: ownStart, ...rest } = plan;

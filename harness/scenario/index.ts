@@ -19,4 +19,4 @@ export { writeExplicit } from "./text/write.ts";
 export { type OwnFiles, ownPath, ownPaths, textsOf } from "./user-files.ts";
 export { withOwn } from "./user-modules.ts";
 export { type Amount, amountAt, formatAmount, readSize, spread, withAmount } from "./values/amounts.ts";
-export { isBound, limitName } from "./values/limits.ts";
+export { isBound, isCount, isOfDisruptions, limitName } from "./values/limits.ts";

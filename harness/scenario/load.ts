@@ -46,6 +46,7 @@ import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
 import { withComposeApp } from "./values/compose-app.ts";
 import { compileDate } from "./values/date.ts";
 import { diskModel, firstStart } from "./values/disk.ts";
+import { limitsOwnLoad, strategyForDisruptions } from "./values/disruption-limits.ts";
 import { compileEnvironment } from "./values/environment.ts";
 import { compileInvariants } from "./values/invariants.ts";
 import { compileLimits } from "./values/limits.ts";
@@ -316,8 +317,7 @@ function compile(
   const cluster = {
     protocol: protocol.name,
     servers: [...members, ...compileSpares(file, protocol, members, changing, report)],
-    ...(file.supports?.includes("damaged-files") && { toleratesDamage: true as const }),
-    ...(file.supports?.includes("failover") && { toleratesFailover: true as const }),
+    ...claimsOf(file),
     ...(changing && { membership: changing.name }),
     clients: compileClients(file, report),
     policy: compilePolicy(file, protocol, members, report),
@@ -361,13 +361,13 @@ function compile(
   // Own clients may depend on their number, and limits and alerts are about the load that the scenario states.
   const isLoadOpen =
     faults.some(({ isOptional }) => isOptional === true) &&
+    !limitsOwnLoad(file) &&
     protocol.createClient === undefined &&
     workload.script === undefined &&
-    [file.strategy, file.limits, observe, old, zoned].every((key) => key === undefined);
+    [file.strategy, observe, old, zoned].every((key) => key === undefined);
   const extraClients = isLoadOpen ? compileExtraClients(file, cluster.servers) : undefined;
   const name = scenarioName(path);
   const notes = [...(numberingOf(file, protocol).notes ?? []), ...readProgramKeys(file, world, report)];
-  const notesOnPass = tolerated?.notes ?? [];
   const own = variant.name === undefined ? { name } : { name, case: variant.name };
   return {
     file: path,
@@ -376,7 +376,7 @@ function compile(
     description: file.description ?? fullName(own),
     ...(file.claim === undefined ? {} : { claim: file.claim }),
     ...(notes.length > 0 && { notes }),
-    ...(notesOnPass.length > 0 && { notesOnPass }),
+    ...(tolerated !== undefined && tolerated.notes.length > 0 && { notesOnPass: tolerated.notes }),
     ...placed,
     ...(worldOf(protocol).isLive && { live: true }),
     ...(fewest === undefined ? {} : { fewest }),
@@ -412,10 +412,19 @@ function compile(
     ...compileGoals(file, protocol, report),
     ...(file["known-assertions"] && { knownAssertions: file["known-assertions"] }),
     limits: compileLimits(file.limits, check, report, file.old !== undefined && runs === "app" && !world.isLive),
+    ...strategyForDisruptions(file, world, workload, report),
     // The rollout follows the requests, so dry runs and delayed messages would add only cost.
     ...(old && workload.script && !explicit && { strategy: "random" as const }),
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),
     line: variant.name === undefined ? lineOf(["protocol"]) : lineOfCase(variant.name, yaml),
+  };
+}
+
+function claimsOf({ supports = [], format }: ScenarioFile): Pick<Scenario, "supports" | "toleratesDamage" | "toleratesFailover"> {
+  return {
+    ...(supports.length > 0 && format === undefined && { supports }),
+    ...(supports.includes("damaged-files") && { toleratesDamage: true }),
+    ...(supports.includes("failover") && { toleratesFailover: true }),
   };
 }
 

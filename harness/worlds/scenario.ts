@@ -43,15 +43,23 @@ export interface FaultItem {
   readonly line: number;
 }
 
-/** Figures that `limits` can bound, in virtual time or in messages. */
-export type FigureName = "failover" | "unavailable" | "latency" | "messages" | "staleness" | "blocked";
+/** Figures that `limits` can bound, in virtual time or as a count. The last two have a value for each standard disruption. */
+export type FigureName =
+  | "failover"
+  | "unavailable"
+  | "latency"
+  | "messages"
+  | "staleness"
+  | "blocked"
+  | "writes-resume"
+  | "lost-writes";
 
 /** An upper limit for one figure of a campaign. */
 export interface Limit {
   readonly figure: FigureName;
   /** "max": the limit applies to every single value. */
   readonly quantile: "p50" | "p95" | "p99" | "max";
-  /** In microseconds, or a number of messages. */
+  /** In microseconds, or a number of messages or writes. */
   readonly most: number;
 }
 
@@ -159,6 +167,8 @@ export interface Scenario {
   readonly servers: readonly { readonly id: NodeId; readonly role: string; readonly spare?: true }[];
   /** The role whose members the operator adds and removes. Absent if the members are fixed, or change only by a protocol's own orders. */
   readonly membership?: string;
+  /** The entries of `supports`, which a pass must have tested. Absent in an explicit scenario. */
+  readonly supports?: readonly string[];
   /** Set by `supports: [damaged-files]`. */
   readonly toleratesDamage?: true;
   /** Set by `supports: [failover]`. */

@@ -1,23 +1,35 @@
 /** Says how far the search of a passing app went. */
 
+import type { CampaignMetrics } from "../../run/metrics/metrics.ts";
 import { maxSteps, repeatedBoots, type SearchFigures } from "../../run/metrics/search.ts";
 import { countOf } from "../../text/count.ts";
 import { formatUs } from "../../text/units.ts";
 
-export function searchNotes(search: SearchFigures): string[] {
-  const { profiles, longestOutageUs } = search;
+const inWholeMs = (us: number): string => formatUs(us - (us % 1_000));
+
+/** The durations that bound a pass: a bug that takes longer stays hidden. */
+export function durationNotes({ search, longestWatchUs = 0 }: CampaignMetrics): string[] {
+  const { longestOutageUs = 0 } = search ?? {};
+  const parts: string[] = [];
+  if (longestOutageUs >= 1_000) parts.push(`the longest fault kept a server down or cut off for ${inWholeMs(longestOutageUs)}`);
+  if (longestWatchUs >= 1_000) parts.push(`the longest watch after a restart lasted ${inWholeMs(longestWatchUs)}`);
+  return parts.length === 0 ? [] : [parts.join("; ")];
+}
+
+export function searchStatistics(search: SearchFigures): string[] {
+  const { profiles, statuses, failovers = 0 } = search;
   const { ran, crashed } = search.steps;
   const counts = Object.entries(profiles).sort(([, a], [, b]) => b - a);
-  const reach: string[] = [];
+  const notes: string[] = [];
+  if (counts.some(([name]) => name !== "listed"))
+    notes.push(`runs by profile: ${counts.map(([name, runs]) => `${runs} ${name}`).join(", ")}`);
   if (crashed.length > 0)
-    reach.push(
+    notes.push(
       `crashed at ${crashed.length} of the ${ran.length < maxSteps ? "" : "first "}${countOf(ran.length, "step")} on disk that ran`,
     );
-  if (longestOutageUs >= 1_000) reach.push(`the longest outage lasted ${formatUs(longestOutageUs - (longestOutageUs % 1_000))}`);
-  if (profiles["reactive"] !== undefined) reach.push(`saw ${countOf(search.failovers ?? 0, "failover")}`);
-  const notes = reach.length === 0 ? [] : [reach.join("; ")];
-  if (counts.some(([name]) => name !== "listed"))
-    notes.unshift(`runs by profile: ${counts.map(([name, runs]) => `${runs} ${name}`).join(", ")}`);
+  if (statuses !== undefined) notes.push(`the servers reported ${countOf(failovers, "failover")}`);
+  else if (failovers > 0 || profiles["reactive"] !== undefined)
+    notes.push(`inferred ${countOf(failovers, "failover")} from the traffic`);
   const boots = Object.keys(search.sharedBoots ?? {}).length;
   const repeated = repeatedBoots(search);
   if (repeated > 0)

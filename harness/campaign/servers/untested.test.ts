@@ -10,7 +10,7 @@ it("lists the duplicates of `tolerated` as untested only if some run has used UD
   const totals = new ServerTotals();
   const notes = () =>
     untestedNotes(scenario, [], {
-      effects: {},
+      effects: { d: { planned: 1, effective: 0, effects: 0 } },
       operations: { asked: 0, ok: 0, fail: 0, info: 0 },
       valid: 1,
       metrics: totals.counts() as Campaign["metrics"],

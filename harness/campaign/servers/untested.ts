@@ -5,6 +5,7 @@ import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
+import { type FaultEvidence, faultEvidenceOf, untestedClaims } from "./claims.ts";
 import { untestedLoss } from "./failover-claim.ts";
 
 /** The faults that every server meets in production. */
@@ -17,24 +18,16 @@ export function untestedNotes(
   { effects, metrics, valid, operations: sent }: Pick<Campaign, "effects" | "metrics" | "valid" | "operations">,
 ): string[] {
   if (valid === 0) return [];
+  const evidence = faultEvidenceOf(scenario, effects);
+  const claims = untestedClaims(scenario, evidence);
+  // If the members can change, their own note has the reason.
+  const ofClaims = claims.flatMap(({ claim, text }) => (claim === "membership" && metrics.membership !== undefined ? [] : text));
   // Of other systems, only a claim that was never tried is noted.
   if (metrics.facts === undefined)
-    return scenario.toleratesFailover && metrics.search ? untestedLoss(scenario, metrics.search).map(notTested) : [];
-  const { faults, servers, outOfReach = {}, promises = [] } = scenario;
-  const effective = faults.filter(({ id }) => (effects[id]?.effective ?? 0) > 0);
-  // A delay may end with a kill or a power cut.
-  const tested = new Set(effective.flatMap(({ fault, item }) => [fault, Object(item).inside]));
-  // `tolerated` duplicates datagrams in case there are any. TCP hides duplicates from a program.
-  const applicable = faults.filter(
-    ({ fault, isOptional }) => fault !== "duplicate" || isOptional !== true || metrics.usesUdp === true,
-  );
-  const listed = new Set(applicable.map(({ fault }) => fault));
-  const ineffective = [...listed].filter((word) => !tested.has(word));
-  // `tolerated` has a note of its own on the faults that it leaves out.
-  const expected = faults.some(({ isOptional }) => isOptional === true) ? [] : basicFaults;
-  const absent = expected.filter(
-    (word) => !listed.has(word) && !tested.has(word) && (word !== "partition" || servers.length > 1),
-  );
+    return [...ofClaims, ...(scenario.toleratesFailover && metrics.search ? untestedLoss(scenario, metrics.search) : [])].map(
+      notTested,
+    );
+  const { outOfReach = {}, promises = [] } = scenario;
   const unwanted = new Set([...Object.keys(outOfReach), ...promises.flatMap((one) => ("never" in one ? one.never : []))]);
   const missed = Object.keys(metrics.facts).filter((name) => metrics.facts![name] === 0 && !unwanted.has(name));
   const facts = missed.filter((name) => !maintenance.includes(name));
@@ -44,8 +37,8 @@ export function untestedNotes(
     return `${name} (${attempts === 0 ? "never sent" : `${countOf(attempts, "attempt")} failed or timed out`})`;
   });
   return [
-    ...(absent.length === 0 ? [] : [`faults that the scenario does not have: ${absent.join(", ")}`]),
-    ...(ineffective.length === 0 ? [] : [`faults that had no effect in any run: ${ineffective.join(", ")}`]),
+    ...ofClaims,
+    ...untestedFaults(scenario, evidence, new Set(claims.flatMap(({ words }) => words)), metrics.usesUdp === true),
     ...(facts.length === 0 ? [] : [`facts that never occurred: ${facts.join(", ")}`]),
     ...(operations.length === 0 ? [] : [`maintenance operations that never succeeded: ${withAttempts.join(", ")}`]),
     ...unsentOperations(sent),
@@ -53,6 +46,28 @@ export function untestedNotes(
       ? []
       : [...untestedLoss(scenario, metrics.search), ...untestedStart(scenario, metrics.search)]),
   ].map(notTested);
+}
+
+/** `named`: the faults that the note of a claim has covered. */
+function untestedFaults(
+  { faults, servers }: Scenario,
+  { planned, effective }: FaultEvidence,
+  named: ReadonlySet<string>,
+  usesUdp: boolean,
+): string[] {
+  // `tolerated` duplicates datagrams in case there are any. TCP hides duplicates from a program.
+  const applicable = faults.filter(({ fault, isOptional }) => fault !== "duplicate" || isOptional !== true || usesUdp);
+  const listed = new Set(applicable.map(({ fault }) => fault));
+  const isOpen = (word: string): boolean => !effective.has(word) && !named.has(word);
+  // `tolerated` has a note of its own on the faults that it leaves out.
+  const expected = faults.some(({ isOptional }) => isOptional === true) ? [] : basicFaults;
+  const absent = expected.filter((word) => !listed.has(word) && (word !== "partition" || servers.length > 1));
+  const lists: [string, string[]][] = [
+    ["faults that the scenario does not have", absent],
+    ["faults that had no effect in any run", [...listed].filter((word) => planned.has(word))],
+    ["faults that need more runs to get their turn", [...listed].filter((word) => !planned.has(word))],
+  ];
+  return lists.flatMap(([what, words]) => (words.some(isOpen) ? `${what}: ${words.filter(isOpen).join(", ")}` : []));
 }
 
 function unsentOperations({ asked, ok, fail, info }: Campaign["operations"]): string[] {

@@ -5,10 +5,18 @@ import { inspectionLines } from "../../report/failure/inspection.ts";
 import { storyLines } from "../../report/failure/story.ts";
 import type { ReportedRun } from "../../report/reported-run.ts";
 import type { Setting } from "../../report/reporter.ts";
+import { rowLines } from "../../report/reporters/console-disruptions.ts";
+import { disruptionsOfRun } from "../../report/words/disruptions.ts";
 import { visible } from "../../report/words/text.ts";
 import { usualWidth, wrapped } from "../../report/words/wrap.ts";
 import type { Run, Violation } from "../../run/run.ts";
 import { paint } from "../terminal.ts";
+
+/** The table of the run's standard disruptions and an empty line, if it has any. */
+export function disruptionLines({ origin, run }: ReportedRun, setting: Setting): string[] {
+  const table = disruptionsOfRun(origin, run);
+  return table === undefined ? [] : [...rowLines(table, setting, false), ""];
+}
 
 /** The check, the headline and the story. `violation` is passed separately, because a nondeterministic run may lack it when it is traced. */
 export function violationLines(reported: ReportedRun, violation: Violation, setting: Setting, digest?: string): string[] {

@@ -46,7 +46,7 @@ import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { type InspectFlags, inspectingFlagOf, inspectOptions, needsLinuxServers } from "./inspect/flags.ts";
 import { loadLive, replayLive, usualTries } from "./live.ts";
-import { verdictLine, violationLines } from "./output.ts";
+import { disruptionLines, verdictLine, violationLines } from "./output.ts";
 import { replayUntil } from "./until.ts";
 
 interface ReplayFlags extends InspectFlags {
@@ -252,7 +252,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       ...(flags.timeline === true ? [...timeline(traced, scenario, how.words(scenario.workload.name)), ""] : []),
       ...(logLevel === undefined ? [] : [...prettyLog(traced, logLevel, how.paint), ""]),
     ];
-    for (const line of details) out(line);
+    for (const line of [...details, ...disruptionLines(alone, how)]) out(line);
     const { violation } = bare;
     noteProblem(violation === undefined ? bare.unknownCode : codeOf(violation));
     if (violation !== undefined) for (const line of [...violationLines(alone, violation, how, bare.digest), ""]) out(line);

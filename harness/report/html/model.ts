@@ -6,6 +6,7 @@ import type { HolderPeriod } from "../../run/metrics/holders.ts";
 import type { CampaignMetrics, RunMetrics } from "../../run/metrics/metrics.ts";
 import type { Sample } from "../../sim/model/trace.ts";
 import type { Departure } from "../cause/right-code.ts";
+import type { DisruptionTable } from "../words/disruptions.ts";
 
 /** Incremented when a field changes its meaning or is removed. */
 export const pageFormat = 1;
@@ -56,6 +57,8 @@ export interface RunPage {
   readonly held?: readonly HolderPeriod[];
   /** For several Linux servers. */
   readonly cluster?: PageCluster;
+  /** The standard disruptions of this run. */
+  readonly disruptions?: DisruptionTable | undefined;
   /** Names of parts that could not be made. */
   readonly missing?: readonly string[];
 }
@@ -320,6 +323,9 @@ export interface SuiteRow {
   readonly forecast?: string | undefined;
   /** What the checks say beside their verdict, such as which operations never succeeded. */
   readonly notes?: readonly string[];
+  readonly disruptions?: DisruptionTable | undefined;
+  /** The products and roles that the servers have reported, in a line. */
+  readonly servers?: string | undefined;
   /** What the search of the workload `api` tested. */
   readonly coverage?: Coverage;
   /** For Go roles: the share of statements that ran, and the relative link to the annotated source. */

@@ -14,6 +14,7 @@ import { partOf } from "../missing.ts";
 import { asFound, judgedTrace, type ReportedRun, replayOf, smallerOf } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
 import { correlationLines, dashboardPart } from "../telemetry/index.ts";
+import { disruptionsOfRun } from "../words/disruptions.ts";
 import { withExample } from "../words/sentences.ts";
 import { endedEarly, isFromSearch } from "../words/sizes.ts";
 import { count, visible } from "../words/text.ts";
@@ -88,6 +89,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     ...(correlation.length === 0 ? {} : { correlation }),
     ...(otherHolders.length === 0 ? {} : { held: otherHolders }),
     ...(hasCluster && part("cluster", () => clusterPart(run, servers, held, words))),
+    disruptions: disruptionsOfRun(origin, run),
     ...(lacks.length === 0 ? {} : { missing: lacks }),
   };
 }

@@ -10,9 +10,11 @@ import { shareOf, shareText, writtenFiles } from "../coverage/summary.ts";
 import { type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
 import { forecastSentence, thoroughnessSentence } from "../reporters/confidence.ts";
+import { describeServers, disruptionTable } from "../words/disruptions.ts";
 import { beyondLine, isGood, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
 import { describeSkipped, skippedCounts } from "../words/skipped.ts";
+import { allNotes } from "../words/tested.ts";
 import { count, percent, visible } from "../words/text.ts";
 import { pageFormat, type SuiteFailure, type SuiteLimit, type SuitePage, type SuiteRow } from "./model.ts";
 
@@ -68,6 +70,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
   const verdict = standing(campaign, setting);
   const { scenario, reason, runs, valid, invalid, unknown, events, virtualUs, operations, metrics } = campaign;
   const { file, description, protocol, mutant } = scenario;
+  const notes = allNotes(campaign);
   const [beyond] = beyondLine(campaign);
   const reasons = new Map(Object.entries(scenario.outOfReach ?? {}));
   return {
@@ -81,7 +84,9 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
     reason: visible(reason),
     thoroughness: thoroughnessSentence(campaign),
     forecast: forecastSentence(campaign),
-    ...(campaign.notes === undefined ? {} : { notes: campaign.notes.map(visible) }),
+    ...(notes && { notes: notes.map(visible) }),
+    disruptions: linkedDisruptions(campaign, reported),
+    servers: describeServers(metrics.search),
     ...(campaign.coverage && { coverage: campaign.coverage }),
     expects: describeExpectation(scenario),
     runs,
@@ -102,6 +107,20 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
     ...(beyond === undefined ? {} : { beyond }),
     failures: campaign.failures.map((failure) => failureOf(campaign, failure, reported.get(failure)!, setting)),
   };
+}
+
+/** Only a run that has failed has a report. */
+function linkedDisruptions(
+  { scenario, metrics, failures }: Campaign,
+  reported: ReadonlyMap<Failure, ReportedRun>,
+): SuiteRow["disruptions"] {
+  const table = disruptionTable(scenario, metrics.search?.disruptions);
+  if (table === undefined) return undefined;
+  const rows = table.rows.map((one) => {
+    const failure = failures.find(({ seed }) => seed === one.seed);
+    return failure === undefined ? one : { ...one, link: `./${encodeURIComponent(reported.get(failure)!.folder)}/report.html` };
+  });
+  return { ...table, rows };
 }
 
 function limitOf(limit: Limit, { figures }: Campaign): SuiteLimit {

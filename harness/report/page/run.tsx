@@ -7,6 +7,7 @@ import { causesOf, effectsOf, followOperation } from "./causes.ts";
 import { ClusterSection } from "./cluster.tsx";
 import { DiagramSection } from "./diagram.tsx";
 import { disputedTimes, isDisputedRecord, markDisputed } from "./disputed.ts";
+import { DisruptionsSection } from "./disruptions.tsx";
 import { clockAxis, storyAxis, type Window } from "./draw/axis.ts";
 import type { Theme } from "./draw/theme.ts";
 import { type Filter, nothingHidden } from "./filter.ts";
@@ -32,6 +33,15 @@ import { prominenceOf, viewOf } from "./view.ts";
 const verdicts = { valid: "✓", invalid: "✗", unknown: "?" } as const;
 /** In characters. A longer one is set smaller. */
 const longestHeadline = 160;
+
+function Command({ what, command }: RunPage["commands"][number]): JSX.Element {
+  return (
+    <div class="command">
+      <h3>{what}</h3>
+      <Copyable what={what} text={command} />
+    </div>
+  );
+}
 
 export function RunView({ page, theme }: { readonly page: RunPage; readonly theme: Theme }): JSX.Element {
   const { diagram, story, cause, endUs, links } = page;
@@ -172,13 +182,9 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
         {page.missing !== undefined && (
           <p>seedquake could not generate these parts: {page.missing.join(", ")}. See the command's output for the reason.</p>
         )}
-        {replay !== undefined && (
-          <div class="command">
-            <h3>{replay.what}</h3>
-            <Copyable what={replay.what} text={replay.command} />
-          </div>
-        )}
+        {replay !== undefined && <Command {...replay} />}
       </header>
+      <DisruptionsSection title="Standard disruptions" table={page.disruptions} />
       {isHistoryFirst && (
         <div id="history" class="brief">
           {historySection}

@@ -71,9 +71,14 @@ export interface Confidence {
   readonly virtualUs: number;
   /** Runs that differ from all others of their scenario. */
   readonly distinct: { readonly count: number; readonly exact: boolean };
-  /** Fault items of the scenarios, and how many of them really had an effect. */
-  readonly faults: { readonly items: number; readonly effective: number; readonly deviations?: true };
-  /** The names of the others. */
+  /** Fault items of the scenarios, how many of them really had an effect, and how many no run has planned. */
+  readonly faults: {
+    readonly items: number;
+    readonly effective: number;
+    readonly unplanned?: number;
+    readonly deviations?: true;
+  };
+  /** The names of those that were planned, and had no effect. */
   readonly ineffective?: readonly string[];
   readonly goals: { readonly all: number; readonly reached: number };
   /** The mutants that this suite's own cases plant, and how many it caught. */
@@ -98,7 +103,8 @@ export function confidence(
       .filter(({ scenario }) => scenario.strategy !== "exhaustive")
       .flatMap(({ effects }) => Object.entries(effects));
     const hasServers = correct.some(({ metrics }) => metrics.facts !== undefined);
-    const ineffective = items.flatMap(([name, { effective }]) => (effective > 0 ? [] : [name]));
+    const ineffective = items.flatMap(([name, { planned, effective }]) => (effective > 0 || planned === 0 ? [] : [name]));
+    const unplanned = items.filter(([, { planned }]) => planned === 0).length;
     const reached = new Set(correct.flatMap(({ goals }) => Object.keys(goals).filter((goal) => goals[goal]! > 0)));
     const planted = own.filter(({ scenario }) => scenario.mutant !== undefined && scenario.expect.kind === "violation");
     const mutants = (some: readonly Campaign[]): number => new Set(some.map(({ scenario }) => scenario.mutant)).size;
@@ -120,7 +126,8 @@ export function confidence(
       },
       faults: {
         items: items.length,
-        effective: items.length - ineffective.length,
+        effective: items.length - ineffective.length - unplanned,
+        ...(unplanned > 0 && { unplanned }),
         ...(correct.some(({ scenario }) => scenario.strategy === "exhaustive") ? { deviations: true } : {}),
       },
       ...(ineffective.length > 0 && { ineffective: [...new Set(ineffective)] }),
@@ -163,10 +170,11 @@ export function confidenceLines(suite: Suite, measured: readonly Detection[], sc
       sum(({ runs }) => runs),
       "run",
     )} (${lasting(sum((one) => one.virtualUs))} of ${all.every(({ isLive }) => isLive) ? "real" : "virtual"} time)`,
-    effects(
-      sum((one) => one.faults.effective),
-      sum((one) => one.faults.items),
-    ),
+    effects({
+      effective: sum((one) => one.faults.effective),
+      items: sum((one) => one.faults.items),
+      unplanned: sum((one) => one.faults.unplanned ?? 0),
+    }),
     `${sum((one) => one.goals.reached)} of ${count(
       sum((one) => one.goals.all),
       "goal",
@@ -219,7 +227,7 @@ function line({
     `${count(runs, "run")} (${lasting(virtualUs)} of ${isLive ? "real" : "virtual"} time), ${different}`,
     faults.items > 0
       ? // The notes of a server name those without an effect.
-        effects(faults.effective, faults.items, hasServers ? [] : ineffective)
+        effects(faults, hasServers ? [] : ineffective)
       : faults.deviations === true
         ? "faults only as deviations"
         : "no faults",
@@ -236,10 +244,11 @@ function line({
 const maxNamedFaults = 3;
 
 /** "23 of 24 faults had an effect (not tolerated-wipes)" */
-function effects(effective: number, items: number, ineffective: readonly string[] = []): string {
+function effects({ effective, items, unplanned = 0 }: Confidence["faults"], ineffective: readonly string[] = []): string {
   const more = ineffective.length > maxNamedFaults ? ` and ${ineffective.length - maxNamedFaults} more` : "";
   const names = ineffective.length === 0 ? "" : ` (not ${ineffective.slice(0, maxNamedFaults).join(", ")}${more})`;
-  return `${effective} of ${count(items, "fault")} had an effect${names}`;
+  const others = unplanned === 0 ? "" : `, and no run had the other ${unplanned}`;
+  return `${effective} of ${count(items - unplanned, "fault")} had an effect${names}${others}`;
 }
 
 /** "caught both planted mutants" */

@@ -44,7 +44,7 @@ export function searchLines(
   const [gaps, notes] = [gapLists(campaign).flat().filter(isOpen), noteLines(campaign)];
   const wantedGaps = verbose ? gaps : mainGapsOf(campaign).filter(isOpen);
   const shownGaps = verbose ? gaps : wantedGaps.filter((line) => !above.has(line));
-  const shownNotes = verbose ? notes : notes.slice(0, maxNotesOf(campaign));
+  const shownNotes = verbose ? notes : noteLines({ notes: campaign.notes ?? [] }).slice(0, maxNotesOf(campaign));
   const rest = (all: readonly string[], shown: readonly string[], noun: string): string[] =>
     all.length === shown.length ? [] : [count(all.length - shown.length, shown.length === 0 ? noun : `more ${noun}`)];
   const folded = [...rest(gaps, wantedGaps, "gap"), ...rest(notes, shownNotes, "note")];

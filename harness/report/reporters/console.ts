@@ -34,6 +34,7 @@ import { warningLines } from "../words/tested.ts";
 import { count, percent, visible } from "../words/text.ts";
 import { usualWidth, wrapped } from "../words/wrap.ts";
 import { confidenceLines, forecastSentence, thoroughnessSentence } from "./confidence.ts";
+import { disruptionLines } from "./console-disruptions.ts";
 import { searchLines } from "./console-tested.ts";
 import { campaignCosts } from "./costs.ts";
 
@@ -214,6 +215,7 @@ export function campaignLines(
   const lines = [campaignLine(campaign, nameWidth, setting, status)];
   const expected = isExpectedFind(campaign);
   if (expected && short && !verbose) return lines;
+  lines.push(...disruptionLines(campaign, setting));
   if (expected) {
     for (const failure of campaign.failures.slice(verbose ? 0 : 1))
       lines.push(`  ${found(campaign, failure)}${short ? `; ${sizes(failure)}` : ""}`);
@@ -242,7 +244,8 @@ export function campaignLines(
     const about = [...(verbose ? [`as found  ${paint("dim", asFound(own))}`] : []), ...aboutLines(failure, own, setting)];
     const inspection = inspectionLines(own, setting, (setting.width ?? usualWidth) - indent, paint);
     const whole = [...violationLines(campaign, failure, own, setting), "", ...about, ...inspection];
-    lines.push("", ...whole.map((line) => (line === "" ? "" : `${" ".repeat(indent)}${line}`)));
+    if (lines.at(-1) !== "") lines.push("");
+    lines.push(...whole.map((line) => (line === "" ? "" : `${" ".repeat(indent)}${line}`)));
   }
   if (campaign.failures.length > 0) lines.push("");
   return lines;

@@ -15,7 +15,7 @@ describe("what runs cost, in a line", () => {
     };
     const campaign = { ...valid, operations: { asked: 1_200, ok: 900, fail: 100, info: 200 }, metrics };
     expect(campaignCosts(campaign)).toBe(
-      "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest outage 2.41 s; 12.3 messages per response, 1.9% lost, 0.8% cut",
+      "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest time without responses 2.41 s; 12.3 messages per response, 1.9% lost, 0.8% cut",
     );
   });
 
@@ -34,7 +34,7 @@ describe("what runs cost, in a line", () => {
       ...{ facts: {}, counters: {}, gauges: {}, observed: {} },
     };
     expect(runCosts(metrics)).toBe(
-      "latency p50 950 us, p95 950 us, max 950 us; longest outage 0 us; 31 requests, 4 retried, 3 redirected; 200 messages, 1% lost, 2% doubled",
+      "latency p50 950 us, p95 950 us, max 950 us; longest time without responses 0 us; 31 requests, 4 retried, 3 redirected; 200 messages, 1% lost, 2% doubled",
     );
   });
 });

@@ -5,7 +5,7 @@ import type { Quantiles } from "../../run/metrics/histogram.ts";
 import type { CampaignMetrics, RunMetrics } from "../../run/metrics/metrics.ts";
 import { count, percent } from "../words/text.ts";
 
-/** "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest outage 2.4 s; 12.3 messages per response, 2% lost, 1% cut" */
+/** "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest time without responses 2.4 s; 12.3 messages per response, 2% lost, 1% cut" */
 export function campaignCosts({ metrics, operations }: Campaign): string {
   const { sent, lost, cut } = metrics.messages;
   const responseCount = operations.ok + operations.fail;
@@ -34,7 +34,10 @@ export function runCosts(metrics: RunMetrics): string {
 }
 
 function formatDurations({ latency }: Pick<CampaignMetrics | RunMetrics, "latency">, unavailable: number | undefined): string[] {
-  return [...formatLatency(latency), ...(unavailable === undefined ? [] : [`longest outage ${formatDuration(unavailable)}`])];
+  return [
+    ...formatLatency(latency),
+    ...(unavailable === undefined ? [] : [`longest time without responses ${formatDuration(unavailable)}`]),
+  ];
 }
 
 function formatLatency({ p50, p95, max }: Quantiles): string[] {

@@ -7,6 +7,7 @@ import { storyLines } from "../failure/story.ts";
 import { missingLines } from "../missing.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
+import { describeServers, disruptionTable } from "../words/disruptions.ts";
 import { inFolder } from "../words/names.ts";
 import {
   baselineLines,
@@ -71,7 +72,34 @@ function table(campaigns: readonly Campaign[], setting: Setting): string[] {
     ];
   });
   const head = ["verdict", "scenario", "runs", "faults with effect", "answered", "why"];
-  return [head, head.map((_, i) => ([2, 3, 4].includes(i) ? "--:" : "---")), ...rows].map((cells) => `| ${cells.join(" | ")} |`);
+  return [head, head.map((_, i) => ([2, 3, 4].includes(i) ? "--:" : "---")), ...rows].map(tableRow);
+}
+
+function tableRow(cells: readonly string[]): string {
+  return `| ${cells.join(" | ")} |`;
+}
+
+/** The table of standard disruptions, with the commands that replay its runs, and the line on the servers. */
+function disruptionSection({ scenario, metrics: { search } }: Campaign): string[] {
+  const table = disruptionTable(scenario, search?.disruptions);
+  const servers = describeServers(search);
+  if (table === undefined && servers === undefined) return [];
+  const lines = [`### ${escapeMarkdown(fullName(scenario))}`, ""];
+  if (table !== undefined) {
+    const { head, rows, footnote } = table;
+    const cellsOf = (row: typeof head, seed: string): string[] =>
+      [row.label, row.resumption, ...(head.lost === undefined ? [] : [row.lost ?? ""]), seed].map(escapeMarkdown);
+    const heading = cellsOf(head, "seed");
+    const commands = [...new Set(rows.flatMap(({ replay }) => replay ?? []))];
+    lines.push(
+      ...[heading, heading.map(() => "---"), ...rows.map((row) => cellsOf(row, String(row.seed ?? "")))].map(tableRow),
+      "",
+    );
+    if (footnote !== undefined) lines.push(escapeMarkdown(footnote), "");
+    if (commands.length > 0) lines.push(...codeBlock(commands, "sh"), "");
+  }
+  if (servers !== undefined) lines.push(`Servers: ${escapeMarkdown(servers)}`, "");
+  return lines;
 }
 
 /** How many gaps of one kind are listed for a scenario. */
@@ -170,6 +198,7 @@ export function markdown(suite: Suite, setting: Setting): string {
     "",
     `${extent}${interrupted ? "; interrupted" : ""}.`,
     "",
+    ...campaigns.flatMap(disruptionSection),
     ...(notes.length === 0 ? [] : [...notes.map((note) => `- ${escapeMarkdown(note)}`), ""]),
     ...(noteworthy.length === 0 ? [] : [...table(noteworthy, setting), ""]),
     ...warningSection(campaigns),

@@ -1,6 +1,7 @@
 /** The schema of summary.json: checks the file when it is read, and is published as a JSON Schema. */
 
 import { z } from "zod";
+import { disruptionNames } from "../../check/disruptions.ts";
 import { CodedError } from "../../codes.ts";
 import type { FailureAnalysis } from "../../run/failure/failure.ts";
 import { schemaVersion } from "./summary.ts";
@@ -133,6 +134,36 @@ export function readAnalysis(json: unknown): FailureAnalysis | undefined {
   );
 }
 
+const disruption = z.looseObject({
+  name: z.string().describe(`${disruptionNames.join(", ")}; later versions may have further ones`),
+  label: z.string(),
+  seed: count.optional().describe("The run that has it; absent if that run was not made"),
+  servers: z.array(z.string()).describe("The servers that it struck"),
+  isInferred: z
+    .literal(true)
+    .optional()
+    .describe("They were chosen by their traffic, because they cannot be asked for their roles"),
+  resumption: z.looseObject({
+    kind: z
+      .string()
+      .describe("uninterrupted, resumed, returned (writes resumed only after the outage had ended), never or untested"),
+    afterUs: us.optional().describe("For resumed and returned: the longest time without successful writes"),
+    outageUs: us.optional().describe("For returned: how long the outage lasted"),
+    waitedUs: us.optional().describe("For never: how long seedquake waited"),
+    reason: z.string().optional().describe("For untested: why"),
+  }),
+  writes: z.looseObject({ acknowledged: count, lost: count }).optional().describe("Absent if losses cannot be counted"),
+});
+
+const serverStatus = z.looseObject({
+  role: z.string().describe("primary, replica, detached, peer, proxy or none; later versions may have further ones"),
+  follows: z.string().optional(),
+  product: z.string().optional(),
+  version: z.string().optional(),
+  guarantee: z.string().optional().describe("What a write to this server has obtained when it is acknowledged"),
+  advice: record(z.string()).optional().describe("By the cause of a lost write: the setting that would help"),
+});
+
 const campaign = z.looseObject({
   scenario,
   baseSeed: count,
@@ -150,7 +181,9 @@ const campaign = z.looseObject({
   operations: z.looseObject({ asked: count, ok: count, fail: count, info: count }),
   effects: record(z.looseObject({ planned: count, effective: count, effects: count })).describe("By fault item"),
   goals: record(count).describe("In how many runs each was reached"),
-  figures: record(z.number()).describe("The value of each figure that has a limit: virtual microseconds, or messages"),
+  figures: record(z.number()).describe(
+    "The value of each figure that has a limit: virtual microseconds, or a count. `writes-resume` is 2^53 - 1 if they never did",
+  ),
   metrics: z.looseObject({
     messages: z.looseObject({ sent: count, delivered: count, lost: count, cut: count }),
     latency: quantiles,
@@ -171,10 +204,19 @@ const campaign = z.looseObject({
       )
       .optional(),
     facts: record(count).describe("For Linux servers: how often each declared fact occurred").optional(),
+    longestWatchUs: us.describe("For Linux servers: the longest time for which a run watched them after a restart").optional(),
     search: z
-      .object({
+      .looseObject({
         profiles: record(count).describe("The number of runs of each profile"),
-        longestOutageUs: count,
+        longestOutageUs: us.describe("The longest time for which a fault kept a server down or cut off"),
+        failovers: count.describe("As the servers reported them if there are `statuses`, and otherwise inferred").optional(),
+        firstStarts: count.describe("The number of runs that were a first start").optional(),
+        losses: count.describe("The number of runs in which a server stayed down").optional(),
+        disruptions: z.array(disruption).describe("The standard disruptions, in the order of their table").optional(),
+        statuses: z
+          .looseObject({ seed: count, byServer: record(serverStatus) })
+          .describe("What the servers said about themselves before the faults of that seed")
+          .optional(),
         sharedBoots: record(count).describe("The number of runs of each shared boot, by its seed").optional(),
         steps: z
           .object({ ran: z.array(z.string()), crashed: z.array(z.string()) })
@@ -320,8 +362,8 @@ const confidence = z.looseObject({
   runs: count,
   virtualUs: us,
   distinct: z.looseObject({ count, exact: z.boolean() }).describe("Runs that differ from all others of their scenario"),
-  faults: z.looseObject({ items: count, effective: count }),
-  ineffective: z.array(z.string()).optional().describe("The names of the faults that had no effect"),
+  faults: z.looseObject({ items: count, effective: count, unplanned: count.optional().describe("Those that no run had") }),
+  ineffective: z.array(z.string()).optional().describe("The names of the faults that were planned and had no effect"),
   goals: z.looseObject({ all: count, reached: count }),
   planted: z.looseObject({ mutants: count, caught: count }).describe("Wrong variants that this suite plants"),
   measured: z

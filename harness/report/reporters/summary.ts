@@ -11,6 +11,7 @@ import { asFound, type ReportedRun, replayOf, reportedFailures } from "../report
 import type { Reporter, RunFile, Setting } from "../reporter.ts";
 import { inFolder } from "../words/names.ts";
 import { runsUntil } from "../words/sentences.ts";
+import { allNotes } from "../words/tested.ts";
 import { json } from "../words/text.ts";
 import { confidence } from "./confidence.ts";
 
@@ -126,7 +127,7 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
     thoroughness,
     forecast,
     exceeded,
-    notes: campaign.notes,
+    notes: allNotes(campaign),
     remarks: campaign.remarks,
     coverage: campaign.coverage,
     alerts: campaign.alerts && { ...campaign.alerts, alerts: Object.fromEntries(campaign.alerts.alerts) },

@@ -5,7 +5,7 @@ import { codeGapsOf, describeCoverage, describeLine } from "../../check/coverage
 import { groupNotes, unplannedExit } from "../../text/notes.ts";
 import { count, visible } from "./text.ts";
 
-type Tested = Pick<Campaign, "coverage" | "notes">;
+type Tested = Pick<Campaign, "coverage" | "notes" | "statistics">;
 
 const maxNamed = 10;
 
@@ -32,7 +32,13 @@ export const warningLines = ({ notes }: Tested): string[] =>
 
 export const exitLines = ({ notes }: Tested): string[] => groupNotes(notes).exits.map((text) => unplannedExit(visible(text)));
 
-export const noteLines = ({ notes }: Tested): string[] => groupNotes(notes).routine.map((text) => `note: ${visible(text)}`);
+/** The notes with the statistics, as files and pages have them. Undefined if there are none. */
+export function allNotes({ notes, statistics }: Tested): readonly string[] | undefined {
+  return statistics === undefined ? notes : [...(notes ?? []), ...statistics];
+}
+
+export const noteLines = (campaign: Tested): string[] =>
+  groupNotes(allNotes(campaign)).routine.map((text) => `note: ${visible(text)}`);
 
 /** A list of lines for each kind of gap. A report that is short of space cuts each list, so that no kind hides another. */
 export function gapLists({ coverage, notes }: Tested): string[][] {

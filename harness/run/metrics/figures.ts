@@ -1,13 +1,14 @@
 /** Measures runs in virtual time, and checks the results against a scenario's limits. */
 
 import { type Checker, valid } from "../../check/checkers/checker.ts";
-import { isBound, limitName } from "../../scenario/index.ts";
+import type { Disruption, Resumption } from "../../check/disruptions.ts";
+import { isBound, isCount, limitName } from "../../scenario/index.ts";
 import { formatUs } from "../../text/units.ts";
 import type { FigureName, Limit } from "../../worlds/scenario.ts";
 import { Histogram, type HistogramData } from "./histogram.ts";
 
 /** One run's values of each figure, in microseconds (messages: a number). A figure may have none, one or many. */
-export type Figures = Readonly<Record<Exclude<FigureName, "staleness" | "blocked">, readonly number[]>> & {
+export type Figures = Readonly<Record<"failover" | "unavailable" | "latency" | "messages", readonly number[]>> & {
   /** Only where the check bounded-staleness measured it. */
   readonly staleness?: readonly number[];
   /** Only for a simulated app with `old`. */
@@ -80,6 +81,32 @@ function unavailable(operations: readonly TimedOperation[], endUs: number): numb
   return longest;
 }
 
+/** The value of `writes-resume` if writes never resumed. It exceeds every limit, and unlike Infinity it survives JSON. */
+export const neverUs = Number.MAX_SAFE_INTEGER;
+
+/** One value of a figure. `row`: the label of the standard disruption that has it. */
+interface Measurement {
+  readonly figure: FigureName;
+  readonly value: number;
+  readonly row?: string;
+}
+
+/** The values of `writes-resume` and `lost-writes`. A row that was not tested has none, and losses count only if there was something to lose. */
+export function disruptionFigures(rows: readonly Disruption[]): Measurement[] {
+  const measurements: Measurement[] = [];
+  for (const { label: row, resumption, writes } of rows) {
+    if (resumption.kind === "untested") continue;
+    measurements.push({ figure: "writes-resume", value: downtimeUs(resumption), row });
+    if (writes !== undefined && writes.acknowledged > 0) measurements.push({ figure: "lost-writes", value: writes.lost, row });
+  }
+  return measurements;
+}
+
+function downtimeUs(resumption: Exclude<Resumption, { kind: "untested" }>): number {
+  if (resumption.kind === "uninterrupted") return 0;
+  return resumption.kind === "never" ? neverUs : resumption.afterUs;
+}
+
 /** How many distinct values of a figure are kept exactly. With more, quantiles are accurate to one part in 128. */
 const maxExact = 20_000;
 /** Messages for each response have fractions. */
@@ -140,6 +167,8 @@ interface ValuesData {
 interface Worst {
   readonly value: number;
   readonly seed: number;
+  /** See `Measurement`. */
+  readonly row?: string | undefined;
 }
 
 /** The limited figures of some runs as plain data. */
@@ -163,7 +192,7 @@ export class FigureTotals {
     for (const { figure } of limits) this.values.set(figure, new Values());
   }
 
-  add(seed: number, figures: Figures): void {
+  add(seed: number, figures: Partial<Record<FigureName, readonly number[]>>): void {
     for (const [figure, all] of this.values) {
       for (const value of figures[figure] ?? []) {
         all.add(value);
@@ -174,6 +203,15 @@ export class FigureTotals {
     for (const value of figures.blocked ?? []) this.consider("blocked", { value, seed });
     for (const [i, { figure, most }] of this.limits.entries())
       for (const value of figures[figure] ?? []) if (value > most) this.above[i]!++;
+  }
+
+  addDisruptions(seed: number, rows: readonly Disruption[]): void {
+    for (const { figure, value, row } of disruptionFigures(rows)) {
+      if (!this.values.has(figure)) continue;
+      // Of equal values the first is kept, so the worst has its row.
+      this.consider(figure, { value, seed, row });
+      this.add(seed, { [figure]: [value] });
+    }
   }
 
   merge({ values, worst, above }: FiguresData): void {
@@ -191,10 +229,10 @@ export class FigureTotals {
   }
 
   /** Of several that are equally bad, the lowest seed's. */
-  private consider(figure: FigureName, { value, seed }: Worst): void {
+  private consider(figure: FigureName, one: Worst): void {
+    const { value, seed } = one;
     const worst = this.worst.get(figure);
-    if (worst === undefined || value > worst.value || (value === worst.value && seed < worst.seed))
-      this.worst.set(figure, { value, seed });
+    if (worst === undefined || value > worst.value || (value === worst.value && seed < worst.seed)) this.worst.set(figure, one);
   }
 
   /** By the limit's name: what it came to. A figure without any value has none. Staleness needs no limit, as it is asked for by its check. */
@@ -206,18 +244,22 @@ export class FigureTotals {
 
   /** A sentence about the first limit that was exceeded. */
   exceeded(): string | undefined {
-    for (const [i, limit] of this.limits.entries()) {
-      if (isBound(limit)) continue;
-      const { figure, quantile } = limit;
+    return this.excesses()[0];
+  }
+
+  /** A sentence for each limit that was exceeded. */
+  excesses(): string[] {
+    return this.limits.flatMap((limit, i) => {
+      if (isBound(limit)) return [];
+      const { figure, quantile, most } = limit;
       const { count } = this.values.get(figure)!;
       const within = quantile === "max" ? count : Math.ceil((count * Number(quantile.slice(1))) / 100);
-      if (count - this.above[i]! >= within) continue;
-      const worst = this.worst.get(figure)!;
-      const peak =
-        quantile === "max" ? `at seed ${worst.seed}` : `the worst was ${amount(figure, worst.value)}, at seed ${worst.seed}`;
-      return `${limitName(limit)} was ${amount(figure, this.value(limit)!)} (of ${count} values; ${peak}), and the limit is ${amount(figure, limit.most)}`;
-    }
-    return undefined;
+      if (count - this.above[i]! >= within) return [];
+      const { value, seed, row } = this.worst.get(figure)!;
+      const peak = quantile === "max" ? `at seed ${seed}` : `the worst was ${amount(figure, value)}, at seed ${seed}`;
+      const where = row === undefined ? `(of ${count} values; ${peak})` : `in the row "${row}" (seed ${seed})`;
+      return `${limitName(limit)} was ${amount(figure, this.value(limit)!)} ${where}, and the limit is ${amount(figure, most)}`;
+    });
   }
 
   private value({ figure, quantile }: Limit): number | undefined {
@@ -238,7 +280,8 @@ export const limits: Checker<FigureTotals> = {
   },
 };
 
-/** "1.2s"; messages are a number. */
+/** "1.2s", "never", or a count. */
 export function amount(figure: FigureName, value: number): string {
-  return figure === "messages" ? String(Math.round(value * 10) / 10) : formatUs(value);
+  if (isCount(figure)) return String(Math.round(value * 10) / 10);
+  return value === neverUs ? "never" : formatUs(value);
 }

@@ -46,6 +46,8 @@ export interface CampaignMetrics {
   readonly delaySites?: DelaySiteCounts;
   /** See `search` of Run. */
   readonly search?: SearchFigures;
+  /** The longest time for which a run has watched its servers after a restart. Absent if none has. */
+  readonly longestWatchUs?: number;
   /** Present for Linux servers, and only for them: how often each declared fact occurred. */
   readonly facts?: ServerActivity["facts"];
   /** How often each maintenance operation of Linux servers was sent and did not succeed. Absent if none failed. */
@@ -154,6 +156,7 @@ export interface MetricsData {
   readonly membership?: ChangeTotals;
   readonly delaySites?: DelaySitesData;
   readonly servers?: ServerTotalsData;
+  readonly longestWatchUs?: number;
   readonly search?: SearchFigures;
 }
 
@@ -182,6 +185,7 @@ export class MetricsTotals {
   private readonly stableLatency = new Histogram();
   private membership: ChangeTotals | undefined;
   private delaySites: DelaySiteTotals | undefined;
+  private longestWatchUs = 0;
   /** Only for Linux servers. */
   servers: ServerTotals | undefined;
   search: SearchFigures | undefined;
@@ -191,6 +195,7 @@ export class MetricsTotals {
     if (activity !== undefined) {
       this.servers ??= new ServerTotals();
       this.servers.add(activity, verdict === "valid");
+      this.longestWatchUs = Math.max(this.longestWatchUs, activity.watchedUs ?? 0);
     }
     if (delaySites !== undefined) this.addDelaySites(delaySites);
     if (membership !== undefined)
@@ -225,6 +230,7 @@ export class MetricsTotals {
   }
 
   merge({ post, traffic, membership, delaySites, servers, search, ...all }: MetricsData): void {
+    this.longestWatchUs = Math.max(this.longestWatchUs, all.longestWatchUs ?? 0);
     if (search !== undefined) this.search = addSearches(this.search, search);
     if (servers !== undefined) {
       this.servers ??= new ServerTotals();
@@ -250,6 +256,7 @@ export class MetricsTotals {
       ...(this.traffic && { traffic: { ...this.traffic, stableLatency: this.stableLatency.data() } }),
       ...(this.delaySites && { delaySites: this.delaySites.data() }),
       ...(this.search && { search: this.search }),
+      ...(this.longestWatchUs > 0 && { longestWatchUs: this.longestWatchUs }),
       ...(this.servers && { servers: this.servers.data() }),
       ...(this.membership && { membership: this.membership }),
     };
@@ -265,6 +272,7 @@ export class MetricsTotals {
       ...(this.traffic && { traffic: { ...this.traffic, stableLatency: this.stableLatency.quantiles() } }),
       ...(this.delaySites && { delaySites: this.delaySites.counts() }),
       ...this.servers?.counts(),
+      ...(this.longestWatchUs > 0 && { longestWatchUs: this.longestWatchUs }),
       ...(this.search && { search: this.search }),
       ...(this.membership && { membership: this.membership }),
     };

@@ -7,7 +7,7 @@ import { countOf } from "../../text/count.ts";
 import { formatRange, formatShare, formatUs } from "../../text/units.ts";
 import type { FaultItem, Limit, MomentRange, RangeUs, Scenario } from "../../worlds/scenario.ts";
 import { type Catalogue, faultOf, protocolOf, workloadOf } from "../catalogue.ts";
-import { limitName } from "../values/limits.ts";
+import { isCount, limitName } from "../values/limits.ts";
 
 export function why(scenario: Scenario, catalogue: Catalogue): string {
   return [
@@ -204,7 +204,7 @@ function describeRequirements({ require, reach, faults, limits }: Scenario): str
 }
 
 function describeLimit(limit: Limit): string {
-  return `${limitName(limit)} ${limit.figure === "messages" ? String(limit.most) : formatUs(limit.most)}`;
+  return `${limitName(limit)} ${isCount(limit.figure) ? String(limit.most) : formatUs(limit.most)}`;
 }
 
 function describeRange(range: RangeUs): string {

@@ -1,4 +1,4 @@
-/** Limits on what the runs cost: latency, failover time, unavailability, messages and staleness, in virtual time. */
+/** Limits on what the runs cost: latency, failover time, unavailability, messages, staleness and lost writes. Times are virtual. */
 
 import { z } from "zod";
 import { boundedStaleness } from "../../check/checkers/weak.ts";
@@ -16,15 +16,20 @@ const figureDocs: Readonly<Record<FigureName, string>> = {
   messages: "Messages of a run per response",
   staleness: "The staleness of the reads of a run, as measured by the check bounded-staleness",
   blocked: "The longest time in a run that a statement waited for a lock of a migration",
+  "writes-resume": "The longest time without successful writes during a standard disruption of Linux servers",
+  "lost-writes": "The number of acknowledged writes that a standard disruption of Linux servers loses",
 };
 
 const quantiles = { p50: "half of the values", p95: "95% of the values", p99: "99% of the values", max: "every value" } as const;
 const many = z.number({ error: "expected a number such as 40" }).positive({ error: "expected a number above 0" });
+const whole = z.int({ error: "expected a whole number such as 0" }).nonnegative({ error: "expected 0 or more" });
 
 const shape = Object.fromEntries(
   (Object.keys(figureDocs) as FigureName[]).flatMap((figure) => {
-    const max = figure === "messages" ? many : duration;
+    const max = figure === "messages" ? many : figure === "lost-writes" ? whole : duration;
     const one = (key: string, share: string) => [key, doc(max, `${figureDocs[figure]}: the limit for ${share}.`).optional()];
+    // A few rows have no quantiles.
+    if (isOfDisruptions({ figure })) return [one(figure, quantiles.max)];
     const quantile = Object.entries(quantiles).map(([name, share]) => one(`${figure}.${name}`, share));
     return [one(figure, quantiles.max), ...quantile];
   }),
@@ -32,7 +37,7 @@ const shape = Object.fromEntries(
 
 export const limits = doc(
   z.strictObject(shape),
-  "Upper limits on latency, failover time, unavailability, messages and staleness, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value.",
+  "Upper limits on latency, failover time, unavailability, messages and staleness, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value. For Linux servers, writes-resume and lost-writes bound each row of the table of standard disruptions.",
   { "failover.p95": "2s", unavailable: "3s", messages: 40 },
 );
 
@@ -56,6 +61,16 @@ export function compileLimits(
 /** A checker judges this limit in each single run, so a run that exceeds it is shrunk, and its counterexample keeps the limit. */
 export function isBound({ figure, quantile }: Limit): boolean {
   return figure === "staleness" && quantile === "max";
+}
+
+/** Whether it bounds a column of the table of standard disruptions. */
+export function isOfDisruptions({ figure }: { readonly figure: string }): boolean {
+  return figure === "writes-resume" || figure === "lost-writes";
+}
+
+/** Whether its values are counts. Those of the other figures are durations in µs. */
+export function isCount(figure: FigureName): boolean {
+  return figure === "messages" || figure === "lost-writes";
 }
 
 /** "failover.p95", or "messages" where no value may exceed it. */

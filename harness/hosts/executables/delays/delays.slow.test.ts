@@ -99,7 +99,10 @@ describe("delays at system calls", () => {
     expect(read(counterexampleIn(said))).toMatch(/lines:[\s[-]*python3 (before|after) \w+/);
     expect((await replay(counterexampleIn(said))).said).toContain("the digest matches");
     define(role("fixed"), "faults: [tolerated]");
-    expect(await search(15)).toMatchObject({ status: 0, said: expect.stringMatching(/threads were delayed at [1-9]/) });
+    expect(await search(15, "--verbose")).toMatchObject({
+      status: 0,
+      said: expect.stringMatching(/threads were delayed at [1-9]/),
+    });
   });
 
   it.skipIf(!canRun("java", "javac"))("let a thread of the JVM lag behind the others", async () => {

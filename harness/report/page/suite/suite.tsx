@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { OtherReport, SuitePage, SuiteRow } from "../../html/model.ts";
 import { count } from "../../words/text.ts";
+import { DisruptionsSection } from "../disruptions.tsx";
 import { CoverageSection } from "./coverage.tsx";
 import { SuiteRows } from "./suite-rows.tsx";
 
@@ -76,6 +77,9 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
           {rows.length} of {scenarios.length}
         </span>
       </div>
+      {rows.map(({ row }) => (
+        <DisruptionsSection key={row.name} title={row.name} table={row.disruptions} servers={row.servers} hasSeeds />
+      ))}
       {groups.map(([protocol, own]) => (
         <SuiteRows key={protocol} protocol={protocol} rows={own} />
       ))}

@@ -1,0 +1,100 @@
+/** The rules on whether the goals, alerts, checks and limits of a scenario have seen anything. */
+
+import { unprovenSentence } from "../../alerts/monitoring/scores.ts";
+import { exitStatus as exitStatusChecker } from "../../check/checkers/exit-status.ts";
+import { isPromised, type Prepared } from "../../run/prepared.ts";
+import { isOfDisruptions, limitName } from "../../scenario/index.ts";
+import { countOf } from "../../text/count.ts";
+import { Secrets } from "../../text/secrets.ts";
+import { closest } from "../../text/suggest.ts";
+import { checkersOf } from "../../workloads/checkers.ts";
+import { holdsBySilence } from "../never.ts";
+import { limitsWithoutValue } from "../tested.ts";
+import type { CampaignTotals } from "../totals.ts";
+import type { Rule } from "./rule.ts";
+
+export const missedGoals: Rule = ({ scenario, world }, totals) => {
+  // The message of an assertion is counted with its secrets masked, and those may be common words such as "postgres".
+  const secrets = new Secrets(world.secrets ?? []);
+  const missed = scenario.reach.filter((goal) => !totals.goals.get(goal) && !totals.goals.get(secrets.mask(goal)));
+  if (missed.length === 0) return undefined;
+  const goals = `${missed.length === 1 ? "goal" : "goals"} ${missed.map((goal) => `"${goal}"`).join(" and ")}`;
+  const near = closest(missed[0]!, Object.keys(totals.metrics.metrics().assertions ?? {}));
+  const hint = near === undefined || near === missed[0] ? "" : `; did you mean "${near}"?`;
+  const reason = `${countOf(totals.runs, "run")} never reached the ${goals}, which the scenario lists under "reach"${hint}`;
+  return scenario.regression === true ? { code: "stale", reason: `stale: ${reason}` } : { code: "goal-not-reached", reason };
+};
+
+export const unprovenAlerts: Rule = ({ scenario }, { alerts }) => {
+  const reason = unprovenSentence(alerts, scenario.observe);
+  return reason === undefined ? undefined : { code: "alert-unproven", reason };
+};
+
+export const silentChecks: Rule = (prepared, totals) => {
+  const reason = uncheckedOf(prepared, totals);
+  return reason === undefined ? undefined : { code: "nothing-checked", reason };
+};
+
+/** A limit on the standard disruptions has no value. Scenarios with other such limits have always passed, so those only get a note. */
+export const unmeasuredLimits: Rule = ({ scenario }, totals) => {
+  const [limit] = limitsWithoutValue(scenario, totals).filter(isOfDisruptions);
+  if (limit === undefined) return undefined;
+  return { code: "nothing-checked", reason: `the limit ${limitName(limit)} has no value, because ${whyUnmeasured(totals)}` };
+};
+
+function whyUnmeasured({ metrics }: CampaignTotals): string {
+  const rows = (metrics.search?.disruptions ?? []).filter(({ seed }) => seed !== undefined);
+  if (rows.length === 0)
+    return "no run had a standard disruption; they are in the first seeds of the default strategy, so run without --seed and --strategy";
+  if (rows.every(({ resumption }) => resumption.kind === "untested"))
+    return "no standard disruption could be tested; remove the cause that their table gives, or the limit";
+  return "no lost writes could be counted; use a workload that reads all its writes at the end, such as `records`, or remove the limit";
+}
+
+const noChecks = (workload: string): string =>
+  `there is no invariant to check, and the workload ${workload} has no model to judge histories by`;
+
+/** A warning that nothing judges the responses. The scenario of a protocol will end as `nothing-checked`, while that of an app can pass. */
+export function uncheckedWarning({ scenario, protocol, world, invariants, checkers, workload }: Prepared): string | undefined {
+  const isSearch = scenario.expect.kind === "valid" && scenario.explicit === undefined && scenario.regression !== true;
+  // All Linux servers get the check of the exit status, in case they are programs that end.
+  const chosen = checkers.filter((checker) => checker !== exitStatusChecker || workload.runsToEnd === true);
+  // The invariants that come with a hosted system, such as `starts`, judge no response.
+  const judging = invariants.filter((invariant) => !world.policy.hasProcesses || !protocol.invariants.includes(invariant));
+  if (!isSearch || judging.length + chosen.length + scenario.limits.length > 0) return undefined;
+  const consequence = "so only an error or a missing response can fail a run";
+  const omitted = checkersOf(workload).find(({ onRequest }) => onRequest !== true);
+  if (omitted !== undefined) return `no check judges the responses, ${consequence}. Add ${omitted.name} to \`check\``;
+  const advice = world.policy.hasProcesses
+    ? "Use a workload with a model, or add `invariants`"
+    : "Add `invariants`; --suggest proposes some";
+  return `${noChecks(workload.name)}, ${consequence}. ${advice}`;
+}
+
+/** That nothing was checked, or that a check which the scenario names observed nothing. */
+function uncheckedOf(prepared: Prepared, totals: CampaignTotals): string | undefined {
+  const { scenario, invariants, checkers, workload } = prepared;
+  const unmet = checkers.find(({ name, needs }) => needs !== undefined && totals.silent.some(({ check }) => check === name));
+  if (unmet !== undefined)
+    return `the check "${unmet.name}" needs ${unmet.needs!.what}, and there was none in ${countOf(totals.runs, "run")}; ${unmet.needs!.otherwise ?? "a system that stores nothing would pass"}`;
+  const facts = [...totals.facts].sort();
+  const silent = totals.silent.filter((check) => !holdsBySilence(prepared, check, facts));
+  const named = silent.filter(({ check }) => isPromised(scenario, check) || scenario.check.includes(check));
+  const [first] = named.length > 0 ? named : silent;
+  const nothing = checkers.length === 0 && scenario.limits.length === 0 && silent.length === invariants.length;
+  if (named.length === 0 && !nothing) return undefined;
+  const runs = countOf(totals.runs, "run");
+  if (first === undefined) return `nothing was checked in ${runs}: ${noChecks(workload.name)}`;
+  const { check, waitsFor } = first;
+  const waits = waitsFor.length === 0 ? "responses to clients" : waitsFor.map((name) => `"${name}"`).join(", ");
+  const near = waitsFor.flatMap((name) => closest(name, facts) ?? []);
+  const stated =
+    facts.length === 0
+      ? "the nodes recorded no facts"
+      : near.length > 0
+        ? `did you mean "${near[0]}"? The nodes recorded ${facts.join(", ")}`
+        : `the nodes recorded ${facts.join(", ")}`;
+  const never = near.length > 0 ? "" : "; if a correct system may never do that, give the invariant `never: true`";
+  const others = silent.length > 1 && named.length === 0 ? `, and neither did the other ${silent.length - 1}` : "";
+  return `the check "${check}" observed nothing in ${runs}${others}: it waits for ${waits}; ${stated}${never}`;
+}

@@ -1,0 +1,102 @@
+/** The rules of a campaign's verdict. All are evaluated, the worst finding decides, and the others become notes. */
+
+import type { Prepared } from "../../run/prepared.ts";
+import { notTested, warning } from "../../text/notes.ts";
+import type { Campaign } from "../campaign.ts";
+import type { CampaignTotals } from "../totals.ts";
+import { missedGoals, silentChecks, unmeasuredLimits, unprovenAlerts } from "./checks.ts";
+import { excludedCrashes, ineffectiveFault, ineffectiveTolerated, missingProfile, refusedChanges } from "./faults.ts";
+import { missingWorkload, tooFewExercised, tooFewResponses, tooFewSuccesses, untestedUpgrade } from "./operations.ts";
+import {
+  brokenSetUp,
+  exceededLimit,
+  expectedViolation,
+  furtherExceededLimits,
+  interruption,
+  missingViolation,
+  searchCutShort,
+  unexpectedViolation,
+  unjudgedPair,
+  unjudgedRuns,
+  unrepeatedFinding,
+} from "./outcomes.ts";
+import type { Ending, Finding, Rule } from "./rule.ts";
+
+interface Entry {
+  readonly rule: Rule;
+  readonly verdict: Campaign["verdict"];
+  /** Makes a note of its reason, if a worse finding decides. Absent if reports show the finding anyway. */
+  readonly asNote?: (reason: string) => string;
+  /** The rules that have nothing to add to its finding, because they would report the same or its consequences. */
+  readonly explains?: readonly Rule[];
+}
+
+/** An explicit plan or a regression only has to repeat its runs. */
+function inSearches(rule: Rule): Rule {
+  return (prepared, totals, ending) => {
+    const { explicit, regression } = prepared.scenario;
+    return explicit === undefined && regression !== true ? rule(prepared, totals, ending) : undefined;
+  };
+}
+
+const successes = inSearches(tooFewSuccesses);
+const upgrade = inSearches(untestedUpgrade);
+const checks = inSearches(silentChecks);
+
+/** Why runs without a violation prove too little. */
+const shortfalls: readonly Omit<Entry, "verdict">[] = [
+  { rule: missingWorkload, explains: [tooFewResponses, unprovenAlerts, upgrade, checks, unmeasuredLimits] },
+  { rule: tooFewResponses, asNote: warning, explains: [successes] },
+  { rule: tooFewExercised, asNote: warning },
+  { rule: missedGoals, asNote: notTested },
+  { rule: unprovenAlerts, asNote: warning },
+  { rule: inSearches(missingProfile), asNote: notTested },
+  { rule: successes, asNote: warning, explains: [upgrade, checks] },
+  { rule: upgrade, asNote: notTested },
+  { rule: checks, asNote: notTested },
+  { rule: inSearches(excludedCrashes), asNote: notTested },
+  { rule: inSearches(ineffectiveTolerated), asNote: notTested },
+  // The notes on membership have these counts.
+  { rule: inSearches(refusedChanges) },
+  { rule: inSearches(ineffectiveFault), asNote: notTested },
+  { rule: unmeasuredLimits, asNote: notTested },
+];
+
+/** Runs that failed, had no verdict or were never made would have added to the evidence, so its gaps mean nothing. */
+const gaps = shortfalls.map(({ rule }) => rule);
+const ofSearch = [unrepeatedFinding, unjudgedPair];
+
+/** The worst comes first. */
+const entries: readonly Entry[] = [
+  { rule: unexpectedViolation, verdict: "violation", explains: [...ofSearch, ...gaps] },
+  { rule: expectedViolation, verdict: "as expected", explains: [...ofSearch, ...gaps] },
+  { rule: brokenSetUp, verdict: "unknown", explains: [exceededLimit, furtherExceededLimits, unjudgedRuns, ...ofSearch, ...gaps] },
+  { rule: interruption, verdict: "interrupted", explains: [...ofSearch, ...gaps] },
+  { rule: searchCutShort, verdict: "inconclusive", explains: [...ofSearch, ...gaps] },
+  { rule: missingViolation, verdict: "not found", explains: [...ofSearch, ...gaps] },
+  { rule: exceededLimit, verdict: "violation", asNote: warning },
+  { rule: furtherExceededLimits, verdict: "violation", asNote: warning },
+  { rule: unjudgedRuns, verdict: "unknown", asNote: warning, explains: gaps },
+  { rule: unrepeatedFinding, verdict: "unknown", asNote: warning, explains: gaps },
+  { rule: unjudgedPair, verdict: "unknown", asNote: warning, explains: gaps },
+  ...shortfalls.map((entry): Entry => ({ ...entry, verdict: "inconclusive" })),
+];
+
+export interface Judgement extends Finding {
+  readonly verdict: Campaign["verdict"];
+  /** The other findings. */
+  readonly notes: readonly string[];
+}
+
+/** Undefined if no rule has a finding, so that the campaign passes. */
+export function applyRules(prepared: Prepared, totals: CampaignTotals, ending: Ending): Judgement | undefined {
+  const found = entries.flatMap((entry) => {
+    const finding = entry.rule(prepared, totals, ending);
+    return finding === undefined ? [] : [{ ...entry, finding }];
+  });
+  const [worst, ...others] = found;
+  if (worst === undefined) return undefined;
+  const explained = new Set(found.flatMap(({ explains = [] }) => explains));
+  const notes = others.flatMap(({ rule, asNote, finding }) => (explained.has(rule) ? [] : (asNote?.(finding.reason) ?? [])));
+  return { ...worst.finding, verdict: worst.verdict, notes: worst.verdict === "as expected" ? [] : notes };
+}

@@ -1,0 +1,85 @@
+/** The rules on what the runs have found, and on runs that are missing or have no verdict. */
+
+import { limits } from "../../run/metrics/figures.ts";
+import type { Run } from "../../run/run.ts";
+import { countOf } from "../../text/count.ts";
+import { codeOf, isExpected } from "../expectation.ts";
+import type { CampaignTotals } from "../totals.ts";
+import type { Rule } from "./rule.ts";
+
+/** The first run with each kind of violation, in the order of their seeds. */
+function failingRuns({ kinds }: CampaignTotals): Run[] {
+  return [...kinds.values()].map((kind) => kind.first).sort((a, b) => a.seed - b.seed);
+}
+
+export const unexpectedViolation: Rule = ({ scenario }, totals) => {
+  const { expect } = scenario;
+  const others = failingRuns(totals).filter((run) => !isExpected(scenario, run.violation!));
+  const run = others.find(({ cutsFirstStart }) => cutsFirstStart !== true) ?? others[0];
+  if (run === undefined) return undefined;
+  const violation = run.violation!;
+  const reason = `seed ${run.seed} violates ${violation.check}: ${violation.sentence}`;
+  if (expect.kind === "valid") return { code: codeOf(violation), reason };
+  return { code: "other-violation", cause: codeOf(violation), reason: `expected a violation of ${expect.check}, but ${reason}` };
+};
+
+export const expectedViolation: Rule = ({ scenario }, totals) => {
+  const run = failingRuns(totals).find(({ violation }) => isExpected(scenario, violation!));
+  if (run === undefined) return undefined;
+  const reason = `${run.violation!.check} is violated, as expected: found at seed ${run.seed}, after ${countOf(totals.runs, "run")}`;
+  return { code: "found-as-expected", reason };
+};
+
+export const brokenSetUp: Rule = (_, { unjudged, runs }) => {
+  if (unjudged?.isBrokenSetUp !== true || runs !== 1) return undefined;
+  return { code: "not-judged", cause: unjudged.code, reason: `stopped after the first run: ${unjudged.sentence}` };
+};
+
+export const interruption: Rule = (_, { runs, kinds }, { interrupted, asked }) => {
+  if (!interrupted || kinds.size > 0) return undefined;
+  const made = asked === undefined ? countOf(runs, "run") : `${runs} of ${asked} runs`;
+  return { code: "interrupted", reason: `interrupted after ${made}, without a violation until then` };
+};
+
+export const searchCutShort: Rule = (_, { coverage }) => {
+  if (coverage?.cutShort !== true || coverage.findings > 0) return undefined;
+  return { code: "search-cut-short", reason: "--time ended the search before it was complete, with no finding so far" };
+};
+
+export const missingViolation: Rule = ({ scenario: { expect } }, { runs, kinds }) => {
+  if (expect.kind !== "violation" || kinds.size > 0) return undefined;
+  const reason = `expected a violation of ${expect.check} within ${expect.within} runs, but ${countOf(runs, "run")} found none`;
+  return { code: "violation-not-found", reason };
+};
+
+export const exceededLimit: Rule = ({ scenario }, { figures }) => {
+  if (scenario.expect.kind !== "valid") return undefined;
+  const finding = limits.judge(figures);
+  return finding.verdict === "invalid" ? { code: "limit-exceeded", reason: finding.violation.sentence } : undefined;
+};
+
+/** The reason of `exceededLimit` names only the first limit. */
+export const furtherExceededLimits: Rule = ({ scenario }, { figures }) => {
+  const further = scenario.expect.kind === "valid" ? figures.excesses().slice(1) : [];
+  return further.length === 0 ? undefined : { code: "limit-exceeded", reason: `also exceeded: ${further.join("; ")}` };
+};
+
+export const unjudgedRuns: Rule = (_, { counts, runs, unjudged }) => {
+  if (unjudged === undefined) return undefined;
+  const reason = `${counts.unknown} of ${runs} runs could not be judged; the first is seed ${unjudged.seed}: ${unjudged.sentence}`;
+  return { code: "not-judged", cause: unjudged.code, reason };
+};
+
+export const unrepeatedFinding: Rule = ({ scenario }, { coverage, runs, kinds }) => {
+  if (coverage === undefined || coverage.findings === 0 || kinds.size > 0 || scenario.mutation !== undefined) return undefined;
+  const pair = coverage.pairs.find(({ status }) => status === "failed");
+  const reason = `the search found a failure${pair === undefined ? "" : ` of ${pair.first}`} that ${countOf(runs, "run")} did not show again; a network with less latency may show it`;
+  return { code: "not-judged", reason };
+};
+
+export const unjudgedPair: Rule = (_, { coverage }) => {
+  const pair = coverage?.pairs.find(({ status }) => status === "unknown");
+  if (pair === undefined) return undefined;
+  const reason = `${pair.first} with ${pair.second} could not be judged: ${pair.reason}`;
+  return { code: "not-judged", cause: "differs-from-itself", reason };
+};

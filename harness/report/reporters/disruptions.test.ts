@@ -1,0 +1,127 @@
+/** The table of standard disruptions in each form of the report. */
+
+import { describe, expect, it } from "vitest";
+import type { Campaign, Suite } from "../../campaign/campaign.ts";
+import { rowWith, searchWith } from "../../campaign/testing/store.ts";
+import { disruptionLines } from "../../cli/replay/output.ts";
+import { accepts } from "../../scenario/testing/draft7.ts";
+import { runPage } from "../html/run-page.ts";
+import { suitePage } from "../html/suite-page.ts";
+import { reportedRun } from "../reported-run.ts";
+import { failure, run, scenario, setting, valid, violated } from "../testing/sample.ts";
+import { confidenceLines } from "./confidence.ts";
+import { consoleReporter } from "./console.ts";
+import { markdown } from "./markdown.ts";
+import { summaryReporter } from "./summary.ts";
+import { readSummary, summaryJsonSchema } from "./summary-schema.ts";
+
+const { seed } = failure;
+const disruptions = [
+  rowWith({ seed, writes: { acknowledged: 27, lost: 16 } }),
+  rowWith({ seed, label: "primary is paused", resumption: { kind: "returned", afterUs: 10_420_000, outageUs: 1e7 } }),
+  rowWith({ label: "replica restarts", resumption: { kind: "uninterrupted" }, writes: { acknowledged: 40, lost: 0 } }),
+  rowWith({ label: "rolling restart", resumption: { kind: "resumed", afterUs: 20_000 } }),
+  rowWith({ label: "primary stays down", isInferred: true, resumption: { kind: "never", waitedUs: 6e7 } }),
+  {
+    name: "second-restart",
+    label: "another restarts",
+    servers: [],
+    resumption: { kind: "untested", reason: "writes never resumed" },
+  },
+] as const;
+const redis = { product: "Redis", version: "7.0.15" };
+const byServer = {
+  db1: { role: "primary", ...redis },
+  db2: { role: "replica", ...redis },
+  db3: { role: "replica", ...redis },
+  "<lb>": { role: "proxy", product: "Other" },
+} as const;
+const search = searchWith({ disruptions, statuses: { seed: 1, byServer } });
+
+function suiteOf(campaign: Campaign, figures = search): Suite {
+  const metrics = { ...campaign.metrics, facts: {}, search: figures };
+  return { campaigns: [{ ...campaign, metrics, statistics: ["runs by profile: 3 listed"] }], baseSeed: 1, interrupted: false };
+}
+
+describe("the console", () => {
+  it("begins a pass with the table, and leaves the statistics to --verbose", () => {
+    const text = consoleReporter.render(suiteOf(valid), setting);
+    expect(text.slice(text.indexOf("\n"), text.indexOf("index.html"))).toMatchInlineSnapshot(`
+      "
+
+        disruption           writes resume after              acknowledged writes lost  seed
+        primary is cut off   3.8 s                            16 of 27                  408
+        primary is paused    only after it returned (10.4 s)                            408
+        replica restarts     no interruption                  0 of 40                   1
+        rolling restart      0.1 s                                                      1
+        primary stays down*  never                                                      1
+        another restarts     not tested: writes never resumed
+        * the leader is inferred from the traffic
+        replay    npx seedquake replay scenarios/abd.yaml --seed 408 (or another row's seed)
+        servers   Redis 7.0.15; primary: db1; replicas: db2, db3; proxy: <lb>
+
+        1 note: --verbose, or reports/"
+    `);
+    expect(consoleReporter.render(suiteOf(valid), { ...setting, verbose: true })).toContain("note: runs by profile");
+  });
+
+  it("begins a failure with it too, within the width of a terminal", () => {
+    const lines = consoleReporter.render(suiteOf(violated), { ...setting, width: 80 }).split("\n");
+    expect(lines[2]).toMatch(/^ {2}disruption +writes resume after +writes lost +seed$/);
+    expect(lines.slice(2, 10).filter(({ length }) => length > 80)).toEqual([]);
+  });
+
+  it("has no column of losses and no footnote if no row needs them", () => {
+    const text = consoleReporter.render(suiteOf(valid, searchWith({ disruptions: [rowWith()] })), setting);
+    expect(text).toMatch(/disruption +writes resume after +seed\n +primary is cut off +3\.8 s +1\n +replay .* --seed 1\n/);
+  });
+
+  it("does not count a fault that no run planned as one without effect", () => {
+    const effects = {
+      a: { planned: 1, effective: 1, effects: 1 },
+      b: { planned: 1, effective: 0, effects: 0 },
+      c: { planned: 0, effective: 0, effects: 0 },
+    };
+    const { mutant: _, ...correct } = valid.scenario;
+    const lines = confidenceLines(suiteOf({ ...valid, scenario: correct, effects }), []);
+    expect(lines.join()).toContain("1 of 2 faults had an effect, and no run had the other 1");
+  });
+});
+
+it("summary.md begins with the table, and has a command for each seed", () => {
+  const text = markdown(suiteOf(violated), setting);
+  expect(text.split("\n").find((line) => line.startsWith("|"))).toBe(
+    "| disruption | writes resume after | acknowledged writes lost | seed |",
+  );
+  expect(text).toContain(`| primary is cut off | 3.8 s | 16 of 27 | ${seed} |`);
+  expect(text).toMatch(new RegExp(`--seed ${seed}\\n.* --seed 1\\n`));
+  expect(text).toContain("proxy: &lt;lb>");
+  expect(text).toContain("runs by profile");
+});
+
+it("summary.json has the data, as its schema describes it", () => {
+  const text = summaryReporter.render(suiteOf(valid), setting);
+  expect(accepts(summaryJsonSchema() as Record<string, unknown>, JSON.parse(text))).toBe(true);
+  const [campaign] = readSummary(text, "summary.json").campaigns;
+  expect([campaign!.metrics.search, campaign!.notes]).toEqual([search, ["runs by profile: 3 listed"]]);
+});
+
+it("the page of a suite links the rows whose run has a report", () => {
+  const [row] = suitePage(suiteOf(violated), setting).scenarios;
+  const link = `./${row!.failures[0]!.folder}/report.html`;
+  expect(row!.disruptions!.rows.slice(0, 3).map((one) => one.link)).toEqual([link, link, undefined]);
+});
+
+it("a replay and its page have only the rows of their run", () => {
+  const reported = reportedRun(scenario, { ...run, seed, search });
+  expect(runPage(reported, setting).disruptions?.rows.map(({ label }) => label)).toEqual([
+    "primary is cut off",
+    "primary is paused",
+  ]);
+  expect(disruptionLines(reported, setting)).toEqual([
+    "disruption          writes resume after              acknowledged writes lost",
+    "primary is cut off  3.8 s                            16 of 27",
+    "primary is paused   only after it returned (10.4 s)",
+    "",
+  ]);
+});

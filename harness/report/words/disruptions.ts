@@ -1,0 +1,118 @@
+/** Words the table of standard disruptions and the line on the servers, for all reports. */
+
+import type { Disruption } from "../../check/disruptions.ts";
+import type { SearchFigures } from "../../run/metrics/search.ts";
+import type { Run } from "../../run/run.ts";
+import type { ServerRole } from "../../sim/model/roles.ts";
+import type { Scenario } from "../../worlds/scenario.ts";
+import { replayCommand } from "./names.ts";
+import { visible } from "./text.ts";
+
+export interface DisruptionRow {
+  readonly label: string;
+  /** "3.8 s", "never", "not tested: writes never resumed". */
+  readonly resumption: string;
+  /** "16 of 27". Empty if they were not counted. */
+  readonly lost: string;
+  /** "bad": writes were lost, or never resumed. */
+  readonly result: "good" | "bad" | "untested";
+  readonly seed?: number;
+  /** The command that replays its run. */
+  readonly replay?: string;
+  /** In the page of a suite: the relative link to the report of its run, if that has failed. */
+  readonly link?: string;
+}
+
+/** Plain data, which pages embed. */
+export interface DisruptionTable {
+  /** The heading of `lost` is absent if no row has a count. */
+  readonly head: { readonly label: string; readonly resumption: string; readonly lost?: string };
+  readonly rows: readonly DisruptionRow[];
+  /** Explains the mark of some labels. */
+  readonly footnote?: string;
+}
+
+type Replayed = Pick<Scenario, "file" | "case" | "strategy">;
+
+const mark = "*";
+
+/** Undefined if there are no rows. */
+export function disruptionTable(scenario: Replayed, disruptions: readonly Disruption[] = []): DisruptionTable | undefined {
+  if (disruptions.length === 0) return undefined;
+  const rows = disruptions.map((disruption) => rowOf(scenario, disruption));
+  const hasLosses = rows.some(({ lost }) => lost !== "");
+  return {
+    head: { label: "disruption", resumption: "writes resume after", ...(hasLosses && { lost: "acknowledged writes lost" }) },
+    rows,
+    ...(disruptions.some(({ isInferred }) => isInferred) && { footnote: `${mark} the leader is inferred from the traffic` }),
+  };
+}
+
+/** The table of the disruptions that this run has gone through. */
+export function disruptionsOfRun(
+  scenario: Replayed,
+  { search, seed }: Pick<Run, "search" | "seed">,
+): DisruptionTable | undefined {
+  return disruptionTable(
+    scenario,
+    search?.disruptions?.filter((row) => row.seed === seed),
+  );
+}
+
+function rowOf(scenario: Replayed, disruption: Disruption): DisruptionRow {
+  const { label, seed, isInferred, resumption, writes } = disruption;
+  const isBad = resumption.kind === "never" || (writes?.lost ?? 0) > 0;
+  return {
+    label: `${visible(label)}${isInferred === true ? mark : ""}`,
+    resumption: describeResumption(disruption),
+    lost: writes === undefined ? "" : `${writes.lost} of ${writes.acknowledged}`,
+    result: isBad ? "bad" : resumption.kind === "untested" ? "untested" : "good",
+    ...(seed !== undefined && { seed, replay: replayCommand(scenario.file, seed, scenario.case, scenario.strategy) }),
+  };
+}
+
+function describeResumption({ resumption, servers }: Disruption): string {
+  switch (resumption.kind) {
+    case "uninterrupted":
+      return "no interruption";
+    case "resumed":
+      return inSeconds(resumption.afterUs);
+    case "returned":
+      return `only after ${servers.length > 1 ? "they" : "it"} returned (${inSeconds(resumption.afterUs)})`;
+    case "never":
+      return "never";
+    case "untested":
+      return `not tested: ${visible(resumption.reason)}`;
+  }
+}
+
+/** An interruption is never shown as 0.0 s. */
+function inSeconds(us: number): string {
+  return `${(Math.max(1, Math.round(us / 100_000)) / 10).toFixed(1)} s`;
+}
+
+/** The label of each role for one server and for several, in the order of the line. */
+const roleLabels: Readonly<Record<ServerRole, readonly [string, string]>> = {
+  primary: ["primary", "primaries"],
+  replica: ["replica", "replicas"],
+  peer: ["peer", "peers"],
+  detached: ["detached", "detached"],
+  proxy: ["proxy", "proxies"],
+  none: ["without the data", "without the data"],
+};
+
+/** "Redis 7.0.15; primary: db1; replicas: db2, db3; proxy: lb". Undefined if the servers were not asked. */
+export function describeServers(search: SearchFigures | undefined): string | undefined {
+  const statuses = Object.entries(search?.statuses?.byServer ?? {});
+  if (statuses.length === 0) return undefined;
+  // A proxy only passes on what another server says.
+  const products = statuses.flatMap(([, { role, product, version }]) =>
+    role === "proxy" || product === undefined ? [] : `${product}${version === undefined ? "" : ` ${version}`}`,
+  );
+  const parts = products.length === 0 ? [] : [[...new Set(products)].join(", ")];
+  for (const [role, [one, several]] of Object.entries(roleLabels)) {
+    const names = statuses.flatMap(([name, status]) => (status.role === role ? name : []));
+    if (names.length > 0) parts.push(`${names.length === 1 ? one : several}: ${names.join(", ")}`);
+  }
+  return visible(parts.join("; "));
+}

@@ -1,0 +1,44 @@
+/** Checks that a scenario which limits the standard disruptions also has them. */
+
+import type { Workload } from "../../workloads/workload.ts";
+import type { Scenario } from "../../worlds/scenario.ts";
+import type { World } from "../../worlds/world.ts";
+import type { Report } from "../problems/problems.ts";
+import type { ScenarioFile } from "../schema.ts";
+import { usualStrategy } from "../strategies.ts";
+import { toleratedWord } from "../tolerated.ts";
+import { isOfDisruptions } from "./limits.ts";
+
+/** Whether the file has limits that are about its own load and faults, which the search then must not change. */
+export function limitsOwnLoad({ limits = {} }: ScenarioFile): boolean {
+  return Object.keys(limits).some((figure) => !isOfDisruptions({ figure }));
+}
+
+/** Other limits turn the default strategy off. These need it, because its first seeds have the disruptions. */
+export function strategyForDisruptions(
+  file: ScenarioFile,
+  world: World,
+  workload: Workload,
+  report: Report,
+): Pick<Scenario, "strategy"> {
+  const figures = Object.keys(file.limits ?? {}).filter((figure) => isOfDisruptions({ figure }));
+  for (const figure of figures) {
+    const problem = whyUnmeasurable(figure, file, world, workload);
+    if (problem !== undefined) report(["limits", figure], "check-does-not-apply", problem, "key");
+  }
+  return figures.length === 0 ? {} : { strategy: usualStrategy };
+}
+
+function whyUnmeasurable(figure: string, file: ScenarioFile, world: World, workload: Workload): string | undefined {
+  const needs = "it bounds the standard disruptions, which";
+  if (world.policy.planner !== "profiles" || world.isLive === true)
+    return `${needs} only simulated Linux servers have; remove it${figure === "writes-resume" ? ", or limit `unavailable`" : ""}`;
+  if (file.faults?.includes(toleratedWord) !== true) return `${needs} come with \`${toleratedWord}\`; add that to "faults"`;
+  if (file.strategy !== undefined && file.strategy !== usualStrategy)
+    return `${needs} only the strategy ${usualStrategy} has; remove "strategy", or move this limit to another case`;
+  if (file.strategy === undefined && (limitsOwnLoad(file) || file.observe !== undefined))
+    return `${needs} are left out under other limits or "observe"; move it to another case, or write \`strategy: ${usualStrategy}\` to judge all of them under that search`;
+  if (figure === "lost-writes" && workload.findLostWrites === undefined)
+    return `the workload ${workload.name} cannot count lost writes; use one that can, such as records, or remove it`;
+  return undefined;
+}
