@@ -32,6 +32,6 @@ export function attachClient(app: App, drivers: Readonly<Record<string, unknown>
     ready: app.ready ?? ((asked) => functions().ready(asked)),
     connect: (server, asked) => functions().connect(server, asked),
     operate: app.operate ?? ((op, asked) => functions().operate(op, asked)),
-    status: app.status ?? ((server, asked) => functions().status?.(server, asked)),
+    status: app.status ?? ((server, asked) => functions().status(server, asked)),
   };
 }

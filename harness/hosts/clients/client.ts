@@ -33,7 +33,7 @@ export interface ClientFunctions<Connection = unknown> {
   /** Never retries a write whose outcome is unknown. */
   operate(op: Operation, asked: OperationContext<unknown, Connection>): Promise<unknown>;
   /** It is called a few times a second for each server, so it keeps its connection. It writes nothing. */
-  readonly status?: StatusFunction;
+  readonly status: StatusFunction;
 }
 
 /** What a report says about a client. It contains no password. */

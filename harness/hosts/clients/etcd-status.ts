@@ -74,5 +74,5 @@ export function etcdStatus(target: Target): StatusFunction {
     return { role: "replica", follows, ...details };
   }
 
-  return statusThrough({ greeting: httpGreeting("/version", /"etcdserver"/), open, identify, ask, ping: statusOf }, target);
+  return statusThrough({ greeting: httpGreeting("/version", /"etcdserver"/), open, identify, ask }, target);
 }

@@ -5,37 +5,24 @@
  * It calls the brokers of KafkaJS directly, because its producer and consumer choose servers themselves, and the consumer needs a group.
  */
 
-import type { Broker, BrokerMetadata, Logger, SASLOptions } from "kafkajs";
+import type { Broker } from "kafkajs";
 import { type Asked, NotDone, type Operation, type OperationContext } from "../common/define.ts";
 import type { BuiltInClient, Guarantee, Service, Suggestion, Target } from "./client.ts";
+import {
+  Connections,
+  type Drivers,
+  driverTimeoutMs,
+  type FullBroker,
+  firstPartition,
+  isLocal,
+  type Metadata,
+  topicOf,
+  typeOf,
+} from "./kafka-connections.ts";
+import { kafkaStatus } from "./kafka-status.ts";
 import { readyWhen } from "./primaries.ts";
+import type { Address } from "./routes.ts";
 import { imageName } from "./services.ts";
-
-/** The parts of KafkaJS 2.2.4 that its types do not describe. */
-interface ConnectionPool {
-  readonly pool: readonly {
-    readonly socket?: { destroy(error: Error): void };
-    readonly requestQueue: { readonly pending: readonly unknown[]; scheduleCheckPendingRequests(): void };
-  }[];
-}
-
-interface FullBroker extends Broker {
-  createTopics(request: { readonly topics: readonly object[]; readonly timeout: number }): Promise<unknown>;
-}
-
-interface Drivers {
-  readonly "kafkajs/src/broker/index.js": { readonly default: new (options: object) => FullBroker };
-  readonly "kafkajs/src/network/connectionPool.js": { readonly default: new (options: object) => ConnectionPool };
-  readonly "kafkajs/src/network/socketFactory.js": { readonly default: () => unknown };
-  readonly "kafkajs/src/loggers/index.js": { readonly default: { createLogger(options: object): Logger } };
-}
-
-interface Address {
-  readonly host: string;
-  readonly port: number;
-}
-
-type Metadata = BrokerMetadata & { readonly controllerId?: number; readonly clusterId?: string | null };
 
 interface FetchedRecord {
   readonly offset: string;
@@ -46,8 +33,6 @@ interface FetchedRecord {
 const defaultPort = 9092;
 /** The ports that compose files usually give the listeners for clients. */
 const usualPorts = [9092, 19092, 29092, 9093, 9094, 39092];
-/** The scenario's own timeout comes first, and closes the connection. */
-const driverTimeoutMs = 30_000;
 const maxFetchBytes = 1_048_576;
 
 /**
@@ -57,71 +42,9 @@ const maxFetchBytes = 1_048_576;
  */
 const refusals = ["NOT_ENOUGH_REPLICAS", "TOPIC_AUTHORIZATION_FAILED", "INVALID_REQUIRED_ACKS"];
 
-/** The name of the protocol's error code. */
-function typeOf(error: unknown): string {
-  const { type, errors } = Object(error) as { readonly type?: string; readonly errors?: readonly unknown[] };
-  return type ?? (errors === undefined ? "" : typeOf(errors[0]));
-}
-
 /** Converts the error of a Produce request. */
 export function errorOfProduce(error: unknown): unknown {
   return refusals.includes(typeOf(error)) ? new NotDone(typeOf(error), { cause: error }) : error;
-}
-
-/** Whether an advertised host means the user's computer, and not a broker. */
-const isLocal = (host: string): boolean => /^(|localhost|127\.[\d.]+|0\.0\.0\.0|\[?::1\]?|host\.docker\.internal)$/i.test(host);
-
-/** Opens connections to brokers, and closes all of them when its signal aborts. */
-class Connections {
-  private readonly drivers: Drivers;
-  private readonly target: Target;
-  private readonly signal: AbortSignal;
-  private readonly pools = new Map<Broker, ConnectionPool>();
-
-  constructor(drivers: Drivers, target: Target, signal: AbortSignal) {
-    this.drivers = drivers;
-    this.target = target;
-    this.signal = signal;
-    signal.addEventListener("abort", () => this.closeAll());
-  }
-
-  async open({ host, port }: Address): Promise<FullBroker> {
-    const { drivers, target } = this;
-    this.signal.throwIfAborted();
-    const logger = drivers["kafkajs/src/loggers/index.js"].default.createLogger({ level: 0, logCreator: () => () => {} });
-    const sasl = { mechanism: target.options["sasl"] ?? "plain", username: target.user, password: target.password ?? "" };
-    const connectionPool = new drivers["kafkajs/src/network/connectionPool.js"].default({
-      host,
-      port,
-      logger,
-      clientId: "seedquake",
-      sasl: target.user === undefined ? null : (sasl as SASLOptions),
-      socketFactory: drivers["kafkajs/src/network/socketFactory.js"].default(),
-      connectionTimeout: driverTimeoutMs,
-      requestTimeout: driverTimeoutMs,
-      enforceRequestTimeout: false,
-    });
-    // KafkaJS would look at an empty queue every millisecond, and each look is an event of the simulation.
-    for (const { requestQueue: queue } of connectionPool.pool) {
-      const schedule = queue.scheduleCheckPendingRequests.bind(queue);
-      queue.scheduleCheckPendingRequests = () => (queue.pending.length > 0 ? schedule() : undefined);
-    }
-    const broker = new drivers["kafkajs/src/broker/index.js"].default({ connectionPool, logger, allowAutoTopicCreation: false });
-    this.pools.set(broker, connectionPool);
-    await broker.connect();
-    return broker;
-  }
-
-  /** Unlike `disconnect`, this does not wait for responses. */
-  close(broker: Broker): void {
-    for (const { socket } of this.pools.get(broker)?.pool ?? [])
-      socket?.destroy(new Error("the client has closed the connection"));
-    this.pools.delete(broker);
-  }
-
-  private closeAll(): void {
-    for (const broker of this.pools.keys()) this.close(broker);
-  }
 }
 
 /** The partition, through a connection to the broker that one server takes for its leader. */
@@ -218,9 +141,6 @@ class Cluster {
   }
 }
 
-const firstPartition = ({ topicMetadata }: Metadata) =>
-  topicMetadata[0]?.partitionMetadata.find(({ partitionId }) => partitionId === 0);
-
 /** The first broker that a client in the cluster's network cannot reach at its advertised address. */
 async function findUnreachable(connections: Connections, { brokers }: Metadata): Promise<Address | undefined> {
   for (const broker of brokers) {
@@ -257,8 +177,6 @@ async function wrongListener(connections: Connections, { host, port }: Address, 
   // Another name may belong to a broker that has not started yet.
   return isLocal(advertised.host) ? new LastingError(message) : new Error(message);
 }
-
-const topicOf = ({ path }: Target): string => path ?? "seedquake";
 
 function describeBrokers({ brokers, clusterId }: Metadata): string {
   const ids = brokers.map(({ nodeId }) => nodeId).sort((a, b) => a - b);
@@ -475,6 +393,7 @@ export const kafka: BuiltInClient<Drivers, Partition> = {
       ready: readyWhen({ form: formUnlessHopeless, rejoin: connect }),
       connect: (server, { signal }) => connect(server, signal),
       operate: (op, asked) => perform(op, asked, target.options["acks"] === "1" ? 1 : -1),
+      status: kafkaStatus(drivers, target),
     };
   },
 };

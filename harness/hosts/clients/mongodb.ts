@@ -6,27 +6,20 @@
 import type * as Mongo from "mongodb";
 import { type Asked, NotDone, type Operation, type OperationContext } from "../common/define.ts";
 import type { BuiltInClient, ClientFunctions, Service, Suggestion, Target } from "./client.ts";
+import {
+  type Drivers,
+  databaseOf,
+  type Hello,
+  isJournaled,
+  open,
+  sayHello,
+  serverTimeoutMs,
+  writeConcernOf,
+} from "./mongodb-connections.ts";
+import { mongodbStatus } from "./mongodb-status.ts";
 import { findPrimary, from, readyWhen, scoped, sleep, untilAborted } from "./primaries.ts";
 import { flag, imageName, isTool, portIn, variable } from "./services.ts";
 import { databaseWorkloads, defaultWorkload, perform, type Store, weakerCheck } from "./stores.ts";
-
-interface Drivers {
-  readonly mongodb: Pick<typeof Mongo, "MongoClient">;
-}
-
-/** The response to `isMaster`, which more servers know than `hello`. */
-interface Hello {
-  readonly ismaster?: boolean;
-  readonly secondary?: boolean;
-  readonly arbiterOnly?: boolean;
-  readonly isreplicaset?: boolean;
-  readonly setName?: string;
-  /** "isdbgrid" for mongos. */
-  readonly msg?: string;
-  /** The members that hold data, each as "host:port". */
-  readonly hosts?: readonly string[];
-  readonly passives?: readonly string[];
-}
 
 interface Entry {
   readonly _id: string;
@@ -36,16 +29,10 @@ interface Entry {
 }
 
 const defaultPort = 27_017;
-/** Ends what a server still waits for after its client has given up. */
-const serverTimeoutMs = 5_000;
 const duplicateKey = 11_000;
 const notWritablePrimary = 10_107;
 
-const writeConcernOf = ({ options }: Target): string => options["w"] ?? "majority";
 const readConcernOf = ({ options }: Target): string => options["readConcernLevel"] ?? "linearizable";
-const isJournaled = ({ options }: Target): boolean => options["journal"] !== "false";
-
-const sayHello = (client: Mongo.MongoClient): Promise<Hello> => client.db("admin").command({ isMaster: 1 });
 
 /** Whether an error of a single write outside a transaction proves that it had no effect. */
 export function isRefusal(error: unknown, isRouter: boolean): boolean {
@@ -140,26 +127,7 @@ class MongodbClient {
 
   /** `address`: a server, or "host:port". */
   private async open(address: string, signal: AbortSignal): Promise<Mongo.MongoClient> {
-    signal.throwIfAborted();
-    const { target } = this;
-    const { user, password = "", path, options } = target;
-    const w = writeConcernOf(target);
-    const client = new this.drivers.mongodb.MongoClient(
-      `mongodb://${address.includes(":") ? address : `${address}:${target.portOf(address)}`}`,
-      {
-        directConnection: true,
-        retryWrites: false,
-        retryReads: false,
-        serverSelectionTimeoutMS: 1_000,
-        // Streaming would need two more connections.
-        serverMonitoringMode: "poll",
-        heartbeatFrequencyMS: 60_000,
-        writeConcern: { w: w === "majority" ? w : Number(w), journal: isJournaled(target), wtimeoutMS: serverTimeoutMs },
-        ...(user !== undefined && { auth: { username: user, password }, authSource: options["authSource"] ?? path ?? "admin" }),
-      },
-    );
-    signal.addEventListener("abort", () => void client.close().catch(() => {}));
-    await client.connect();
+    const client = await open(this.drivers, this.target, address, signal);
     this.known.set(client, { server: address, hello: await sayHello(client) });
     return client;
   }
@@ -169,7 +137,7 @@ class MongodbClient {
   }
 
   private entries(client: Mongo.MongoClient): Mongo.Collection<Entry> {
-    return client.db(this.target.path ?? "seedquake").collection<Entry>("seedquake");
+    return client.db(databaseOf(this.target)).collection<Entry>("seedquake");
   }
 
   /** Waits until this many members have it. */
@@ -272,6 +240,7 @@ function create(drivers: Drivers, target: Target): ClientFunctions<Mongo.MongoCl
     ready: readyWhen({ form: (asked) => client.form(asked), rejoin: (server, signal) => client.rejoin(server, signal) }),
     connect: (server, asked) => client.connect(server, asked),
     operate: (op, asked) => client.operate(op, asked),
+    status: mongodbStatus(drivers, target),
   };
 }
 

@@ -3,8 +3,10 @@
 import type * as Mysql from "mysql2/promise";
 import { mysqlDialect } from "../common/sql-lists.ts";
 import type { BuiltInClient, Service, Suggestion, Target } from "./client.ts";
+import { mysqlStatus } from "./mysql-status.ts";
 import { flag, imageName, isTool, portIn, variable } from "./services.ts";
 import { describeReads, isolationOf, type Result, type Row, type SqlServer, sqlFunctions, sqlOptions } from "./sql.ts";
+import { atPort } from "./status.ts";
 import { databaseWorkloads, defaultWorkload, weakerCheck } from "./stores.ts";
 
 interface Drivers {
@@ -35,8 +37,8 @@ async function setting(connection: Mysql.Connection, name: string): Promise<unkn
   return (await optional(connection, `show variables like '${name}'`))?.rows[0]?.["Value"];
 }
 
-async function open(drivers: Drivers, target: Target, host: string, signal: AbortSignal): Promise<Mysql.Connection> {
-  const { user = "root", password = "", path, options } = target;
+async function connect(drivers: Drivers, target: Target, host: string, signal: AbortSignal): Promise<Mysql.Connection> {
+  const { user = "root", password = "", path } = target;
   const connection = await drivers["mysql2/promise"].default.createConnection({
     host,
     port: target.portOf(host),
@@ -51,6 +53,13 @@ async function open(drivers: Drivers, target: Target, host: string, signal: Abor
   signal.addEventListener("abort", () => connection.destroy());
   if (signal.aborted) connection.destroy();
   signal.throwIfAborted();
+  return connection;
+}
+
+/** Opens a connection for operations. */
+async function open(drivers: Drivers, target: Target, host: string, signal: AbortSignal): Promise<Mysql.Connection> {
+  const { options } = target;
+  const connection = await connect(drivers, target, host, signal);
   // The server may never learn that a client behind a partition has given up, and would keep its locks for hours.
   await optional(connection, "set session wait_timeout = 10");
   if ((await setting(connection, "wsrep_on")) === "ON") {
@@ -160,5 +169,12 @@ export const mysql: BuiltInClient<Drivers, Mysql.Connection> = {
     documentedLoss: `MySQL can lose commits in a failover unless replication is synchronous, and in a crash unless innodb_flush_log_at_trx_commit and sync_binlog are 1. ${weakerCheck}`,
   }),
   suggest,
-  create: (drivers, target) => sqlFunctions(serverOf(drivers, target), target),
+  create(drivers, target) {
+    const server = serverOf(drivers, target);
+    const status = mysqlStatus(target, server.prefix, async ({ host, port }, signal) => {
+      const connection = await connect(drivers, atPort(target, port), host, signal);
+      return async (sql) => (await optional(connection, sql))?.rows;
+    });
+    return { ...sqlFunctions(server, target), status };
+  },
 };

@@ -4,7 +4,9 @@ import type * as JetStream from "@nats-io/jetstream";
 import type * as Transport from "@nats-io/transport-node";
 import { type Asked, NotDone, type Operation, type OperationContext } from "../common/define.ts";
 import type { BuiltInClient, Service, Suggestion, Target } from "./client.ts";
+import { natsStatus } from "./nats-status.ts";
 import { readyWhen } from "./primaries.ts";
+import type { Address } from "./routes.ts";
 import { flag, imageName, portIn } from "./services.ts";
 import { setWorkloads } from "./stores.ts";
 
@@ -138,31 +140,40 @@ export function replicasFor(target: Pick<Target, "options">, hosts: number, isCl
 }
 
 /** The connection is closed when `signal` aborts. It neither reconnects, nor learns of other servers. */
-async function open(drivers: Drivers, target: Target, server: string, signal: AbortSignal): Promise<Stream> {
+async function connect(
+  drivers: Drivers,
+  target: Target,
+  { host, port }: Address,
+  signal: AbortSignal,
+  more: Transport.ConnectionOptions = {},
+): Promise<Transport.NatsConnection> {
   signal.throwIfAborted();
   const connecting = drivers["@nats-io/transport-node"].connect({
     ...credentialsOf(target),
-    servers: `${server}:${target.portOf(server)}`,
+    servers: `${host}:${port}`,
     reconnect: false,
     ignoreClusterUpdates: true,
+    ...more,
   });
-  const connection = await new Promise<Transport.NatsConnection>((connected, failed) => {
+  return new Promise<Transport.NatsConnection>((connected, failed) => {
     connecting.then(connected, failed);
     signal.addEventListener("abort", () => {
       connecting.then((late) => late.close()).catch(() => {});
       failed(signal.reason);
     });
   });
+}
+
+const streamOf = ({ path }: Target): string => path ?? "seedquake";
+
+async function open(drivers: Drivers, target: Target, server: string, signal: AbortSignal): Promise<Stream> {
+  const connection = await connect(drivers, target, { host: server, port: target.portOf(server) }, signal);
   if (connection.info?.jetstream !== true) {
     await connection.close();
     throw new Error(`JetStream is not enabled on ${server}; start the server with --jetstream`);
   }
   const options = { checkAPI: false, timeout: driverTimeoutMs };
-  return new Stream(
-    target.path ?? "seedquake",
-    connection,
-    await drivers["@nats-io/jetstream"].jetstreamManager(connection, options),
-  );
+  return new Stream(streamOf(target), connection, await drivers["@nats-io/jetstream"].jetstreamManager(connection, options));
 }
 
 async function perform(op: Operation, { connection: stream, run }: OperationContext<unknown, Stream>): Promise<unknown> {
@@ -276,6 +287,9 @@ export const nats: BuiltInClient<Drivers, Stream> = {
       ready: readyWhen({ form, rejoin }),
       connect: (server, { signal }) => open(drivers, target, server, signal),
       operate: perform,
+      status: natsStatus(target, streamOf(target), (address, signal) =>
+        connect(drivers, target, address, signal, { pingInterval: driverTimeoutMs }),
+      ),
     };
   },
 };

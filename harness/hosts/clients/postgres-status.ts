@@ -134,5 +134,5 @@ export function postgresStatus(target: Target, requested: string, open: OpenQuer
     return status && { ...status, ...product, ...(settings && durabilityOf(settings, requested, status.role)) };
   }
 
-  return statusThrough({ greeting, open, identify, ask, ping: (query) => query("select 1") }, target);
+  return statusThrough({ greeting, open, identify, ask }, target);
 }

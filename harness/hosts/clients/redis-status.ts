@@ -224,7 +224,6 @@ export function redisStatus(driver: Driver, target: Target, servers: Pick<Server
       },
       identify,
       ask: (redis, address, asked) => roles.ask(redis, address, asked),
-      ping: (redis) => redis.ping(),
     },
     target,
   );

@@ -37,12 +37,6 @@ export interface Identifiable<Connection> {
   identify(connection: Connection, asked: StatusContext): Promise<Identity>;
 }
 
-/** How a node is asked. */
-export interface Route {
-  readonly port: number;
-  readonly isProxy: boolean;
-}
-
 /** Another node may have something on that port that never responds. */
 export const otherNodeTimeoutMs = 300;
 
@@ -52,7 +46,15 @@ const maxGreetingBytes = 16_384;
 export const hostIn = (address: string | undefined): string | undefined =>
   address?.replace(/^\w+:\/\/|:\d+\/?$/g, "").replace(/^\[|\]$/g, "");
 
-function speaks({ request, matches }: Greeting, address: Address, signal: AbortSignal): Promise<boolean> {
+/** Whether an address speaks the protocol. `ready` has shown that for those of the connection string. */
+export async function speaks(
+  { request, matches }: Greeting,
+  target: Target,
+  address: Address,
+  { servers, signal }: StatusContext,
+): Promise<boolean> {
+  signal.throwIfAborted();
+  if (servers.includes(address.host) && address.port === target.portOf(address.host)) return true;
   return scoped(signal, (until) => {
     const socket = connect(address.port, address.host);
     until.addEventListener("abort", () => socket.destroy());
@@ -86,38 +88,40 @@ function runsOn(node: string, { hosts = [], clientHost }: Identity, asked: Statu
   return caller === undefined ? undefined : caller === asked.client;
 }
 
-/** Returns undefined for another protocol, and if two nodes lead to one server and nothing shows which of them has it. */
-export async function findRoute<Connection>(
+/**
+ * Decides where the server with this identity is, which has responded on `asked.port` of a node. Returns the port of the node's own server,
+ * or "proxy" if it has none. Undefined if two nodes lead to one server, and nothing shows which of them has it.
+ */
+export async function locate<Connection>(
   protocol: Identifiable<Connection>,
   target: Target,
   server: string,
+  identity: Identity,
   asked: StatusContext,
-): Promise<Route | undefined> {
+): Promise<number | "proxy" | undefined> {
   async function identify(address: Address, signal: AbortSignal): Promise<Identity | undefined> {
-    signal.throwIfAborted();
-    const isKnown = asked.servers.includes(address.host) && address.port === target.portOf(address.host);
-    if (!isKnown && !(await speaks(protocol.greeting, address, signal))) return undefined;
-    return scoped(signal, async (until) => protocol.identify(await protocol.open(address, until), { ...asked, signal: until }));
+    const own = { ...asked, signal };
+    if (!(await speaks(protocol.greeting, target, address, own))) return undefined;
+    return protocol.identify(await protocol.open(address, signal), own);
   }
-  const attempt = (address: Address, signal: AbortSignal) => identify(address, signal).catch(() => undefined);
+  const attempt = (address: Address, signal: AbortSignal) =>
+    scoped(signal, (until) => identify(address, until)).catch(() => undefined);
 
   const { port, signal } = asked;
-  const identity = await identify({ host: server, port }, signal);
-  if (identity === undefined) return undefined;
   const isOwn = runsOn(server, identity, asked);
   const ownPort = identity.port ?? port;
   // A node may have both a proxy and a server. The proxy can lead to another node, now or after a failover.
   if (ownPort !== port) {
     const direct = await attempt({ host: server, port: ownPort }, signal);
-    if (direct !== undefined && runsOn(server, direct, asked) === true) return { port: ownPort, isProxy: false };
+    if (direct !== undefined && runsOn(server, direct, asked) === true) return ownPort;
   }
-  if (isOwn !== undefined || identity.id === undefined) return { port, isProxy: isOwn === false };
+  if (isOwn !== undefined || identity.id === undefined) return isOwn === false ? "proxy" : port;
 
   // A server behind a pooler on its own node sees only the loopback address, also if a proxy is in front of that pooler.
   const others = asked.nodes().filter((node) => node !== server);
   const addresses = others.flatMap((host) => [...new Set([ownPort, port])].map((one) => ({ host, port: one })));
   const found = await Promise.all(addresses.map((address) => attempt(address, AbortSignal.timeout(otherNodeTimeoutMs))));
   const places = found.flatMap((other, i) => (other?.id === identity.id ? [runsOn(addresses[i]!.host, other!, asked)] : []));
-  if (places.includes(true)) return { port, isProxy: true };
-  return places.includes(undefined) ? undefined : { port, isProxy: false };
+  if (places.includes(true)) return "proxy";
+  return places.includes(undefined) ? undefined : port;
 }

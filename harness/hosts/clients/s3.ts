@@ -6,8 +6,10 @@
 import type * as Aws from "@aws-sdk/client-s3";
 import { type Asked, NotDone } from "../common/define.ts";
 import type { BuiltInClient, ClientFunctions, Service, Suggestion, Target } from "./client.ts";
-import { from, readyWhen, sleep } from "./primaries.ts";
+import { from, readyWhen, scoped, sleep } from "./primaries.ts";
+import { s3Status } from "./s3-status.ts";
 import { flag, imageName, portIn, variable } from "./services.ts";
+import { atPort } from "./status.ts";
 import { defaultWorkload, perform, plainWorkloads, type Store, weakerCheck } from "./stores.ts";
 
 interface Drivers {
@@ -97,14 +99,19 @@ class Bucket implements Store {
     return { abortSignal: AbortSignal.any([this.signal]) };
   }
 
-  /** A user may be allowed to use a bucket, but not to create one. */
-  async create(): Promise<void> {
+  async exists(): Promise<boolean> {
     try {
       await this.s3.listObjectsV2({ Bucket: this.name, Prefix: valuesPrefix, MaxKeys: 1 }, this.options);
+      return true;
     } catch (error) {
       if (statusOf(error) !== 404) throw error;
-      await this.s3.createBucket({ Bucket: this.name }, this.options);
+      return false;
     }
+  }
+
+  /** A user may be allowed to use a bucket, but not to create one. */
+  async create(): Promise<void> {
+    if (!(await this.exists())) await this.s3.createBucket({ Bucket: this.name }, this.options);
   }
 
   async insert(record: number): Promise<void> {
@@ -212,6 +219,9 @@ function create(drivers: Drivers, target: Target): ClientFunctions<Aws.S3> {
     ready: readyWhen({ form, rejoin: (server, signal) => bucketOn(server, signal).create() }),
     connect: async (server, { signal }) => open(drivers, target, server, signal),
     operate: (op, { connection, signal, run }) => perform(new Bucket(connection, target, signal, records), op, run!.workload),
+    status: s3Status(target, defaultPort, ({ host, port }, signal) =>
+      scoped(signal, (until) => new Bucket(open(drivers, atPort(target, port), host, until), target, until).exists()),
+    ),
   };
 }
 

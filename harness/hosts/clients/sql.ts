@@ -258,7 +258,7 @@ class SqlClient<Connection extends SqlConnection> {
 export function sqlFunctions<Connection extends SqlConnection>(
   sql: SqlServer<Connection>,
   target: Target,
-): ClientFunctions<Connection> {
+): Omit<ClientFunctions<Connection>, "status"> {
   const client = new SqlClient(sql, target);
   return {
     ready: readyWhen({ form: (asked) => client.form(asked), rejoin: (server, signal) => client.rejoin(server, signal) }),

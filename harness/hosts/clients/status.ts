@@ -2,15 +2,13 @@
 
 import type { ServerStatus, StatusContext } from "../common/define.ts";
 import type { StatusFunction, Target } from "./client.ts";
-import { scoped, untilAborted } from "./primaries.ts";
-import { type Address, findRoute, type Identifiable, type Route } from "./routes.ts";
+import { untilAborted } from "./primaries.ts";
+import { type Address, type Identifiable, locate, speaks } from "./routes.ts";
 
 /** How one protocol asks for a status. */
 export interface StatusProtocol<Connection> extends Identifiable<Connection> {
   /** Returns undefined if the server cannot tell its role. `address` is where the connection leads. */
   ask(connection: Connection, address: Address, asked: StatusContext): Promise<ServerStatus | undefined>;
-  /** Sends a request that a proxy must pass on. */
-  ping(connection: Connection, signal: AbortSignal): Promise<unknown>;
 }
 
 /** The server that responds on one port of a node. */
@@ -18,8 +16,8 @@ class Watched<Connection> {
   private readonly protocol: StatusProtocol<Connection>;
   private readonly target: Target;
   private readonly server: string;
-  /** It is found once, before the faults, because that may need other nodes. */
-  private route: Route | undefined;
+  /** The port of the node's own server. It is found once, before the faults, because that may need other nodes. */
+  private ownPort: number | undefined;
   private kept: { readonly connection: Promise<Connection>; readonly end: AbortController } | undefined;
 
   constructor(protocol: StatusProtocol<Connection>, target: Target, server: string) {
@@ -29,40 +27,50 @@ class Watched<Connection> {
   }
 
   async status(asked: StatusContext): Promise<ServerStatus | undefined> {
-    const { protocol, target, server } = this;
-    this.route ??= await scoped(asked.signal, (signal) => findRoute(protocol, target, server, { ...asked, signal }));
-    if (this.route === undefined) return undefined;
     const wasConnected = this.kept !== undefined;
-    try {
-      return await this.poll(this.route, asked);
-    } catch (error) {
-      // A healthy server may have closed the connection, as Redis does when Sentinel changes its role.
-      if (!wasConnected || asked.signal.aborted) throw error;
-      return this.poll(this.route, asked);
-    }
-  }
-
-  private async poll({ port, isProxy }: Route, asked: StatusContext): Promise<ServerStatus | undefined> {
-    const { protocol } = this;
-    const address = { host: this.server, port };
-    const end = this.kept?.end ?? new AbortController();
-    const kept = this.kept ?? { connection: protocol.open(address, end.signal), end };
-    this.kept = kept;
-    async function ask(connection: Connection): Promise<ServerStatus | undefined> {
-      if (!isProxy) return protocol.ask(connection, address, asked);
-      await protocol.ping(connection, asked.signal);
-      return { role: "proxy" };
-    }
     let status: ServerStatus | undefined;
     try {
-      status = await untilAborted(asked.signal, kept.connection.then(ask));
-      return status;
-    } finally {
-      if (status === undefined) {
-        end.abort();
-        if (this.kept === kept) this.kept = undefined;
-      }
+      status = await untilAborted(asked.signal, this.ask(asked));
+    } catch (error) {
+      this.drop();
+      // A healthy server may have closed the connection, as Redis does when Sentinel changes its role.
+      if (!wasConnected || asked.signal.aborted) throw error;
+      return this.status(asked);
     }
+    // A pooler would reserve a connection to the server for this one.
+    if (status === undefined || status.role === "proxy") this.drop();
+    return status;
+  }
+
+  private async ask(asked: StatusContext): Promise<ServerStatus | undefined> {
+    const { protocol, target, server: host } = this;
+    if (this.ownPort === undefined) {
+      const address = { host, port: asked.port };
+      if (!(await speaks(protocol.greeting, target, address, asked))) return undefined;
+      const identity = await protocol.identify(await this.connect(address, asked.signal), asked);
+      const found = await locate(protocol, target, host, identity, asked);
+      asked.signal.throwIfAborted();
+      if (found === undefined) return undefined;
+      if (found === "proxy") return { role: "proxy" };
+      if (found !== asked.port) this.drop();
+      this.ownPort = found;
+    }
+    const address = { host, port: this.ownPort };
+    return protocol.ask(await this.connect(address, asked.signal), address, asked);
+  }
+
+  private connect(address: Address, signal: AbortSignal): Promise<Connection> {
+    signal.throwIfAborted();
+    if (this.kept === undefined) {
+      const end = new AbortController();
+      this.kept = { connection: this.protocol.open(address, end.signal), end };
+    }
+    return this.kept.connection;
+  }
+
+  private drop(): void {
+    this.kept?.end.abort();
+    this.kept = undefined;
   }
 }
 
