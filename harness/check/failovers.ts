@@ -6,12 +6,15 @@ import type { RoleChange, RoleLog } from "../sim/model/roles.ts";
 /** The changes by which a server became a primary that was none before. One that returns after a restart has not taken over from anyone. */
 export function failoversIn({ changes }: RoleLog): RoleChange[] {
   const primaries = new Set<NodeId>();
+  const responded = new Set<NodeId>();
+  let hasHadPrimary = false;
   const latest = new Map<NodeId, RoleChange>();
   /** By server: the last primary that it has followed. */
   const followed = new Map<NodeId, NodeId>();
   return changes.filter((change) => {
     const { node, role, follows } = change;
-    const isFirst = !latest.has(node);
+    const isFirst = !responded.has(node);
+    if (role !== undefined) responded.add(node);
     latest.set(node, change);
     if (follows !== undefined) followed.set(node, follows);
     if (role === "replica") primaries.delete(node);
@@ -19,6 +22,8 @@ export function failoversIn({ changes }: RoleLog): RoleChange[] {
     for (const other of primaries)
       if (latest.get(other)!.role !== "primary" || other === followed.get(node)) primaries.delete(other);
     primaries.add(node);
-    return !isFirst;
+    const isFailover = hasHadPrimary && !isFirst;
+    hasHadPrimary = true;
+    return isFailover;
   });
 }

@@ -6,6 +6,7 @@ import { Chance } from "./common/chance.ts";
 import type { PlanContext, Transform } from "./common/context.ts";
 import { rotationOf, turnOf } from "./common/rotation.ts";
 import { type AppFacts, factsOf } from "./profiles/app-facts.ts";
+import { disruptionRuns } from "./profiles/disruptions.ts";
 import { Draft } from "./profiles/draft.ts";
 import { profileNames, profiles } from "./profiles/index.ts";
 import { avoidIdleSpares } from "./strategies/membership/idle-spares.ts";
@@ -14,6 +15,7 @@ import { shutDownRemoved } from "./strategies/membership/shut-down.ts";
 /** About how many seeds one rotation has, and how many plans of each profile are built to estimate its work. */
 const rotationLength = 100;
 const sampledPlans = 4;
+const standard = "disruptions";
 
 /**
  * `only`: the profile of every run. If it does not apply, the others are used, and the campaign is inconclusive. `generate` gives the
@@ -24,8 +26,11 @@ export function planByProfiles(context: PlanContext, generate: (seed: number) =>
   let rotation: readonly ProfileName[] | undefined;
   return (plan, chance, seed) => {
     app ??= factsOf(context);
-    rotation ??= rotationFor(context, app, generate, only);
-    const { name, turn } = turnOf(rotation, seed);
+    const standardRuns = applies(standard, app) ? disruptionRuns(context, app).length : 0;
+    const isStandard = only === standard ? standardRuns > 0 : only === undefined && seed >= 1 && seed <= standardRuns;
+    // They take the place of the first seeds of the rotation, and do not shift the others.
+    if (!isStandard) rotation ??= rotationFor(context, app, generate, only);
+    const { name, turn } = turnOf(isStandard ? [standard] : rotation!, seed);
     const draft = new Draft(context, app, plan, { chance, seed, turn });
     profiles[name]!.build(draft);
     const built = avoidIdleSpares(context, draft.finish(), chance);
@@ -41,7 +46,7 @@ export function applies(name: ProfileName, { meets }: AppFacts): boolean {
 
 /** The weights divide the work, so a profile with costly runs gets fewer seeds. Work is counted and not timed, which is the same everywhere. */
 function rotationFor(context: PlanContext, app: AppFacts, generate: (seed: number) => Plan, only?: ProfileName): ProfileName[] {
-  const names = profileNames.filter((name) => applies(name, app));
+  const names = profileNames.filter((name) => profiles[name]!.weight > 0 && applies(name, app));
   if (only !== undefined && names.includes(only)) return [only];
   if (names.length === 1) return names;
   const rates = names.map((name) => weightOf(name, context, app) / workOf(name, context, app, generate));

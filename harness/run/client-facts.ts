@@ -1,6 +1,7 @@
 /** What a reactive search knows of a scenario's clients. */
 
 import type { ClientFacts } from "../planner/reactive/requests.ts";
+import type { Op } from "../workloads/workload.ts";
 import type { Setup, System } from "../worlds/world.ts";
 
 export function clientFactsOf({ scenario, workload, protocol }: Pick<Setup, "scenario" | "workload" | "protocol">): ClientFacts {
@@ -8,9 +9,19 @@ export function clientFactsOf({ scenario, workload, protocol }: Pick<Setup, "sce
   // A workload without a model shows by its final reads which operations only read.
   const lastReads = (workload.checkers ?? []).flatMap((checker) => checker.lastReads?.(settings) ?? []);
   const readKinds = new Set([...lastReads, ...(workload.finalReads?.(settings, 0) ?? [])].map(({ f }) => f));
+  const isRead = (op: Op): boolean => workload.onlyReads?.(op) ?? workload.model?.readOnly?.(op) ?? readKinds.has(op.f);
+  const readsOfAll = (operations: readonly Op[]): Op[] => {
+    if (workload.findLostWrites === undefined) return [];
+    const { clients } = scenario;
+    const reads = clients.flatMap(
+      (_, nth) => workload.finalReads?.(settings, nth, { clients: clients.length, operations }) ?? [],
+    );
+    return reads.length > 0 ? reads : workload.probes(settings, clients[0]!, 0).filter(isRead);
+  };
   return {
     clients: scenario.clients,
     usesTcp: (protocol as System).world?.policy.hasConnections === true,
-    isRead: (op) => workload.model?.readOnly?.(op) ?? readKinds.has(op.f),
+    isRead,
+    readsOfAll,
   };
 }

@@ -11,7 +11,6 @@ import { liveness, nothingSucceeded, withoutSuccess } from "../check/checkers/li
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { responses, responsesCheck } from "../check/checkers/responses.ts";
-import { failoversIn } from "../check/failovers.ts";
 import { isFinalRequest } from "../check/final-requests.ts";
 import { givesOrders } from "../planner/strategies/orders.ts";
 import { hasFaultsAfterRareEvents } from "../planner/strategies/rare-events.ts";
@@ -20,16 +19,17 @@ import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
 import { intactValues } from "../workloads/servers/intact-values.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
-import { startOf } from "../worlds/first-start.ts";
-import { firstEffects, longestOutageOf } from "../worlds/outages.ts";
+import { firstEffects } from "../worlds/outages.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import type { PlayedRecording } from "../worlds/world.ts";
+import { finalLosses } from "./disruptions.ts";
 import { reachedFunctions } from "./metrics/code.ts";
 import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
 import { type Figures, figuresOf } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun, Violation } from "./run.ts";
-import { enumerates, rootSeed } from "./seeds.ts";
+import { searchOf, withFailedTakeover } from "./search-figures.ts";
+import { enumerates } from "./seeds.ts";
 import { precedesMigration, unlessUnstartable } from "./versions.ts";
 
 const noMessages = { sent: 0, delivered: 0, lost: 0, cut: 0 };
@@ -74,7 +74,9 @@ export function judgeRun(
     seed,
     digest: recording.digest,
     verdict: finding.verdict,
-    ...(finding.verdict === "invalid" && { violation: withPlaceOfHang(finding.violation, recording) }),
+    ...(finding.verdict === "invalid" && {
+      violation: withPlaceOfHang(withFailedTakeover(finding.violation, prepared, plan, recording), recording),
+    }),
     ...(finding.verdict === "unknown" && { unknown: finding.sentence, unknownCode: finding.code }),
     ...(finding.verdict !== "valid" && recording.brokenSetUp && { setUpEvidence: recording.brokenSetUp.slice(1) }),
     ...(finding.verdict === "invalid" && recording.playedPlan && { playedPlan: recording.playedPlan }),
@@ -123,7 +125,7 @@ function figuresOfRun(prepared: Prepared, plan: Plan, recording: Recording): Fig
 }
 
 function writesOf({ workload, world }: Prepared, { history }: Recording): Pick<Run, "writes"> {
-  const found = world.policy.hasConnections ? workload.findLostWrites?.(history) : undefined;
+  const found = world.policy.hasConnections ? finalLosses(workload.findLostWrites, history) : undefined;
   return found === undefined ? {} : { writes: { acknowledged: found.acknowledged.length, lost: found.lost.length } };
 }
 
@@ -144,33 +146,6 @@ function withServerNamed(finding: Finding, { history }: Recording): Finding {
   const what = evidence.culprit === undefined ? "the operations went to" : "the response came from";
   const sentence = finding.violation.sentence.replace(/\.?$/, (stop) => ` (${what} ${[...servers].join(", ")})${stop}`);
   return { ...finding, violation: { ...finding.violation, sentence } };
-}
-
-function searchOf(prepared: Prepared, seed: number, plan: Plan, recording: Recording): Pick<Run, "search"> {
-  const { world, scenario } = prepared;
-  if (!world.policy.hasConnections && plan.profile === undefined) return {};
-  const hasReplicas = new Set(scenario.servers.map(({ role }) => role)).size < scenario.servers.length;
-  if (world.policy.planner !== "profiles" && !(hasReplicas && scenario.faults.some(({ isOptional }) => isOptional))) return {};
-  const { steps = { ran: [], crashed: [] }, firstEffectsUs = new Map(), healAtUs, roles } = recording;
-  const profiles = plan.profile === undefined ? {} : { [plan.profile]: 1 };
-  const boots = plan.bootSeed === undefined ? {} : { sharedBoots: { [plan.bootSeed]: 1 } };
-  const counts = {
-    failovers: roles === undefined ? (recording.failovers ?? 0) : failoversIn(roles).length,
-    firstStarts: Number((plan.start ?? startOf(prepared, rootSeed(scenario, seed))) === "first"),
-    losses: Number(
-      plan.faults.some(({ id, fault }) => prepared.faults.get(fault)?.traits?.removesNodes && firstEffectsUs.has(id)),
-    ),
-  };
-  return {
-    search: {
-      ...boots,
-      ...counts,
-      ...(roles && { statuses: { seed, byServer: roles.initial } }),
-      profiles,
-      longestOutageUs: longestOutageOf(prepared, { ...plan, healAtUs }, firstEffectsUs),
-      steps,
-    },
-  };
 }
 
 function heldAssertions({ activity }: Recording): string[] {

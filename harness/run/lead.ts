@@ -110,6 +110,7 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
         costs: recording.costs,
         replication,
         groups: groupsOf(prepared, healthy),
+        hasRequests: !startUp.ends && prepared.workload.runsCommands !== true && prepared.workload.script === undefined,
         formingUs: (recording.readyAtUs ?? 0) - (recording.listeningAtUs ?? recording.readyAtUs ?? 0),
       },
       hasThreads: recording.activity?.hasThreads !== false,

@@ -45,6 +45,8 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   readonly monitor: NodeId | undefined;
   /** When each fault began and ended; kept only for a monitor. One whose node is still away ends at Infinity. */
   readonly faultPeriods = new Map<FaultId, { readonly fromUs: number; toUs: number }>();
+  /** By fault: when the last process that got SIGTERM from it ended, in µs. */
+  readonly terminatedUs = new Map<FaultId, number>();
   protected readonly parts: ClusterParts;
   protected readonly loop: EventLoop;
   /** Servers that stay away after the heal. */
@@ -208,7 +210,10 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   }
 
   terminate(id: FaultId, node: NodeId, graceUs: number, then: (isOwn: boolean) => void): boolean {
-    return this.parts.lifecycle.terminate(id, this.find(node), graceUs, then);
+    return this.parts.lifecycle.terminate(id, this.find(node), graceUs, (isOwn) => {
+      this.terminatedUs.set(id, this.nowUs);
+      then(isOwn);
+    });
   }
 
   wipe(id: FaultId, node: NodeId, beyond = false): void {

@@ -101,6 +101,7 @@ function transactions(name: TransactionModel, write: string, doc: string): Workl
     },
     finalReads: (settings, nth, run) =>
       settings["writes-per-key"] === undefined || run === undefined ? [] : readWrittenKeys(nth, run),
+    onlyReads: ({ value }) => (value as readonly (readonly unknown[])[]).every(([step]) => step === "r"),
     retriesFinalRead: (_op, result) => result === false,
     /** The read of all keys shows the order of the last writes. */
     probes: ({ keys }, client, round) => [

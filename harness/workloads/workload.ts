@@ -107,6 +107,8 @@ export interface Workload<Settings = unknown> {
    * if a later write can hide a loss, as in a register.
    */
   findLostWrites?(history: readonly RecordedOperation[]): LostWrites | undefined;
+  /** Whether an operation changes nothing, where neither a model nor its kind says so. */
+  onlyReads?(op: Op): boolean;
   /** Judges histories of (op, result); absent when only monitors judge. */
   readonly model?: Model<unknown, Op, unknown>;
   /** Further checkers of its runs, beside the linearizability that a model gives. */

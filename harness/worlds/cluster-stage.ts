@@ -11,6 +11,7 @@ import type { Cluster } from "../sim/index.ts";
 import type { Standing } from "../sim/model/membership.ts";
 import type { Roles } from "../sim/model/roles.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
+import type { Findings } from "./scenario.ts";
 import type { FaultSchedule } from "./schedule-faults.ts";
 import type { Stage, StageListener } from "./stage.ts";
 
@@ -27,6 +28,7 @@ export interface StageView {
 export class ClusterStage implements Stage {
   listener: StageListener | undefined;
   readonly roles: Roles | undefined;
+  readonly findings: Findings = {};
   readonly operations: PlannedOperation[] = [];
   readonly faults: PlannedFault[] = [];
   /** Called before each fault is scheduled. */
@@ -76,6 +78,14 @@ export class ClusterStage implements Stage {
     return this.cluster.isUp(node) && !this.cluster.isTerminating(node);
   }
 
+  isDown(node: NodeId): boolean {
+    return !this.cluster.isUp(node);
+  }
+
+  permits(fault: Parameters<Stage["permits"]>[0]): boolean {
+    return this.restrict === undefined || this.restrict(fault) === fault;
+  }
+
   isReady(node: NodeId): boolean {
     return this.isUp(node) && this.listens(node);
   }
@@ -107,7 +117,8 @@ export class ClusterStage implements Stage {
     return () => {
       if (this.faults[index]!.forUs !== undefined) return;
       const endUs = this.freeTimeUs();
-      this.faults[index] = { ...planned, forUs: endUs - planned.atUs };
+      // The time of `terminate` counts from the exit.
+      this.faults[index] = { ...planned, forUs: endUs - (this.cluster.terminatedUs.get(planned.id) ?? planned.atUs) };
       this.schedule.endAt(endUs, planned);
       this.runUntil(endUs);
     };

@@ -1,6 +1,7 @@
 /** A loaded scenario: checked against the catalogue, with durations in microseconds and all defaults filled in. Plain JSON. */
 
 import type { Observation } from "../alerts/monitoring/settings.ts";
+import type { Disruption, DisruptionName } from "../check/disruptions.ts";
 import type { PromiseShape } from "../check/invariants/promise.ts";
 import type { Params, PlannedFault, PlannedMoment } from "../faults/fault.ts";
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
@@ -273,6 +274,8 @@ export interface Plan {
   readonly healAtUs: number;
   /** The run adds faults and a later heal as it goes, and chooses among the operations. It records what it has done as an ordinary plan. */
   readonly reactive?: ReactivePlan | undefined;
+  /** In the plan that such a run has recorded: what it has learned. Counterexamples do not keep it. */
+  readonly findings?: Findings | undefined;
   /** The faults begin when the servers listen, while `ready` has yet to form the cluster. See `Scenario.start`. */
   readonly start?: "forming" | undefined;
 }
@@ -316,6 +319,42 @@ export interface ReactivePlan {
   readonly restartCost: number;
   /** If the run ends with a server gone: the candidates. */
   readonly losses?: readonly NodeId[] | undefined;
+  /** If the servers report their roles: the primaries and replicas of the test's data. */
+  readonly stores?: readonly NodeId[] | undefined;
+  /** With this, the run has the standard disruptions in the place of moves. */
+  readonly disruptions?: DisruptionPlan | undefined;
+}
+
+/** Times are in µs. */
+export interface DisruptionPlan {
+  /** The disruptions of each run, and which of those runs this is, from 0. */
+  readonly runs: readonly (readonly DisruptionName[])[];
+  readonly index: number;
+  /** How the leader is known. "none": the servers say that there is none. */
+  readonly leaders: "asked" | "inferred" | "none";
+  readonly serverCount: number;
+  /** The servers to which clients send. */
+  readonly entries: readonly NodeId[];
+  /** See `Findings`. */
+  readonly indispensable: Readonly<Record<NodeId, string>>;
+  /** How long a client waits for a response. */
+  readonly timeoutUs: number;
+  readonly beginsAtUs: number;
+  /** How long the leader stays out if no other server takes over, and how long the cluster may take to recover. */
+  readonly takeoverUs: number;
+  readonly recoveryUs: number;
+}
+
+/** What a directed run learns as it goes. */
+export interface Findings {
+  /** All rows of the table, with those of the other runs as not tested. */
+  disruptions?: readonly Disruption[];
+  /** When each disruption that was played began, and when the cluster had recovered from it, in µs. */
+  periods?: Readonly<Partial<Record<DisruptionName, { readonly fromUs: number; readonly toUs: number }>>>;
+  /** With `supports: [failover]`: the servers that may not stay down, each with the reason, which continues "because". */
+  indispensable?: Readonly<Record<NodeId, string>>;
+  /** Set if a server that led, or one of a store without a leader, has stayed down. */
+  hasLostLeader?: true;
 }
 
 export type { Params };

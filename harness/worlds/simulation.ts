@@ -247,10 +247,16 @@ export class Simulation {
   }
 
   /** A run that has ended early keeps its faults for a moment, so that the plan does not heal at the time of the violation. */
-  private playedPlan({ operations, faults }: ClusterStage): Plan {
+  private playedPlan({ operations, faults, findings }: ClusterStage): Plan {
     const { reactive: _reactive, ...plan } = this.plan;
     const healAtUs = Math.max(plan.healAtUs, this.cluster.nowUs + (this.failovers === undefined ? 1 : 0));
-    return { ...plan, operations, faults: [...plan.faults, ...faults], healAtUs };
+    return {
+      ...plan,
+      operations,
+      faults: [...plan.faults, ...faults],
+      healAtUs,
+      ...(Object.keys(findings).length > 0 && { findings }),
+    };
   }
 
   private endFaults(): void {

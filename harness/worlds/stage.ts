@@ -6,6 +6,7 @@ import type { ClientOperation } from "../sim/index.ts";
 import type { Standing } from "../sim/model/membership.ts";
 import type { Roles } from "../sim/model/roles.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
+import type { Findings } from "./scenario.ts";
 
 /** What a search sees of a run. The listeners may only take notes. */
 export interface StageListener {
@@ -17,11 +18,15 @@ export interface StageListener {
 export interface Stage {
   readonly nowUs: number;
   listener: StageListener | undefined;
+  /** The recorded plan gets them, also if the run ends early. */
+  readonly findings: Findings;
   /** Given if the servers can be asked for their roles. */
   readonly roles?: Roles | undefined;
   /** Whether the server runs, and has not been told to stop. */
   isUp(node: NodeId): boolean;
-  /** Whether it has also finished its start. */
+  /** Whether a fault has stopped it, and it has ended. */
+  isDown(node: NodeId): boolean;
+  /** Whether it is up, and has finished its start. */
   isReady(node: NodeId): boolean;
   /** A server that is gone counts as removed. */
   standingOf(node: NodeId): Standing;
@@ -29,6 +34,8 @@ export interface Stage {
   wait(forUs: number, isOver?: () => boolean): void;
   /** Begins a fault, and appends a number to its id. Without `forUs`, it lasts until the returned function is called. */
   begin(fault: Pick<PlannedFault, "id" | "fault" | "params" | "forUs">): () => void;
+  /** Whether no exclusion would change this fault. */
+  permits(fault: Pick<PlannedFault, "id" | "fault" | "params">): boolean;
   /** Gives an idle client an operation. */
   offer(operation: Omit<PlannedOperation, "atUs">): void;
 }

@@ -4,16 +4,36 @@ import type { SearchFigures } from "../../run/metrics/search.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 
 /** Each text continues "not tested: ". */
-export function untestedLoss(
-  { faults, servers, toleratesFailover, workload }: Scenario,
-  { failovers = 0, losses = 0 }: SearchFigures,
+export function untestedLoss(scenario: Scenario, search: SearchFigures): string[] {
+  const { faults, servers, toleratesFailover } = scenario;
+  if (toleratesFailover === true) return [...untestedClaim(scenario, search), ...indispensable(search)];
+  if (servers.length < 2 || (search.losses ?? 0) > 0 || !faults.some(({ isOptional }) => isOptional === true)) return [];
+  // Traffic alone also suggests a failover where clients merely use another server.
+  const hasFailedOver = search.statuses !== undefined && (search.failovers ?? 0) > 0;
+  return [
+    `a server that stays down (${hasFailedOver ? "another server has been seen to take over, so add " : ""}\`supports: [failover]\`)`,
+  ];
+}
+
+/** The claim is tested only by the loss of a server that leads. */
+function untestedClaim(
+  { servers, workload }: Scenario,
+  { lostLeaders = 0, losses = 0, disruptions = [] }: SearchFigures,
 ): string[] {
-  if (servers.length < 2 || losses > 0) return [];
-  const needs =
-    "that needs a few runs under `faults: [tolerated]`, replicas that take part in each write, and clients that can use another server";
-  const advice = workload.name === "commands" ? "with test commands, list the fault `gone` for a server that may be lost" : needs;
-  if (toleratesFailover === true) return [`a server that stays down (${advice})`];
-  if (!faults.some(({ isOptional }) => isOptional === true)) return [];
-  const seen = failovers > 0 ? "another server has been seen to take over, so add " : "";
-  return [`a server that stays down (${seen}\`supports: [failover]\`)`];
+  if (lostLeaders > 0) return [];
+  const { resumption } = disruptions.find(({ name }) => name === "stays-down") ?? {};
+  let reason =
+    "that needs a few runs under `faults: [tolerated]`, a leader with replicas, and clients that can use another server";
+  if (servers.length < 2) reason = "there is no other server";
+  else if (resumption?.kind === "untested") reason = resumption.reason;
+  else if (losses > 0) reason = "a server stayed down, but it is not known to have led";
+  else if (workload.name === "commands") reason = "with test commands, list the fault `gone` for a server that may be lost";
+  return [`\`failover\`, a leader that stays down (${reason})`];
+}
+
+function indispensable({ indispensable: reasons = {} }: SearchFigures): string[] {
+  return [...new Set(Object.values(reasons))].map((reason) => {
+    const servers = Object.keys(reasons).filter((server) => reasons[server] === reason);
+    return `the loss of ${servers.join(" or ")}, which the system cannot do without: ${reason}`;
+  });
 }

@@ -12,7 +12,7 @@ import type { Observer } from "../../sim/index.ts";
 import type { Costs } from "../../sim/model/servers.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
 import type { Policy } from "../../worlds/policy.ts";
-import type { Plan, Scenario } from "../../worlds/scenario.ts";
+import type { DisruptionPlan, Plan, Scenario } from "../../worlds/scenario.ts";
 import type { Chance } from "./chance.ts";
 import type { DryRunCounts } from "./dry-run-counts.ts";
 
@@ -45,6 +45,12 @@ export interface Replication {
   readonly hasShards: boolean;
   /** The servers of which one may stay away for good. Empty without `supports: [failover]`. */
   readonly losses: readonly NodeId[];
+  /** How long writes fail when only the leader is cut off. Undefined if they do for good. */
+  readonly leaderOutageUs: number | undefined;
+  /** See `DisruptionPlan`, `ReactivePlan` and `Findings`. */
+  readonly leaders: DisruptionPlan["leaders"];
+  readonly stores: readonly NodeId[];
+  readonly indispensable: Readonly<Record<NodeId, string>>;
 }
 
 /** What the single dry run of Linux servers has shown. */
@@ -55,6 +61,8 @@ export interface Measurements {
   readonly groups: readonly (readonly NodeId[])[];
   /** The time from when all servers listened until the app was ready, in µs. */
   readonly formingUs: number;
+  /** Whether its clients perform single requests, which a run can send and time. Test commands and programs that end do not. */
+  readonly hasRequests: boolean;
 }
 
 /** What a strategy may know of the scenario. */

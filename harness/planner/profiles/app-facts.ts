@@ -24,6 +24,7 @@ export const preconditions = {
   replicas: "a role with several servers",
   openEnd: "no `old`, and no listed fault that delays threads or waits for a step",
   links: "`tolerated` with its partitions",
+  requests: "a workload of single requests",
   forming: "a `ready` or `setup` that takes time, and no `start: warm`",
 } as const;
 
@@ -71,7 +72,7 @@ export function factsOf(context: PlanContext): AppFacts {
   const tolerated = scenario.faults.filter((item): item is Item => item.isOptional === true);
   const items = tolerated.filter(canHaveEffect);
   const has = (test: (traits: Traits) => boolean | undefined): boolean => items.some(({ fault }) => test(traits(fault)));
-  const { groups = roles, replication, costs = equalCosts, formingUs = 0 } = context.measurements?.() ?? {};
+  const { groups = roles, replication, costs = equalCosts, formingUs = 0, hasRequests = false } = context.measurements?.() ?? {};
   // These faults depend on the time of the heal, which a reactive run does not know in advance.
   const needsHealTime = ({ fault, when, isOptional }: FaultItem): boolean =>
     isOptional !== true && (traits(fault).delaysGoroutines === true || ("moment" in when && when.moment.what === "step"));
@@ -91,6 +92,7 @@ export function factsOf(context: PlanContext): AppFacts {
     replicas: roles.some((nodes) => nodes.length > 1),
     openEnd: scenario.old === undefined && !scenario.faults.some(needsHealTime),
     links: items.some(({ fault }) => fault === "partition" || fault === "hold"),
+    requests: hasRequests,
     forming: formingUs >= minFormingUs && scenario.start !== "warm",
   };
   return { items, roles, groups, writers, targets: targetsOf(context, items), replication, costs, formingUs, meets };

@@ -7,6 +7,7 @@ import { damagedFiles } from "./damaged-files.ts";
 import { diskCrashes } from "./disk-crashes.ts";
 import { diskErrors } from "./disk-errors.ts";
 import { diskStalls } from "./disk-stalls.ts";
+import { disruptions } from "./disruptions.ts";
 import type { ProfileBuilder } from "./draft.ts";
 import { forming } from "./forming.ts";
 import { idle } from "./idle.ts";
@@ -21,7 +22,7 @@ import { threadRaces } from "./thread-races.ts";
 
 export interface ProfileEntry {
   readonly build: ProfileBuilder;
-  /** Its share of the work, among the profiles whose preconditions hold. */
+  /** Its share of the work, among the profiles whose preconditions hold. With 0, it has only the first seeds. */
   readonly weight: number;
   /** Its weight under a workload of transactions, whose anomalies need overlapping operations, or a crash between the phases of a commit. */
   readonly weightWithTransactions?: number;
@@ -37,6 +38,12 @@ export interface ProfileEntry {
 }
 
 export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
+  disruptions: {
+    build: disruptions,
+    weight: 0,
+    needs: ["tolerated", "requests", "openLoad", "openEnd"],
+    description: "the [standard disruptions](disruptions.md), in the first runs",
+  },
   reactive: {
     build: reactive,
     weight: 120,

@@ -22,13 +22,9 @@ const repeatedMoves = ["reconfigure", "stall", "interrupt", "interrupt", "reconf
 
 export function reactive(draft: Draft): void {
   const { app, context, plan, chance } = draft;
-  const { scenario } = context;
   const { replication, costs } = app;
-  const failoverUs = Math.max(
-    replication?.failoverUs ?? 0,
-    replication?.failoverUs === undefined ? usualFailoverUs : usualFailoverUs / 2,
-  );
-  const moveUs = (failoversPerMove * failoverUs * costs.idleUs) / 1_000_000 + operationsPerMove * costs.operationUs;
+  const common = reactivePlanOf(draft);
+  const moveUs = (failoversPerMove * common.failoverUs * costs.idleUs) / 1_000_000 + operationsPerMove * costs.operationUs;
   const fitting = Math.floor(Math.max(target.workUs, target.runs * costs.runUs) / Math.max(1, moveUs));
   const usualCount = Math.max(moveCounts.min, Math.min(moveCounts.max, fitting));
   const moveCount = moveUs > costlyMoveUs ? Math.min(usualCount, draft.turn + 1) : usualCount;
@@ -36,18 +32,44 @@ export function reactive(draft: Draft): void {
   const firstWrites = draft.turn % 2 === 0 ? Math.min(maxFirstWrites, Math.floor(plan.operations.length / 3)) : 0;
   const factor = Math.max(1, (4 * operationsPerMove * moveCount + 2 * firstWrites) / Math.max(1, plan.operations.length));
   const operations = multiplyOperations(context, plan, factor, chance).operations.map((one) => ({ ...one, atUs: 0 }));
-  const proxies = replication?.proxies ?? [];
-  const spares = scenario.servers.flatMap(({ id, role, spare }) => (spare === true && role === scenario.membership ? id : []));
   const reactive: ReactivePlan = {
-    seed: draft.seed,
+    ...common,
     moveCount,
     firstWrites,
     beginsWithSplit: draft.turn % 3 === 0,
+    repeatedMove: draft.turn % 3 === 2 ? repeatedMoveOf(draft) : undefined,
+    others: draft.turn % 3 === 1 ? otherFaultsOf(draft) : [],
+    restartCost: Math.max(1, Math.round(costs.restartUs / Math.max(1, 2 * moveUs))),
+    losses: moveCount > 1 && draft.turn % 3 !== 2 && replication?.losses.length ? replication.losses : undefined,
+  };
+  // The faults that the scenario lists keep their time.
+  draft.plan = { ...plan, operations, healAtUs: plan.faults.length === 0 ? 0 : plan.healAtUs, reactive };
+  draft.workUs =
+    costs.bootUs + firstWrites * costs.operationUs + moveCount * (moveUs + costs.restartUs / 2 / reactive.restartCost);
+}
+
+/** What the scenario and the dry run say about the cluster, for a run without any move. */
+export function reactivePlanOf({ app, context, seed }: Draft): ReactivePlan {
+  const { scenario } = context;
+  const { replication } = app;
+  const failoverUs = Math.max(
+    replication?.failoverUs ?? 0,
+    replication?.failoverUs === undefined ? usualFailoverUs : usualFailoverUs / 2,
+  );
+  const proxies = replication?.proxies ?? [];
+  const spares = scenario.servers.flatMap(({ id, role, spare }) => (spare === true && role === scenario.membership ? id : []));
+  return {
+    seed,
+    moveCount: 0,
+    firstWrites: 0,
+    beginsWithSplit: false,
+    others: [],
+    restartCost: 1,
     leader: replication?.leader,
     hasShards: replication?.hasShards === true,
-    repeatedMove: draft.turn % 3 === 2 ? repeatedMoveOf(draft) : undefined,
     servers: [...app.roles.flat().filter((node) => !proxies.includes(node)), ...spares],
     proxies,
+    stores: replication?.stores,
     writers: app.writers,
     groups: app.groups.map((group) =>
       scenario.servers.some(({ id, role }) => id === group[0] && role === scenario.membership) ? [...group, ...spares] : group,
@@ -58,20 +80,13 @@ export function reactive(draft: Draft): void {
       scenario.servers.filter(({ role, spare }) => role === scenario.membership && spare !== true).length - 1,
     ),
     items: app.targets,
-    others: draft.turn % 3 === 1 ? otherFaultsOf(draft) : [],
     usesTcp: context.usesTcp === true,
     failoverUs,
     roundTripUs: Math.max(10_000, replication?.writeUs === undefined ? 0 : Math.min(replication.writeUs / 2, failoverUs / 10)),
     startUs: context.startUpUs(),
     minStallUs,
     longestOutageUs: scenario.longestOutageUs,
-    restartCost: Math.max(1, Math.round(costs.restartUs / Math.max(1, 2 * moveUs))),
-    losses: moveCount > 1 && draft.turn % 3 !== 2 && replication?.losses.length ? replication.losses : undefined,
   };
-  // The faults that the scenario lists keep their time.
-  draft.plan = { ...plan, operations, healAtUs: plan.faults.length === 0 ? 0 : plan.healAtUs, reactive };
-  draft.workUs =
-    costs.bootUs + firstWrites * costs.operationUs + moveCount * (moveUs + costs.restartUs / 2 / reactive.restartCost);
 }
 
 /** A few kinds in turn. Faults of disks, delays of threads and changes of members have their own profiles or moves. */

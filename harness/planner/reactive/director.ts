@@ -4,6 +4,7 @@ import type { NodeId } from "../../protocol.ts";
 import type { ReactivePlan } from "../../worlds/scenario.ts";
 import type { Director } from "../../worlds/stage.ts";
 import { Chance } from "../common/chance.ts";
+import { disruptionDirector } from "./disruptions/director.ts";
 import { loseServer } from "./lose-server.ts";
 import { deposeLeader, type Move, moves } from "./moves.ts";
 import { type Outage, outages } from "./outages.ts";
@@ -17,8 +18,14 @@ export const failoversPerMove = 1.3;
 const shortestMove = 0.5;
 
 export function directorOf(plan: ReactivePlan, facts: ClientFacts): Director {
+  if (plan.disruptions !== undefined) return disruptionDirector(plan, facts);
   return (stage, operations) => {
-    const scene = new Scene(stage, plan, new Requests(stage, facts, operations, plan.proxies), new Chance("reactive", plan.seed));
+    const scene = new Scene(
+      stage,
+      plan,
+      new Requests(stage, facts, operations, plan.proxies, plan.stores),
+      new Chance("reactive", plan.seed),
+    );
     const server = scene.awaitService();
     for (let left = plan.firstWrites; left > 0 && server !== undefined; left -= 2) scene.askAndWait(server, "write", 2);
     // The usual messages become known.

@@ -21,8 +21,10 @@ export function loseServer(scene: Scene, candidates: readonly NodeId[]): void {
   const members = candidates.filter((node) => stage.standingOf(node) === "member");
   if (members.length === 0) return;
   const lost = members.find((node) => node === requests.leader && chance.odds(75)) ?? chance.pick(members);
+  const hasLed = lost === requests.leader;
   if (scene.allows("partition") && chance.odds(60)) leaveBehind(scene, lost);
   stage.begin({ id: "failover-gone", fault: "gone", params: { nodes: [lost], how: chance.pick(["down", "cut-off"]) } });
+  if (hasLed && stage.standingOf(lost) === "removed") stage.findings.hasLostLeader = true;
 }
 
 /** The servers that hear most from this one are its likely successors. They miss its last work, which the others may see. */

@@ -1,6 +1,7 @@
 /** Finds the servers that may stay away for good under `supports: [failover]`. A correct system needs a copy of each shard, and a server for its clients. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { HealthyStatuses } from "../../sim/model/roles.ts";
 import { maxWriteUs, type Writer } from "./writer.ts";
 
 /** Of each group. Each trial may last as long as the slowest failover. */
@@ -31,4 +32,35 @@ export function findLosses(writer: Writer, { groups, roles, holders, entries, li
     if (hasAllData && (isOneRole || isDispensable(group.at(-1)!))) return candidates.toSorted();
     return candidates.slice(0, maxTried).filter(isDispensable);
   });
+}
+
+export interface Evidence extends Pick<LossFacts, "groups" | "entries"> {
+  /** The servers that clients are given. */
+  readonly asked: readonly NodeId[];
+  readonly statuses: HealthyStatuses;
+  /** The primaries and replicas of the test's data. */
+  readonly stores: readonly NodeId[];
+  /** By server: for how long writes failed while it was cut off. Undefined if they did for good. */
+  readonly outages: ReadonlyMap<NodeId, number | undefined>;
+  readonly losses: readonly NodeId[];
+}
+
+/** Those of `servers` that the system cannot lose, each with the reason. A primary with replicas is never among them: that is the claim. */
+export function findIndispensable(servers: readonly NodeId[], evidence: Evidence): Record<NodeId, string> {
+  const { groups, entries, asked, statuses, stores, outages, losses } = evidence;
+  const reasonOf = (node: NodeId): string | undefined => {
+    if ([asked, entries].some((nodes) => nodes.length === 1 && nodes[0] === node)) return "clients connect only through it";
+    if (stores.includes(node) && statuses[node]!.role === "primary") {
+      const hasReplica = stores.some(
+        (other) => statuses[other]!.role === "replica" && (statuses[other]!.follows ?? node) === node,
+      );
+      return hasReplica ? undefined : "it has no replica";
+    }
+    if (losses.includes(node) || stores.includes(node)) return undefined;
+    if (outages.has(node) && outages.get(node) === undefined) return "writes failed while it was cut off";
+    return groups.some((group) => group.length === 1 && group[0] === node) && !outages.has(node)
+      ? "no other server runs its programs"
+      : undefined;
+  };
+  return Object.fromEntries(servers.flatMap((node) => (reasonOf(node) === undefined ? [] : [[node, reasonOf(node)!]])));
 }

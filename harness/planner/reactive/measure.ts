@@ -1,10 +1,12 @@
 /** Measures at the end of the dry run how the servers replicate a write, and how long they take to serve again without one of them. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { HealthyStatuses, ServerStatus } from "../../sim/model/roles.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
 import type { Stage } from "../../worlds/stage.ts";
 import type { Replication } from "../common/context.ts";
-import { findLosses } from "./losses.ts";
+import { findIndispensable, findLosses, type LossFacts } from "./losses.ts";
+import { primariesOf, storesOf } from "./primaries.ts";
 import { type ClientFacts, Requests } from "./requests.ts";
 import { maxWriteUs, pauseUs, Writer } from "./writer.ts";
 
@@ -41,27 +43,24 @@ export function measureReplication(
     writes.push(writer.sample());
     if (writer.hasFailed) return undefined;
   }
-  const { groups, stores, roles, longestOutageUs = maxFailoverUs } = options;
+  const { groups, roles, longestOutageUs = maxFailoverUs } = options;
   const limitUs = Math.min(maxFailoverUs, longestOutageUs);
-  const isAlone = (node: NodeId): boolean => groups.some((group) => group.length === 1 && group[0] === node);
-  const proxies = [...entries].filter((node) => stores.length > 0 && !stores.includes(node) && isAlone(node));
+  const statuses = stage.roles?.healthy ?? {};
+  const proxies = proxiesAmong([...entries], statuses, options);
   const holders = writes.map(({ involved }) => involved.filter((node) => !proxies.includes(node)));
   const holdersOfAll = holders.reduce((all, some) => all.filter((node) => some.includes(node)));
+  const stores = storesOf(statuses, [
+    ...holders.flat(),
+    ...(Object.values(statuses).filter(isPrimary).length > 1 ? writer.reachAll() : []),
+  ]);
+  const primaries = primariesOf(stage.roles, stores);
+  const weightOf = (node: NodeId): number => (primaries.includes(node) ? 1e9 : 0) + (writer.sends.get(node) ?? 0);
   const ranked = groups
     .flat()
     .filter((node) => !proxies.includes(node))
-    .sort((a, b) => (writer.sends.get(b) ?? 0) - (writer.sends.get(a) ?? 0));
-  // The busiest server, and the next of its kind, show whether each can do without the other.
-  const peer = groups.find((group) => group.includes(ranked[0]!))?.find((node) => node !== ranked[0]);
-  const outages = new Map<NodeId, number | undefined>();
-  for (const node of [...new Set([ranked[0], peer, ...ranked])].filter((one) => one !== undefined).slice(0, maxIsolated)) {
-    outages.set(
-      node,
-      holdersOfAll.includes(node) ? writer.timeWithout(node, limitUs) : writer.timeUntilAllWithout(node, limitUs),
-    );
-    const isEnough = outages.size > 1 && [...outages.values()].some((us) => us === undefined || us > 2 * pauseUs.min);
-    if (isEnough || writer.write(maxWriteUs) === undefined) break;
-  }
+    .sort((a, b) => weightOf(b) - weightOf(a));
+  const running = groups.flat().filter((node) => stage.isReady(node));
+  const outages = timeOutages(writer, { groups, ranked, holders: holdersOfAll, limitUs });
   const [slowest] = [...outages].flatMap(([node, us]) => (us === undefined ? [] : { node, us })).sort((a, b) => b.us - a.us);
   const needed = [...outages].find(([, us]) => us === undefined)?.[0];
   const isReplicated = holders.every(({ length }) => length > 1);
@@ -72,16 +71,57 @@ export function measureReplication(
     entries: [...entries],
     limitUs,
   };
-  const leader = needed ?? slowest?.node ?? ranked[0];
+  const leader = (primaries.length > 0 ? ranked[0] : undefined) ?? needed ?? slowest?.node ?? ranked[0];
+  const leaderOutageUs = outages.get(leader!);
+  const hasPeers = Object.values(statuses).some(({ role }) => role === "peer");
+  const losses = isReplicated && options.toleratesFailover ? findLosses(writer, lossFacts) : [];
+  const evidence = { ...lossFacts, groups, asked: options.asked, statuses, stores, outages, losses };
   return {
     leader,
-    hasShards: leader !== undefined && !holdersOfAll.includes(leader),
+    hasShards: primaries.length > 1 || (leader !== undefined && !holdersOfAll.includes(leader)),
     failoverUs: needed === undefined && slowest !== undefined ? rounded(slowest.us) : undefined,
+    leaderOutageUs: leaderOutageUs && rounded(leaderOutageUs),
     writeUs: rounded(Math.min(...writes.map(({ tookUs }) => tookUs))),
     proxies,
     isReplicated,
-    losses: isReplicated && options.toleratesFailover ? findLosses(writer, lossFacts) : [],
+    losses,
+    leaders: primaries.length > 0 ? "asked" : hasPeers ? "none" : "inferred",
+    stores,
+    indispensable: options.toleratesFailover ? findIndispensable(running, evidence) : {},
   };
+}
+
+const isPrimary = ({ role }: ServerStatus): boolean => role === "primary";
+
+/** A server that cannot say so is taken for a proxy if clients use it, it is alone of its kind, and only others keep data. */
+function proxiesAmong(entries: readonly NodeId[], statuses: HealthyStatuses, { groups, stores }: MeasureOptions): NodeId[] {
+  const isAlone = (node: NodeId): boolean => groups.some((group) => group.length === 1 && group[0] === node);
+  const seemsProxy = (node: NodeId): boolean => stores.length > 0 && !stores.includes(node) && isAlone(node);
+  return [...new Set([...entries, ...groups.flat()])].filter((node) => {
+    const role = statuses[node]?.role;
+    return role === undefined ? entries.includes(node) && seemsProxy(node) : role === "proxy" && groups.flat().includes(node);
+  });
+}
+
+/** By server: how long writes fail while it is cut off, in µs. Undefined if they do for good. `ranked`: the leader first. */
+function timeOutages(
+  writer: Writer,
+  {
+    groups,
+    ranked,
+    holders,
+    limitUs,
+  }: Pick<LossFacts, "groups" | "holders" | "limitUs"> & { readonly ranked: readonly NodeId[] },
+): Map<NodeId, number | undefined> {
+  // The leader, and the next of its kind, show whether each can do without the other.
+  const peer = groups.find((group) => group.includes(ranked[0]!))?.find((node) => node !== ranked[0]);
+  const outages = new Map<NodeId, number | undefined>();
+  for (const node of [...new Set([ranked[0], peer, ...ranked])].filter((one) => one !== undefined).slice(0, maxIsolated)) {
+    outages.set(node, holders.includes(node) ? writer.timeWithout(node, limitUs) : writer.timeUntilAllWithout(node, limitUs));
+    const isEnough = outages.size > 1 && [...outages.values()].some((us) => us === undefined || us > 2 * pauseUs.min);
+    if (isEnough || writer.write(maxWriteUs) === undefined) break;
+  }
+  return outages;
 }
 
 /** Up to a power of two in ms, so that a small change of the servers seldom changes the plans. */

@@ -5,7 +5,7 @@ import { Requests } from "./requests.ts";
 /** One write of c1, which the proxy passes on to `backend`, and that to `replica`. */
 function afterWrite(backend: string, replica: string, ignored: readonly string[]): Requests {
   const stage = { nowUs: 0, offer() {} } as unknown as Stage;
-  const facts = { clients: ["c1"], usesTcp: true, isRead: () => false };
+  const facts = { clients: ["c1"], usesTcp: true, isRead: () => false, readsOfAll: () => [] };
   const requests = new Requests(stage, facts, [{ id: "o1", client: "c1", atUs: 0, op: { f: "append", value: 1 } }], ["proxy"]);
   requests.traffic.ignored = ignored;
   requests.send("a", "write");

@@ -4,6 +4,7 @@ import type { NodeId } from "../../protocol.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
 import type { Op, PlannedOperation } from "../../workloads/workload.ts";
 import type { Stage, StageListener } from "../../worlds/stage.ts";
+import { primariesOf } from "./primaries.ts";
 import { Traffic } from "./traffic.ts";
 
 export type RequestKind = "read" | "write" | "maintenance";
@@ -13,6 +14,8 @@ export interface ClientFacts {
   readonly clients: readonly NodeId[];
   readonly usesTcp: boolean;
   isRead(op: Op): boolean;
+  /** Reads that show which of these operations have been lost. Empty if the workload cannot count losses. */
+  readsOfAll(operations: readonly Op[]): Op[];
 }
 
 export interface Request {
@@ -27,8 +30,10 @@ export interface Request {
 
 export class Requests implements StageListener {
   readonly traffic: Traffic;
-  /** The server that has sent the most messages during the last write, even if another server forwarded that write. */
-  leader: NodeId | undefined;
+  /** Gets each request when it ends, with the server that it was meant for. */
+  onResult: ((request: Request, isOk: boolean) => void) | undefined;
+  /** The operations that have been sent. */
+  readonly offered: Op[] = [];
   /** How many writes have succeeded at another server than the leader. */
   forwards = 0;
   /** The latest successful request of each kind, with the server that its client has used, directly or through a proxy. */
@@ -37,6 +42,9 @@ export class Requests implements StageListener {
   readonly writeNames: readonly string[];
   /** While it is set, writes have this name as far as such operations are left. */
   preferredWrite: string | undefined;
+  /** The server that has sent the most messages during the last write, even if another server forwarded that write. */
+  private busiest: NodeId | undefined;
+  private readonly stores: readonly NodeId[];
   private readonly stage: Stage;
   private readonly facts: ClientFacts;
   private readonly proxies: readonly NodeId[];
@@ -46,7 +54,14 @@ export class Requests implements StageListener {
   private readonly aims = { hit: 0, missed: 0 };
   private readonly open = new Map<NodeId, Request>();
 
-  constructor(stage: Stage, facts: ClientFacts, operations: readonly PlannedOperation[], proxies: readonly NodeId[] = []) {
+  constructor(
+    stage: Stage,
+    facts: ClientFacts,
+    operations: readonly PlannedOperation[],
+    proxies: readonly NodeId[] = [],
+    stores: readonly NodeId[] = [],
+  ) {
+    this.stores = stores;
     this.proxies = proxies;
     this.stage = stage;
     this.facts = facts;
@@ -54,6 +69,12 @@ export class Requests implements StageListener {
     this.unsent = new Map(facts.clients.map((client) => [client, operations.filter((one) => one.client === client)]));
     this.writeNames = [...new Set(operations.flatMap(({ op }) => (this.kindOf(op) === "write" ? op.f : [])))];
     stage.listener = this;
+  }
+
+  /** A primary that is not out, by the servers' own word. If they name none, it is inferred from the traffic. */
+  get leader(): NodeId | undefined {
+    const primaries = primariesOf(this.stage.roles, this.stores).filter((node) => !this.traffic.ignored.includes(node));
+    return primaries.find((node) => node === this.busiest) ?? primaries[0] ?? this.busiest;
   }
 
   has(kind: RequestKind): boolean {
@@ -77,24 +98,55 @@ export class Requests implements StageListener {
   send(server: NodeId, kind: RequestKind): void {
     const { clients } = this.facts;
     if (this.openAt(server) >= clients.length / 2) return;
-    const idle = [...this.unsent.keys()].filter((client) => !this.open.has(client) && this.nextOf(client, kind) >= 0);
+    const idle = this.idleClients(kind);
     const client = this.aims.missed > this.aims.hit / 4 ? this.stickyClientFor(server, kind, idle) : idle[0];
-    if (client === undefined) return;
+    if (client !== undefined) this.sendNext(client, server, kind);
+  }
+
+  /** Like `send`, but from whichever client's turn it is, however many wait. Undefined if none is idle. */
+  sendFromIdle(server: NodeId, kind: RequestKind): Request | undefined {
+    const [client] = this.idleClients(kind);
+    return client === undefined ? undefined : this.sendNext(client, server, kind);
+  }
+
+  /** Has an idle client perform an operation that the workload has not generated. */
+  perform(server: NodeId, op: Op): void {
+    const client = [...this.unsent.keys()].find((one) => !this.open.has(one));
+    if (client !== undefined) this.offer(client, server, `r${this.offered.length + 1}`, op);
+  }
+
+  /** Whether a request that was meant for this server is open. */
+  isAwaiting(server: NodeId): boolean {
+    return [...this.open.values()].some((request) => request.server === server);
+  }
+
+  private idleClients(kind: RequestKind): NodeId[] {
+    return [...this.unsent.keys()].filter((client) => !this.open.has(client) && this.nextOf(client, kind) >= 0);
+  }
+
+  private sendNext(client: NodeId, server: NodeId, kind: RequestKind): Request {
+    const { id, op } = this.unsent.get(client)!.splice(this.nextOf(client, kind), 1)[0]!;
+    return this.offer(client, server, id, op);
+  }
+
+  private offer(client: NodeId, server: NodeId, id: string, op: Op): Request {
     const own = this.unsent.get(client)!;
-    const { id, op } = own.splice(this.nextOf(client, kind), 1)[0]!;
     // The clients take turns.
     this.unsent.delete(client);
     this.unsent.set(client, own);
-    this.open.set(client, {
+    const request = {
       id,
       kind: this.kindOf(op),
       server,
       sentUs: this.stage.nowUs,
       sendsBefore: new Map(this.traffic.sends),
       sendsOnLinksBefore: new Map(this.traffic.sendsOnLinks),
-    });
+    };
+    this.open.set(client, request);
+    this.offered.push(op);
     this.traffic.contacts.delete(client);
     this.stage.offer({ id, client, op, ...(this.facts.usesTcp && { via: server }) });
+    return request;
   }
 
   onSend(from: NodeId, to: NodeId, message: unknown): void {
@@ -109,6 +161,7 @@ export class Requests implements StageListener {
     if (request?.id !== id) return;
     const server = this.backendOf(client.id, request) ?? this.serverOf(client.id);
     this.open.delete(client.id);
+    this.onResult?.(request, outcome === "ok");
     if (outcome !== "ok" || this.traffic.ignored.includes(server)) return;
     this.successes[request.kind] = { ...request, server };
     if (request.kind === "write") this.findLeader(request, server);
@@ -134,7 +187,7 @@ export class Requests implements StageListener {
     );
     const [first, second] = counts.sort((a, b) => b.count - a.count);
     if (first === undefined || first.count === (second?.count ?? 0)) return;
-    this.leader = first.node;
+    this.busiest = first.node;
     if (first.node !== server) this.forwards++;
   }
 

@@ -69,6 +69,14 @@ export class Writer {
     });
   }
 
+  /** Makes enough writes to reach every shard, and returns the servers that have got anything meanwhile. */
+  reachAll(): NodeId[] {
+    const fromUs = this.stage.nowUs;
+    const servers = series.flatMap(() => this.write(maxWriteUs)?.server ?? []);
+    const addressed = [...this.requests.traffic.addressedUs].flatMap(([node, atUs]) => (atUs >= fromUs ? node : []));
+    return [...servers, ...addressed];
+  }
+
   /** The server that gets every read, whichever it is meant for. */
   onlyReader(): NodeId | undefined {
     const readers = new Set(this.asked.flatMap((server) => this.ask(server, "read")?.server ?? []));

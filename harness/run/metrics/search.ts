@@ -1,6 +1,6 @@
 /** Adds up how far the search of an app went: its profiles, its longest outage, and the steps on disk at which it crashed a server. */
 
-import type { Disruption } from "../../check/disruptions.ts";
+import { type Disruption, disruptionNames } from "../../check/disruptions.ts";
 import type { StepCoverage } from "../../sim/model/disk-steps.ts";
 import type { ServerStatus } from "../../sim/model/roles.ts";
 
@@ -15,6 +15,10 @@ export interface SearchFigures {
   /** The number of runs that were a first start, and of those that ended with a server gone. */
   readonly firstStarts?: number;
   readonly losses?: number;
+  /** The number of those in which that server had led. */
+  readonly lostLeaders?: number;
+  /** With `supports: [failover]`: the servers that may not stay down, each with the reason. */
+  readonly indispensable?: Readonly<Record<string, string>>;
   /** The standard disruptions, in the order of their table. Absent if no run had any. */
   readonly disruptions?: readonly Disruption[];
   /** What the servers have said about themselves before the faults, in the run with the lowest seed. */
@@ -31,6 +35,12 @@ export function repeatedBoots(search: SearchFigures | undefined): number {
 /** Files with random names have endless steps. The first in alphabetical order are kept, which does not depend on the order of runs. */
 export const maxSteps = 2_000;
 
+/** Each disruption keeps the row of the lowest seed that has it. */
+function mergeRows(rows: readonly Disruption[]): Disruption[] {
+  const bySeed = rows.toSorted((a, b) => (a.seed ?? Number.MAX_SAFE_INTEGER) - (b.seed ?? Number.MAX_SAFE_INTEGER));
+  return disruptionNames.flatMap((name) => bySeed.find((row) => row.name === name) ?? []);
+}
+
 export function addSearches(sum: SearchFigures | undefined, more: SearchFigures): SearchFigures {
   const union = (a: readonly string[] = [], b: readonly string[] = []): string[] => [...new Set([...a, ...b])].sort();
   const names = union(Object.keys(sum?.profiles ?? {}), Object.keys(more.profiles));
@@ -41,6 +51,11 @@ export function addSearches(sum: SearchFigures | undefined, more: SearchFigures)
   const [statuses] = [sum?.statuses ?? [], more.statuses ?? []].flat().sort((a, b) => a.seed - b.seed);
   return {
     ...(statuses && { statuses }),
+    ...((sum?.disruptions ?? more.disruptions) && {
+      disruptions: mergeRows([...(sum?.disruptions ?? []), ...(more.disruptions ?? [])]),
+    }),
+    ...((sum?.indispensable ?? more.indispensable) && { indispensable: { ...sum?.indispensable, ...more.indispensable } }),
+    lostLeaders: (sum?.lostLeaders ?? 0) + (more.lostLeaders ?? 0),
     ...(Object.keys(sharedBoots).length > 0 && { sharedBoots }),
     profiles: Object.fromEntries(names.map((name) => [name, (sum?.profiles[name] ?? 0) + (more.profiles[name] ?? 0)])),
     longestOutageUs: Math.max(sum?.longestOutageUs ?? 0, more.longestOutageUs),

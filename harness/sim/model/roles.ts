@@ -60,6 +60,8 @@ export interface KnownRole extends RoleChange {
 /** The roles of a run that is under way. */
 export interface Roles {
   readonly healthy: HealthyStatuses;
+  /** The servers whose roles are followed. Empty unless several may lead or follow. */
+  readonly polled: readonly NodeId[];
   of(node: NodeId): KnownRole | undefined;
 }
 

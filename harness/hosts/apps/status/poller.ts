@@ -18,7 +18,6 @@ export interface PolledRun {
 
 export class RolePoller implements Roles {
   readonly healthy: HealthyStatuses;
-  /** Empty unless there are several servers that may lead or follow. */
   readonly polled: readonly NodeId[];
   private readonly run: PolledRun;
   private readonly known = new Map<NodeId, KnownRole>();

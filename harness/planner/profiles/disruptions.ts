@@ -1,0 +1,66 @@
+/** The standard disruptions, which the first seeds go through. The plan only lists them; planner/reactive/disruptions/ directs the run. */
+
+import { type DisruptionName, disruptionNames } from "../../check/disruptions.ts";
+import { slowRecoveryUs } from "../../sim/model/health.ts";
+import type { DisruptionPlan } from "../../worlds/scenario.ts";
+import type { PlanContext } from "../common/context.ts";
+import { multiplyOperations } from "../common/operations.ts";
+import { standardDisruptions } from "../reactive/disruptions/list.ts";
+import type { AppFacts } from "./app-facts.ts";
+import type { Draft } from "./draft.ts";
+import { reactivePlanOf } from "./reactive.ts";
+
+/** Enough for several long outages. A run uses only what it needs. */
+const generatedOperations = 2_000;
+/** How long the leader stays out if nothing took over in the dry run, and at least if something did, in µs. */
+const takeoverUs = { unlikely: 10_000_000, min: 30_000_000 } as const;
+/** A standby that has just started may refuse to take over until it has caught up, in µs. */
+const catchUpUs = 10_000_000;
+
+/** The disruptions that apply, by run. A single server has all of them in one. */
+export function disruptionRuns({ scenario }: PlanContext, app: AppFacts): DisruptionName[][] {
+  const isSingle = app.roles.flat().length === 1;
+  const { stores = [], isReplicated = false } = app.replication ?? {};
+  const has = { several: !isSingle, copies: stores.length > 0 ? stores.length > 1 : isReplicated };
+  const isTolerated = (word: string): boolean => (word === "gone" ? scenario.toleratesFailover === true : word in app.targets);
+  const runs: DisruptionName[][] = [[], [], []];
+  for (const name of disruptionNames) {
+    const { run, needs, cluster } = standardDisruptions[name];
+    if (needs.every(isTolerated) && (cluster === undefined || has[cluster])) runs[isSingle ? 0 : run]!.push(name);
+  }
+  return runs.filter(({ length }) => length > 0);
+}
+
+export function disruptions(draft: Draft): void {
+  const { app, context, plan, chance, turn } = draft;
+  const { scenario } = context;
+  const { replication } = app;
+  const runs = disruptionRuns(context, app);
+  const index = turn % runs.length;
+  const role = scenario.policy.role ?? scenario.servers[0]!.role;
+  const measuredUs = replication?.leaderOutageUs;
+  // An outage that ends before the limit would say nothing about it.
+  const limitUs = scenario.limits.find(({ figure }) => String(figure) === "writes-resume")?.most ?? 0;
+  const startUs = context.startUpUs();
+  const list: DisruptionPlan = {
+    runs,
+    index,
+    leaders: replication?.leaders ?? "inferred",
+    serverCount: app.roles.flat().length,
+    entries: scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : [])),
+    indispensable: replication?.indispensable ?? {},
+    timeoutUs: Math.ceil(scenario.policy.timeoutMs * 1_000),
+    // The faults that the scenario lists come first, so that they do not distort the figures.
+    beginsAtUs:
+      startUs + Math.max(plan.faults.length > 0 ? plan.healAtUs : 0, runs[index]!.includes("stays-down") ? catchUpUs : 0),
+    takeoverUs: Math.max(
+      limitUs + 1_000_000,
+      measuredUs === undefined ? takeoverUs.unlikely : Math.max(takeoverUs.min, 4 * measuredUs),
+    ),
+    recoveryUs: Math.max(slowRecoveryUs, scenario.settleUs, 4 * startUs),
+  };
+  const factor = generatedOperations / Math.max(1, plan.operations.length);
+  const operations = multiplyOperations(context, plan, factor, chance).operations.map((one) => ({ ...one, atUs: 0 }));
+  const reactive = { ...reactivePlanOf(draft), losses: replication?.losses, disruptions: list };
+  draft.plan = { ...plan, operations, healAtUs: 0, reactive };
+}

@@ -1,0 +1,83 @@
+/** Directs one run of the standard disruptions. Each begins when the cluster has recovered from the last. */
+
+import type { Disruption, DisruptionName } from "../../../check/disruptions.ts";
+import type { DisruptionPlan, ReactivePlan } from "../../../worlds/scenario.ts";
+import type { Director } from "../../../worlds/stage.ts";
+import type { ClientFacts } from "../requests.ts";
+import { type Strike, standardDisruptions } from "./list.ts";
+import { Site } from "./site.ts";
+
+const subjects = {
+  asked: { leader: "primary", replica: "replica" },
+  inferred: { leader: "leader", replica: "follower" },
+  none: { leader: "a server", replica: "a server" },
+} as const;
+
+function labelOf({ leaders, serverCount }: DisruptionPlan, name: DisruptionName, strike?: Strike): string {
+  const { subject, predicate, singular = predicate } = standardDisruptions[name];
+  if (subject === "none") return predicate;
+  if (serverCount === 1) return `server ${singular}`;
+  return `${strike?.subject ?? (subject === "all" ? "all servers" : subjects[leaders][subject])} ${predicate}`;
+}
+
+export function disruptionDirector(plan: ReactivePlan, facts: ClientFacts): Director {
+  return (stage, operations) => {
+    const site = new Site(stage, plan, facts, operations);
+    const { list, load } = site;
+    const untested = (name: DisruptionName, reason: string): Disruption => ({
+      name,
+      label: labelOf(list, name),
+      servers: [],
+      resumption: { kind: "untested", reason },
+    });
+    // The run may end at any step, so the rows always say what holds if it does.
+    const own = list.runs[list.index]!;
+    const rows = new Map(
+      list.runs.flatMap((names, i) => names.map((name) => [name, untested(name, `seed ${i + 1} was not run`)])),
+    );
+    const setRest = (names: readonly DisruptionName[], reason: string): void => {
+      for (const name of names) rows.set(name, { ...untested(name, reason), seed: plan.seed });
+      stage.findings.disruptions = [...rows.values()];
+    };
+    stage.findings.indispensable = list.indispensable;
+    setRest(own, "the run had failed before it");
+    let obstacle = site.warmUp() ? undefined : "writes failed, or a replica was not attached, without any disruption";
+    for (const [i, name] of own.entries()) {
+      if (load.isExhausted) obstacle = "the workload has too few writes";
+      if (obstacle !== undefined) {
+        setRest(own.slice(i), obstacle);
+        break;
+      }
+      setRest([name], "the run failed during it");
+      const played = play(site, name, facts);
+      if (typeof played === "string") setRest([name], played);
+      else {
+        rows.set(name, played.row);
+        setRest([], "");
+        obstacle = played.obstacle;
+      }
+    }
+    return { failovers: 0 };
+  };
+}
+
+/** Returns the row and why no further disruption can follow, or why this one cannot be tested. */
+function play(site: Site, name: DisruptionName, facts: ClientFacts): { row: Disruption; obstacle?: string | undefined } | string {
+  const { stage, load, list, plan, requests } = site;
+  const { subject, play: strikeWith } = standardDisruptions[name];
+  load.prefer(site.leader);
+  const fromUs = stage.nowUs;
+  const strike = strikeWith(site);
+  if (typeof strike === "string") return strike;
+  const hasRecovered = strike.isStuck !== true && site.awaitRecovery();
+  if (load.isExhausted) return "the workload has too few writes";
+  load.finish([]);
+  const resumption = site.resumptionSince(fromUs, strike.outageEndUs);
+  if (resumption.kind !== "never") load.finish(facts.readsOfAll(requests.offered));
+  const label = labelOf(list, name, strike);
+  const isInferred = list.leaders === "inferred" && list.serverCount > 1 && (subject === "leader" || subject === "replica");
+  const row = { name, label, seed: plan.seed, servers: strike.servers, ...(isInferred && { isInferred }), resumption };
+  stage.findings.periods = { ...stage.findings.periods, [name]: { fromUs, toUs: stage.nowUs } };
+  if (hasRecovered) return { row };
+  return { row, obstacle: resumption.kind === "never" ? "writes never resumed" : `the cluster did not recover after "${label}"` };
+}

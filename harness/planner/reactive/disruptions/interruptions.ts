@@ -1,0 +1,32 @@
+/** Measures for how long writes were interrupted. */
+
+/** A write whose client has got a response or given up. Times are in µs. */
+export interface Write {
+  readonly sentUs: number;
+  readonly endedUs: number;
+  readonly isOk: boolean;
+}
+
+export interface Interruption {
+  readonly fromUs: number;
+  /** Infinity if writes have not resumed. */
+  readonly toUs: number;
+}
+
+/**
+ * The longest time from sending a write until it, or a later one, succeeded. A success counts only if the writes after it succeed too, up to
+ * `streak` in all, because the other shards of a store work while one fails over. `writes` are in the order of their sending.
+ */
+export function longestInterruption(writes: readonly Write[], streak: number): Interruption | undefined {
+  let longest: Interruption | undefined;
+  let resumedUs = Number.POSITIVE_INFINITY;
+  // The end of the list does not break a streak.
+  let successes = streak;
+  for (const { sentUs, endedUs, isOk } of writes.toReversed()) {
+    successes = isOk ? successes + 1 : 0;
+    if (successes >= streak) resumedUs = Math.min(resumedUs, endedUs);
+    if (longest === undefined || resumedUs - sentUs >= longest.toUs - longest.fromUs)
+      longest = { fromUs: sentUs, toUs: resumedUs };
+  }
+  return longest;
+}

@@ -1,0 +1,241 @@
+/** The standard disruptions: what each needs, and how it is played. */
+
+import type { DisruptionName } from "../../../check/disruptions.ts";
+import type { NodeId } from "../../../protocol.ts";
+import { linksBetween } from "../outages.ts";
+import type { Site } from "./site.ts";
+
+/** What a disruption has done. */
+export interface Strike {
+  readonly servers: readonly NodeId[];
+  /** When seedquake ended an outage during which another server could have taken over, in µs. */
+  readonly outageEndUs?: number;
+  /** Set if it has already waited in vain for the cluster to recover. */
+  readonly isStuck?: boolean;
+  /** Replaces the usual subject of its label. */
+  readonly subject?: string;
+}
+
+export interface StandardDisruption {
+  /** Which of the three runs has it, from 0. */
+  readonly run: number;
+  /** It is listed only if the scenario tolerates all of these faults. "gone" stands for `supports: [failover]`. */
+  readonly needs: readonly string[];
+  /** "several": more than one server. "copies": a server that has a copy of another's data. */
+  readonly cluster?: "several" | "copies";
+  /** The label is the subject and the predicate. */
+  readonly subject: "leader" | "replica" | "all" | "none";
+  readonly predicate: string;
+  /** For a system with one server. */
+  readonly singular?: string;
+  /** Returns why it cannot be played, before it has begun any fault. */
+  play(site: Site): Strike | string;
+}
+
+/** As long as Docker waits, in µs. */
+const graceUs = 10_000_000;
+/** How long a server stays down if it restarts at once, and if all are down, in µs. */
+const downUs = { one: 100_000, all: 1_000_000 } as const;
+/** A server that restarts while it is cut off stays so for this long, in µs. */
+const aloneUs = 5_000_000;
+/** Clients go on using the old primary for this long after another has taken over, in µs. */
+const overlapUs = 1_000_000;
+
+const noLeader = "no server that faults may strike is a primary";
+const isExcluded = (node: NodeId): string => `${node} is excluded from this fault`;
+
+export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisruption>> = {
+  "cut-off": { run: 0, needs: ["partition"], cluster: "several", subject: "leader", predicate: "is cut off", play: cutOffLeader },
+  pause: { run: 0, needs: ["pause"], cluster: "several", subject: "leader", predicate: "is paused", play: pauseLeader },
+  kill: { run: 0, needs: ["kill"], subject: "leader", predicate: "is killed and restarts", play: killLeader },
+  "replica-restart": {
+    run: 1,
+    needs: ["partition", "kill"],
+    cluster: "copies",
+    subject: "replica",
+    predicate: "restarts while cut off",
+    play: restartReplica,
+  },
+  "rolling-restart": {
+    run: 1,
+    needs: ["terminate"],
+    cluster: "several",
+    subject: "none",
+    predicate: "rolling restart",
+    play: restartInTurn,
+  },
+  "stop-all": {
+    run: 1,
+    needs: ["terminate"],
+    subject: "all",
+    predicate: "stop and start",
+    singular: "stops and starts",
+    play: (site) => stopAll(site, "terminate"),
+  },
+  "power-cut": {
+    run: 1,
+    needs: ["power-cut"],
+    subject: "all",
+    predicate: "lose power",
+    singular: "loses power",
+    play: (site) => stopAll(site, "power-cut"),
+  },
+  "stays-down": { run: 2, needs: ["gone"], subject: "leader", predicate: "stays down", play: loseLeader },
+  "second-restart": {
+    run: 2,
+    needs: ["gone", "terminate"],
+    cluster: "copies",
+    subject: "none",
+    predicate: "another restarts meanwhile",
+    play: restartAnother,
+  },
+};
+
+const stopParams = (word: string, nodes: readonly NodeId[]): Parameters<Site["begin"]>[1] =>
+  word === "terminate" ? { nodes, graceUs } : { nodes, disk: "keep" };
+
+/** Clients and proxies still reach it, so that it can acknowledge writes which the others never get. */
+function linksOf({ members, plan }: Site, node: NodeId): Parameters<Site["begin"]>[1] & { readonly links: readonly string[] } {
+  const others = members.filter((other) => other !== node);
+  const peers = others.filter((other) => !plan.proxies.includes(other));
+  return { links: linksBetween([node], peers.length > 0 ? peers : others) };
+}
+
+function cutOffLeader(site: Site): Strike | string {
+  const { leader } = site;
+  if (leader === undefined) return noLeader;
+  const links = linksOf(site, leader);
+  if (!site.permits("partition", links)) return "an exclusion keeps a server from being cut off";
+  return takeOut(site, leader, () => site.begin("partition", links));
+}
+
+function pauseLeader(site: Site): Strike | string {
+  const { leader } = site;
+  if (leader === undefined) return noLeader;
+  return site.allows("pause", leader)
+    ? takeOut(site, leader, () => site.begin("pause", { nodes: [leader] }))
+    : isExcluded(leader);
+}
+
+/** Keeps the leader out until another server has taken over, or for as long as that may take. */
+function takeOut(site: Site, leader: NodeId, begin: () => () => void): Strike {
+  const { load, stage, requests, list } = site;
+  const [fromUs, untilUs] = [stage.nowUs, site.endOfOutage(list.takeoverUs)];
+  const hasTakenOver = takeoverOf(site, leader);
+  const end = begin();
+  requests.traffic.ignored = [leader];
+  if (load.writeUntil(hasTakenOver, untilUs)) {
+    const overlapEndUs = stage.nowUs + overlapUs;
+    load.writeUntil(() => stage.nowUs >= overlapEndUs && load.worksSince(fromUs), untilUs);
+  }
+  requests.traffic.ignored = [];
+  end();
+  return { servers: [leader], outageEndUs: stage.nowUs };
+}
+
+/** Without roles, a takeover is assumed once it has had the time that it took in the dry run. */
+function takeoverOf(site: Site, leader: NodeId): () => boolean {
+  const { stage, list, plan, primaries } = site;
+  const dueUs = stage.nowUs + plan.failoverUs;
+  if (list.leaders !== "asked") return () => stage.nowUs >= dueUs;
+  return () => site.primaries.some((node) => node !== leader && !primaries.includes(node));
+}
+
+function killLeader(site: Site): Strike | string {
+  const { leader } = site;
+  if (leader === undefined) return noLeader;
+  if (!site.allows("kill", leader)) return isExcluded(leader);
+  restart(site, "kill", leader);
+  return { servers: [leader] };
+}
+
+/** Returns when the server has been started again. */
+function restart(site: Site, word: string, node: NodeId): void {
+  const { load, stage } = site;
+  const end = site.begin(word, stopParams(word, [node]));
+  load.writeUntil(() => stage.isDown(node), stage.nowUs + 2 * graceUs);
+  load.writeUntil(() => false, site.endOfOutage(downUs.one));
+  end();
+}
+
+/** A replica by its own word, or else another server of the leader's kind. */
+function replicaOf(site: Site): NodeId | undefined {
+  const { leader, list, plan, members } = site;
+  if (list.leaders === "asked") return site.replicasOf()[0];
+  return plan.groups.find((group) => group.includes(leader!))?.find((node) => node !== leader && members.includes(node));
+}
+
+function restartReplica(site: Site): Strike | string {
+  const replica = replicaOf(site);
+  if (replica === undefined) return "no server that faults may strike is a replica";
+  const links = linksOf(site, replica);
+  if (!site.allows("kill", replica) || !site.permits("partition", links)) return isExcluded(replica);
+  const untilUs = site.endOfOutage(Number.POSITIVE_INFINITY);
+  const end = site.begin("partition", links);
+  restart(site, "kill", replica);
+  site.load.writeUntil(() => site.stage.isReady(replica), Math.min(untilUs, site.stage.nowUs + aloneUs + site.plan.startUs));
+  site.load.writeUntil(() => false, Math.min(untilUs, site.stage.nowUs + aloneUs));
+  end();
+  return { servers: [replica], outageEndUs: site.stage.nowUs };
+}
+
+/** As an operator would do it: the leader comes last, and each server is back before the next one stops. */
+function restartInTurn(site: Site): Strike | string {
+  const left = site.running.filter((node) => site.members.includes(node) && site.allows("terminate", node));
+  if (left.length === 0) return "every server is excluded from this fault";
+  const servers: NodeId[] = [];
+  while (left.length > 0) {
+    if (servers.length > 0 && !site.awaitRecovery()) return { servers, isStuck: true };
+    const [next] = left.splice(
+      Math.max(
+        0,
+        left.findIndex((node) => node !== site.leader),
+      ),
+      1,
+    ) as [NodeId];
+    servers.push(next);
+    restart(site, "terminate", next);
+  }
+  return { servers };
+}
+
+function stopAll(site: Site, word: string): Strike | string {
+  const { load, stage, members } = site;
+  const servers = members.filter((node) => site.allows(word, node));
+  if (servers.length === 0) return "every server is excluded from this fault";
+  // A power cut strikes all at one moment. A process that is told to stop is down from a time of its own.
+  const batches = word === "terminate" ? servers.map((node) => [node]) : [servers];
+  const untilUs = site.endOfOutage(Number.POSITIVE_INFINITY);
+  const ends = batches.map((nodes) => site.begin(word, stopParams(word, nodes)));
+  load.writeUntil(() => servers.every((node) => stage.isDown(node)), stage.nowUs + 2 * graceUs);
+  load.writeUntil(() => false, Math.min(untilUs, stage.nowUs + downUs.all));
+  for (const end of ends) end();
+  return { servers, ...(servers.length < members.length && { subject: `${servers.length} of ${members.length} servers` }) };
+}
+
+function loseLeader(site: Site): Strike | string {
+  const { leader, list, stage, plan } = site;
+  if (leader === undefined) return noLeader;
+  if ([...plan.servers, ...plan.proxies].some((node) => stage.standingOf(node) === "removed"))
+    return "another server is already gone";
+  const problem = list.indispensable[leader];
+  if (problem !== undefined) return `${leader} cannot be lost, because ${problem}`;
+  if (list.leaders === "asked" && site.replicasOf(leader).length === 0) return `${leader} has no replica`;
+  const mayGo = plan.groups.some((group) => group.includes(leader) && group.some((node) => plan.losses?.includes(node)));
+  if (list.leaders !== "asked" && !mayGo) return `nothing shows that another server has a copy of the data of ${leader}`;
+  const params = { nodes: [leader], how: "down" };
+  if (!site.permits("gone", params)) return isExcluded(leader);
+  site.begin("gone", params);
+  site.requests.traffic.ignored = [leader];
+  stage.findings.hasLostLeader = true;
+  return { servers: [leader] };
+}
+
+function restartAnother(site: Site): Strike | string {
+  if (site.stage.findings.hasLostLeader !== true) return "no server stayed down";
+  const node = replicaOf(site) ?? site.leader;
+  if (node === undefined) return noLeader;
+  if (!site.allows("terminate", node)) return isExcluded(node);
+  restart(site, "terminate", node);
+  return { servers: [node] };
+}

@@ -1,0 +1,126 @@
+/** Keeps clients writing during the standard disruptions, and notes how each write fares. */
+
+import type { NodeId } from "../../../protocol.ts";
+import type { Stage } from "../../../worlds/stage.ts";
+import type { Request, Requests } from "../requests.ts";
+import type { Write } from "./interruptions.ts";
+
+/** The time between two writes, in µs. During a long wait it grows to this share of the wait, since each write costs work. */
+const pace = { minUs: 100_000, share: 1 / 16 } as const;
+/** A read follows so many successful writes, so that the checkers have something to judge. */
+const writesPerRead = 5;
+
+export interface LoadOptions {
+  /** The servers to which clients send. */
+  readonly entries: readonly NodeId[];
+  readonly clientCount: number;
+  /** How long a client waits for a response, in µs. */
+  readonly timeoutUs: number;
+}
+
+export class Load {
+  /** How many successes in a row show that writes work. */
+  streak = 1;
+  private readonly stage: Stage;
+  private readonly requests: Requests;
+  private readonly options: LoadOptions;
+  /** By id, in the order of their sending. */
+  private readonly sent = new Map<string, Write | undefined>();
+  /** As real clients do, they stay with a server that works, and otherwise try the next. */
+  private entry: NodeId;
+  private writesSinceRead = 0;
+
+  constructor(stage: Stage, requests: Requests, options: LoadOptions) {
+    this.stage = stage;
+    this.requests = requests;
+    this.options = options;
+    this.entry = options.entries[0]!;
+    requests.onResult = (request, isOk) => this.onResult(request, isOk);
+  }
+
+  get isExhausted(): boolean {
+    return !this.requests.has("write");
+  }
+
+  /** The next write goes to this server, if clients can send to it. */
+  prefer(server: NodeId | undefined): void {
+    if (server !== undefined && this.options.entries.includes(server)) this.entry = server;
+  }
+
+  /** The writes that were sent from this time on, in µs, and have ended. */
+  writesSince(fromUs: number): Write[] {
+    return [...this.sent.values()].flatMap((write) => (write !== undefined && write.sentUs >= fromUs ? write : []));
+  }
+
+  /** Whether the last writes since this time have succeeded. */
+  worksSince(fromUs: number): boolean {
+    return this.successesSince(fromUs) >= this.streak;
+  }
+
+  /** Writes until `isDone` returns true, or until `untilUs`. Returns which it was. */
+  writeUntil(isDone: () => boolean, untilUs: number): boolean {
+    const { stage, requests, options } = this;
+    const fromUs = stage.nowUs;
+    while (!isDone() && stage.nowUs < untilUs && !this.isExhausted) {
+      const sentUs = stage.nowUs;
+      this.sendWrite();
+      stage.wait(Math.min(pace.minUs, untilUs - sentUs));
+      const successes = this.successesSince(fromUs);
+      const isConfirming = successes > 0 && successes < this.streak;
+      const paceUs = isConfirming ? 0 : (sentUs - fromUs) * pace.share;
+      const waitFor = (us: number, isOver?: () => boolean): void => {
+        const leftUs = Math.min(sentUs + us, untilUs) - stage.nowUs;
+        if (leftUs > 0 && !isDone()) stage.wait(leftUs, isOver);
+      };
+      // Clients that wait for their timeouts are spread over that time, so that one is always about to try again.
+      const open = requests.openCount;
+      if (open > 0) waitFor(options.timeoutUs / options.clientCount, () => requests.openCount < open);
+      waitFor(paceUs);
+      if (this.writesSinceRead >= writesPerRead && requests.openCount === 0 && !isDone()) this.read();
+    }
+    return isDone();
+  }
+
+  /** Waits for the open requests, and then performs these reads one after the other. */
+  finish(reads: Parameters<Requests["perform"]>[1][]): void {
+    this.awaitIdle();
+    for (const op of reads) {
+      this.requests.perform(this.entry, op);
+      this.awaitIdle();
+    }
+  }
+
+  private awaitIdle(): void {
+    this.stage.wait(2 * this.options.timeoutUs, () => this.requests.openCount === 0);
+  }
+
+  private successesSince(fromUs: number): number {
+    const writes = this.writesSince(fromUs);
+    return writes.length - 1 - writes.findLastIndex(({ isOk }) => !isOk);
+  }
+
+  private sendWrite(): void {
+    const { requests, options } = this;
+    for (let left = options.entries.length; left > 1 && requests.isAwaiting(this.entry); left--) this.moveOn();
+    const request = requests.sendFromIdle(this.entry, "write");
+    if (request !== undefined) this.sent.set(request.id, undefined);
+  }
+
+  private read(): void {
+    this.writesSinceRead = 0;
+    if (this.requests.has("read")) this.requests.sendFromIdle(this.entry, "read");
+  }
+
+  private moveOn(): void {
+    const { entries } = this.options;
+    this.entry = entries[(entries.indexOf(this.entry) + 1) % entries.length]!;
+  }
+
+  private onResult({ id, server, sentUs }: Request, isOk: boolean): void {
+    if (!this.sent.has(id)) return;
+    this.sent.set(id, { sentUs, endedUs: this.stage.nowUs, isOk });
+    this.writesSinceRead = isOk ? this.writesSinceRead + 1 : 0;
+    if (isOk) this.entry = server;
+    else if (server === this.entry) this.moveOn();
+  }
+}

@@ -1,0 +1,142 @@
+/** The state of a run of the standard disruptions, and the steps from which they are made. */
+
+import type { Resumption } from "../../../check/disruptions.ts";
+import type { Params } from "../../../faults/fault.ts";
+import type { NodeId } from "../../../protocol.ts";
+import { replicationProblems } from "../../../sim/model/roles.ts";
+import type { PlannedOperation } from "../../../workloads/workload.ts";
+import type { DisruptionPlan, ReactivePlan } from "../../../worlds/scenario.ts";
+import type { Stage } from "../../../worlds/stage.ts";
+import { primariesOf } from "../primaries.ts";
+import { type ClientFacts, Requests } from "../requests.ts";
+import { longestInterruption } from "./interruptions.ts";
+import { Load } from "./load.ts";
+
+/** With a shard that fails a third of the writes, so many seldom succeed in a row. */
+const usualStreak = 8;
+/** A write that waits no longer than this was not interrupted, in µs. */
+const minInterruptionUs = 250_000;
+/** Without roles, nothing shows that a server has caught up. It gets at least this long, in µs. */
+const minCatchUpUs = 5_000_000;
+
+export class Site {
+  readonly stage: Stage;
+  readonly plan: ReactivePlan;
+  readonly list: DisruptionPlan;
+  readonly requests: Requests;
+  readonly load: Load;
+  /** The servers that listened before the first disruption. Jobs that have finished are not among them. */
+  running: readonly NodeId[] = [];
+  private slowestWriteUs = 0;
+
+  constructor(stage: Stage, plan: ReactivePlan, facts: ClientFacts, operations: readonly PlannedOperation[]) {
+    this.stage = stage;
+    this.plan = plan;
+    this.list = plan.disruptions!;
+    this.requests = new Requests(stage, facts, operations, plan.proxies, plan.stores);
+    const { entries, timeoutUs } = this.list;
+    this.load = new Load(stage, this.requests, { entries, timeoutUs, clientCount: facts.clients.length });
+  }
+
+  /** The servers that faults may strike, with the proxies. */
+  get members(): NodeId[] {
+    return [...this.plan.servers, ...this.plan.proxies].filter((node) => this.stage.standingOf(node) === "member");
+  }
+
+  /** The servers that say that they are a primary of the test's data. */
+  get primaries(): NodeId[] {
+    return primariesOf(this.stage.roles, this.plan.stores).filter((node) => this.members.includes(node));
+  }
+
+  /** The servers that say that they follow one, or the given one. */
+  replicasOf(primary?: NodeId): NodeId[] {
+    return this.members.filter((node) => {
+      const { role, follows = primary } = this.stage.roles?.of(node) ?? {};
+      return role === "replica" && this.plan.stores?.includes(node) === true && (primary ?? follows) === follows;
+    });
+  }
+
+  /** Of several primaries, one with replicas is preferred. Without roles, it is the server that writes depend on most. */
+  get leader(): NodeId | undefined {
+    const { members, requests, plan } = this;
+    if (this.list.leaders === "asked")
+      return this.primaries.find((node) => this.replicasOf(node).length > 0) ?? this.primaries[0];
+    return [requests.leader, plan.leader, ...members].find((node) => node !== undefined && members.includes(node));
+  }
+
+  /** Whether the scenario tolerates this fault at this server, and no exclusion spares it. */
+  allows(word: string, node: NodeId): boolean {
+    const item = this.plan.items[word];
+    return item?.nodes.includes(node) === true && this.stage.permits({ id: item.id, fault: word, params: { nodes: [node] } });
+  }
+
+  /** Whether no exclusion keeps this fault from any of its servers. */
+  permits(word: string, params: Params): boolean {
+    return this.stage.permits({ id: this.idOf(word), fault: word, params });
+  }
+
+  begin(word: string, params: Params, forUs?: number): () => void {
+    return this.stage.begin({ id: this.idOf(word), fault: word, params, ...(forUs !== undefined && { forUs }) });
+  }
+
+  /** The time until which an outage that begins now may last, if it is meant to last `forUs`. */
+  endOfOutage(forUs: number): number {
+    // Each action takes a microsecond or two.
+    return this.stage.nowUs + Math.min(forUs, (this.plan.longestOutageUs ?? Number.POSITIVE_INFINITY) - 1_000);
+  }
+
+  /** Writes until the cluster is whole, and learns how writes fare without faults. Returns false if they do not succeed. */
+  warmUp(): boolean {
+    const { load, stage, list } = this;
+    if (list.beginsAtUs > stage.nowUs) stage.wait(list.beginsAtUs - stage.nowUs);
+    const untilUs = stage.nowUs + list.recoveryUs;
+    if (!load.writeUntil(() => load.worksSince(0), untilUs)) return false;
+    const fromUs = stage.nowUs;
+    load.writeUntil(() => load.writesSince(fromUs).length >= usualStreak, untilUs);
+    const writes = load.writesSince(fromUs);
+    // Where some writes fail without any fault, a single success has to do.
+    if (writes.every(({ isOk }) => isOk)) load.streak = usualStreak;
+    this.slowestWriteUs = Math.max(0, ...writes.map(({ sentUs, endedUs }) => endedUs - sentUs));
+    this.running = this.members.filter((node) => stage.isReady(node));
+    return this.isWhole(fromUs) || this.awaitRecovery();
+  }
+
+  /** Writes until the servers listen, replicate and take writes as they did before. Returns whether they do. */
+  awaitRecovery(): boolean {
+    const { load, stage, list, plan } = this;
+    const fromUs = stage.nowUs;
+    const untilUs = fromUs + list.recoveryUs;
+    if (!load.writeUntil(() => this.isWhole(fromUs), untilUs)) return false;
+    const wholeUs = stage.nowUs;
+    const hasCopies = list.leaders !== "asked" && this.running.length > 1;
+    const caughtUpUs = wholeUs + (hasCopies ? Math.max(minCatchUpUs, plan.failoverUs) : 0);
+    return load.writeUntil(() => stage.nowUs >= caughtUpUs && load.worksSince(wholeUs) && this.isWhole(fromUs), untilUs);
+  }
+
+  /** How the writes since this time have fared. `outageEndUs`: when seedquake stopped waiting for another server to take over. */
+  resumptionSince(fromUs: number, outageEndUs = Number.POSITIVE_INFINITY): Resumption {
+    const { load, stage } = this;
+    const writes = load.writesSince(fromUs);
+    const longest = longestInterruption(writes, load.streak);
+    if (longest === undefined || longest.toUs === Number.POSITIVE_INFINITY)
+      return { kind: "never", waitedUs: stage.nowUs - (longest?.fromUs ?? fromUs) };
+    const afterUs = longest.toUs - longest.fromUs;
+    const isUsual = afterUs <= Math.max(minInterruptionUs, 2 * this.slowestWriteUs);
+    if (isUsual && (load.streak === 1 || writes.every(({ isOk }) => isOk))) return { kind: "uninterrupted" };
+    if (longest.fromUs < outageEndUs && longest.toUs > outageEndUs)
+      return { kind: "returned", afterUs, outageUs: outageEndUs - fromUs };
+    return { kind: "resumed", afterUs };
+  }
+
+  /** Only what the servers have said since this time counts. */
+  private isWhole(sinceUs: number): boolean {
+    const { stage, members } = this;
+    if (!this.running.every((node) => !members.includes(node) || stage.isReady(node))) return false;
+    const polled = members.filter((node) => stage.roles?.polled.includes(node));
+    return stage.roles === undefined || replicationProblems(stage.roles, polled, sinceUs).length === 0;
+  }
+
+  private idOf(word: string): string {
+    return this.plan.items[word]?.id ?? "failover-gone";
+  }
+}

@@ -1,0 +1,81 @@
+/** Completes the rows of a run of the standard disruptions with what only its whole history shows. */
+
+import type { RecordedOperation } from "../check/checkers/recording.ts";
+import type { Disruption } from "../check/disruptions.ts";
+import { isFinalRequest } from "../check/final-requests.ts";
+import type { Workload } from "../workloads/workload.ts";
+import type { Findings } from "../worlds/scenario.ts";
+
+type FindLostWrites = Workload["findLostWrites"];
+
+/** The lost writes of a whole run. Undefined unless it has read its data at the end, since an earlier read may be stale. */
+export function finalLosses(
+  findLostWrites: FindLostWrites,
+  history: readonly RecordedOperation[],
+): ReturnType<NonNullable<FindLostWrites>> {
+  return history.some((one) => isFinalRequest(one) && one.outcome === "ok") ? findLostWrites?.(history) : undefined;
+}
+
+/** `isWrite` tells the operations that change something. */
+export function completeDisruptions(
+  { disruptions = [], periods = {} }: Findings,
+  history: readonly RecordedOperation[],
+  findLostWrites: FindLostWrites,
+  isWrite: (operation: RecordedOperation) => boolean,
+): Disruption[] {
+  const played = disruptions.flatMap((row) => (periods[row.name] === undefined ? [] : { row, ...periods[row.name]! }));
+  const counts = countWrites(
+    played.map(({ toUs }) => toUs),
+    history,
+    findLostWrites,
+  );
+  return disruptions.map((row) => {
+    const index = played.findIndex((one) => one.row === row);
+    if (index < 0) return row;
+    const { toUs } = played[index]!;
+    const writes = counts[index];
+    const { resumption } = row;
+    // The final requests wait longer than the disruption did.
+    const late = history.find((one) => one.outcome === "ok" && one.invokedAtUs >= toUs && isWrite(one));
+    const resumed =
+      resumption.kind === "never" &&
+      late !== undefined &&
+      ({ kind: "resumed", afterUs: resumption.waitedUs + late.returnedAtUs - toUs } as const);
+    return { ...row, ...(resumed && { resumption: resumed }), ...(writes && { writes }) };
+  });
+}
+
+/**
+ * The counts for each period, which ends at the given time in µs. A lost write belongs to the first period at whose end it was missing. A period
+ * has no counts if a write may have been lost in it, but its reads do not show that.
+ */
+function countWrites(
+  endsUs: readonly number[],
+  history: readonly RecordedOperation[],
+  findLostWrites: FindLostWrites,
+): Disruption["writes"][] {
+  const final = finalLosses(findLostWrites, history);
+  if (final === undefined) return [];
+  const last = endsUs.length - 1;
+  const states = endsUs.map((endUs, i) => {
+    const found = i === last ? final : findLostWrites!(history.filter(({ invokedAtUs }) => invokedAtUs <= endUs));
+    return { covered: new Set(found?.acknowledged), lost: new Set(found?.lost) };
+  });
+  const counts: ({ acknowledged: number; lost: number } | undefined)[] = endsUs.map(() => ({ acknowledged: 0, lost: 0 }));
+  const count = (period: number, lost: number): void => {
+    const own = counts[period];
+    if (own !== undefined) counts[period] = { acknowledged: own.acknowledged + 1, lost: own.lost + lost };
+  };
+  for (const { id, invokedAtUs } of history) {
+    const own = endsUs.findIndex((endUs) => invokedAtUs <= endUs);
+    if (own < 0 || !states[last]!.covered.has(id)) continue;
+    const isMissing = ({ covered, lost }: (typeof states)[number], i: number): boolean =>
+      i >= own && (lost.has(id) || !covered.has(id));
+    const lostIn = states[last]!.lost.has(id) ? states.findIndex(isMissing) : -1;
+    if (lostIn !== own) count(own, 0);
+    if (lostIn < 0) continue;
+    if (states[lostIn]!.lost.has(id)) count(lostIn, 1);
+    else counts.fill(undefined, lostIn);
+  }
+  return counts;
+}

@@ -1,0 +1,91 @@
+/** What one run of an app adds to the figures of its search: its profile, its outages, its failovers and its disruptions. */
+
+import type { Recording } from "../check/checkers/recording.ts";
+import { failoversIn } from "../check/failovers.ts";
+import type { NodeId } from "../protocol.ts";
+import { startOf } from "../worlds/first-start.ts";
+import { longestOutageOf } from "../worlds/outages.ts";
+import type { Plan } from "../worlds/scenario.ts";
+import type { PlayedRecording } from "../worlds/world.ts";
+import { clientFactsOf } from "./client-facts.ts";
+import { completeDisruptions } from "./disruptions.ts";
+import type { SearchFigures } from "./metrics/search.ts";
+import type { Prepared } from "./prepared.ts";
+import type { Run, Violation } from "./run.ts";
+import { rootSeed } from "./seeds.ts";
+
+export function searchOf(prepared: Prepared, seed: number, plan: Plan, recording: PlayedRecording): Pick<Run, "search"> {
+  const { world, scenario } = prepared;
+  if (!world.policy.hasConnections && plan.profile === undefined) return {};
+  const hasReplicas = new Set(scenario.servers.map(({ role }) => role)).size < scenario.servers.length;
+  const isSearched = world.policy.planner === "profiles" || (hasReplicas && scenario.faults.some(({ isOptional }) => isOptional));
+  const { steps = { ran: [], crashed: [] }, firstEffectsUs = new Map(), healAtUs, roles, playedPlan } = recording;
+  if (!isSearched && roles === undefined) return {};
+  const losses = lossesOf(prepared, plan, recording);
+  const hasLostLeader = playedPlan?.findings?.hasLostLeader === true || lostLeaderOf(losses, recording) !== undefined;
+  const search: SearchFigures = {
+    ...(plan.bootSeed !== undefined && { sharedBoots: { [plan.bootSeed]: 1 } }),
+    failovers: roles === undefined ? (recording.failovers ?? 0) : failoversIn(roles).length,
+    firstStarts: Number((plan.start ?? startOf(prepared, rootSeed(scenario, seed))) === "first"),
+    losses: Number(losses.length > 0),
+    lostLeaders: Number(hasLostLeader),
+    ...(roles && { statuses: { seed, byServer: roles.initial } }),
+    ...disruptionsOf(prepared, recording),
+    profiles: plan.profile === undefined ? {} : { [plan.profile]: 1 },
+    longestOutageUs: longestOutageOf(prepared, { ...plan, healAtUs }, firstEffectsUs),
+    steps,
+  };
+  return { search };
+}
+
+/** Only the run that was directed has them. Its plan may be changed and run again. */
+function disruptionsOf(prepared: Prepared, { playedPlan, history }: PlayedRecording): Partial<SearchFigures> {
+  const findings = playedPlan?.findings;
+  if (findings?.disruptions === undefined) return {};
+  const { isRead } = clientFactsOf(prepared);
+  const disruptions = completeDisruptions(findings, history, prepared.workload.findLostWrites, ({ input }) => !isRead(input));
+  const { indispensable = {} } = findings;
+  return { disruptions, ...(Object.keys(indispensable).length > 0 && { indispensable }) };
+}
+
+/** A fault that has removed servers for good. `nodes` is empty if a selector has chosen them. */
+interface Loss {
+  readonly nodes: readonly NodeId[];
+  readonly atUs: number;
+}
+
+function lossesOf({ faults }: Prepared, plan: Plan, { firstEffectsUs }: Recording): Loss[] {
+  return plan.faults.flatMap(({ id, fault, params }) => {
+    const atUs = firstEffectsUs?.get(id);
+    if (atUs === undefined || faults.get(fault)?.traits?.removesNodes !== true) return [];
+    return { nodes: (params["nodes"] ?? []) as readonly NodeId[], atUs };
+  });
+}
+
+/** A server that stayed down, and whose last word was that it is a primary, or one of several peers. */
+function lostLeaderOf(
+  losses: readonly Loss[],
+  { roles }: Recording,
+): { node: NodeId; atUs: number; isPeer: boolean } | undefined {
+  for (const { nodes, atUs } of losses) {
+    for (const node of nodes) {
+      const role = roles?.changes.findLast(
+        (change) => change.node === node && change.role !== undefined && change.atUs <= atUs,
+      )?.role;
+      if (role === "primary" || role === "peer") return { node, atUs, isPeer: role === "peer" };
+    }
+  }
+  return undefined;
+}
+
+/** Says why clients get no response, if the roles show that. */
+export function withFailedTakeover(violation: Violation, prepared: Prepared, plan: Plan, recording: Recording): Violation {
+  const { roles } = recording;
+  if (violation.family !== "liveness" || roles === undefined) return violation;
+  const lost = lostLeaderOf(lossesOf(prepared, plan, recording), recording);
+  if (lost === undefined || lost.isPeer || failoversIn(roles).some(({ atUs }) => atUs >= lost.atUs)) return violation;
+  return {
+    ...violation,
+    sentence: `no server took over from the primary ${lost.node}, which stayed down: ${violation.sentence}`,
+  };
+}
