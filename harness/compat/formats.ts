@@ -120,6 +120,18 @@ const lastFormatWith = {
 
   /** No server is asked for its role, and replication need not recover. */
   unaskedRoles: 7,
+  /** A missing port or program is confirmed by one run with the same seed and all servers, and a port that a run has never seen is not required. */
+  sameSeedControl: 7,
+  /** Servers may swap places only if they have one role, or are each alone in theirs. */
+  groupsByName: 7,
+  /** A process that was only forked is no program of its server. */
+  uncountedForks: 7,
+  /** Every watch of the servers ends after a number of events, and no requests follow it. */
+  briefWatches: 7,
+  /** A signal such as SIGABRT is a crash even if another process has sent it. */
+  blamedSignals: 7,
+  /** A final command that hangs is a violation even if a driver was killed before it. */
+  blamedFinalCommands: 7,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

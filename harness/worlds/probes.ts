@@ -8,8 +8,9 @@ import type { ClientOperation, Cluster } from "../sim/index.ts";
 import { type GroupHealth, recoveryLimitUs } from "../sim/model/health.ts";
 import type { Op, RunSoFar } from "../workloads/workload.ts";
 import type { Round, RoundOptions } from "./each-server/directed.ts";
-import { ProbeRound } from "./each-server/legacy/probe-round.ts";
+import { type FrequentFailures, sample } from "./each-server/sample.ts";
 import { ServerProbes } from "./each-server/server-probes.ts";
+import { type ProbeRules, probeRulesOf } from "./probe-rules.ts";
 import type { Setup, System } from "./world.ts";
 
 /** How long a client waits before it retries a final read that got a response. */
@@ -34,6 +35,14 @@ export interface ProbeOptions {
   readonly isHosted: boolean;
   /** When a fault first had an effect beyond the usual network conditions; Infinity if none had. */
   readonly firstEffectUs: () => number;
+  /** A round above all that the run has used. Default: 0. */
+  readonly firstRound?: number;
+}
+
+/** The result of `sendLate`. */
+export interface LateProbes {
+  readonly settled: Settled;
+  readonly failures?: FrequentFailures | undefined;
 }
 
 interface SendOptions {
@@ -64,12 +73,13 @@ export class Probes {
   private readonly cluster: Cluster;
   private readonly options: ProbeOptions;
   private readonly legacy: Legacy;
+  private readonly rules: ProbeRules;
   private readonly settings: unknown;
   private readonly readsFirst: boolean;
   private readonly run: RunSoFar;
   private readonly finalReads = new Map<NodeId, readonly Op[] | undefined>();
   /** The lowest round that no client has used. Rounds make ids and written values unique. */
-  private freshRound = 0;
+  private freshRound: number;
   /** Whether the probes have outlasted the settle time. */
   isLate = false;
 
@@ -79,6 +89,8 @@ export class Probes {
     this.cluster = cluster;
     this.options = options;
     this.legacy = legacyOf(format);
+    this.rules = probeRulesOf(format);
+    this.freshRound = options.firstRound ?? 0;
     this.settings = scenario.workload.settings;
     const chosen = (this.settings as { readonly "final-reads"?: boolean } | undefined)?.["final-reads"];
     this.readsFirst = chosen ?? (options.isHosted || !this.legacy.probesFirst);
@@ -119,7 +131,7 @@ export class Probes {
     if (creditUs > 0 && cluster.stop === undefined) cluster.runUntil(endUs + creditUs);
     if (waiting.size > 0 && this.extraTimeUs() > 0) {
       this.isLate = true;
-      const fromUs = this.legacy.undescribedHealth ? startUs : cluster.nowUs;
+      const fromUs = this.rules.extraTimeFromUs(startUs, cluster.nowUs);
       cluster.runWhile(fromUs + this.extraTimeUs(), () => waiting.size > 0);
     }
     if (waiting.size === 0) return { tookUs, unanswered: [] };
@@ -152,16 +164,42 @@ export class Probes {
   }
 
   /** Probes each server, once the system as a whole works. The reads come first, and show whether the last writes have reached it. */
-  sendToEachServer(): Settled {
+  sendToEachServer(name = "each"): Settled {
     const { setup, cluster } = this;
     const { settleUs } = setup.scenario;
-    const probes = this.runRound({ name: "each", nextOperations: () => this.nextProbes(), patienceUs: this.patienceUs() });
+    const probes = this.runRound({ name, nextOperations: () => this.nextProbes(), patienceUs: this.patienceUs() });
     const result = probes.result();
     if (probes.failingServers.length === 0 || cluster.stop !== undefined) return result;
     // Checkers expect a history to end with probes that succeed, such as the drain of a queue.
     const fromUs = cluster.nowUs;
     const { unanswered } = this.send({ endUs: fromUs + settleUs, only: "probes" });
     return result.unanswered.length === 0 && unanswered.length > 0 ? { unanswered, fromUs } : result;
+  }
+
+  /** Probes the system and each server, and then counts how often the restarted servers fail. */
+  sendLate(restarted: readonly NodeId[]): LateProbes {
+    const { setup, cluster } = this;
+    const firstOperation = cluster.operations.length;
+    const sendToAny = (): Settled => {
+      const fromUs = cluster.nowUs;
+      cluster.goOn();
+      return { ...this.send({ endUs: fromUs + setup.scenario.settleUs, only: "probes" }), fromUs };
+    };
+    let settled = sendToAny();
+    if (settled.unanswered.length === 0 && this.canAskEachServer) settled = this.sendToEachServer("late");
+    if (settled.unanswered.length > 0) return { settled };
+
+    const client = setup.scenario.clients[0]!;
+    const nextOperations = (): readonly Op[] => this.operationsOf(client, this.freshRound++, "probes");
+    const asked = this.canAskEachServer ? cluster.routes.servers : [undefined];
+    const own = asked.filter((server) => server !== undefined && restarted.includes(server));
+    const firstSampled = cluster.operations.length;
+    let failures: FrequentFailures | undefined;
+    for (const server of own.length > 0 ? own : asked)
+      failures ??= sample(cluster, { client, server, nextOperations, firstOperation });
+    // Checkers expect a history to end with probes that succeed.
+    const hasFailed = cluster.operations.slice(firstSampled).some(({ outcome }) => outcome !== "ok");
+    return { settled: hasFailed ? sendToAny() : settled, failures };
   }
 
   /** The servers that may be excused from these last reads: while others serve them, they fail them as a standby would. */
@@ -200,10 +238,8 @@ export class Probes {
   }
 
   private runRound(options: RoundOptions): Round {
-    const { setup, cluster } = this;
-    const round = this.legacy.undescribedHealth
-      ? new ProbeRound(setup, cluster, { ...options, firstEffectUs: this.options.firstEffectUs() })
-      : new ServerProbes(setup, cluster, { ...options, hasViolation: this.options.hasViolation });
+    const { hasViolation, firstEffectUs } = this.options;
+    const round = this.rules.createRound(this.setup, this.cluster, { ...options, hasViolation }, firstEffectUs);
     round.run();
     return round;
   }

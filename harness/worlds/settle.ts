@@ -4,8 +4,10 @@ import type { Settled } from "../check/checkers/recording.ts";
 import { legacyOf } from "../compat/formats.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Remark } from "../sim/model/remarks.ts";
+import type { Op } from "../workloads/workload.ts";
 import { isOneIn } from "./first-start.ts";
 import { makeLastReads } from "./last-reads.ts";
+import { probeRulesOf } from "./probe-rules.ts";
 import { type ProbeOptions, Probes } from "./probes.ts";
 import type { Setup } from "./world.ts";
 
@@ -24,6 +26,21 @@ const probesFirstEvery = 4;
 
 const lateRecovery = { kind: "warning", text: "clients waited longer than `settle` for a response" } as const;
 
+function lastReadsOf({ scenario, workload }: Setup): Op[] {
+  return (workload.checkers ?? []).flatMap((checker) =>
+    scenario.check.includes(checker.name) ? (checker.lastReads?.(scenario.workload.settings) ?? []) : [],
+  );
+}
+
+function waitsBeforeProbes(setup: Setup, seed: number): boolean {
+  return !legacyOf(setup.format ?? 1).probesFirst && !isOneIn(probesFirstEvery, setup, seed);
+}
+
+/** Whether this run judges the final state after its probes, so that further writes would disturb that. */
+export function isEndStillJudged(setup: Setup, cluster: Cluster, seed: number): boolean {
+  return (cluster.judgesEnd || lastReadsOf(setup).length > 0) && !waitsBeforeProbes(setup, seed);
+}
+
 /**
  * Probes are writes, and can repair or overwrite what the faults have left behind. So checks of the final state come first: the system gets
  * the settle time without any request, then clients make the last reads, monitors judge the end, and only then the probes are sent.
@@ -32,12 +49,10 @@ const lateRecovery = { kind: "warning", text: "clients waited longer than `settl
  * send the probes first. Up to format 6, `digest` is that at the last client's response.
  */
 export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): Settlement {
-  const { scenario, workload, format = 1 } = setup;
-  const lastReads = (workload.checkers ?? []).flatMap((checker) =>
-    scenario.check.includes(checker.name) ? (checker.lastReads?.(scenario.workload.settings) ?? []) : [],
-  );
+  const { scenario, format = 1 } = setup;
+  const lastReads = lastReadsOf(setup);
   const needsWholeTime = cluster.judgesEnd || lastReads.length > 0;
-  const isQuietFirst = !legacyOf(format).probesFirst && !isOneIn(probesFirstEvery, setup, options.seed);
+  const isQuietFirst = waitsBeforeProbes(setup, options.seed);
   const remarks: Remark[] = [];
   const read = (endUs: number): Settled["unanswered"] => {
     if (lastReads.length === 0 || cluster.stop !== undefined) return [];
@@ -46,7 +61,7 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
     const standbys = probes.findStandbys(lastReads);
     for (const server of standbys)
       remarks.push({ kind: "warning", text: `${server} failed the last reads as a standby would, so its data was not checked` });
-    const extraTimeUs = (): number => (legacyOf(format).undescribedHealth ? 0 : probes.extraTimeUs());
+    const extraTimeUs = (): number => (probeRulesOf(format).extendsLastReads ? probes.extraTimeUs() : 0);
     const { isHosted } = options;
     return makeLastReads(setup, cluster, lastReads, { isHosted, endUs: cluster.nowUs + leftUs, standbys, extraTimeUs });
   };

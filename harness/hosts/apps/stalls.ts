@@ -1,59 +1,125 @@
-/** Confirms a stall before the servers are blamed for it: nothing that seedquake itself has chosen may be its cause. */
+/** Confirms a failure to recover before the servers are blamed for it: nothing that seedquake itself has chosen may be its cause. */
 
-import type { Recording } from "../../check/checkers/recording.ts";
-import { commonHealth } from "../../sim/model/health.ts";
+import { latestFormat, legacyOf } from "../../compat/formats.ts";
+import { defaultEpochMs } from "../../sim/index.ts";
+import type { Remark } from "../../sim/model/remarks.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { PlayedRecording, Setup, WorldOptions } from "../../worlds/world.ts";
-import type { HostedRun } from "./hosted-run.ts";
+import type { RecoveryResult } from "./lifetime/result.ts";
+import type { RecoveryOptions } from "./lifetime/run-recovery.ts";
 
-export type RunOnce = (
-  setup: Setup,
-  plan: Plan,
-  options: WorldOptions,
-) => Pick<HostedRun, "doubts"> & { readonly recording: PlayedRecording };
+export interface Trial {
+  readonly recording: PlayedRecording;
+  readonly recovery: RecoveryResult;
+  /** Whether it has stalled after a TCP connection had timed out sooner than on Linux. */
+  readonly followsShortTimeout: boolean;
+}
+
+export type RunOnce = (setup: Setup & RecoveryOptions, plan: Plan, seed: number, options: WorldOptions) => Trial;
+
+/** Everything that a run depends on. */
+interface Given {
+  readonly setup: Setup;
+  readonly plan: Plan;
+  readonly seed: number;
+  readonly options: WorldOptions;
+}
 
 /** How long Linux retransmits before a connection fails. */
 const linuxTimeoutUs = 900_000_000;
+
+/** How many control runs must confirm a lack. A program that chooses among a few ports may repeat its choice, so it gets more. */
+const controlRuns = { usual: 2, forOtherPort: 6 } as const;
+/** All runs get the same control seeds, so that a long campaign does not try one after another until a coincidence occurs. */
+const firstControlSeed = -3_000;
+/** Each control run begins this much later than the one before, in ms. The number of seconds is a prime. */
+const controlDateStepMs = 3_671_000;
 
 const recoveredWithLinuxTimeouts = {
   kind: "warning",
   text: "the servers stalled after a TCP connection had timed out within 5 s, and recovered when the run was repeated with Linux's timeouts; to test the short timeout, set `network: { stream-timeout: 5s }`",
 } as const;
 
-/** Makes a run, and further ones if it stalls in a way that is in doubt. */
-export function confirmStall(runOnce: RunOnce, setup: Setup, plan: Plan, options: WorldOptions): PlayedRecording {
-  const first = runOnce(setup, plan, options);
+/** Makes a run, and further ones if what it has found is in doubt. */
+export function confirmStall(runOnce: RunOnce, setup: Setup, plan: Plan, seed: number, options: WorldOptions): PlayedRecording {
+  const first = runOnce(setup, plan, seed, options);
+  // These callbacks have a state, and their runs only plan or explain others.
+  if ((options.observer ?? options.step ?? options.survey ?? options.purpose) !== undefined) return first.recording;
   const { playedPlan, failovers } = first.recording;
-  if (playedPlan === undefined) return confirm(runOnce, first, setup, plan, options);
+  if (playedPlan === undefined) return confirm(runOnce, first, { setup, plan, seed, options });
   // The further runs are those that the counterexample would get.
-  const confirmed = confirm(runOnce, first, setup, playedPlan, { ...options, director: undefined });
+  const confirmed = confirm(runOnce, first, { setup, plan: playedPlan, seed, options: { ...options, director: undefined } });
   return { ...confirmed, playedPlan, ...(failovers !== undefined && { failovers }) };
 }
 
-function confirm(runOnce: RunOnce, first: ReturnType<RunOnce>, given: Setup, plan: Plan, options: WorldOptions): Recording {
-  let setup = given;
-  let { recording, doubts } = first;
-  // These callbacks have a state, and their runs only plan or explain others.
-  if ((options.observer ?? options.step ?? options.survey ?? options.purpose) !== undefined) return recording;
-  if (doubts.description && setup.healthy !== undefined) {
-    // The description comes from an idle start. What the same operations end in the same time was not ended by a fault.
-    const twinOptions = {
-      purpose: { kind: "control", atUs: recording.endUs } as const,
-      ...(options.beat && { beat: options.beat }),
-    };
-    const twin = runOnce(setup, { ...plan, faults: [] }, twinOptions).recording.healthy;
-    const healthy = twin === undefined ? setup.healthy : commonHealth(setup.healthy, twin);
-    if (JSON.stringify(healthy) !== JSON.stringify(setup.healthy)) {
-      setup = { ...setup, healthy };
-      ({ recording, doubts } = runOnce(setup, plan, options));
-    }
-  }
-  if (!doubts.tcpTimeout || options.hasViolation?.(recording) === true) return recording;
-  const lenient = runOnce(
-    { ...setup, scenario: { ...setup.scenario, streamTimeoutUs: linuxTimeoutUs } },
-    plan,
-    options,
-  ).recording;
+function confirm(runOnce: RunOnce, first: Trial, original: Given): PlayedRecording {
+  const confirmLacks = legacyOf(original.setup.format ?? latestFormat).sameSeedControl ? confirmWithTwin : confirmWithControls;
+  const [trial, given] = confirmLacks(runOnce, first, original);
+  const { setup, plan, seed, options } = given;
+  const { recording } = trial;
+  if (!trial.followsShortTimeout || options.hasViolation?.(recording) === true)
+    return withRemark(recording, confirmFailures(runOnce, trial, given));
+  const scenario = { ...setup.scenario, streamTimeoutUs: linuxTimeoutUs };
+  const lenient = runOnce({ ...setup, scenario }, plan, seed, options).recording;
   const hasRecovered = lenient.stop === undefined && lenient.settled?.unanswered.length === 0;
-  return hasRecovered ? { ...lenient, remarks: [...(lenient.remarks ?? []), recoveredWithLinuxTimeouts] } : recording;
+  return hasRecovered ? withRemark(lenient, recoveredWithLinuxTimeouts) : recording;
+}
+
+function withRemark(recording: PlayedRecording, remark: Remark | undefined): PlayedRecording {
+  return remark === undefined ? recording : { ...recording, remarks: [...(recording.remarks ?? []), remark] };
+}
+
+/** The description comes from one idle start. What a control run lacks too was not lost through a fault, so the run is repeated without requiring it. */
+function confirmWithControls(runOnce: RunOnce, first: Trial, original: Given): [Trial, Given] {
+  let [trial, given] = [first, original];
+  let { healthy } = original.setup;
+  for (let nth = 0; healthy !== undefined; nth++) {
+    const { blamed } = trial.recovery;
+    if (blamed?.isDoubtful !== true || nth >= controlRuns[blamed.hasOtherPort ? "forOtherPort" : "usual"]) break;
+    const setup = { ...original.setup, healthy };
+    healthy = runControl(runOnce, trial, { ...original, setup }, nth).recording.healthy ?? healthy;
+    if (healthy.groups[blamed.group]?.counts[blamed.ability.name] !== undefined) continue;
+    given = { ...original, setup: { ...setup, healthy } };
+    trial = runOnce(given.setup, given.plan, given.seed, given.options);
+  }
+  return [trial, given];
+}
+
+/** The warning about frequent failures after the watch, unless a control run has those too. */
+function confirmFailures(runOnce: RunOnce, trial: Trial, given: Given): Remark | undefined {
+  const failures = trial.recovery.lateRequests?.failures;
+  if (failures === undefined) return undefined;
+  const control = runControl(runOnce, trial, given, 0).recovery.lateRequests;
+  if (control === undefined || control.failures !== undefined) return undefined;
+  const { server, failed, sent } = failures;
+  return {
+    kind: "warning",
+    text: "long after a restart, many requests failed that succeed without faults",
+    example: `${failed} of ${sent} requests${server === undefined ? "" : ` to ${server}`}`,
+  };
+}
+
+/** The same operations for as long a time, with another seed and date. Its only faults are those that change the members, and the same servers stay away. */
+function runControl(runOnce: RunOnce, { recording, recovery }: Trial, { setup, plan, options }: Given, nth: number): Trial {
+  const epochMs = (setup.scenario.date?.epochMs ?? defaultEpochMs) + (nth + 1) * controlDateStepMs;
+  const scenario = { ...setup.scenario, date: { written: "", epochMs } };
+  const { away, lateRequests } = recovery;
+  const control = { away, closesConnections: nth % 2 === 0, ...(lateRequests && { restarted: lateRequests.restarted }) };
+  const faults = plan.faults.filter(({ fault }) => setup.faults.get(fault)?.traits?.changesMembers === true);
+  const calm = { ...plan, faults, bootSeed: undefined };
+  return runOnce({ ...setup, scenario, control }, calm, firstControlSeed - nth, controlOptions(recording, options));
+}
+
+function controlOptions({ endUs }: PlayedRecording, { beat }: WorldOptions): WorldOptions {
+  return { purpose: { kind: "control", atUs: endUs }, ...(beat && { beat }) };
+}
+
+/** Format 7 has one control run, with the same seed and all servers. */
+function confirmWithTwin(runOnce: RunOnce, first: Trial, original: Given): [Trial, Given] {
+  const { setup, plan, seed, options } = original;
+  if (first.recovery.blamed?.isDoubtful !== true || setup.healthy === undefined) return [first, original];
+  const { healthy } = runOnce(setup, { ...plan, faults: [] }, seed, controlOptions(first.recording, options)).recording;
+  if (healthy === undefined || JSON.stringify(healthy) === JSON.stringify(setup.healthy)) return [first, original];
+  const narrowed = { ...setup, healthy };
+  return [runOnce(narrowed, plan, seed, options), { ...original, setup: narrowed }];
 }

@@ -1,5 +1,6 @@
 /** Hosted apps as a world: the simulator, with a machine on each node that runs the app's own code. */
 
+import type { Recording } from "../../check/checkers/recording.ts";
 import { defaultEpochMs } from "../../sim/index.ts";
 import { appCapabilities, type Setup, type World } from "../../worlds/world.ts";
 import { masked } from "../common/env-files.ts";
@@ -9,6 +10,7 @@ import { datagramType } from "../machine/network/segment.ts";
 import { confirmingDeadlocks } from "./deadlocks.ts";
 import { HostedRun } from "./hosted-run.ts";
 import type { Hosting } from "./hosting.ts";
+import { noRecovery, type RecoveryResult } from "./lifetime/result.ts";
 import { confirmStall, type RunOnce } from "./stalls.ts";
 
 const connections = "an app uses connections, which deliver every byte once and in order";
@@ -36,18 +38,29 @@ function withDatagramFaults(faults: Setup["faults"]): Setup["faults"] {
   return limited;
 }
 
+function withWatch(recording: Recording, { watchedUs }: RecoveryResult): Recording {
+  const { activity } = recording;
+  return activity === undefined || watchedUs === undefined ? recording : { ...recording, activity: { ...activity, watchedUs } };
+}
+
 export function worldOfApp(hosting?: Hosting): World {
-  const run: World["run"] = (setup, plan, seed, options) => {
-    const runOnce: RunOnce = (setup, plan, options) => {
-      let hosted: HostedRun | undefined;
-      const recording = reusingProcesses(world, options.reuses, () => {
-        if (hosted !== undefined) options.onRestart?.();
-        hosted = new HostedRun(setup, plan, seed, options, hosting);
-        return withRemarks(() => hosted!.run());
-      });
-      return { recording, doubts: hosted!.doubts };
+  const runOnce: RunOnce = (given, plan, seed, options) => {
+    let hosted: HostedRun | undefined;
+    let recovery = noRecovery;
+    const onRecovery = (result: RecoveryResult): void => {
+      recovery = result;
     };
-    const recording = confirmStall(runOnce, { ...setup, faults: withDatagramFaults(setup.faults) }, plan, options);
+    const setup = { ...given, seed, onRecovery };
+    const recording = reusingProcesses(world, options.reuses, () => {
+      if (hosted !== undefined) options.onRestart?.();
+      recovery = noRecovery;
+      hosted = new HostedRun(setup, plan, seed, options, hosting);
+      return withRemarks(() => hosted!.run());
+    });
+    return { recording: withWatch(recording, recovery), recovery, followsShortTimeout: hosted!.doubts.tcpTimeout };
+  };
+  const run: World["run"] = (setup, plan, seed, options) => {
+    const recording = confirmStall(runOnce, { ...setup, faults: withDatagramFaults(setup.faults) }, plan, seed, options);
     return hosting?.mask === undefined ? recording : masked(recording, hosting.mask);
   };
   const world: World = {

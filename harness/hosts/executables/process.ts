@@ -21,7 +21,7 @@ import { Tree } from "../linux/tree/tree.ts";
 import type { Crash } from "../machine/crash.ts";
 import { silentExit } from "../machine/crash.ts";
 import { findIn, lastLineIn } from "../machine/printed.ts";
-import type { Process, ProcessHost } from "../machine/process.ts";
+import type { Process, ProcessHost, Program } from "../machine/process.ts";
 import { Crashes, nameOfSignal } from "./debug/crash.ts";
 import { Inspector, WatchedOutput } from "./debug/inspector.ts";
 import { Warnings } from "./debug/stacks.ts";
@@ -215,13 +215,18 @@ export class ExecutableProcess implements Process {
     return this.inspector.callStack(which);
   }
 
-  /** Workers that were only forked come and go with the load, and test commands and health checks are no part of the server. */
-  programs(withoutHandlers = false): string[] {
+  /** Test commands and health checks are no part of the server. */
+  programs(): Program[] {
     const isSpawned = (one: LinuxProcess | undefined): boolean =>
       one !== undefined && (this.spawned.has(one) || isSpawned(one.parent));
     const running = [...this.table.processes.values()].filter((one) => one.exitStatus === undefined && !isSpawned(one));
-    const listed = withoutHandlers ? running.filter((one) => !one.mayServeConnection) : running;
-    return listed.flatMap((one) => (one === this.first || one.hasExecuted ? basename(one.executable) : []));
+    return running.flatMap((one) => {
+      const isForked = one !== this.first && !one.hasExecuted;
+      if (isForked && this.kernel.legacy.uncountedForks) return [];
+      // A fork that starts programs is a part of a script, such as a loop that ends when it has promoted a replica.
+      const isIncidental = one.mayServeConnection || (isForked && one.hasStartedProgram);
+      return { name: basename(one.executable), isForked, isIncidental };
+    });
   }
 
   /** Adds text to the standard input. The process reads it in the next `runDue`. */

@@ -364,6 +364,7 @@ export class Runner {
       if (growStack(thread, address)) return false;
     }
     process.lastFault = { signal, rip };
+    process.signalsFromOthers.delete(signal);
     thread.faultInHandler = signal;
     this.charge(thread, "");
     // A fault can be neither blocked nor ignored.

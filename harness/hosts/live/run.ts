@@ -2,15 +2,15 @@
 
 import { availableParallelism, loadavg } from "node:os";
 import type { Recording } from "../../check/checkers/recording.ts";
-import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { Protocol } from "../../protocol.ts";
 import { defaultBudgets } from "../../sim/index.ts";
 import type { ClusterOptions } from "../../sim/options.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { Simulation } from "../../worlds/simulation.ts";
 import type { Setup, WorldOptions } from "../../worlds/world.ts";
+import { describeServers } from "../apps/lifetime/description.ts";
 import { Recovery } from "../apps/lifetime/recovery.ts";
-import { describeServers, type WatchedServer } from "../apps/lifetime/servers.ts";
+import type { WatchedServer } from "../apps/lifetime/servers.ts";
 import { runInfoOf } from "../common/run-info.ts";
 import type { PendingMigration } from "../databases/upgrades/pending.ts";
 import { withRemarks } from "../machine/activity.ts";
@@ -139,8 +139,7 @@ function runPhases(setup: Setup, run: Simulation, remote: Remote, probe: LivePro
   if (run.awaitsHeal) {
     run.heal();
     run.settleMembership();
-    const isCompared = !legacyOf(setup.format ?? latestFormat).undescribedHealth && !run.isExcused;
-    const recovery = isCompared ? new Recovery({ ...setup, healthy }, run.cluster, servers) : undefined;
+    const recovery = run.isExcused ? undefined : new Recovery({ ...setup, healthy }, run.cluster, servers);
     recovery?.awaitListeners();
     const hasResponded = run.probe({ isHosted: true });
     if (hasResponded) recovery?.awaitServers(servers().some(({ stability }) => stability.starts > 1) ? watch : undefined);

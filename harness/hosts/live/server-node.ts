@@ -2,8 +2,10 @@
 
 import type { Invariant, NodeId } from "../../protocol.ts";
 import type { MachineContext } from "../../sim/contract/machine.ts";
+import type { Ability } from "../../sim/model/health.ts";
 import { reasonAmong } from "../../text/log-lines.ts";
-import { ability, type WatchedServer } from "../apps/lifetime/servers.ts";
+import { anyPort } from "../apps/lifetime/abilities.ts";
+import type { WatchedServer } from "../apps/lifetime/servers.ts";
 import { Stability } from "../apps/lifetime/stability.ts";
 import type { Crash } from "../machine/crash.ts";
 import { countExit, type ExitVerdict, judgeExit } from "../machine/exit-rule.ts";
@@ -62,12 +64,17 @@ function crashOf({ signal = "" }: ExitNews): Crash | undefined {
   return isAccidental === undefined ? undefined : { message: signal, sourceLine: undefined, isAccidental };
 }
 
-export class ServerNode extends ProcessNode implements WatchedServer {
+/** Up to format 6, a server is a plain process, which recovery does not see. */
+export function createServerNode(...args: ConstructorParameters<typeof ProcessNode>): ProcessNode {
+  return (args[0] as MachineContext).legacy.undescribedHealth ? new ProcessNode(...args) : new ServerNode(...args);
+}
+
+class ServerNode extends ProcessNode implements WatchedServer {
   readonly id = this.ctx.id;
   readonly role = this.ctx.role;
   readonly stability = new Stability();
   /** The proxy shows only whether it listens for clients. */
-  readonly clientPort = ability.port();
+  readonly clientPort = anyPort;
   private lines: string[] = [];
 
   onStart(): void {
@@ -84,10 +91,10 @@ export class ServerNode extends ProcessNode implements WatchedServer {
   }
 
   get openedPorts(): ReadonlySet<string> {
-    return new Set(this.remote.listening.has(this.id) ? [this.clientPort] : []);
+    return new Set(this.remote.listening.has(this.id) ? [anyPort.name] : []);
   }
 
-  abilities(): string[] {
+  abilities(): Ability[] {
     return this.hasProcess && this.remote.listening.get(this.id) === true ? [this.clientPort] : [];
   }
 
@@ -103,16 +110,12 @@ export class ServerNode extends ProcessNode implements WatchedServer {
   }
 
   protected override isExpected(news: ExitNews): boolean {
-    if ((this.ctx as MachineContext).legacy.undescribedHealth || crashOf(news) !== undefined) return false;
+    if (crashOf(news) !== undefined) return false;
     return this.verdictOn(news, false).kind === "legitimate";
   }
 
   protected override judge(news: ExitNews, isTerminating: boolean): void {
     const ctx = this.ctx as MachineContext;
-    if (ctx.legacy.undescribedHealth) {
-      super.judge(news, isTerminating);
-      return;
-    }
     const { code, isDone } = news;
     const exit = this.exitOf(news);
     const verdict = this.verdictOn(news, isTerminating);

@@ -43,8 +43,8 @@ export interface Process {
   exitIfIdle?(): void;
   /** Sends SIGTERM. Returns false if the process does not handle it, and the machine then kills it. */
   terminate(): boolean;
-  /** The names of the programs that it has started and that still run. `withoutHandlers`: not those that may serve one connection. */
-  programs?(withoutHandlers?: boolean): string[];
+  /** Its own program, and the processes that it has started and that still run. */
+  programs?(): Program[];
   /** Grows whenever `programs` may have changed. */
   readonly programChanges?: number;
   /** Ends the process at once, without running any more of its code. */
@@ -55,6 +55,16 @@ export interface Process {
    * only if the host has `recordsStacks`, and must change nothing in the run. The same object may be returned again.
    */
   callStack?(which: "current" | "waiting"): CallStack | undefined;
+}
+
+/** One of the running processes of a server. */
+export interface Program {
+  /** The name of its executable. */
+  readonly name: string;
+  /** Whether it still runs the program of the process that has forked it. */
+  readonly isForked: boolean;
+  /** Whether it may end in a healthy server, as one does that serves a single connection. */
+  readonly isIncidental: boolean;
 }
 
 /** How many processors a program sees, unless its role has `cpus`. A pool that is sized by them needs several workers to have races. */

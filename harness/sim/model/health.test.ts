@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { type Abilities, commonHealth, describeGroup, shortfallsOf } from "./health.ts";
+import { type Abilities, describeGroup, shortfallsOf } from "./health.ts";
 
 const names = ["port", "writes"];
 const servers = (minLength: number) =>
@@ -26,10 +26,4 @@ it("finds the abilities for which the servers cannot take the places of the heal
     expect(shortfallsOf(describeGroup(healthy), now).sort()).toEqual(names.filter(isShort));
   });
   fc.assert(property, { numRuns: 1_000, seed: 1 });
-});
-
-it("keeps of two descriptions only what both have", () => {
-  const described = (counts: Record<string, number>) => ({ groups: { db: { size: 3, counts } }, roles: {}, startUs: 0 });
-  const common = commonHealth(described({ a: 3, b: 1, c: 2 }), described({ a: 2, b: 3, d: 1 }));
-  expect(common).toEqual(described({ a: 2, b: 1, c: 0 }));
 });

@@ -5,7 +5,17 @@
 
 import type { HealthyStatuses } from "./roles.ts";
 
-/** What a server does for good, such as "port 5432" or "performs read". */
+/** Something that the processes of a server do for good. */
+export interface Ability {
+  /** "running": it does not keep failing. "working": it has not finished as a job. */
+  readonly kind: "running" | "working" | "port" | "program";
+  /** Identifies it, and continues "it does not". Baselines store it, so it is never reworded. */
+  readonly name: string;
+  /** The number of a port, where that is known. */
+  readonly port?: number;
+}
+
+/** The names of what a server does for good, such as "listen on port 5432" or "performs read". */
 export type Abilities = ReadonlySet<string>;
 
 /** Servers that may take each other's place. */
@@ -17,10 +27,10 @@ export interface GroupHealth {
 
 /** Plain data. */
 export interface Healthy {
-  /** The processes and ports, by the name of the group. */
-  readonly groups: Readonly<Record<string, GroupHealth>>;
+  /** The processes and ports of each group of roles, by the first of those. */
+  readonly groups: Readonly<Record<string, GroupHealth & { readonly roles: readonly string[] }>>;
   /** By role: the processes and ports that any of its servers has. */
-  readonly roles: Readonly<Record<string, readonly string[]>>;
+  readonly roles: Readonly<Record<string, readonly Ability[]>>;
   /** How the servers of the clients' role respond. Absent if there is only one. */
   readonly responses?: GroupHealth | undefined;
   /** By server: the names of its programs, which tell the planner which servers are of one kind. */
@@ -55,14 +65,4 @@ export function shortfallsOf({ size, counts }: GroupHealth, servers: readonly Ab
     const required = counts[ability] === size ? servers.length : counts[ability]! - absent;
     return servers.filter((abilities) => abilities.has(ability)).length < required;
   });
-}
-
-/** `healthy` without the processes and ports that `other` lacks. */
-export function commonHealth(healthy: Healthy, other: Healthy): Healthy {
-  const groups = Object.entries(healthy.groups).map(([name, { size, counts }]) => {
-    const others = other.groups[name]?.counts ?? counts;
-    const common = Object.entries(counts).map(([ability, count]) => [ability, Math.min(count, others[ability] ?? 0)]);
-    return [name, { size, counts: Object.fromEntries(common) }];
-  });
-  return { ...healthy, groups: Object.fromEntries(groups) };
 }

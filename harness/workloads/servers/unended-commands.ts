@@ -13,7 +13,10 @@ import { isDriver, type UnendedCommand } from "../../sim/model/commands.ts";
 /** What a command does when it runs alone and without faults. */
 type Habit = "ends" | "waits" | "goes on";
 
-const unendedIn = ({ commands }: Recording): readonly UnendedCommand[] => commands?.unended ?? [];
+const isFinal = ({ kind }: UnendedCommand): boolean => kind === "eventually" || kind === "finally";
+
+/** The planned commands that still ran when the final one was due. */
+const unendedIn = ({ commands }: Recording): readonly UnendedCommand[] => commands?.unended.filter((one) => !isFinal(one)) ?? [];
 
 /** The names of the planned commands that have completed. */
 function completedIn({ history }: Recording): unknown[] {
@@ -34,8 +37,31 @@ function isDueToFaults({ name }: UnendedCommand, reruns: Reruns): boolean {
   return completedIn(calm).includes(name) && !unendedIn(calm).some((one) => one.name === name);
 }
 
+function timeoutOf({ node, name }: UnendedCommand, sentence: string, atUs: number): Finding {
+  const what = { check: assertionsCheck, code: "command-timeout", data: { node, cause: name } };
+  return { verdict: "invalid", violation: { family: "invariant", ...what, sentence, atUs } };
+}
+
 /** Undefined if there is nothing to object to. */
 export function judgeUnended(recording: Recording, reruns: Reruns): Finding | undefined {
+  const final = recording.commands?.unended.find(isFinal);
+  return judgePlanned(recording, reruns) ?? (final && judgeFinal(final, recording, reruns));
+}
+
+/** The final command hangs after a driver was killed. The kill is not the cause if a driver that otherwise never waits was stuck before it. */
+function judgeFinal(final: UnendedCommand, recording: Recording, reruns: Reruns): Finding {
+  const { timeout } = reruns.settings as { readonly timeout: string };
+  const hang = `the command ${final.name} on ${final.node} has not ended after ${timeout} without faults`;
+  const isStuck = (one: UnendedCommand): boolean => isDriver(one) && one.isWaiting && habitOf(one, reruns) === "goes on";
+  let stuck = unendedIn(recording).find(isStuck);
+  if (stuck?.isOverdue === false) stuck = unendedIn(reruns.commandsAgain!({ hasFaults: true })).find(isStuck);
+  if (stuck !== undefined)
+    return timeoutOf(final, `${hang}, and the driver ${stuck.name} had stopped getting responses before it`, recording.endUs);
+  const advice = "either a server hangs, or the driver has left something behind that the command waits for";
+  return { verdict: "unknown", sentence: `${hang}, but seedquake had killed a driver before it; ${advice}`, code: "cannot-host" };
+}
+
+function judgePlanned(recording: Recording, reruns: Reruns): Finding | undefined {
   const suspects = unendedIn(recording).filter((one) => habitOf(one, reruns) !== "goes on");
   if (suspects.length === 0) return undefined;
   const whole = suspects[0]!.isOverdue ? recording : reruns.commandsAgain!({ hasFaults: true });
@@ -46,8 +72,7 @@ export function judgeUnended(recording: Recording, reruns: Reruns): Finding | un
   const stuck = overdue.find((one) => habitOf(one, reruns) === "ends" && (one.isWaiting || isDueToFaults(one, reruns)));
   if (stuck !== undefined) {
     const sentence = `${describe(stuck)}; it ends when it runs alone in a healthy system`;
-    const what = { check: assertionsCheck, code: "command-timeout", data: { node: stuck.node, cause: stuck.name } };
-    return { verdict: "invalid", violation: { family: "invariant", ...what, sentence, atUs: recording.endUs } };
+    return timeoutOf(stuck, sentence, recording.endUs);
   }
   const drivers = overdue.filter(isDriver);
   const driverNames = whole.commands!.catalog.commands.filter(isDriver).map(({ name }): unknown => name);

@@ -30,14 +30,20 @@ export interface Round {
 }
 
 /** Runs until the client's timeout has ended the operation at the latest. Undefined if the run has stopped. */
-export function performAt(cluster: Cluster, server: NodeId, client: NodeId, id: string, op: Op): ClientOperation | undefined {
+export function performAt(
+  cluster: Cluster,
+  server: NodeId | undefined,
+  client: NodeId,
+  id: string,
+  op: Op,
+): ClientOperation | undefined {
   let ended: ClientOperation | undefined;
   cluster.onReturn = (operation) => {
     if (operation.id !== id) return;
     ended = operation;
     cluster.finish();
   };
-  cluster.routes.direct(id, server);
+  if (server !== undefined) cluster.routes.direct(id, server);
   cluster.offer(cluster.nowUs, client, id, op);
   while (ended === undefined && cluster.stop === undefined) cluster.linger(retryPauseUs.max);
   cluster.goOn();

@@ -1,6 +1,7 @@
 /** One run under the workload `commands`: the first command, those of the plan, and one final command, all of the same template. */
 
 import { finalRequestId } from "../../../check/final-requests.ts";
+import { latestFormat, legacyOf } from "../../../compat/formats.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { finish, hashText } from "../../../sim/index.ts";
 import { assertionsCheck } from "../../../sim/model/assertions.ts";
@@ -128,6 +129,7 @@ export class CommandRun {
     const { deadlineUs } = this;
     this.awaitPlanned(deadlineUs, wanted?.kind !== "eventually");
     if (fallback === undefined) this.refuseOpen(isDriver);
+    const killsDriver = [...this.jobs.running.keys()].some(({ command }) => isDriver(command));
     this.endJobs(deadlineUs);
     if (cluster.stop !== undefined || wanted === undefined || !this.hasDriven) return;
     const isWhole = this.ended.every(({ command, isComplete }) => isComplete || !isDriver(command));
@@ -141,10 +143,21 @@ export class CommandRun {
     }
     cluster.runWhile(settledUs, () => true);
     this.runAlone("final", last);
-    if (this.jobs.open.length === 0) return;
-    const sentence = this.describeTimeout(last);
-    cluster.halt(
-      { check: assertionsCheck, code: "command-timeout", sentence, data: { node: last.node, cause: last.name } },
+    if (this.jobs.open.length > 0) this.onFinalTimeout(last, killsDriver);
+  }
+
+  /** A driver that was killed may have left a lock or a place in a queue behind, so `judgeUnended` then needs further evidence. */
+  private onFinalTimeout(command: TestCommand, hasKilledDriver: boolean): void {
+    const { name, node, kind } = command;
+    if (hasKilledDriver && !legacyOf(this.setup.format ?? latestFormat).blamedFinalCommands) {
+      this.unended.push({ name, node, kind, isOverdue: true, isWaiting: false });
+      this.jobs.cancelAll();
+      this.awaitJobs();
+      return;
+    }
+    const sentence = this.describeTimeout(command);
+    this.options.cluster.halt(
+      { check: assertionsCheck, code: "command-timeout", sentence, data: { node, cause: name } },
       "invariant",
     );
   }

@@ -167,6 +167,25 @@ describe("a driver that does not end", () => {
   });
 });
 
+describe("a final command that hangs after a driver was killed", () => {
+  const commands = { timeout: "5s", operations: 1 };
+
+  it("leaves no verdict, since the driver may have held a lock", async () => {
+    const lock = "until mkdir /data/lock; do sleep 1; done";
+    writeCommands({ parallel_driver_a: `${lock}; while :; do sleep 1; done`, eventually_b: lock });
+    await expectResult(check({ tester }, { commands }), 3, "seedquake had killed a driver");
+  });
+
+  it("is a violation if that driver had already stopped getting responses", async () => {
+    build(`gcc -w ${import.meta.dirname}/testing/echo.c -o echo`);
+    const ask = "until exec 3<>/dev/tcp/db/7000; do sleep 1; done; echo >&3; read -u 3 reply";
+    writeCommands({ parallel_driver_a: `#!/bin/bash\nwhile :; do ${ask}; sleep 1; done`, eventually_b: `#!/bin/bash\n${ask}` });
+    const db = { executable: "./echo", ports: { client: 7000 }, env: { MUTE: "after a restart" } };
+    const faults = [{ kill: "db", at: "0ms", for: "1s", between: "handlers" }];
+    await expectResult(check({ db, tester }, { commands, faults }), 1, /eventually_b on tester has not ended.*stopped getting/);
+  });
+});
+
 describe("a command", () => {
   it("that never ends is a violation only if it is the final one", async () => {
     writeCommands({ parallel_driver_a: "true", eventually_b: "sleep infinity" });

@@ -14,6 +14,7 @@ export class Lives implements LifeContext {
   readonly checksStarts: boolean;
   readonly isAppStarting: () => boolean;
   onListening: ((life: ServerLife) => void) | undefined;
+  restartsPeersPromptly = true;
   private readonly setup: Setup;
 
   constructor(setup: Setup, cluster: Cluster, isAppStarting: () => boolean) {

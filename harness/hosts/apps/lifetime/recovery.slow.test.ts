@@ -41,10 +41,10 @@ function scenario(system: object, target: string, ...lines: string[]): string {
   return write(`${written}.yaml`, `app: ./${app}`, "clients: 1", workload, "strategy: random", ...lines);
 }
 
-async function simulate(file: string) {
+async function simulate(file: string, seed = 1) {
   const prepared = await prepareFile(join(folder, file));
-  const { verdict, violation, remarks = [], digest } = await inMacrotask(() => runOnce(prepared, 1));
-  return { outcome: violation?.sentence ?? verdict, remarks: remarks.map(({ text }) => text).join("\n"), digest };
+  const { verdict, violation, remarks = [], digest, activity } = await inMacrotask(() => runOnce(prepared, seed));
+  return { outcome: violation?.sentence ?? verdict, remarks: remarks.map(({ text }) => text).join("\n"), digest, activity };
 }
 
 /** Clients use only the first server, so nothing but the comparison notices what happens to the others. */
@@ -146,6 +146,69 @@ describe("servers that are alone in their roles", () => {
   ])("may exit with 0 only if they do so without faults or are restarted: %s, %s, %s", async (first, second, restart, expected) => {
     expect((await simulateServices(first, second, restart)).outcome).toMatch(expected);
   });
+});
+
+describe("a busy server that was restarted", () => {
+  it.each([
+    ["gives-up", /^ids does not keep running/],
+    ["slow-port", /^ids has not recovered.* port 7002/],
+    ["hangs-late", /was not answered/],
+  ])("is watched for long enough to show the trait %s", async (trait, expected) => {
+    expect((await simulateRoles({ ids: role(`ticks ${trait}`) }, kill("ids"))).outcome).toMatch(expected);
+  });
+
+  it("is watched for a minute in the first run, but not in all", async () => {
+    const file = scenario({ roles: { ids: role("ticks") } }, "given.server", `faults: [${kill("ids")}]`);
+    const [first, later] = [await simulate(file), await simulate(file, 4)];
+    expect([first.outcome, first.remarks, first.activity?.watchedUs]).toEqual(["valid", "", 60_000_000]);
+    expect(later.activity?.watchedUs).toBeLessThan(30_000_000);
+  });
+
+  it.each([
+    ["flaky", true],
+    ["always-flaky", false],
+  ])("gets a warning only if its requests fail more often than without faults: %s", async (trait, warns) => {
+    const faults = `faults: [${kill("ids2")}]`;
+    const { outcome, remarks } = await simulate(scenario({ roles: { ids: role(`ids2:${trait}`, 2) } }, "given.server", faults));
+    expect([outcome, remarks.includes("many requests failed")]).toEqual(["valid", warns]);
+  });
+});
+
+describe("a port or a process that is missing", () => {
+  const sender = { ids: role("admin-port ids2:sends", 2) };
+  const simulateSecond = (roles: object, faults: string) => simulate(scenario({ roles }, '"ids2"', `faults: [${faults}]`));
+
+  it.each([
+    ["forks loses-fork", /^ids has not recovered.* does not run member 2 times/],
+    ["forks", /^valid$/],
+    ["dated-port", /^valid$/],
+  ])("with the traits %s", async (traits, expected) => {
+    expect((await simulateRoles({ ids: role(traits) }, kill("ids"))).outcome).toMatch(expected);
+  });
+
+  it("may be one of a few ports that the program chooses among", async () => {
+    const file = scenario({ roles: { ids: role("few-ports", 2) } }, "given.server", `faults: [${kill("ids1")}]`);
+    for (const seed of [4, 5, 6, 7]) expect((await simulate(file, seed)).outcome).toBe("valid");
+  });
+
+  it("may be the process for a peer that is gone, but not for one that is back", async () => {
+    expect((await simulateSecond(sender, `${kill("ids1")}, { gone: ids1, at: 2500ms }`)).outcome).toBe("valid");
+    expect((await simulateSecond(sender, kill("ids1"))).outcome).toMatch(/^ids2 has not recovered.* member 2 times/);
+  });
+
+  it("may be a part of a script that has done its work", async () => {
+    expect((await simulateSecond({ ids: role("admin-port ids2:scripted", 2) }, kill("ids1"))).outcome).toBe("valid");
+  });
+});
+
+it.each([
+  ["plain", /^valid$/],
+  ["dumps", /^valid$/],
+  ["aborts-later", /SIGABRT/],
+])("judges a worker that gets SIGABRT from its supervisor: %s", async (trait, expected) => {
+  const { outcome, remarks } = await simulateRoles({ ids: role(`supervises ${trait}`) }, "");
+  expect(outcome).toMatch(expected);
+  expect(remarks.includes("ended with SIGABRT by another process")).toBe(outcome === "valid");
 });
 
 it("advises an init process for a container that is full of zombies", async () => {

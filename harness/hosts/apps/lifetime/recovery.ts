@@ -1,43 +1,61 @@
 /** Waits after the heal until the processes and ports of the servers match the description of the healthy system, and names one that does not. */
 
+import { latestFormat, legacyOf } from "../../../compat/formats.ts";
 import type { NodeId } from "../../../protocol.ts";
-import type { Cluster } from "../../../sim/index.ts";
-import { describeGroup, type GroupHealth, recoveryLimitUs, shortfallsOf } from "../../../sim/model/health.ts";
+import { type Ability, describeGroup, recoveryLimitUs } from "../../../sim/model/health.ts";
 import { formatUs } from "../../../text/units.ts";
+import type { Scenario } from "../../../worlds/scenario.ts";
 import type { Setup } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import { withoutValues } from "../../machine/crash.ts";
 import { cannotRecover, failedRecovery, type RecoveryFailure, recoveryFailure, starts } from "../../machine/restart-invariant.ts";
-import { ability, groupsOf, isPort, isProgram, vitalsOf, type Watch, type WatchedServer } from "./servers.ts";
+import { anyPort } from "./abilities.ts";
+import type { Blame, RecoveryResult } from "./result.ts";
+import { staysAway, vitalsOf, type WatchedCluster, type WatchedServer } from "./servers.ts";
+import { findShortfalls, isEssential, type Shortfall } from "./shortfalls.ts";
 import { probationUs } from "./stability.ts";
+import { type Watch, watchCluster } from "./watch.ts";
+
+export interface RecoverySetup extends Pick<Setup, "healthy" | "invariants" | "format"> {
+  readonly scenario: Pick<Scenario, "settleUs" | "old">;
+}
 
 /** A server and an ability that it lacks. */
-interface Lack {
+interface Lack extends Shortfall {
   readonly server: WatchedServer;
-  readonly name: string;
 }
 
 export class Recovery {
-  /** The server that was blamed. `isFailing`: it keeps exiting. `isDoubtful`: it lacks a port or a program that may end without any fault. */
-  blamed: { readonly id: NodeId; readonly isFailing: boolean; readonly isDoubtful: boolean } | undefined;
-  private readonly setup: Setup;
-  private readonly cluster: Cluster;
+  private readonly setup: RecoverySetup;
+  private readonly cluster: WatchedCluster;
   private readonly servers: () => readonly WatchedServer[];
   /** Servers that have not recovered, and are not waited for again. */
   private readonly abandoned = new Set<NodeId>();
+  private readonly backAtUs = new Map<NodeId, number>();
+  private waitedUs = 0;
+  private watchedUs: number | undefined;
+  private blamed: Blame | undefined;
 
-  constructor(setup: Setup, cluster: Cluster, servers: () => readonly WatchedServer[]) {
+  constructor(setup: RecoverySetup, cluster: WatchedCluster, servers: () => readonly WatchedServer[]) {
     this.setup = setup;
     this.cluster = cluster;
     this.servers = servers;
+  }
+
+  /** What has been seen so far. */
+  get result(): RecoveryResult {
+    const { backAtUs, waitedUs, watchedUs, blamed } = this;
+    const away = this.servers().flatMap(({ id }) => (staysAway(this.cluster, id) ? id : []));
+    return { backAtUs, waitedUs, watchedUs, away, blamed };
   }
 
   /** Before the final requests: runs until the servers listen, so that a slow start does not count against `settle`. */
   awaitListeners(): void {
     const { cluster, setup } = this;
     let servingSinceUs: number | undefined;
-    this.awaitMatch(isPort, (lacks) => {
-      if (lacks.some(({ server, name }) => !server.hasProcess || name === server.clientPort)) servingSinceUs = undefined;
+    this.awaitMatch("port", (lacks) => {
+      this.noteReturns(lacks);
+      if (lacks.some(({ server, ability }) => !server.hasProcess || isEssential(server, ability))) servingSinceUs = undefined;
       else servingSinceUs ??= cluster.nowUs;
     });
     // Clients send nothing meanwhile, so they cannot show that the recovery was slow.
@@ -48,28 +66,34 @@ export class Recovery {
 
   /** After the final requests, which may have succeeded on other servers. A server may die long after each start, so it is watched first. */
   awaitServers(watch: Watch | undefined): void {
-    const { cluster } = this;
-    const lastEvent = cluster.events + (watch?.maxEvents ?? 0);
-    cluster.runWhile(cluster.nowUs + (watch?.forUs ?? 0), () => cluster.events < lastEvent);
-    this.awaitMatch(() => true);
+    if (watch !== undefined) this.watchedUs = watchCluster(this.cluster, watch);
+    this.awaitMatch("all");
   }
 
-  private awaitMatch(isAwaited: (name: string) => boolean, onLook?: (lacks: readonly Lack[]) => void): void {
+  private noteReturns(lacks: readonly Lack[]): void {
+    for (const { id, hasProcess } of this.servers()) {
+      if (!hasProcess || !this.mustRecover(id) || lacks.some(({ server }) => server.id === id)) this.backAtUs.delete(id);
+      else if (!this.backAtUs.has(id)) this.backAtUs.set(id, this.cluster.nowUs);
+    }
+  }
+
+  private awaitMatch(awaited: "port" | "all", onLook?: (lacks: readonly Lack[]) => void): void {
     const { cluster } = this;
     const fromUs = cluster.nowUs;
     const limitUs = recoveryLimitUs(this.setup.scenario.settleUs, this.setup.healthy);
     // Servers that replace their processes need not all be up at the same moment.
     const seen = new Map<WatchedServer, Set<string>>();
-    const lacks = (): Lack[] => this.findLacks(seen).filter(({ name }) => isAwaited(name));
+    const lacks = (): Lack[] => this.findLacks(seen).filter(({ ability }) => awaited === "all" || ability.kind === awaited);
     cluster.runWhile(fromUs + limitUs, () => {
       const found = lacks();
       onLook?.(found);
       return found.length > 0;
     });
     // A process that has begun in time may complete its probation.
-    const isOnProbation = ({ server, name }: Lack): boolean =>
-      name === ability.running && server.hasProcess && (server.stability.failures.at(-1)?.atUs ?? 0) <= fromUs + limitUs;
+    const isOnProbation = ({ server, ability }: Lack): boolean =>
+      ability.kind === "running" && server.hasProcess && (server.stability.failures.at(-1)?.atUs ?? 0) <= fromUs + limitUs;
     cluster.runWhile(cluster.nowUs + probationUs.max, () => lacks().length > 0 && lacks().every(isOnProbation));
+    this.waitedUs += cluster.nowUs - fromUs;
     while (cluster.stop === undefined) {
       const [first] = lacks().sort((a, b) => suspicionOf(b, fromUs) - suspicionOf(a, fromUs));
       if (first === undefined) return;
@@ -78,50 +102,34 @@ export class Recovery {
   }
 
   private findLacks(seen: Map<WatchedServer, Set<string>>): Lack[] {
-    return [...groupsOf(this.setup.scenario, this.servers())].flatMap(([group, all]) => {
-      const abilities = new Map<WatchedServer, ReadonlySet<string>>();
-      for (const server of all.filter(({ id }) => this.mustRecover(id))) {
-        const own = new Set([...(seen.get(server) ?? []), ...server.abilities()]);
-        seen.set(server, own);
-        abilities.set(server, new Set([...own, ...vitalsOf(server, this.cluster.nowUs)]));
-      }
-      const { size, counts } = this.requirementsOf(group, all);
-      return Object.entries(counts).flatMap(([name, count]) => {
-        // An unrelated server is not blamed for an ability, and its absence excuses nobody.
-        const related = all.filter((server) => abilities.get(server)?.has(name) === true || this.mayHave(server, name));
-        const required = { size: Math.min(size, related.length), counts: { [name]: count } };
-        const present = related.flatMap((server) => abilities.get(server) ?? []);
-        if (shortfallsOf(required, present).length === 0) return [];
-        const lacking = related.filter((server) => abilities.get(server)?.has(name) === false && !isExempt(server, name));
-        return lacking.map((server) => ({ server, name }));
-      });
-    });
+    const servers = this.servers();
+    const present = new Map<WatchedServer, ReadonlySet<string>>();
+    for (const server of servers.filter(({ id }) => this.mustRecover(id))) {
+      const own = new Set([...(seen.get(server) ?? []), ...server.abilities().map(({ name }) => name)]);
+      seen.set(server, own);
+      present.set(server, new Set([...own, ...vitalsOf(server, this.cluster.nowUs).map(({ name }) => name)]));
+    }
+    return findShortfalls(this.setup.healthy, servers, present)
+      .filter((shortfall) => this.applies(shortfall))
+      .flatMap((one) => one.lacking.filter((server) => !isExempt(server, one.ability)).map((server) => ({ ...one, server })));
   }
 
-  /** Whether its role has this ability without faults, or it has opened this port itself. */
-  private mayHave({ role, openedPorts }: WatchedServer, name: string): boolean {
-    return name === ability.running || openedPorts.has(name) || this.setup.healthy?.roles[role]?.includes(name) === true;
-  }
-
-  /** The part of the description that applies to this run. */
-  private requirementsOf(group: string, servers: readonly WatchedServer[]): GroupHealth {
-    const { healthy, scenario } = this.setup;
-    const { size, counts } = healthy?.groups[group] ?? describeGroup(servers.map(usualAbilities));
-    const applies = (name: string): boolean => {
-      if (name === ability.running || servers.some(({ clientPort }) => clientPort === name)) return true;
-      // Another version may have other ports and programs, and a port that this run has never seen was chosen at random.
-      return scenario.old === undefined && (!isPort(name) || servers.some(({ openedPorts }) => openedPorts.has(name)));
-    };
-    return { size, counts: Object.fromEntries(Object.entries(counts).filter(([name]) => applies(name))) };
+  /** Whether this part of the description applies to this run. */
+  private applies({ ability, members }: Shortfall): boolean {
+    const { scenario, format = latestFormat } = this.setup;
+    if (members.some((server) => isEssential(server, ability))) return true;
+    // Another version may have other ports and programs.
+    if (scenario.old !== undefined) return false;
+    const isUnseenPort = ability.kind === "port" && !members.some(({ openedPorts }) => openedPorts.has(ability.name));
+    return !(isUnseenPort && legacyOf(format).sameSeedControl);
   }
 
   private mustRecover(id: NodeId): boolean {
-    const { cluster } = this;
-    const isMember = (cluster.operator?.standingOf(id) ?? "member") === "member";
-    return isMember && !cluster.isGone(id) && !cluster.damagedServers.has(id) && !this.abandoned.has(id);
+    return !staysAway(this.cluster, id) && !this.abandoned.has(id);
   }
 
-  private blame({ server, name }: Lack, fromUs: number, waitedUs: number): void {
+  private blame(lack: Lack, fromUs: number, waitedUs: number): void {
+    const { server, ability, group } = lack;
     const { id, role, stability } = server;
     this.abandoned.add(id);
     const failures = stability.failures.filter(({ atUs }) => atUs >= fromUs);
@@ -136,47 +144,54 @@ export class Recovery {
     }
     const last = failures.at(-1);
     const isFailing = last !== undefined && (!stability.isStable(this.cluster.nowUs) || last.atUs > fromUs + waitedUs / 2);
-    this.blamed = { id, isFailing, isDoubtful: !isFailing && name !== ability.running && name !== server.clientPort };
-    const failure = isFailing ? failedRecovery(last.exit, last.times, failures.length > 1) : missing(server, name, waitedUs);
+    const isDoubtful = !isFailing && !isEssential(server, ability);
+    this.blamed = { id, ability, group, isFailing, isDoubtful, hasOtherPort: this.hasOtherPort(lack) };
+    const failure = isFailing ? failedRecovery(last.exit, last.times, failures.length > 1) : missing(server, ability, waitedUs);
     this.cluster.stateFact(id, cannotRecover, failure);
+  }
+
+  private hasOtherPort({ ability, group, members }: Lack): boolean {
+    const { counts } = describeGroup(members.map((server) => new Set(portsOf(server).map(({ name }) => name))));
+    const described = this.setup.healthy?.groups[group]?.counts ?? {};
+    return ability.kind === "port" && Object.entries(counts).some(([name, count]) => count > (described[name] ?? 0));
   }
 }
 
-/** A job that has finished needs nothing, and a standby that has exited as its role expects runs no programs. */
-function isExempt({ role, isFinished, hasQuit, stability }: WatchedServer, name: string): boolean {
-  if (name === ability.unfinished(role)) return hasQuit !== true;
-  return isFinished || (stability.isStandingBy && name !== ability.running && !isPort(name));
+/** Its open ports, except those that the kernel has chosen. */
+function portsOf(server: WatchedServer): Ability[] {
+  return server.abilities().filter(({ port, isIncidental }) => port !== undefined && isIncidental !== true);
 }
 
-/** Without a description, a server must keep running, and listen for clients if it has. */
-function usualAbilities({ clientPort, openedPorts }: WatchedServer): Set<string> {
-  return new Set(clientPort !== undefined && openedPorts.has(clientPort) ? [ability.running, clientPort] : [ability.running]);
+/** A job that has finished needs nothing, and a standby that has exited as its role expects runs no programs. */
+function isExempt({ isFinished, hasQuit, stability }: WatchedServer, { kind }: Ability): boolean {
+  if (kind === "working") return hasQuit !== true;
+  return isFinished || (stability.isStandingBy && kind === "program");
 }
 
 /**
  * How likely a lack is the cause of the others. In descending order: the server keeps failing by itself, is down, lacks a port or does not
  * last, fails because of a peer, lacks a program, or lacks what it never had.
  */
-function suspicionOf({ server, name }: Lack, fromUs: number): number {
+function suspicionOf({ server, ability: { kind, name } }: Lack, fromUs: number): number {
   const last = server.stability.failures.at(-1);
   if (last !== undefined && last.atUs >= fromUs) return last.exit.peerError === undefined ? 8 : 3;
   if (!server.hasProcess && !server.stability.isStandingBy) return 7;
   const hasRestarted = server.stability.starts > 1;
-  if (isProgram(name)) return server.startedPrograms?.has(name) === true ? 1 + Number(hasRestarted) : 0;
-  if (isPort(name) && !server.openedPorts.has(name)) return 0;
-  return 4 + Number(hasRestarted) + Number(name === server.clientPort);
+  if (kind === "program") return server.startedPrograms?.has(name) === true ? 1 + Number(hasRestarted) : 0;
+  if (kind === "port" && !server.openedPorts.has(name)) return 0;
+  return 4 + Number(hasRestarted) + Number(name === server.clientPort?.name);
 }
 
-function missing(server: WatchedServer, name: string, waitedUs: number): RecoveryFailure {
-  const { role, lastLine, hasProcess } = server;
-  const ports = server.abilities().flatMap((one) => /port (\d+)$/.exec(one)?.[1] ?? []);
+function missing(server: WatchedServer, ability: Ability, waitedUs: number): RecoveryFailure {
+  const { role, lastLine, hasProcess, clientPort } = server;
+  const ports = portsOf(server).map(({ port }) => port);
   const running = ports.length === 0 ? "is running" : `listens on ${ports.join(" and ")}`;
   // Baselines store the cause, and those of 0.8.0 name only a port that the role declares.
-  const isSilent = isPort(name) && server.clientPort === undefined && ports.length === 0;
-  const error = `does not ${isSilent ? ability.port() : name}`;
+  const isSilent = ability.kind === "port" && clientPort === undefined && ports.length === 0;
+  const error = `does not ${(isSilent ? anyPort : ability).name}`;
   const quote = lastLine === undefined ? "" : `, and last printed: ${lastLine}`;
   const state = `its process ${hasProcess ? running : "has ended"}${quote}`;
-  const mayServe = hasProcess && name !== server.clientPort && ports.length > 0;
+  const mayServe = hasProcess && ability.name !== clientPort?.name && ports.length > 0;
   const headline = mayServe ? "has not recovered" : "does not serve again";
   return recoveryFailure(error, {
     sentence: `${headline}: ${formatUs(waitedUs)} after the faults have ended, it still ${error}, as it does without faults; ${state}`,

@@ -4,23 +4,40 @@ import { type Legacy, latestFormat, legacyOf } from "../../../compat/formats.ts"
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Healthy } from "../../../sim/model/health.ts";
+import { hasLongWatch, hasLongWatches, longWatchUs, probeAgain } from "../../../worlds/long-watch.ts";
+import { isEndStillJudged } from "../../../worlds/settle.ts";
 import type { Simulation } from "../../../worlds/simulation.ts";
 import type { Setup, System } from "../../../worlds/world.ts";
+import { remark } from "../../machine/activity.ts";
 import type { StartedApp } from "../hosting.ts";
+import { type Control, confirmedPartOf, takeAway } from "./control.ts";
+import { describeServers, groupByProgram } from "./description.ts";
+import { commonHealth, groupByName } from "./legacy/format-7.ts";
 import { awaitLastStarts, type Boot } from "./legacy/last-starts.ts";
 import { LegacyRecovery } from "./legacy/recovery.ts";
 import { Lives } from "./lives.ts";
 import { Recovery } from "./recovery.ts";
-import { describeServers } from "./servers.ts";
+import { type Blame, noRecovery, type RecoveryResult } from "./result.ts";
+import type { Watch } from "./watch.ts";
 
-/** How long the servers are watched to see what lasts: without faults, and after a restart. A chatty cluster reaches the limit of events first. */
+/** How long the servers are watched at most to see what lasts: without faults, and after a restart. */
 const watchUs = 150_000_000;
 const describingEvents = 2_000;
 const lastEvents = { min: 300, share: 0.1 } as const;
-const lastWatch = { forUs: 10_000_000, maxEvents: Number.POSITIVE_INFINITY } as const;
+const controlWatch: Watch = { forUs: 10_000_000, maxEvents: Number.POSITIVE_INFINITY };
+
+/** What the world adds to the setup of each run. */
+export interface RecoveryOptions {
+  /** The seed of the run's randomness. */
+  readonly seed?: number;
+  /** For the purpose `control`. */
+  readonly control?: Control;
+  /** Called when the run has waited for its servers. */
+  readonly onRecovery?: (result: RecoveryResult) => void;
+}
 
 export class RunRecovery {
-  private readonly setup: Setup;
+  private readonly setup: Setup & RecoveryOptions;
   private readonly run: Simulation;
   private readonly cluster: Cluster;
   private readonly app: StartedApp | undefined;
@@ -31,7 +48,7 @@ export class RunRecovery {
   private recovery: Recovery | LegacyRecovery | undefined;
 
   /** It must be created before the machines. `boots` grows during the run. */
-  constructor(setup: Setup, run: Simulation, app: StartedApp | undefined, boots: readonly Boot[]) {
+  constructor(setup: Setup & RecoveryOptions, run: Simulation, app: StartedApp | undefined, boots: readonly Boot[]) {
     const { cluster } = run;
     this.setup = setup;
     this.run = run;
@@ -51,26 +68,32 @@ export class RunRecovery {
   }
 
   /** The server that has not recovered. */
-  get blamed(): Recovery["blamed"] {
-    return this.recovery instanceof Recovery ? this.recovery.blamed : undefined;
+  get blamed(): Blame | undefined {
+    return this.recovery?.result.blamed;
   }
 
   /** Watches the ready system, and probes each server. `onIdle` is called between the two. */
   describe(onIdle: () => void): Healthy | undefined {
-    const { cluster, lives } = this;
+    const { cluster, lives, setup } = this;
     if (lives === undefined) return undefined;
-    const watch = { forUs: watchUs, maxEvents: Math.max(describingEvents, cluster.events / 4) };
-    const servers = describeServers(this.setup.scenario, cluster, lives.all, watch);
+    const maxEvents = Math.max(describingEvents, cluster.events / 4);
+    const servers = this.describeServers({ forUs: watchUs, maxEvents, minUs: hasLongWatches(setup) ? longWatchUs : 0 });
     onIdle();
-    const programs = lives.all.map(({ id, machine }) => [id, [...new Set(machine.process?.programs?.())].sort()]);
+    const programs = Object.fromEntries(lives.all.map(({ id, programs }) => [id, programs]));
     const responses = cluster.stop === undefined ? this.run.describeResponses() : undefined;
-    return { ...servers, responses, programs: Object.fromEntries(programs) };
+    return { ...servers, responses, programs };
   }
 
-  /** Runs until this time in µs, and describes the processes and ports that are left. */
-  describeEnd(atUs: number): Healthy {
-    this.cluster.runUntil(atUs - lastWatch.forUs);
-    return describeServers(this.setup.scenario, this.cluster, this.lives!.all, lastWatch);
+  /** Ends a control run at this time in µs. Returns the part of the setup's description that it confirms. */
+  describeEnd(atUs: number): Healthy | undefined {
+    const { cluster, lives } = this;
+    const { healthy, control, onRecovery } = this.setup;
+    if (control !== undefined) takeAway(cluster, control);
+    cluster.runUntil(atUs - controlWatch.forUs);
+    if (control?.restarted !== undefined) onRecovery?.({ ...noRecovery, lateRequests: this.sendLateRequests(control.restarted) });
+    if (healthy === undefined) return undefined;
+    if (this.legacy.sameSeedControl) return commonHealth(healthy, this.describeServers(controlWatch));
+    return confirmedPartOf(healthy, cluster, lives!.all, controlWatch);
   }
 
   /** For a cluster that may not have formed: its servers must only be able to start. */
@@ -79,8 +102,11 @@ export class RunRecovery {
     this.recovery.awaitServers(undefined);
   }
 
-  /** After the heal: the servers listen again, the test commands end, clients get responses, and every server outlives its start. */
-  recover(): void {
+  /**
+   * After the heal: the servers listen again, the test commands end, clients get responses, and every server outlives its start. The system
+   * has recovered if the cluster has no `stop` afterwards, and the run's `settled` has no unanswered client.
+   */
+  recover(): RecoveryResult {
     const { app, recovery, hasServers, legacy, run, cluster } = this;
     const { isExcused } = run;
     const awaitListeners = (): void => (isExcused || !hasServers ? undefined : recovery?.awaitListeners());
@@ -92,26 +118,60 @@ export class RunRecovery {
       mayRecoverSlowly: this.mayRecoverSlowly(),
     });
     app?.containers?.finishHooks(cluster, this.setup.scenario.settleUs, isExcused);
-    if (!hasResponded || isExcused || app === undefined || legacy.uncheckedLastStarts) return;
-    if (recovery === undefined) awaitLastStarts(cluster, app.readiness.restarts, this.boots);
-    // The checker `exit-status` judges an app whose nodes have all turned out to be programs that end.
-    else if (this.setup.workload.runsToEnd === true || app.ends?.isProgram() !== true) {
-      const hasRestarted = this.lives!.all.some(
-        ({ stability, machine }) => stability.starts > 1 && machine.executable !== undefined,
-      );
-      const maxEvents = Math.max(lastEvents.min, cluster.events * lastEvents.share);
-      recovery.awaitServers(hasRestarted ? { forUs: watchUs, maxEvents } : undefined);
-    }
+    const lateRequests = hasResponded && !isExcused ? this.awaitServers() : undefined;
+    const result = { ...(recovery?.result ?? noRecovery), lateRequests };
+    this.setup.onRecovery?.(result);
+    return result;
   }
 
   /** The server that runs but does not serve at the end, where the run shows which one it is. */
   get hangingServer(): NodeId | undefined {
-    const { recovery } = this;
-    if (!this.hasServers || !(recovery instanceof Recovery)) return undefined;
-    if (recovery.blamed !== undefined) return recovery.blamed.isFailing ? undefined : recovery.blamed.id;
+    const { blamed } = this;
+    if (!this.hasServers || !(this.recovery instanceof Recovery)) return undefined;
+    if (blamed !== undefined) return blamed.isFailing ? undefined : blamed.id;
     const { servers } = this.setup.scenario;
     const [waiting] = this.run.settled?.unanswered ?? [];
     return waiting && (waiting.server ?? (servers.length === 1 ? servers[0]!.id : undefined));
+  }
+
+  private describeServers(watch: Watch): Healthy {
+    const { scenario } = this.setup;
+    const grouping = this.legacy.groupsByName ? groupByName(scenario) : groupByProgram;
+    return describeServers(scenario, this.cluster, this.lives!.all, watch, grouping);
+  }
+
+  /** After the final requests: watches the servers if one was restarted, and waits until they match the description. */
+  private awaitServers(): RecoveryResult["lateRequests"] {
+    const { app, recovery, cluster, setup } = this;
+    if (app === undefined || this.legacy.uncheckedLastStarts) return undefined;
+    if (recovery === undefined) return void awaitLastStarts(cluster, app.readiness.restarts, this.boots);
+    // The checker `exit-status` judges an app whose nodes have all turned out to be programs that end.
+    if (setup.workload.runsToEnd !== true && app.ends?.isProgram() === true) return undefined;
+    const restarted = this.lives!.all.flatMap(({ id, stability, machine }) =>
+      stability.starts > 1 && machine.executable !== undefined ? id : [],
+    );
+    if (restarted.length === 0) return void recovery.awaitServers(undefined);
+    const { seed } = setup;
+    const isLong = seed !== undefined && hasLongWatch(setup, seed) && !this.run.hasViolation();
+    const maxEvents = Math.max(lastEvents.min, cluster.events * lastEvents.share);
+    recovery.awaitServers({ forUs: watchUs, maxEvents, minUs: isLong ? longWatchUs : 0 });
+    return isLong && !isEndStillJudged(setup, cluster, seed) ? this.sendLateRequests(restarted) : undefined;
+  }
+
+  /** A server may begin to hang or to fail long after its restart. A client that gets no response then becomes the run's result. */
+  private sendLateRequests(restarted: readonly NodeId[]): RecoveryResult["lateRequests"] {
+    const { run, cluster } = this;
+    if (cluster.stop !== undefined) return undefined;
+    const options = { mayRecoverSlowly: this.mayRecoverSlowly(), hasViolation: () => run.hasViolation() };
+    const { settled, failures } = probeAgain(this.setup, cluster, restarted, options);
+    if (cluster.stop !== undefined) return undefined;
+    if (settled.unanswered.length === 0) return { restarted, failures };
+    run.settled = settled;
+    remark(
+      "warning",
+      "the system served its clients after the heal, and stopped doing so while the restarted servers were watched",
+    );
+    return undefined;
   }
 
   /** Whether clients may wait longer than `settle`. A scenario that states another time than the default has chosen its deadline itself. */
@@ -121,6 +181,6 @@ export class RunRecovery {
     if (!this.hasServers || this.lives === undefined || settleUs < defaultUs) return false;
     if (this.lives.all.some(({ stability }) => stability.starts > 1)) return true;
     const hasServed = this.cluster.operations.some(({ outcome }) => outcome === "ok");
-    return !this.legacy.undescribedHealth && settleUs === defaultUs && hasServed;
+    return this.recovery instanceof Recovery && settleUs === defaultUs && hasServed;
   }
 }

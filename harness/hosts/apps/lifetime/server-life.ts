@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
+import type { Ability } from "../../../sim/model/health.ts";
 import { causeOf } from "../../machine/crash.ts";
 import { type Circumstances, countExit, type ExitVerdict, judgeExit } from "../../machine/exit-rule.ts";
 import type { Machine } from "../../machine/machine.ts";
@@ -15,7 +16,8 @@ import {
   maxEarlyExits,
   reportCrash,
 } from "../../machine/supervisor.ts";
-import { ability, type WatchedServer } from "./servers.ts";
+import { listening, type PresentAbility, runningPrograms } from "./abilities.ts";
+import type { WatchedServer } from "./servers.ts";
 import { probationUs, Stability } from "./stability.ts";
 
 /** From the third failure in a row, the wait for a restart doubles, up to this factor. It keeps a crash loop cheap to simulate. */
@@ -30,6 +32,8 @@ export interface LifeContext {
   isAppStarting(): boolean;
   /** Whether the scenario checks the invariant `starts`. */
   readonly checksStarts: boolean;
+  /** Whether servers that may need each other are restarted without a growing wait after the heal. */
+  readonly restartsPeersPromptly: boolean;
   processOf(node: NodeId): Process | undefined;
   isUnavailable(node: NodeId, peer: NodeId): boolean;
   readonly onListening: ((life: ServerLife) => void) | undefined;
@@ -79,13 +83,20 @@ export class ServerLife implements Life, WatchedServer {
     return this.machine.process !== undefined;
   }
 
-  get clientPort(): string | undefined {
+  get clientPort(): Ability | undefined {
     const port = this.machine.executable?.port;
-    return port === undefined ? undefined : ability.port(port, !this.openedPorts.has(ability.port(port)) && this.hasUdp(port));
+    if (port === undefined) return undefined;
+    const [tcp, udp] = [listening(port), listening(port, true)];
+    return !this.openedPorts.has(tcp.name) && this.openedPorts.has(udp.name) ? udp : tcp;
   }
 
-  abilities(withoutHandlers = false): string[] {
-    return [...this.ports(), ...this.programs(withoutHandlers)];
+  get programs(): string[] {
+    const all = this.machine.process?.programs?.() ?? [];
+    return [...new Set(all.flatMap(({ name, isForked }) => (isForked ? [] : name)))].sort();
+  }
+
+  abilities(): PresentAbility[] {
+    return [...this.ports(), ...this.processes()];
   }
 
   /** Listing them after every event would take too long. */
@@ -93,31 +104,24 @@ export class ServerLife implements Life, WatchedServer {
     const { process } = this.machine;
     if (process === this.listed?.process && process?.programChanges === this.listed?.changes) return;
     this.listed = process && { process, changes: process.programChanges };
-    for (const program of this.programs(true)) this.startedPrograms.add(program);
+    addLasting(this.startedPrograms, this.processes());
   }
 
-  private programs(withoutHandlers: boolean): string[] {
-    const counts = new Map<string, number>();
-    return (this.machine.process?.programs?.(withoutHandlers) ?? []).map((name) => {
-      counts.set(name, (counts.get(name) ?? 0) + 1);
-      return ability.program(name, counts.get(name)!);
-    });
+  private processes(): PresentAbility[] {
+    return runningPrograms(this.machine.process?.programs?.() ?? []);
   }
 
   /** A port that the kernel has chosen is another one after each start. */
-  private ports(): string[] {
+  private ports(): PresentAbility[] {
     const { tcp, udp, hasOnlyTestPorts, executable } = this.machine;
     if (hasOnlyTestPorts) return [];
-    const fixed = (port: number, isUdp: boolean): string[] => {
-      const name = ability.port(port, isUdp);
+    const abilityOf = (port: number, isUdp: boolean): PresentAbility => {
+      const ability = listening(port, isUdp);
       // The kernel may also have chosen the number of a fixed port, for a connection.
-      return !tcp.chosenPorts.has(port) || this.openedPorts.has(name) || port === executable?.port ? [name] : [];
+      const isFixed = !tcp.chosenPorts.has(port) || this.openedPorts.has(ability.name) || port === executable?.port;
+      return isFixed ? ability : { ...ability, isIncidental: true };
     };
-    return [...tcp.ports.flatMap((port) => fixed(port, false)), ...udp.ports.flatMap((port) => fixed(port, true))];
-  }
-
-  private hasUdp(port: number): boolean {
-    return this.openedPorts.has(ability.port(port, true));
+    return [...tcp.ports.map((port) => abilityOf(port, false)), ...udp.ports.map((port) => abilityOf(port, true))];
   }
 
   get isListening(): boolean {
@@ -147,7 +151,7 @@ export class ServerLife implements Life, WatchedServer {
   }
 
   private get mayNeedFailingPeer(): boolean {
-    if (this.machine.ctx.legacy.undescribedHealth || !this.run.cluster.healed) return false;
+    if (!this.run.restartsPeersPromptly || !this.run.cluster.healed) return false;
     if (!this.hasContactedPeer || this.promptRestarts >= maxPromptRestarts) return false;
     return this.run.all.some((other) => other !== this && other.failures !== undefined);
   }
@@ -180,7 +184,7 @@ export class ServerLife implements Life, WatchedServer {
 
   onIdle(): void {
     const portCount = this.machine.tcp.listenerCount + this.machine.udp.open;
-    if (portCount !== this.portCount) for (const port of this.ports()) this.openedPorts.add(port);
+    if (portCount !== this.portCount) addLasting(this.openedPorts, this.ports());
     this.portCount = portCount;
     this.noteStartedPrograms();
     if (this.isStartPending && this.isListening) {
@@ -273,4 +277,8 @@ export class ServerLife implements Life, WatchedServer {
     else if (isFailedRestart && this.run.checksStarts) ctx.fact(cannotRecover, failedRecovery(ended, 1));
     else reportCrash(ctx, crash);
   }
+}
+
+function addLasting(names: Set<string>, abilities: readonly PresentAbility[]): void {
+  for (const { name, isIncidental } of abilities) if (isIncidental !== true) names.add(name);
 }

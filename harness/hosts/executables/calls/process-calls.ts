@@ -89,6 +89,7 @@ function forkProcess(parent: LinuxProcess, sharesMemory: boolean): LinuxProcess 
   child.environment = parent.environment;
   child.actions = [...parent.actions];
   child.mayServeConnection = parent.mayServeConnection || hasAcceptedConnection(parent);
+  table.programChanges++;
   return child;
 }
 

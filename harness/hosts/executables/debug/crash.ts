@@ -1,12 +1,14 @@
 /** Describes the crashes of a machine's programs, and logs their stacks. */
 
 import { constants } from "node:os";
+import { basename } from "node:path/posix";
 import type { CallStack, StackFrame } from "../../../sim/model/servers.ts";
 import { shortened } from "../../../text/data.ts";
 import { parseLogLine } from "../../../text/log-lines.ts";
 import { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGPIPE, SIGSEGV, SIGSYS, SIGTRAP } from "../../linux/abi/signals.ts";
 import { FailedCalls } from "../../linux/exits/failed-calls.ts";
 import type { Kernel } from "../../linux/kernel.ts";
+import { remark } from "../../machine/activity.ts";
 import type { Crash } from "../../machine/crash.ts";
 import { formOf, lastLineIn, type PrintedLine, readCrash } from "../../machine/printed.ts";
 import { ThreadDelays } from "../delays/thread-delays.ts";
@@ -123,6 +125,7 @@ export class Crashes {
 
   /** Undefined for an exit, or a signal that does not come from an error of the program. `thread`: the one that ends the process. */
   crashOf(thread: Thread, status: number, isFirst: boolean, workers: Workers): Crash | undefined {
+    if (this.isEndedByOther(thread.process, signalOf(status))) return undefined;
     const fatal = this.fatalSignalOf(thread, status);
     if (fatal !== undefined || this.kernel.host.life === undefined) return fatal;
     const { process } = thread;
@@ -151,6 +154,13 @@ export class Crashes {
 
   lastLineOf(process: LinuxProcess): ReturnType<typeof lastLineIn> {
     return lastLineIn(this.lastWordsOf(process));
+  }
+
+  /** A supervisor may end a worker with SIGABRT to get a core file. That is counted among the exits. */
+  private isEndedByOther({ signalsFromOthers, executable }: LinuxProcess, signal: number): boolean {
+    if (!crashes.includes(signal) || !signalsFromOthers.has(signal) || this.kernel.legacy.blamedSignals) return false;
+    remark("exit", `a process of ${basename(executable)} was ended with ${nameOfSignal(signal)} by another process of its node`);
+    return true;
   }
 
   private exceptionOf(thread: Thread, code: number): Crash | undefined {

@@ -121,6 +121,7 @@ export function execute(thread: Thread, path: string, givenArgv: readonly string
   const credentials = credentialsOf(thread.process);
   replaceProgram(thread, { credentials, program, interpreter, path, argv, environment, random: randomBytesOf(thread, 16) });
   thread.process.executable = file.path ?? path;
+  for (let one = thread.process.parent; one !== undefined; one = one.parent) one.hasStartedProgram = true;
   thread.process.table.programChanges++;
 }
 

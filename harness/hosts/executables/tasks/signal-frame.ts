@@ -111,4 +111,7 @@ export function leaveHandler(thread: Thread): void {
   memory.stub.putContext(Buffer.concat([general, fp]));
   thread.mask = saved.readBigUInt64LE(ucontext.mask) & ~unblockable;
   thread.hasNewContext = true;
+  const { signalsFromOthers, pending } = thread.process;
+  const unfinished = thread.mask | thread.pending.mask | pending.mask;
+  for (const signal of signalsFromOthers) if ((unfinished & bitOf(signal)) === 0n) signalsFromOthers.delete(signal);
 }

@@ -4,6 +4,8 @@ import {
   CLD_CONTINUED,
   CLD_STOPPED,
   SA_NOCLDSTOP,
+  SI_TIMER,
+  SI_USER,
   SIG_DFL,
   SIG_IGN,
   SIGCHLD,
@@ -71,6 +73,8 @@ export function sendSignal(target: LinuxProcess | Thread, signal: SignalInfo): v
   if (effect === "ignore" && !threads.some(isBlockedBy)) return;
   // Process 1 gets only the signals that it handles or waits for.
   if (process.pid === initPid && target === process && effect !== "handle" && !threads.some(isBlockedBy)) return;
+  const isSentByProcess = signal.code <= SI_USER && signal.code !== SI_TIMER;
+  if (isSentByProcess && signal.pid !== process.pid) process.signalsFromOthers.add(signal.number);
   // A signal for one thread waits for that thread, so that a crash is reported where `abort` was called.
   const endsAtOnce = effect === "terminate" && target === process && !process.isStopped && !threads.every(isBlockedBy);
   if (endsAtOnce || signal.number === SIGKILL) {

@@ -205,6 +205,8 @@ export class LinuxProcess implements ProcessState {
   hasExecuted = false;
   /** Whether it or an ancestor was forked with an accepted connection, so that it may last only as long as that. */
   mayServeConnection = false;
+  /** Whether one of its descendants has executed a program. */
+  hasStartedProgram = false;
 
   /** By the number of the signal. Undefined is SIG_DFL. */
   actions: (SignalAction | undefined)[] = [];
@@ -213,6 +215,8 @@ export class LinuxProcess implements ProcessState {
   readonly signalWatchers = new Set<() => void>();
   /** A signal that is about to end it. */
   fatalSignal: SignalInfo | undefined;
+  /** By their numbers: the signals that another process has sent, and that it has not survived yet. A handler may raise its signal again. */
+  readonly signalsFromOthers = new Set<number>();
   /** The last fault of the processor, which a handler may pass on by raising its signal. */
   lastFault: { readonly signal: number; readonly rip: number } | undefined;
   /** What its parent gets when it ends, and what it gets when its parent ends. 0 for nothing. */

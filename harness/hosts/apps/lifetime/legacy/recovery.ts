@@ -8,11 +8,13 @@ import { remark } from "../../../machine/activity.ts";
 import { withoutValues } from "../../../machine/crash.ts";
 import { cannotRecover, failedRecovery, type RecoveryFailure, recoveryFailure } from "../../../machine/restart-invariant.ts";
 import type { Lives } from "../lives.ts";
+import { noRecovery } from "../result.ts";
 import type { ServerLife } from "../server-life.ts";
 
 const watch = { maxUs: 30_000_000, minEvents: 300, shareOfEvents: 0.1 } as const;
 
 export class LegacyRecovery {
+  readonly result = noRecovery;
   private readonly setup: Setup;
   private readonly cluster: Cluster;
   private readonly lives: Lives;
@@ -25,6 +27,7 @@ export class LegacyRecovery {
     this.setup = setup;
     this.cluster = lives.cluster;
     this.lives = lives;
+    lives.restartsPeersPromptly = false;
     lives.onListening = (life) => this.onListening(life);
   }
 

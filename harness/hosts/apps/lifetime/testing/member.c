@@ -8,11 +8,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
 static char **traits, host[64];
 static int is_restart;
+static long started_ms;
 
 // The trait "hangs" applies to every server, and "ids2:hangs" to one.
 static int has(const char *name) {
@@ -49,6 +51,12 @@ static int connect_to(const char *peer, const char *port) {
   if (connect(fd, address_of(peer, port), sizeof(struct sockaddr_in)) == 0) return fd;
   close(fd);
   return -1;
+}
+
+static unsigned long new_id(void) {
+  unsigned long id;
+  getrandom(&id, sizeof id, 0);
+  return id;
 }
 
 static void wait_for_lock(void) { pause(); }
@@ -113,7 +121,57 @@ static void leave_orphans(void) {
   if (fork() == 0) _exit(0);
 }
 
+// Keeps the machine busy, as heartbeats do.
+static void tick(void) {
+  if (fork() == 0)
+    for (;;) usleep(50000);
+}
+
+// Returns when the first server no longer responds.
+static void await_loss(void) {
+  int link;
+  while ((link = connect_to("ids1", "7002")) < 0) usleep(100000);
+  setsockopt(link, SOL_SOCKET, SO_KEEPALIVE, &(int){1}, sizeof(int));
+  setsockopt(link, IPPROTO_TCP, 4 /* TCP_KEEPIDLE */, &(int){5}, sizeof(int));
+  read(link, &(char){0}, 1);
+}
+
+// Like a loop in an entry script, it runs a command, and ends for good when its peer has been down.
+static void run_subshell(void) {
+  if (fork() != 0) return;
+  if (fork() == 0) execlp("sleep", "sleep", "0", NULL);
+  await_loss();
+  exit(0);
+}
+
+static void raise_again(int number) {
+  signal(number, SIG_DFL);
+  raise(number);
+}
+
+static void ignore(int number) {}
+
+// Sends each of two workers SIGABRT after two seconds.
+static void supervise(void) {
+  for (int i = 0, worker; i < 2; i++, sleep(2), kill(worker, SIGABRT), wait(NULL))
+    if ((worker = fork()) == 0) {
+      if (has("dumps")) signal(SIGABRT, raise_again);
+      if (has("aborts-later")) signal(SIGABRT, ignore);
+      pause();
+      abort();
+    }
+}
+
 static void start(void) {
+  if (has("ticks")) tick();
+  if (has("forks") && !(is_restart && has("loses-fork")) && fork() == 0) pause();
+  if (has("sends") && fork() == 0) await_loss(), exit(0);
+  if (has("scripted")) run_subshell();
+  if (has("supervises") && fork() == 0) supervise(), exit(0);
+  if (has("slow-port") && fork() == 0) sleep(20), is_restart ? 0 : listen_on(7002), pause();
+  if (has("dated-port")) listen_on(20000 + time(NULL) % 10000);
+  if (has("few-ports")) listen_on(20000 + new_id() % 3);
+  if (is_restart && has("gives-up")) alarm(30);
   if (has("job")) exit(0);
   if (is_restart && has("awaits-lock")) wait_for_lock();
   if (is_restart && has("loads-snapshot")) load_snapshot();
@@ -135,10 +193,12 @@ static void start(void) {
 }
 
 static void respond(int listener) {
-  unsigned long id;
-  getrandom(&id, sizeof id, 0);
+  static int requests;
+  unsigned long id = new_id();
   int client = accept(listener, NULL, NULL);
-  if (!(is_restart && has("returns-errors"))) dprintf(client, "%lu", id);
+  if (is_restart && has("hangs-late") && now_ms() - started_ms > 30000) pause();
+  int is_flaky = has("always-flaky") || (is_restart && has("flaky"));
+  if (!(is_restart && has("returns-errors")) && !(is_flaky && ++requests % 3 != 0)) dprintf(client, "%lu", id);
   close(client);
 }
 
@@ -163,6 +223,7 @@ int main(int count, char **args) {
   gethostname(host, sizeof host);
   signal(SIGPIPE, SIG_IGN);
   is_restart = open("/data/started", O_CREAT | O_EXCL, 0600) < 0;
+  started_ms = now_ms();
   start();
   if (has("needs-quorum")) serve_with_quorum();
   int listener = listen_on(7000), temporary = has("temporary-port") && !is_restart ? listen_on(7002) : -1;
