@@ -87,7 +87,7 @@ export interface Run {
   readonly postponedUs?: number;
   /** Of the plan (probes not counted); `asked` were planned, the others add up to those that were invoked. */
   readonly operations: { readonly asked: number; readonly ok: number; readonly fail: number; readonly info: number };
-  /** Virtual time from the heal until every client got a response; absent when it did not come to that. */
+  /** Virtual time from the first final request until every client got its responses; absent if one did not. That request may come long after the heal. */
   readonly settledUs?: number;
   /** By the planned fault's id: how often it really had an effect. A planned fault without one is listed with 0. */
   readonly effects: Readonly<Record<string, number>>;
