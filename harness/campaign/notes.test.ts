@@ -30,9 +30,7 @@ describe("not tested", () => {
   it("tells faults without effect from those that no run planned", () => {
     const gaps = gapsOf(claims, effects);
     expect(gaps).toContain("faults that had no effect in any run: pause");
-    expect(gaps).toContainEqual(
-      expect.stringMatching(/^faults that need more runs to get their turn: power-cut, terminate, partition/),
-    );
+    expect(gaps).toContainEqual(expect.stringMatching(/^faults that no run had: power-cut, terminate, partition/));
   });
 
   it("knows only faults that exist", () => {

@@ -44,7 +44,7 @@ export function untestedClaims({ supports = [], faults }: Scenario, { planned, e
     const tried = words.filter((word) => planned.has(word));
     let why = `the scenario has none of its faults, such as ${words[0]}`;
     if (tried.length > 0) why = `its faults had no effect (${tried.join(", ")})`;
-    else if (listed.length > 0) why = `no run had one of its faults (${listed.join(", ")}); make more runs`;
+    else if (listed.length > 0) why = `no run had one of its faults (${listed.join(", ")})`;
     return { claim, words, text: `\`supports: [${claim}]\`, because ${why}` };
   });
 }

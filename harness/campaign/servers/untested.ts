@@ -65,7 +65,7 @@ function untestedFaults(
   const lists: [string, string[]][] = [
     ["faults that the scenario does not have", absent],
     ["faults that had no effect in any run", [...listed].filter((word) => planned.has(word))],
-    ["faults that need more runs to get their turn", [...listed].filter((word) => !planned.has(word))],
+    ["faults that no run had", [...listed].filter((word) => !planned.has(word))],
   ];
   return lists.flatMap(([what, words]) => (words.some(isOpen) ? `${what}: ${words.filter(isOpen).join(", ")}` : []));
 }
