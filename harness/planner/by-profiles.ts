@@ -26,11 +26,10 @@ export function planByProfiles(context: PlanContext, generate: (seed: number) =>
   let rotation: readonly ProfileName[] | undefined;
   return (plan, chance, seed) => {
     app ??= factsOf(context);
-    const standardRuns = applies(standard, app) ? disruptionRuns(context, app).length : 0;
-    const isStandard = only === standard ? standardRuns > 0 : only === undefined && seed >= 1 && seed <= standardRuns;
-    // They take the place of the first seeds of the rotation, and do not shift the others.
+    const standardRuns = (only ?? standard) === standard && applies(standard, app) ? disruptionRuns(context, app).length : 0;
+    const isStandard = standardRuns > 0 && (only === standard || (seed >= 1 && seed <= standardRuns));
     if (!isStandard) rotation ??= rotationFor(context, app, generate, only);
-    const { name, turn } = turnOf(isStandard ? [standard] : rotation!, seed);
+    const { name, turn } = isStandard ? turnOf([standard], seed) : turnOf(rotation!, seed - standardRuns);
     const draft = new Draft(context, app, plan, { chance, seed, turn });
     profiles[name]!.build(draft);
     const built = avoidIdleSpares(context, draft.finish(), chance);
@@ -54,7 +53,7 @@ function rotationFor(context: PlanContext, app: AppFacts, generate: (seed: numbe
   const rotation = rotationOf(
     new Map(names.map((name, i) => [name, Math.max(1, Math.round((rotationLength * rates[i]!) / total))])),
   );
-  // The first run has the workload, and the first three have an outage that is long enough for a failover, and a crash.
+  // Its first run has the workload, and the first three have an outage that is long enough for a failover, and a crash.
   const workload = rotation.findIndex((name) => name !== "forming");
   const outage = app.replication?.failoverUs === undefined ? "long-outage" : "reactive";
   const crash = names.includes("disk-crashes") ? "disk-crashes" : "random-crashes";

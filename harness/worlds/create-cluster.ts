@@ -36,6 +36,7 @@ export function createCluster(
   // A mutant of the servers keeps the protocol's own clients.
   const clients = mutant?.createClient === undefined ? protocol : mutant;
   const { observer } = options;
+  const { streamTimeoutUs = scenario.streamTimeoutUs } = plan;
   const beat = heartbeatOf(options, () => cluster);
   let sharedView: ClusterView | undefined;
   const cluster: Cluster = make({
@@ -45,7 +46,7 @@ export function createCluster(
     monitoring: monitoring?.options,
     conditions: scenario.weather,
     knownAssertions: scenario.knownAssertions,
-    ...(scenario.streamTimeoutUs === undefined ? {} : { streamTimeoutUs: scenario.streamTimeoutUs }),
+    ...(streamTimeoutUs === undefined ? {} : { streamTimeoutUs }),
     policy: scenario.policy,
     transport: protocol.transport,
     create: (ctx) =>

@@ -270,6 +270,8 @@ export interface Plan {
   readonly options?: Options;
   /** Takes the place of the run's seed until the system is ready. */
   readonly bootSeed?: number | undefined;
+  /** Instead of the scenario's. */
+  readonly streamTimeoutUs?: number | undefined;
   /** When all faults end. */
   readonly healAtUs: number;
   /** The run adds faults and a later heal as it goes, and chooses among the operations. It records what it has done as an ordinary plan. */

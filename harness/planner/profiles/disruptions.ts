@@ -1,7 +1,6 @@
 /** The standard disruptions, which the first seeds go through. The plan only lists them; planner/reactive/disruptions/ directs the run. */
 
 import { type DisruptionName, disruptionNames } from "../../check/disruptions.ts";
-import { slowRecoveryUs } from "../../sim/model/health.ts";
 import type { DisruptionPlan } from "../../worlds/scenario.ts";
 import type { PlanContext } from "../common/context.ts";
 import { multiplyOperations } from "../common/operations.ts";
@@ -14,6 +13,10 @@ import { reactivePlanOf } from "./reactive.ts";
 const generatedOperations = 2_000;
 /** How long the leader stays out if nothing took over in the dry run, and at least if something did, in µs. */
 const takeoverUs = { unlikely: 10_000_000, min: 30_000_000 } as const;
+/** The end of the run waits again before it blames a server, so a disruption need not wait as long. In µs. */
+const minRecoveryUs = 60_000_000;
+/** How long Linux retransmits before a connection fails, in µs. */
+const linuxTimeoutUs = 900_000_000;
 /** A standby that has just started may refuse to take over until it has caught up, in µs. */
 const catchUpUs = 10_000_000;
 
@@ -40,7 +43,8 @@ export function disruptions(draft: Draft): void {
   const role = scenario.policy.role ?? scenario.servers[0]!.role;
   const measuredUs = replication?.leaderOutageUs;
   // An outage that ends before the limit would say nothing about it.
-  const limitUs = scenario.limits.find(({ figure }) => String(figure) === "writes-resume")?.most ?? 0;
+  const limitUs = scenario.limits.find(({ figure }) => figure === "writes-resume")?.most ?? 0;
+  const losesServer = runs[index]!.includes("stays-down");
   const startUs = context.startUpUs();
   const list: DisruptionPlan = {
     runs,
@@ -51,16 +55,17 @@ export function disruptions(draft: Draft): void {
     indispensable: replication?.indispensable ?? {},
     timeoutUs: Math.ceil(scenario.policy.timeoutMs * 1_000),
     // The faults that the scenario lists come first, so that they do not distort the figures.
-    beginsAtUs:
-      startUs + Math.max(plan.faults.length > 0 ? plan.healAtUs : 0, runs[index]!.includes("stays-down") ? catchUpUs : 0),
+    beginsAtUs: startUs + Math.max(plan.faults.length > 0 ? plan.healAtUs : 0, losesServer ? catchUpUs : 0),
     takeoverUs: Math.max(
       limitUs + 1_000_000,
       measuredUs === undefined ? takeoverUs.unlikely : Math.max(takeoverUs.min, 4 * measuredUs),
     ),
-    recoveryUs: Math.max(slowRecoveryUs, scenario.settleUs, 4 * startUs),
+    recoveryUs: Math.max(minRecoveryUs, scenario.settleUs, 4 * startUs, 4 * (measuredUs ?? 0)),
   };
   const factor = generatedOperations / Math.max(1, plan.operations.length);
   const operations = multiplyOperations(context, plan, factor, chance).operations.map((one) => ({ ...one, atUs: 0 }));
   const reactive = { ...reactivePlanOf(draft), losses: replication?.losses, disruptions: list };
-  draft.plan = { ...plan, operations, healAtUs: 0, reactive };
+  // A short timeout would end stalls that are longer in production. But a server need not survive Linux's timeout for a peer that is gone.
+  const keepsTimeout = scenario.streamTimeoutUs !== undefined || losesServer || plan.faults.length > 0;
+  draft.plan = { ...plan, operations, healAtUs: 0, reactive, ...(!keepsTimeout && { streamTimeoutUs: linuxTimeoutUs }) };
 }

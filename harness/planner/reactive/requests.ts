@@ -31,7 +31,7 @@ export interface Request {
 export class Requests implements StageListener {
   readonly traffic: Traffic;
   /** Gets each request when it ends, with the server that it was meant for. */
-  onResult: ((request: Request, isOk: boolean) => void) | undefined;
+  onResult: ((client: NodeId, request: Request, isOk: boolean) => void) | undefined;
   /** The operations that have been sent. */
   readonly offered: Op[] = [];
   /** How many writes have succeeded at another server than the leader. */
@@ -103,21 +103,16 @@ export class Requests implements StageListener {
     if (client !== undefined) this.sendNext(client, server, kind);
   }
 
-  /** Like `send`, but from whichever client's turn it is, however many wait. Undefined if none is idle. */
-  sendFromIdle(server: NodeId, kind: RequestKind): Request | undefined {
+  /** Has the idle client whose turn it is send to its own server, however many wait there. Undefined if none is idle. */
+  sendFromIdle(serverOf: (client: NodeId) => NodeId, kind: RequestKind): Request | undefined {
     const [client] = this.idleClients(kind);
-    return client === undefined ? undefined : this.sendNext(client, server, kind);
+    return client === undefined ? undefined : this.sendNext(client, serverOf(client), kind);
   }
 
   /** Has an idle client perform an operation that the workload has not generated. */
-  perform(server: NodeId, op: Op): void {
+  perform(serverOf: (client: NodeId) => NodeId, op: Op): void {
     const client = [...this.unsent.keys()].find((one) => !this.open.has(one));
-    if (client !== undefined) this.offer(client, server, `r${this.offered.length + 1}`, op);
-  }
-
-  /** Whether a request that was meant for this server is open. */
-  isAwaiting(server: NodeId): boolean {
-    return [...this.open.values()].some((request) => request.server === server);
+    if (client !== undefined) this.offer(client, serverOf(client), `r${this.offered.length + 1}`, op);
   }
 
   private idleClients(kind: RequestKind): NodeId[] {
@@ -161,7 +156,7 @@ export class Requests implements StageListener {
     if (request?.id !== id) return;
     const server = this.backendOf(client.id, request) ?? this.serverOf(client.id);
     this.open.delete(client.id);
-    this.onResult?.(request, outcome === "ok");
+    this.onResult?.(client.id, request, outcome === "ok");
     if (outcome !== "ok" || this.traffic.ignored.includes(server)) return;
     this.successes[request.kind] = { ...request, server };
     if (request.kind === "write") this.findLeader(request, server);

@@ -64,7 +64,7 @@ export function writeExplicit(
   add("spare", explicitSpares(scenario, protocol.roles.length === 1));
   add("clients", explicitClients(scenario));
   lines.push("workload:", `  ${write(name)}: ${write(settings)}`);
-  add("network", explicitNetwork(scenario.weather, scenario.streamTimeoutUs));
+  add("network", explicitNetwork(scenario.weather, plan.streamTimeoutUs ?? scenario.streamTimeoutUs));
   add("disk", scenario.disk);
   add("start", scenario.start);
   add("date", scenario.date?.written);

@@ -52,8 +52,8 @@ function blame(cluster: Cluster, roles: Polled, problem: ReplicationProblem, wai
 function describe(problem: ReplicationProblem, { log }: Polled): { node: NodeId; error: string; details: string } {
   if (problem.kind === "primaries") {
     const { primaries, usual } = problem;
-    const details = `${primaries.join(" and ")} report that role, and without faults only ${countOf(usual, "server")} ${usual === 1 ? "does" : "do"}`;
-    return { node: primaries.at(-1)!, error: "is one primary too many", details };
+    const details = `${primaries.join(" and ")} report that role, although without faults only ${countOf(usual, "server")} ${usual === 1 ? "does" : "do"}`;
+    return { node: primaries.at(-1)!, error: "acts as an additional primary", details };
   }
   const { node, known } = problem;
   const before = `before the faults, its role was ${log.initial[node]?.role ?? "replica"}`;

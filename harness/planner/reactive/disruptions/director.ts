@@ -65,7 +65,6 @@ export function disruptionDirector(plan: ReactivePlan, facts: ClientFacts): Dire
 function play(site: Site, name: DisruptionName, facts: ClientFacts): { row: Disruption; obstacle?: string | undefined } | string {
   const { stage, load, list, plan, requests } = site;
   const { subject, play: strikeWith } = standardDisruptions[name];
-  load.prefer(site.leader);
   const fromUs = stage.nowUs;
   const strike = strikeWith(site);
   if (typeof strike === "string") return strike;

@@ -10,10 +10,13 @@ const pace = { minUs: 100_000, share: 1 / 16 } as const;
 /** A read follows so many successful writes, so that the checkers have something to judge. */
 const writesPerRead = 5;
 
+/** After a failure, a client goes to a server at which another has succeeded within this time, in µs. */
+const recentUs = 1_000_000;
+
 export interface LoadOptions {
-  /** The servers to which clients send. */
+  /** The servers to which clients send. They begin with the first ones. */
   readonly entries: readonly NodeId[];
-  readonly clientCount: number;
+  readonly clients: readonly NodeId[];
   /** How long a client waits for a response, in µs. */
   readonly timeoutUs: number;
 }
@@ -26,25 +29,21 @@ export class Load {
   private readonly options: LoadOptions;
   /** By id, in the order of their sending. */
   private readonly sent = new Map<string, Write | undefined>();
-  /** As real clients do, they stay with a server that works, and otherwise try the next. */
-  private entry: NodeId;
+  /** By client: its server. As a real client does, it keeps one connection while that works, and otherwise tries another server. */
+  private readonly servers = new Map<NodeId, NodeId>();
+  private lastSuccess: { readonly server: NodeId; readonly atUs: number } | undefined;
   private writesSinceRead = 0;
 
   constructor(stage: Stage, requests: Requests, options: LoadOptions) {
     this.stage = stage;
     this.requests = requests;
     this.options = options;
-    this.entry = options.entries[0]!;
-    requests.onResult = (request, isOk) => this.onResult(request, isOk);
+    for (const [i, client] of options.clients.entries()) this.servers.set(client, options.entries[i % options.entries.length]!);
+    requests.onResult = (...result) => this.onResult(...result);
   }
 
   get isExhausted(): boolean {
     return !this.requests.has("write");
-  }
-
-  /** The next write goes to this server, if clients can send to it. */
-  prefer(server: NodeId | undefined): void {
-    if (server !== undefined && this.options.entries.includes(server)) this.entry = server;
   }
 
   /** The writes that were sent from this time on, in µs, and have ended. */
@@ -74,7 +73,7 @@ export class Load {
       };
       // Clients that wait for their timeouts are spread over that time, so that one is always about to try again.
       const open = requests.openCount;
-      if (open > 0) waitFor(options.timeoutUs / options.clientCount, () => requests.openCount < open);
+      if (open > 0) waitFor(options.timeoutUs / options.clients.length, () => requests.openCount < open);
       waitFor(paceUs);
       if (this.writesSinceRead >= writesPerRead && requests.openCount === 0 && !isDone()) this.read();
     }
@@ -85,7 +84,7 @@ export class Load {
   finish(reads: Parameters<Requests["perform"]>[1][]): void {
     this.awaitIdle();
     for (const op of reads) {
-      this.requests.perform(this.entry, op);
+      this.requests.perform(this.serverOf, op);
       this.awaitIdle();
     }
   }
@@ -99,28 +98,27 @@ export class Load {
     return writes.length - 1 - writes.findLastIndex(({ isOk }) => !isOk);
   }
 
+  private readonly serverOf = (client: NodeId): NodeId => this.servers.get(client)!;
+
   private sendWrite(): void {
-    const { requests, options } = this;
-    for (let left = options.entries.length; left > 1 && requests.isAwaiting(this.entry); left--) this.moveOn();
-    const request = requests.sendFromIdle(this.entry, "write");
+    const request = this.requests.sendFromIdle(this.serverOf, "write");
     if (request !== undefined) this.sent.set(request.id, undefined);
   }
 
   private read(): void {
     this.writesSinceRead = 0;
-    if (this.requests.has("read")) this.requests.sendFromIdle(this.entry, "read");
+    if (this.requests.has("read")) this.requests.sendFromIdle(this.serverOf, "read");
   }
 
-  private moveOn(): void {
-    const { entries } = this.options;
-    this.entry = entries[(entries.indexOf(this.entry) + 1) % entries.length]!;
-  }
-
-  private onResult({ id, server, sentUs }: Request, isOk: boolean): void {
+  private onResult(client: NodeId, { id, server, sentUs }: Request, isOk: boolean): void {
     if (!this.sent.has(id)) return;
-    this.sent.set(id, { sentUs, endedUs: this.stage.nowUs, isOk });
+    const { entries } = this.options;
+    const { lastSuccess, stage } = this;
+    this.sent.set(id, { sentUs, endedUs: stage.nowUs, isOk });
     this.writesSinceRead = isOk ? this.writesSinceRead + 1 : 0;
-    if (isOk) this.entry = server;
-    else if (server === this.entry) this.moveOn();
+    if (isOk) this.lastSuccess = { server, atUs: stage.nowUs };
+    else if (lastSuccess !== undefined && lastSuccess.server !== server && stage.nowUs - lastSuccess.atUs < recentUs)
+      this.servers.set(client, lastSuccess.server);
+    else this.servers.set(client, entries[(entries.indexOf(server) + 1) % entries.length]!);
   }
 }

@@ -34,8 +34,10 @@ export class Site {
     this.plan = plan;
     this.list = plan.disruptions!;
     this.requests = new Requests(stage, facts, operations, plan.proxies, plan.stores);
-    const { entries, timeoutUs } = this.list;
-    this.load = new Load(stage, this.requests, { entries, timeoutUs, clientCount: facts.clients.length });
+    const { leader, list } = this;
+    // One client uses the leader itself, and so still reaches it when it is cut off.
+    const entries = list.entries.toSorted((a, b) => Number(b === leader) - Number(a === leader));
+    this.load = new Load(stage, this.requests, { entries, timeoutUs: list.timeoutUs, clients: facts.clients });
   }
 
   /** The servers that faults may strike, with the proxies. */
