@@ -2,6 +2,7 @@
 
 import { unprovenSentence } from "../../alerts/monitoring/scores.ts";
 import { exitStatus as exitStatusChecker } from "../../check/checkers/exit-status.ts";
+import { describeNeeds } from "../../planner/profiles/index.ts";
 import { isPromised, type Prepared } from "../../run/prepared.ts";
 import { isOfDisruptions, limitName } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
@@ -45,7 +46,7 @@ export const unmeasuredLimits: Rule = ({ scenario }, totals) => {
 function whyUnmeasured({ metrics }: CampaignTotals): string {
   const rows = (metrics.search?.disruptions ?? []).filter(({ seed }) => seed !== undefined);
   if (rows.length === 0)
-    return "no run had a standard disruption; they are in the first seeds of the default strategy, so run without --seed and --strategy";
+    return `no run had a standard disruption; run from seed 1 with the default strategy. They also need ${describeNeeds("disruptions")}`;
   if (rows.every(({ resumption }) => resumption.kind === "untested"))
     return "no standard disruption could be tested; remove the cause that their table gives, or the limit";
   return "no lost writes could be counted; use a workload that reads all its writes at the end, such as `records`, or remove the limit";

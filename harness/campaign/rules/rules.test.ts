@@ -134,11 +134,13 @@ describe("the limits on standard disruptions", () => {
   it("leave the search as it is without them", () => {
     const [free, limited] = [scenarioWith(tolerated), scenarioWith(`${tolerated}limits: { writes-resume: 5s }`)];
     expect([strategyOf(limited), limited.extraClients]).toEqual([strategyOf(free), free.extraClients]);
+    expect(strategyOf(scenarioWith(`${tolerated}strategy: disruptions\nlimits: { writes-resume: 5s }`))).toBe("disruptions");
   });
 
   it.each([
     ["limits: { writes-resume: 1s }", "come with `tolerated`"],
-    [`${tolerated}strategy: random\nlimits: { writes-resume: 1s }`, "only the strategy mixture has"],
+    [`${tolerated}strategy: random\nlimits: { writes-resume: 1s }`, "the strategy random does not have"],
+    [`${tolerated}require: { answered: 50% }\nlimits: { writes-resume: 1s }`, 'left out under "old" or `require'],
     [`${tolerated}limits: { writes-resume: 1s, latency: 1s }`, "are left out under other limits"],
     [`${tolerated}limits: { lost-writes: 0 }`, "the workload register cannot count lost writes"],
     [`${tolerated}limits: { lost-writes: 0.5 }`, "expected a whole number"],

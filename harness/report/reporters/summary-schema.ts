@@ -212,6 +212,8 @@ const campaign = z.looseObject({
         failovers: count.describe("As the servers reported them if there are `statuses`, and otherwise inferred").optional(),
         firstStarts: count.describe("The number of runs that were a first start").optional(),
         losses: count.describe("The number of runs in which a server stayed down").optional(),
+        lostLeaders: count.describe("The number of those in which that server had led").optional(),
+        indispensable: record(z.string()).describe("The servers that may not stay down, each with the reason").optional(),
         disruptions: z.array(disruption).describe("The standard disruptions, in the order of their table").optional(),
         statuses: z
           .looseObject({ seed: count, byServer: record(serverStatus) })

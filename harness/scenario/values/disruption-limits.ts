@@ -1,5 +1,6 @@
 /** Checks that a scenario which limits the standard disruptions also has them. */
 
+import { parseShare } from "../../text/units.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { World } from "../../worlds/world.ts";
@@ -34,8 +35,10 @@ function whyUnmeasurable(figure: string, file: ScenarioFile, world: World, workl
   if (world.policy.planner !== "profiles" || world.isLive === true)
     return `${needs} only simulated Linux servers have; remove it${figure === "writes-resume" ? ", or limit `unavailable`" : ""}`;
   if (file.faults?.includes(toleratedWord) !== true) return `${needs} come with \`${toleratedWord}\`; add that to "faults"`;
-  if (file.strategy !== undefined && file.strategy !== usualStrategy)
-    return `${needs} only the strategy ${usualStrategy} has; remove "strategy", or move this limit to another case`;
+  if (file.strategy !== undefined && file.strategy !== usualStrategy && file.strategy !== "disruptions")
+    return `${needs} the strategy ${file.strategy} does not have; remove "strategy", or move this limit to another case`;
+  if (file.old !== undefined || parseShare(file.require?.answered ?? "0%") !== 0)
+    return `${needs} are left out under "old" or \`require: { answered }\`; move it to another case`;
   if (file.strategy === undefined && (limitsOwnLoad(file) || file.observe !== undefined))
     return `${needs} are left out under other limits or "observe"; move it to another case, or write \`strategy: ${usualStrategy}\` to judge all of them under that search`;
   if (figure === "lost-writes" && workload.findLostWrites === undefined)
