@@ -142,7 +142,7 @@ export interface System extends Protocol {
     readonly checks: Readonly<Record<string, string>>;
     /** What each operation needs that it cannot perform with its connection string. */
     readonly unsupportedOperations: Readonly<Record<string, string>>;
-    readonly guarantee: { readonly summary: string; readonly settings: readonly string[]; readonly documentedLoss?: string };
+    readonly guarantee: { readonly summary: string; readonly settings: readonly string[] };
   };
   /** Loads what only its runs need, such as a database engine. A thread must await this once before it makes a run. */
   load?(): Promise<void>;

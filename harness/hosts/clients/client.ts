@@ -42,8 +42,6 @@ export interface Guarantee {
   readonly summary: string;
   /** The settings that ask for it, in the server's own terms: "synchronous_commit = on". */
   readonly settings: readonly string[];
-  /** Shown with a violation: a loss that the system documents, and the weaker check that allows it. */
-  readonly documentedLoss?: string;
 }
 
 /** A service of a compose file, from which `init` takes a connection string. */

@@ -173,12 +173,7 @@ export const etcd: BuiltInClient<object, Gateway> = {
   guarantee({ options }) {
     if (options["reads"] !== "serializable")
       return { summary: "linearizable reads, writes and transactions", settings: ["serializable = false"] };
-    return {
-      summary: "linearizable writes, and reads from one member's own state",
-      settings: ["serializable = true"],
-      documentedLoss:
-        "etcd documents that serializable reads may be stale. The workload set-full allows that; without reads=serializable, reads are linearizable",
-    };
+    return { summary: "linearizable writes, and reads from one member's own state", settings: ["serializable = true"] };
   },
   suggest,
   create(_drivers, target) {

@@ -1,4 +1,4 @@
-/** All built-in clients: a new one is a file and a line here. */
+/** All built-in clients: a new one is its files and a line here. */
 
 import type { BuiltInClient } from "./client.ts";
 import { etcd } from "./etcd.ts";

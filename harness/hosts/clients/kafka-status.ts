@@ -56,7 +56,7 @@ async function durabilityOf(
   const lacksSync = flush !== undefined && flush !== "1";
   const missing = [
     isAlone && "acks=all",
-    min === "1" && replicas > 1 && "min.insync.replicas=2",
+    min === "1" && replicas > 2 && "min.insync.replicas=2",
     unclean === "true" && "unclean.leader.election.enable=false",
   ];
   const setting = caching === "true" ? "write.caching=false" : lacksSync && "flush.messages=1";

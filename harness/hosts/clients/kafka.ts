@@ -340,18 +340,7 @@ function guarantee({ options, path }: Target): Guarantee {
     settings.push(...Object.entries(topicSettings("a majority")).map(([name, value]) => `${name} = ${value}`));
     if (path !== undefined) settings.push("unless the topic exists");
   }
-  if (acks === "1")
-    return {
-      summary,
-      settings,
-      documentedLoss: "Kafka documents that acks=1 loses records when the leader fails; check: [replicas-agree] allows that",
-    };
-  if (!hasServerSettings && path === undefined) return { summary, settings };
-  const documentedLoss =
-    "Kafka documents that power cuts can lose records unless the topic has flush.messages=1, and so can a min.insync.replicas of 1. " +
-    "Without a path and settings=server, the client creates a topic with the strongest settings; " +
-    "check: [replicas-agree] allows the loss";
-  return { summary, settings, documentedLoss };
+  return { summary, settings };
 }
 
 /** The path of the connection string names the topic. Default: "seedquake". */

@@ -19,7 +19,7 @@ import {
 import { mongodbStatus } from "./mongodb-status.ts";
 import { findPrimary, from, readyWhen, scoped, sleep, untilAborted } from "./primaries.ts";
 import { flag, imageName, isTool, portIn, variable } from "./services.ts";
-import { databaseWorkloads, defaultWorkload, perform, type Store, weakerCheck } from "./stores.ts";
+import { databaseWorkloads, defaultWorkload, perform, type Store } from "./stores.ts";
 
 interface Entry {
   readonly _id: string;
@@ -287,7 +287,6 @@ export const mongodb: BuiltInClient<Drivers, Mongo.MongoClient> = {
   guarantee: (target) => ({
     summary: `${readConcernOf(target)} reads of one document on the primary, and transactions with snapshot isolation`,
     settings: [`w: ${writeConcernOf(target)}`, `j: ${isJournaled(target)}`, `readConcern: ${readConcernOf(target)}`],
-    documentedLoss: `MongoDB can roll back writes unless w is majority, and serve stale reads unless the read concern is linearizable. ${weakerCheck}`,
   }),
   suggest,
   create,

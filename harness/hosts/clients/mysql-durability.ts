@@ -17,12 +17,12 @@ function semiSyncOf(variables: Variables): { readonly copies?: string; readonly 
   const [source, replica] = isOld ? ["master", "slave"] : ["source", "replica"];
   const own = (name: string): string | undefined => variables[`rpl_semi_sync_${source}_${name}`];
   if (own("status") !== "ON" || own("clients") === "0") {
-    const start = own("enabled") === undefined ? "Install the plugins for semi-synchronous replication, and set" : "Set";
+    const start = own("enabled") === undefined ? "With the plugins for semi-synchronous replication, set" : "Set";
     const names = [
       own("enabled") !== "ON" && `rpl_semi_sync_${source}_enabled`,
       `rpl_semi_sync_${replica}_enabled on the replicas`,
     ];
-    return { advice: `${start} ${names.filter(Boolean).join(", and ")}, so that a commit waits for a replica.` };
+    return { advice: `${start} ${names.filter(Boolean).join(" and ")}, so that a commit waits for a replica.` };
   }
   const copies = `a copy on ${counted(Number(own(`wait_for_${replica}_count`) ?? 1), "replica")}`;
   const timeoutMs = Number(own("timeout"));
@@ -33,13 +33,17 @@ function semiSyncOf(variables: Variables): { readonly copies?: string; readonly 
   };
 }
 
-export function durabilityOf(variables: Variables, role: ServerStatus["role"]): Pick<ServerStatus, "guarantee" | "advice"> {
+export function durabilityOf(
+  variables: Variables,
+  role: ServerStatus["role"],
+  isInGroup: boolean,
+): Pick<ServerStatus, "guarantee" | "advice"> {
   const { innodb_flush_log_at_trx_commit: flush, log_bin: hasBinlog, sync_binlog: syncBinlog } = variables;
   // MariaDB also has the value 3, which syncs more often than 1.
   const lacksSync = flush === "0" || flush === "2";
   let replication: ReturnType<typeof semiSyncOf> = {};
-  if (variables["wsrep_on"] === "ON") replication = { copies: "been received by all members of the Galera cluster" };
-  else if (variables["group_replication_group_name"]) replication = { copies: "been received by a majority of the group" };
+  if (variables["wsrep_on"] === "ON") replication = { copies: "a copy received by all members of the Galera cluster" };
+  else if (isInGroup) replication = { copies: "a copy received by a majority of the group" };
   else if (role === "primary" || role === "peer") replication = semiSyncOf(variables);
   const disk = `${lacksSync ? "no" : "a"} sync to the server's disk`;
   const guarantee = replication.copies === undefined ? `${disk}, and no confirmed copy` : `${replication.copies}, and ${disk}`;

@@ -69,7 +69,8 @@ interface Upstream {
 /** What is known of a server for as long as a connection lasts, and so not beyond a restart. */
 interface Session {
   readonly variables: Variables;
-  wasReadOnly: boolean;
+  wasReadOnly?: boolean;
+  isInGroup?: boolean;
 }
 
 class MysqlRoles {
@@ -89,7 +90,7 @@ class MysqlRoles {
   }
 
   async ask(query: Query, { host }: Address, asked: StatusContext): Promise<ServerStatus | undefined> {
-    const session = this.sessions.get(query) ?? { variables: await show(query, variablesQuery), wasReadOnly: false };
+    const session: Session = this.sessions.get(query) ?? { variables: await show(query, variablesQuery) };
     this.sessions.set(query, session);
     const { variables } = session;
     const { version, version_comment: comment } = variables;
@@ -104,7 +105,11 @@ class MysqlRoles {
     this.members.add(host);
     if (!product) return status;
     const state = await show(query, "show global status like 'rpl\\_semi\\_sync%'");
-    return { ...status, ...product, ...durabilityOf({ ...(await show(query, variablesQuery)), ...state }, status.role) };
+    return {
+      ...status,
+      ...product,
+      ...durabilityOf({ ...(await show(query, variablesQuery)), ...state }, status.role, session.isInGroup === true),
+    };
   }
 
   private async roleOf(query: Query, host: string, session: Session, asked: StatusContext): Promise<ServerStatus | undefined> {
@@ -114,6 +119,7 @@ class MysqlRoles {
       return { role: isReady === "OFF" ? "detached" : "peer" };
     }
     const inGroup = variables["group_replication_group_name"] === undefined ? "outside" : await roleInGroup(query, variables);
+    session.isInGroup = inGroup !== "outside";
     if (inGroup !== "outside") return inGroup;
     const isWritable = await acceptsWrites(query);
     // A lone server has no source, whether or not the user may see that.

@@ -7,7 +7,7 @@ import { mysqlStatus } from "./mysql-status.ts";
 import { flag, imageName, isTool, portIn, variable } from "./services.ts";
 import { describeReads, isolationOf, type Result, type Row, type SqlServer, sqlFunctions, sqlOptions } from "./sql.ts";
 import { atPort } from "./status.ts";
-import { databaseWorkloads, defaultWorkload, weakerCheck } from "./stores.ts";
+import { databaseWorkloads, defaultWorkload } from "./stores.ts";
 
 interface Drivers {
   readonly "mysql2/promise": { readonly default: Pick<typeof Mysql, "createConnection"> };
@@ -166,7 +166,6 @@ export const mysql: BuiltInClient<Drivers, Mysql.Connection> = {
       `wsrep_sync_wait = ${target.options["wsrep_sync_wait"] ?? 7} with Galera`,
       "group_replication_consistency = BEFORE with group replication",
     ],
-    documentedLoss: `MySQL can lose commits in a failover unless replication is synchronous, and in a crash unless innodb_flush_log_at_trx_commit and sync_binlog are 1. ${weakerCheck}`,
   }),
   suggest,
   create(drivers, target) {

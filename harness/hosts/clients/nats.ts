@@ -264,10 +264,6 @@ export const nats: BuiltInClient<Drivers, Stream> = {
       "storage = file",
       `num_replicas = ${options["replicas"] ?? `one for each host, at most ${maxReplicas}, or ${usualReplicas} for a single host of a cluster`}`,
     ],
-    documentedLoss:
-      "NATS documents that it syncs files only every two minutes by default, so a power cut can lose acknowledged messages. " +
-      "sync_interval: always in the server's jetstream block prevents that. check: [replicas-agree] allows the loss, and " +
-      'doesNotTolerate: ["power-cut"] in an app file leaves that fault out',
   }),
   findProblem,
   suggest,

@@ -8,7 +8,7 @@ import { postgresStatus } from "./postgres-status.ts";
 import { flag, imageName, isTool, portIn, variable } from "./services.ts";
 import { describeReads, isolationOf, type Result, type SqlServer, sqlFunctions, sqlOptions } from "./sql.ts";
 import { atPort } from "./status.ts";
-import { databaseWorkloads, defaultWorkload, weakerCheck } from "./stores.ts";
+import { databaseWorkloads, defaultWorkload } from "./stores.ts";
 
 interface Drivers {
   readonly pg: { readonly default: Pick<typeof Pg, "Client"> };
@@ -162,7 +162,6 @@ export const postgres: BuiltInClient<Drivers, Pg.Client> = {
   guarantee: (target) => ({
     summary: `${isolationOf(target) ?? "serializable"} transactions; ${describeReads(target)}`,
     settings: [`synchronous_commit = ${synchronousCommit(target)}`],
-    documentedLoss: `PostgreSQL can lose commits in a failover unless synchronous_standby_names is set, and in a crash if fsync or synchronous_commit is off. ${weakerCheck}`,
   }),
   suggest,
   create: (drivers, target) => ({

@@ -224,18 +224,13 @@ export const redis: BuiltInClient<{ readonly ioredis: Driver }, Connection> = {
   },
   defaults: () => ({ workload: { "set-full": { operations: 60, within: "5s" } } }),
   guarantee({ options }) {
-    const documentedLoss =
-      "Redis documents that a failover can lose acknowledged writes, even after WAIT, and that a crash loses those that were not synced; " +
-      "min-replicas-to-write and appendfsync always make both rarer. check: [replicas-agree] allows such losses";
-    if (options["wait"] === "off")
-      return { summary: "the primary's acknowledgement alone", settings: ["wait=off"], documentedLoss };
+    if (options["wait"] === "off") return { summary: "the primary's acknowledgement alone", settings: ["wait=off"] };
     return {
       summary: "reads and writes that every connected replica has confirmed",
       settings: [
         "WAIT for all online replicas, if the server has any",
         "WAITAOF 1 0, if it has that command and syncs an append-only file",
       ],
-      documentedLoss,
     };
   },
   suggest,

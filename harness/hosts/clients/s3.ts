@@ -10,7 +10,7 @@ import { from, readyWhen, scoped, sleep } from "./primaries.ts";
 import { s3Status } from "./s3-status.ts";
 import { flag, imageName, portIn, variable } from "./services.ts";
 import { atPort } from "./status.ts";
-import { defaultWorkload, perform, plainWorkloads, type Store, weakerCheck } from "./stores.ts";
+import { defaultWorkload, perform, plainWorkloads, type Store } from "./stores.ts";
 
 interface Drivers {
   readonly "@aws-sdk/client-s3": Pick<typeof Aws, "S3">;
@@ -262,7 +262,6 @@ export const s3: BuiltInClient<Drivers, Aws.S3> = {
   guarantee: (target) => ({
     summary: "reads and listings that show every acknowledged write, as in Amazon S3",
     settings: hasConditionalWrites(target) ? ["If-Match and If-None-Match for cas"] : [],
-    documentedLoss: `S3 has no request for durability, and some stores do not sync by default, such as SeaweedFS and Garage, or replicate asynchronously. ${weakerCheck}`,
   }),
   suggest,
   create,

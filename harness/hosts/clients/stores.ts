@@ -27,9 +27,6 @@ export const databaseWorkloads: readonly string[] = [...plainWorkloads, ...count
  */
 export const defaultWorkload = { workload: { records: { operations: 40, within: "5s" } } };
 
-/** The end of a `documentedLoss`. */
-export const weakerCheck = "If you accept that, write `check: [replicas-agree]`.";
-
 /** `workload`: its name, on which the meaning of `read` and `add` depends. */
 export async function perform(store: Store, op: Operation, workload: string): Promise<unknown> {
   if (!["read", "append", "add", "write", "cas"].includes(op.f))
