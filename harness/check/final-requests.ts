@@ -11,3 +11,8 @@ export function finalRequestId(...parts: readonly (string | number)[]): string {
 export function isFinalRequest({ id }: { readonly id: string }): boolean {
   return id.startsWith(prefix);
 }
+
+/** What `finalRequestId` was given, as far as no part has a dash. Undefined for an operation of the plan. */
+export function finalRequestParts(id: string): string[] | undefined {
+  return isFinalRequest({ id }) ? id.slice(prefix.length).split("-") : undefined;
+}

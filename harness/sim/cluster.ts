@@ -1,6 +1,8 @@
 /** A simulated cluster, as a run uses it: the course of the run, and its results. The methods that faults call are inherited. */
 
 import type { NodeId, Tolerance } from "../protocol.ts";
+import type { FaultItem } from "../text/fault-words.ts";
+import { inWords } from "../text/flow.ts";
 import type { ClientOperation } from "./clients/operations.ts";
 import type { Routes } from "./clients/routes.ts";
 import type { DiskContents } from "./contract/machine.ts";
@@ -128,11 +130,14 @@ export class Cluster extends FaultableCluster {
     return this.parts.steps;
   }
 
-  /** Records that a planned fault begins or ends. `fault` is its word, `what` its description. */
-  faultRecord(id: FaultId, phase: "begin" | "end", fault: string, what = fault, step?: StepPass): void {
+  /** Records that a planned fault begins or ends. `fault` is its word, `described` its parameters or else a text. */
+  faultRecord(id: FaultId, phase: "begin" | "end", fault: string, described: FaultItem | string = fault, step?: StepPass): void {
     const { recorder } = this;
     recorder.addToDigest(digestKind.call, hashText(id), phase.length);
-    if (recorder.tracing) recorder.record("", 0, { kind: "fault", id, fault, phase, what, ...(step && { step }) });
+    if (recorder.tracing) {
+      const words = typeof described === "string" ? { what: described } : { what: inWords(described), item: described };
+      recorder.record("", 0, { kind: "fault", id, fault, phase, ...words, ...(step && { step }) });
+    }
     if (this.monitor === undefined) return;
     if (phase === "begin") this.faultPeriods.set(id, { fromUs: this.nowUs, toUs: Number.POSITIVE_INFINITY });
     else if (this.faultPeriods.get(id)?.toUs === Number.POSITIVE_INFINITY) this.endPeriod(id);

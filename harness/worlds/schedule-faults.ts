@@ -5,7 +5,7 @@ import { selectNodes } from "../faults/target.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { StepPass } from "../sim/model/disk-steps.ts";
-import { inWords } from "../text/flow.ts";
+import type { FaultItem } from "../text/fault-words.ts";
 import type { Plan } from "./scenario.ts";
 import type { Setup } from "./world.ts";
 
@@ -88,8 +88,8 @@ export class FaultSchedule {
       if (fault.traits?.changesVersion === true) cluster.at(cluster.quietUntilUs, () => this.begin(planned));
       return false;
     }
-    // Only a trace shows the words, and a run has hundreds of faults.
-    cluster.faultRecord(id, "begin", word, cluster.isTracing ? inWords(fault.explicit(params) as object) : word, step);
+    // Only a trace shows the parameters, and a run has hundreds of faults.
+    cluster.faultRecord(id, "begin", word, cluster.isTracing ? (fault.explicit(params) as FaultItem) : word, step);
     this.active.set(id, fault.begin(cluster, id, params, forUs));
     if (fault.lasts === "moment" && fault.traits?.removesNodes !== true) cluster.endPeriod(id);
     if (fault.lasts === "moment") this.active.delete(id);

@@ -62,13 +62,7 @@ export async function findMutants(what: readonly string[], asked: Asked): Promis
 
 /** @throws UsageError that names the protocol which was probably meant */
 function scenarioOf(what: string, { scenarios }: Asked, protocols: readonly string[]): string {
-  try {
-    return findScenario(what, scenarios);
-  } catch (error) {
-    const meant = closest(what, protocols);
-    if (!(error instanceof UsageError) || meant === undefined) throw error;
-    throw new UsageError(error.message.replace(/; `seedquake list`.*$/, `; did you mean ${meant}?`), "whose-scenario");
-  }
+  return findScenario(what, scenarios, closest(what, protocols));
 }
 
 function general({ name }: Protocol, { scenarios }: Asked): string {

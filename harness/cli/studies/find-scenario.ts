@@ -8,13 +8,13 @@ import { type Catalogue, ownPaths, type Scenario } from "../../scenario/index.ts
 import { isYaml, openScenario } from "../open-scenario.ts";
 import { UsageError } from "../usage.ts";
 
-/** `what`: a scenario's file, a protocol's file, or the name of a protocol with a general scenario in the folder. */
-export function findScenario(what: string, folder = "scenarios"): string {
+/** `what`: a scenario's file, a protocol's file, or the name of a protocol with a general scenario in the folder. `meant`: a similar name, for the error. */
+export function findScenario(what: string, folder = "scenarios", meant?: string): string {
   if (isYaml(what)) return openScenario(what).file;
   const stat = statSync(what, { throwIfNoEntry: false });
-  if (stat === undefined || stat.isDirectory()) return harshOf(basename(resolve(what)), what, folder);
+  if (stat === undefined || stat.isDirectory()) return harshOf(basename(resolve(what)), what, folder, meant);
   const naming = yamlFiles([dirname(what), folder]).filter((file) => refersTo(file, what));
-  return naming.length === 0 ? harshOf(basename(dirname(resolve(what))), what, folder) : chooseScenario(naming, what);
+  return naming.length === 0 ? harshOf(basename(dirname(resolve(what))), what, folder, meant) : chooseScenario(naming, what);
 }
 
 /** Chooses among the scenarios of a protocol: the one with "harsh" in its name, else the one named like the protocol's file, else the only one. */
@@ -49,7 +49,7 @@ function isCorrect({ expect, mutant }: Scenario): boolean {
   return expect.kind === "valid" && mutant === undefined;
 }
 
-function harshOf(protocol: string, what: string, folder: string): string {
+function harshOf(protocol: string, what: string, folder: string, meant: string | undefined): string {
   const file = `${folder}/${harshScenario(protocol)}`;
   if (existsSync(file)) return file;
   try {
@@ -57,8 +57,9 @@ function harshOf(protocol: string, what: string, folder: string): string {
   } catch (error) {
     if (!(error instanceof LoadError)) throw error;
   }
+  const hint = meant === undefined ? "`seedquake list` shows all scenarios and protocols" : `did you mean ${meant}?`;
   throw new UsageError(
-    `${what}: expected a scenario (*.yaml), or a protocol with a scenario in ${folder}/, found neither; \`seedquake list\` shows all scenarios and protocols`,
+    `${what}: expected a scenario (*.yaml), or a protocol with a scenario in ${folder}/, found neither; ${hint}`,
     "whose-scenario",
   );
 }

@@ -220,7 +220,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
       freePort: () => this.tcp.freePort(),
       draw: () => this.draw(),
       send: (to, datagram) => this.transmit(to, datagram),
-      log: (message) => this.log(message),
+      logEvent: (line, event) => this.ctx.logEvent(line, event),
     });
     options.discovery?.stacks.set(this.id, this.tcp);
     this.tcp.reusesPorts = !this.ctx.legacy.simpleSockets;
@@ -528,10 +528,11 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   private breakConnections({ peer, heard, arriving }: BreakOrder): void {
     const inTransit = this.ctx.legacy.wholeTransfers ? [] : (arriving as readonly Segment[]);
+    const log = (line: string): void => this.ctx.logEvent(line, { kind: "break", peer });
     const count = this.tcp.breakWith(peer, heard, inTransit, (bytes, of) =>
-      this.log(`only ${bytes} of ${of} bytes from ${peer} arrive before the connection breaks`),
+      log(`only ${bytes} of ${of} bytes from ${peer} arrive before the connection breaks`),
     );
-    if (count > 0) this.log(count === 1 ? `the connection with ${peer} breaks` : `${count} connections with ${peer} break`);
+    if (count > 0) log(count === 1 ? `the connection with ${peer} breaks` : `${count} connections with ${peer} break`);
   }
 
   inspect(): unknown {

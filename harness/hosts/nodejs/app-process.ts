@@ -4,7 +4,7 @@ import { AsyncResource } from "node:async_hooks";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Legacy } from "../../compat/formats.ts";
 import type { ApiResponse } from "../../races/http.ts";
-import type { Statement } from "../../sim/model/trace.ts";
+import type { MachineEvent, Statement } from "../../sim/model/trace.ts";
 import type { Store } from "../common/store.ts";
 import type { Files } from "../machine/disk/files.ts";
 import type { EventLoop, Task } from "../machine/loop.ts";
@@ -74,8 +74,8 @@ export interface Host {
   readonly files: Files;
   readonly tcp: TcpStack;
   readonly udp: UdpStack;
-  /** A line for the run's log. */
-  log(message: string): void;
+  /** A line for the run's log. `event`: the same as data. */
+  log(message: string, event?: MachineEvent): void;
   /** A line that the program prints. */
   print(line: string): void;
   /** States a fact in the program's terms. Stories show it, and selectors and invariants use it. */

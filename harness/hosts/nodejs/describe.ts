@@ -64,7 +64,7 @@ export function nowhere(): Host {
       freePort: () => host.tcp.freePort(),
       draw: () => 1,
       send: () => {},
-      log: () => {},
+      logEvent: () => {},
     }),
     log: () => {},
     print: () => {},

@@ -3,7 +3,7 @@
 import type { Legacy } from "../../compat/formats.ts";
 import type { NodeId } from "../../protocol.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
-import type { Statement } from "../../sim/model/trace.ts";
+import type { MachineEvent, Statement } from "../../sim/model/trace.ts";
 import type { Files } from "../machine/disk/files.ts";
 import { EventLoop } from "../machine/loop.ts";
 import { home, type MachineOptions } from "../machine/machine.ts";
@@ -191,8 +191,9 @@ export class NodeProcess implements Process, Host {
   hasRealTls(id: NodeId, name?: string): boolean {
     return this.machine.hasRealTls(id, name);
   }
-  log(message: string): void {
-    this.machine.log(message);
+  log(message: string, event?: MachineEvent): void {
+    if (event === undefined) this.machine.log(message);
+    else this.machine.ctx.logEvent(message, event);
   }
   print(line: string): void {
     this.machine.print(line);

@@ -2,6 +2,7 @@
 
 import type { Settled } from "../../check/checkers/recording.ts";
 import type { PlannedOperation, RunDriver, Script } from "../../check/checkers/reruns.ts";
+import { finalRequestId } from "../../check/final-requests.ts";
 import { type Call, describeCall, isRead, isRepetition } from "../call.ts";
 import { type Settings, staleForUs } from "../settings.ts";
 import { finish, sendFinal, settle } from "./final-requests.ts";
@@ -11,7 +12,7 @@ import { type Outcome, type PlannedRequest, responseIn, Session } from "./sessio
 
 /** The least time between a response and the next request that does not overlap it. */
 const pauseUs = 10_000;
-const rootRequest: PlannedRequest = { id: "probe-root-0", call: { f: "GET /", url: "/", last: true } };
+const rootRequest: PlannedRequest = { id: finalRequestId("root", 0), call: { f: "GET /", url: "/", last: true } };
 
 /** `isPatient`: the app may settle for as long as a cache may be stale. */
 export function scriptOf(settings: Settings, operations: readonly PlannedOperation[], waitsLong = false): Script {

@@ -3,6 +3,7 @@
 import type { Preemption } from "../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import type { PlannedOperation, RunDriver } from "../../check/checkers/reruns.ts";
+import { finalRequestId, finalRequestParts } from "../../check/final-requests.ts";
 import type { NodeId } from "../../protocol.ts";
 import { type ApiResponse, type Call, filledIn, isSuccess } from "../call.ts";
 import { storeCookies } from "../cookies.ts";
@@ -35,10 +36,10 @@ interface User {
 }
 
 /** The id of a repeated request in the history. It begins as those of probes do, which reports do not count as planned. */
-const repeatedId = (id: string, nth: number): string => `probe-${id}-${nth}`;
+const repeatedId = (id: string, nth: number): string => finalRequestId(id, nth);
 
 /** The id in the plan of an operation of the history. */
-export const plannedId = (id: string): string => /^probe-(.*)-\d+$/.exec(id)?.[1] ?? id;
+export const plannedId = (id: string): string => finalRequestParts(id)?.slice(0, -1).join("-") || id;
 
 /** What the clients know at one moment. */
 export interface SessionState {

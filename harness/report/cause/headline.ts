@@ -6,7 +6,7 @@ import { isOfApp } from "../../run/run.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
 import { count, formatData, formatRoughDuration, visible } from "../words/text.ts";
-import { withLastingFaults } from "./lasting-faults.ts";
+import { lastingFaults, withLastingFaults } from "./lasting-faults.ts";
 import { isSearchFault } from "./unnamed.ts";
 
 export interface Headline {
@@ -23,14 +23,9 @@ const maxNamed = 4;
 
 /** Undefined when nothing was violated. An invariant's own sentence names its nodes and values already. */
 export function headline(run: TracedRun, words: Words): Headline | undefined {
-  const found = plainHeadline(run, words);
-  return found && { ...found, sentence: withLastingFaults(run, found.sentence) };
-}
-
-function plainHeadline(run: TracedRun, words: Words): Headline | undefined {
   const { violation } = run;
   if (violation === undefined) return undefined;
-  const own = { sentence: visible(violation.sentence), operations: [] };
+  const own = { sentence: withLastingFaults(run, visible(violation.sentence)), operations: [] };
   if (violation.check === "liveness")
     return (
       noResponseHeadline(run, words) ??
@@ -197,9 +192,11 @@ function openOperations({ history }: TracedRun): readonly RecordedOperation[] {
 }
 
 /** Why clients could expect a response. */
-function calmOf({ trace }: TracedRun): string {
-  const hasFault = trace.some((record) => record.kind === "fault" && !isSearchFault(record));
-  return hasFault ? "all faults had ended" : "there was no fault";
+function calmOf(run: TracedRun): string {
+  const left = lastingFaults(run);
+  if (left !== undefined) return `with ${left}`;
+  const hasFault = run.trace.some((record) => record.kind === "fault" && !isSearchFault(record));
+  return hasFault ? "although all faults had ended" : "although there was no fault";
 }
 
 function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined {
@@ -220,7 +217,7 @@ function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined 
   const missing = tried === undefined ? "no response" : "no successful response";
   const advice = run.violation!.data?.["advice"];
   return {
-    sentence: `${clients.join(", ")} got ${missing} for ${waited}, although ${calmOf(run)}; ${asked}${before}.${advice === undefined ? "" : ` ${visible(String(advice))}.`}`,
+    sentence: `${clients.join(", ")} got ${missing} for ${waited}, ${calmOf(run)}; ${asked}${before}.${advice === undefined ? "" : ` ${visible(String(advice))}.`}`,
     operations: open,
   };
 }

@@ -1,4 +1,4 @@
-/** Recognises log lines that only repeat a message of the trace, as those of Maelstrom's Go library do, or a fault. */
+/** Recognises log lines that only repeat a message of the trace, as those of Maelstrom's Go library do. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 
@@ -20,12 +20,4 @@ export function repeatsMessage(trace: readonly TraceRecord[], record: TraceRecor
     const { type } = other?.kind === "deliver" || other?.kind === "send" ? Object(other.message) : { type: undefined };
     return typeof type === "string" && line.includes(JSON.stringify(type), start);
   });
-}
-
-/** Whether the machine has logged this line for a fault, so that no program has printed it. */
-export function isLoggedForFault(trace: readonly TraceRecord[], record: TraceRecord): boolean {
-  const order = trace[record.cause - 1];
-  if (record.kind !== "log" || order?.kind !== "order" || order.breaks === undefined) return false;
-  // What the program prints about the broken connection has the same cause.
-  return record.message.includes(order.breaks.peer) && / breaks?$/.test(record.message);
 }

@@ -1,7 +1,7 @@
 /** What a node printed last before it failed or got stuck. A server that exits often logs the reason only there. */
 
 import type { TracedRun } from "../../run/run.ts";
-import { isLoggedForFault, repeatsMessage } from "../cause/repeated-logs.ts";
+import { repeatsMessage } from "../cause/repeated-logs.ts";
 import { withNodeNames } from "../words/addresses.ts";
 import { cut, visible } from "../words/text.ts";
 import { stackTracesOf } from "./stack-traces.ts";
@@ -32,14 +32,14 @@ export function lastLinesOf(run: TracedRun): string[] {
   const excluded = new Set([...clients, ...databases, ""]);
   const printing = run.trace.flatMap(({ kind, node }) => (kind === "log" && !excluded.has(node) ? [node] : []));
   // A process that has lost a peer for good is the likeliest cause.
-  const isCutOff = (node: string): boolean => states.get(node)!.some((line) => line.startsWith("no open"));
+  const isCutOff = (node: string): boolean => states.get(node)!.isCutOff;
   const nodes = [...new Set([...failed, ...[...states.keys()].filter(isCutOff), ...states.keys(), ...printing])];
   const omitted = nodes.slice(maxStuckNodes);
   return [
     ...nodes
       .slice(0, maxStuckNodes)
       .flatMap((node) => [
-        ...(states.has(node) ? ["", `${node} at the end:`, ...states.get(node)!.map((line) => `  ${line}`)] : []),
+        ...(states.has(node) ? ["", `${node} at the end:`, ...states.get(node)!.lines.map((line) => `  ${line}`)] : []),
         ...printedLines(run, node),
       ]),
     ...(omitted.length === 0 ? [] : ["", `not shown: ${omitted.join(", ")}; see run.log`]),
@@ -50,7 +50,7 @@ export function lastLinesOf(run: TracedRun): string[] {
 function printedLines(run: TracedRun, node: string, shown: readonly string[] = []): string[] {
   const { violation, trace } = run;
   const lines = trace.flatMap((record) =>
-    record.kind === "log" && record.node === node && !repeatsMessage(trace, record) && !isLoggedForFault(trace, record)
+    record.kind === "log" && record.node === node && !repeatsMessage(trace, record) && record.event?.kind !== "break"
       ? [String(record.message), ...(record.more ?? [])]
       : [],
   );

@@ -17,9 +17,9 @@ const longest = { part: 28, what: 52, line: 200 } as const;
 
 /**
  * "Point of no return: n1's crash at 386.000 ms. With different random choices from just before it, 12 of 100 runs failed; from just after it,
- * 100 of 100."
+ * 100 of 100." `isTitled`: it stands under that heading already.
  */
-export function noReturnSentence(noReturn: NoReturn | undefined, run: TracedRun): string | undefined {
+export function noReturnSentence(noReturn: NoReturn | undefined, run: TracedRun, isTitled = false): string | undefined {
   if (noReturn === undefined) return undefined;
   const { jump, prefixes } = noReturn;
   const [first] = prefixes;
@@ -31,8 +31,8 @@ export function noReturnSentence(noReturn: NoReturn | undefined, run: TracedRun)
   }
   const record = run.trace[jump.n - 1];
   const event = record === undefined ? "an event" : nameEvent(withoutFaultIds(run, record));
-  const how = isLost(jump.after) ? "Point of no return" : "Turning point";
-  return `${how}: ${event} at ${ms(jump.atUs)} ms. With different random choices from just before it, ${formatFailedRuns(jump.before)} failed; from just after it, ${jump.after.failed} of ${jump.after.of}.`;
+  const how = isLost(jump.after) ? (isTitled ? "" : "Point of no return: ") : "Turning point: ";
+  return `${how}${event} at ${ms(jump.atUs)} ms. With different random choices from just before it, ${formatFailedRuns(jump.before)} failed; from just after it, ${jump.after.failed} of ${jump.after.of}.`;
 }
 
 function isLost({ failed, of }: Share): boolean {

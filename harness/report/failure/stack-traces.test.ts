@@ -22,5 +22,5 @@ test("a long trace of Java keeps its root cause", () => {
 
 test("the first crash of the last process comes before its last", () => {
   const lines = [...crash("earlier", 1), ...crash("empty", 2), ...crash("poisoned", 3), ...crash("poisoned", 4)];
-  expect(tracesIn(lines, new Map([[2, true]]))).toEqual([...crash("empty", 2), ...crash("poisoned", 4)]);
+  expect(tracesIn(lines, new Map([[2, true]]), [0, 2, 4, 6])).toEqual([...crash("empty", 2), ...crash("poisoned", 4)]);
 });

@@ -42,13 +42,17 @@ function traceAt(lines: readonly string[], at: number): string[] {
 
 /**
  * The last trace, after the first one of the same process, which often has the cause, as for a poisoned mutex. `ends`: after how many of
- * the lines a process has ended, and whether by an exit with an error.
+ * the lines a process has ended, and whether by an exit with an error. `crashes`: the indices of the lines that announce the crash of a thread.
  */
-export function tracesIn(lines: readonly string[], ends: ReadonlyMap<number, boolean>): string[] {
+export function tracesIn(
+  lines: readonly string[],
+  ends: ReadonlyMap<number, boolean>,
+  crashes: readonly number[] = [],
+): string[] {
   const found: string[][] = [];
   for (let at = lines.length - 1; at >= 0; at--) {
     if (found.length > 0 && ends.has(at + 1)) break;
-    if (/^(?:Crash in thread .*: |Exception in thread ")/.test(lines[at]!)) found.unshift(traceAt(lines, at));
+    if (crashes.includes(at) || lines[at]!.startsWith('Exception in thread "')) found.unshift(traceAt(lines, at));
     const trace = lines[at] === pythonStart ? pythonTraceAt(lines, at, ends) : undefined;
     if (trace !== undefined) found.unshift(trace);
   }
@@ -59,17 +63,19 @@ export function tracesIn(lines: readonly string[], ends: ReadonlyMap<number, boo
 /** By node, those of `first` first. Empty unless the run has Linux servers. */
 export function stackTracesOf({ trace, story, violation }: TracedRun, first: readonly string[]): Map<string, string[]> {
   if (story !== "servers" || violation === undefined) return new Map();
-  const printed = new Map(first.map((node) => [node, { lines: [] as string[], ends: new Map<number, boolean>() }]));
+  const noOutput = () => ({ lines: [] as string[], ends: new Map<number, boolean>(), crashes: [] as number[] });
+  const printed = new Map(first.map((node) => [node, noOutput()]));
   for (const record of trace) {
     if (record.atUs > violation.atUs || !["log", "fact", "crash"].includes(record.kind)) continue;
-    if (!printed.has(record.node)) printed.set(record.node, { lines: [], ends: new Map() });
-    const { lines, ends } = printed.get(record.node)!;
+    if (!printed.has(record.node)) printed.set(record.node, noOutput());
+    const { lines, ends, crashes } = printed.get(record.node)!;
+    if (record.kind === "log" && record.event?.kind === "thread-crash") crashes.push(lines.length);
     if (record.kind === "log") for (const line of [String(record.message), ...(record.more ?? [])]) lines.push(line);
     else if (record.kind === "fact" && record.exit !== undefined) ends.set(lines.length, record.exit.code !== 0);
     else if (record.kind === "crash" && !ends.has(lines.length)) ends.set(lines.length, false);
   }
-  const found = [...printed].flatMap(([node, { lines, ends }]) => {
-    const shown = tracesIn(lines, ends).map((line) => `  ${visible(cut(line, max.length))}`);
+  const found = [...printed].flatMap(([node, { lines, ends, crashes }]) => {
+    const shown = tracesIn(lines, ends, crashes).map((line) => `  ${visible(cut(line, max.length))}`);
     return shown.length === 0 ? [] : [[node, shown] as const];
   });
   return new Map(found.slice(0, max.nodes));

@@ -28,17 +28,26 @@ export function isStuck({ story, violation }: TracedRun): boolean {
   return family === "liveness" || code === "missing" || code === "cannot-start" || (check === "done-once" && code === "lost");
 }
 
+interface ConnectionState {
+  readonly lines: readonly string[];
+  /** Whether it has no open connection to one of the peers that it has tried. */
+  readonly isCutOff: boolean;
+}
+
+const isOpen = ({ isAccepted, end }: Link): boolean => isAccepted && end === undefined;
+
 /** Sentences about the connections and transactions of each node's last process, by node. Clients are left out. */
-export function connectionStates({ trace, history, violation }: TracedRun): ReadonlyMap<string, readonly string[]> {
+export function connectionStates({ trace, history, violation }: TracedRun): ReadonlyMap<string, ConnectionState> {
   const clients = new Set(history.map(({ client }) => client));
   const links = new Map<number, Link>();
   for (const record of trace) if (record.atUs <= violation!.atUs && !clients.has(record.node)) follow(links, record);
-  const states = new Map<string, string[]>();
+  const states = new Map<string, ConnectionState>();
   const targetOf = ({ attempt }: Link): string => `${attempt.node} ${attempt.to}`;
   for (const target of new Set([...links.values()].map(targetOf))) {
     const own = [...links.values()].filter((link) => targetOf(link) === target);
     const { node } = own[0]!.attempt;
-    states.set(node, [...(states.get(node) ?? []), ...describe(own)]);
+    const { lines = [], isCutOff = false } = states.get(node) ?? {};
+    states.set(node, { lines: [...lines, ...describe(own)], isCutOff: isCutOff || !own.some(isOpen) });
   }
   return states;
 }
@@ -78,7 +87,7 @@ const quote = (record: RecordOf<"statement">): string => `${visible(cut(record.t
 function describe(links: readonly Link[]): string[] {
   const { attempt, isAccepted, end } = links.at(-1)!;
   const { to } = attempt;
-  const open = links.filter((link) => link.isAccepted && link.end === undefined);
+  const open = links.filter(isOpen);
   const outcome =
     end === undefined
       ? isAccepted

@@ -20,7 +20,7 @@ export function faultBands(run: TracedRun): FaultBand[] {
   for (const record of trace) if ("by" in record) for (const id of [record.by ?? []].flat()) recordsByFault.get(id)?.push(record);
   const begun = new Map<string, FaultRecord>();
   const bands: FaultBand[] = [];
-  const band = ({ id, atUs, what }: FaultRecord, toUs: number): void => {
+  const band = ({ id, atUs, what, fault: word }: FaultRecord, toUs: number): void => {
     const count = effects[id];
     const planned = plan.faults.find((fault) => fault.id === id)?.fault;
     const own = recordsByFault.get(id) ?? [];
@@ -29,7 +29,7 @@ export function faultBands(run: TracedRun): FaultBand[] {
     const doc = faults.find(({ word }) => word === planned)?.doc;
     bands.push({
       id,
-      ...(isHiddenId(run, id) && { isUnnamed: true }),
+      ...(isHiddenId(run, id) && { isUnnamed: true, word }),
       what: visible(withRoundedShares(what)),
       ...(doc === undefined ? {} : { means: doc }),
       ...(where === undefined ? {} : { where }),

@@ -185,7 +185,7 @@ export interface Necessity {
 
 /** How many runs fail that continue from a moment of this one with other random choices, for several moments. */
 export interface NoReturnCurve {
-  /** "Point of no return: n1's crash at 386.000 ms. ..." */
+  /** Follows the heading "Point of no return": "n1's crash at 386.000 ms. ..." */
   readonly sentence: string;
   readonly points: readonly { readonly atUs: number; readonly failed: number; readonly of: number }[];
   /** The record of the event that changed most. */
@@ -197,6 +197,8 @@ export interface FaultBand {
   readonly id: string;
   /** The id was generated, and means nothing to the reader. */
   readonly isUnnamed?: true;
+  /** Beside `isUnnamed`: its word in scenarios, which labels it where `what` has no room. */
+  readonly word?: string | undefined;
   readonly what: string;
   /** What such a fault does, in a sentence. */
   readonly means?: string;

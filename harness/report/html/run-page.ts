@@ -77,7 +77,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     ...(why?.necessity === undefined ? {} : { necessity: why.necessity }),
     ...(why?.noReturn === undefined
       ? {}
-      : { noReturn: { sentence: noReturnSentence(why.noReturn, run) ?? "", ...curve(why.noReturn) } }),
+      : { noReturn: { sentence: noReturnSentence(why.noReturn, run, true) ?? "", ...curve(why.noReturn) } }),
     endUs: trace.at(-1)?.atUs ?? run.virtualUs,
     faults: faultBands(run),
     diagram: diagram(reported, numberViolation(trace, cause?.headline)),

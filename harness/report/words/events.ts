@@ -1,5 +1,6 @@
 /** Formats each kind of trace record, in the same way for all reports. Stories, causes, timelines and pages all take it from here. */
 
+import type { afterUnlock } from "../../sim/model/delays.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { withFewBytes } from "./bytes.ts";
 import { messageDetail, messageName } from "./messages.ts";
@@ -117,7 +118,8 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
       const { call } = record;
       const place = `for ${formatRoughDuration(record.forUs)} ${call ?? `at ${visible(record.line)}`}`;
       const who = record.thread === undefined ? "a goroutine" : `its thread ${visible(record.thread)}`;
-      const occasion = call === undefined ? `, before ${record.operation}`.replace("before the code after", "after") : "";
+      const isAfterUnlock = record.operation === ("the code after an unlock" satisfies typeof afterUnlock);
+      const occasion = call !== undefined ? "" : isAfterUnlock ? ", after an unlock" : `, before ${record.operation}`;
       return say("z", `has ${who} delayed ${place}${occasion}`, `delayed ${place}`);
     }
     case "pause":

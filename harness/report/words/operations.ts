@@ -1,5 +1,6 @@
 /** Formats client operations for stories and timelines. */
 
+import { finalRequestParts } from "../../check/final-requests.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { Op } from "../../workloads/workload.ts";
 import type { Words } from "../reporter.ts";
@@ -16,9 +17,11 @@ export interface ResultWords {
 /** The label of the writes that seedquake itself sends after the heal. Their large values are in no scenario, so they would puzzle a reader. */
 export const finalProbe = "final probe";
 
-/** Whether an operation is one of those writes. Their ids come from worlds/probes.ts and worlds/each-server/. */
+/** Whether an operation is one of those writes. Their ids come from worlds/probes.ts and worlds/each-server/, and have a client, a round and a number. */
 export function isFinalWrite(id: string, input: Op, { model }: Words): boolean {
-  return /^probe-c\d+-[a-z\d]+-\d+$/.test(id) && input.f !== "read" && model?.readOnly?.(input, undefined) !== true;
+  const [client = "", ...rest] = finalRequestParts(id) ?? [];
+  const isProbe = /^c\d+$/.test(client) && rest.length === 2;
+  return isProbe && input.f !== "read" && model?.readOnly?.(input, undefined) !== true;
 }
 
 /** Looks operations up by id. Their inputs come from the trace alone. */

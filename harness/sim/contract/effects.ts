@@ -140,3 +140,6 @@ export class Effects {
     return copy;
   }
 }
+
+/** The number of a log effect: see `log`, `logInFlood` and `logEvent` of a context. */
+export const logKind = { plain: 0, flood: 1, event: 2 } as const;

@@ -7,7 +7,7 @@ import type { NodeDelays } from "../model/delays.ts";
 import type { FileDamage } from "../model/fault-target.ts";
 import type { RosterView } from "../model/membership.ts";
 import type { PathLoss } from "../model/servers.ts";
-import type { ConnectionBreak, Statement } from "../model/trace.ts";
+import type { ConnectionBreak, MachineEvent, Statement } from "../model/trace.ts";
 import type { ContractViolation } from "./violation.ts";
 import type { Cover, DiskModelName, DiskWrite } from "./write-order.ts";
 
@@ -141,6 +141,8 @@ export interface MachineContext extends Context {
   continues(record: number): void;
   /** Like `log`. In the trace, successive lines of this kind share one record, which has no site. */
   logInFlood(line: string): void;
+  /** Like `log`, for a line that the machine has worded from `event`. Only the line is part of the digest. */
+  logEvent(line: string, event: MachineEvent): void;
   drive(): Drive;
   /** The process is about to take this step on its disk. A fault may begin here, and `weight` times as likely as at a usual step. */
   beforeStep(name: string, weight: number): void;

@@ -81,3 +81,6 @@ export interface NodeDelays {
   /** Like `delayAt` of DelayRule, for all faults together. A delay is an effect of the running handler. */
   at(pass: SitePass): number | undefined;
 }
+
+/** The `operation` of a site that follows a call, whereas all others precede theirs. */
+export const afterUnlock = "the code after an unlock";

@@ -2,6 +2,7 @@
 
 import type { Labels, NodeId } from "../../protocol.ts";
 import type { ProcessEnd } from "../../text/exits.ts";
+import type { FaultItem } from "../../text/fault-words.ts";
 import type { Delay } from "./delays.ts";
 import type { StepPass } from "./disk-steps.ts";
 import type { CallStack, NameChange, PathLoss } from "./servers.ts";
@@ -101,6 +102,17 @@ export interface StatedFact {
   readonly exit?: ProcessEnd;
 }
 
+/** What a line of the log says as data, if the machine has logged it and no program has printed it. */
+export type MachineEvent =
+  /** A program has opened a port. */
+  | { readonly kind: "listen"; readonly protocol: "tcp" | "udp"; readonly port: number }
+  /** A fault breaks connections. */
+  | { readonly kind: "break"; readonly peer: NodeId }
+  /** A test command begins, or ends with `exit`. */
+  | { readonly kind: "command"; readonly name: string; readonly exit?: ProcessEnd }
+  /** A thread has crashed. The following lines have its stack. */
+  | { readonly kind: "thread-crash" };
+
 export type TraceRecord = RecordBase &
   /** `version`, here and in a restart: only in a scenario with `old`. */
   (
@@ -156,7 +168,13 @@ export type TraceRecord = RecordBase &
     | ({ readonly kind: "statement" } & Statement)
     | { readonly kind: "goal"; readonly name: string }
     /** `more`: the lines that directly follow it, where a Linux server floods its log with lines of the same patterns. */
-    | { readonly kind: "log"; readonly message: string; readonly data?: unknown; readonly more?: readonly string[] }
+    | {
+        readonly kind: "log";
+        readonly message: string;
+        readonly data?: unknown;
+        readonly more?: readonly string[];
+        readonly event?: MachineEvent;
+      }
     /**
      * `cut`: the place, if the crash fell between two effects. `lost`: writes that did not survive. `torn`: appends that were torn. `by`:
      * the fault. `why`: the disk error that the process died of.
@@ -183,6 +201,8 @@ export type TraceRecord = RecordBase &
         readonly says: string;
         readonly by: string;
         readonly isRefusal?: true;
+        /** The fault was not allowed to do anything. */
+        readonly isSpared?: true;
         readonly failedSyncOf?: string;
       }
     /** A fault delays one goroutine of the node. */
@@ -202,6 +222,8 @@ export type TraceRecord = RecordBase &
         readonly phase: "begin" | "end";
         /** The step on disk at which it began. */
         readonly step?: StepPass;
+        /** Where a planned fault begins: its parameters, from which `what` is derived. */
+        readonly item?: FaultItem;
         readonly what: string;
       }
     | { readonly kind: "heal" }

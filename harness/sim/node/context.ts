@@ -4,13 +4,13 @@ import { type Legacy, legacyOf } from "../../compat/formats.ts";
 import type { Disk, Labels, Ms, NodeId, Random, Request } from "../../protocol.ts";
 import { describeEnd, type ProcessEnd } from "../../text/exits.ts";
 import type { AskingContext, NodeResponse } from "../contract/client-context.ts";
-import { effectKind } from "../contract/effects.ts";
+import { effectKind, logKind } from "../contract/effects.ts";
 import type { Drive, MachineContext, Route } from "../contract/machine.ts";
 import { below, finish, mix } from "../core/chance.ts";
 import type { NodeDelays } from "../model/delays.ts";
 import { channelNumber } from "../model/events.ts";
 import { operatorName } from "../model/membership.ts";
-import type { StatedFact, Statement } from "../model/trace.ts";
+import type { MachineEvent, StatedFact, Statement } from "../model/trace.ts";
 import type { Recorder } from "../trace/recorder.ts";
 import type { StepWatches } from "../trace/step-watches.ts";
 import type { ActiveHandler } from "./active-handler.ts";
@@ -200,12 +200,17 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   log(message: string, data?: unknown): void {
     this.check("log");
     const hash = data === undefined ? 0 : this.plain(data, "ctx.log", "data");
-    this.handler.effects.add(effectKind.log, message, data, 0, hash);
+    this.handler.effects.add(effectKind.log, message, data, logKind.plain, hash);
   }
 
   logInFlood(line: string): void {
     this.check("log");
-    this.handler.effects.add(effectKind.log, line, undefined, 1, 0);
+    this.handler.effects.add(effectKind.log, line, undefined, logKind.flood, 0);
+  }
+
+  logEvent(line: string, event: MachineEvent): void {
+    this.check("log");
+    this.handler.effects.add(effectKind.log, line, event, logKind.event, 0);
   }
 
   fact(name: string, data: object = nothing): void {

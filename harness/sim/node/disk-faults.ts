@@ -277,7 +277,7 @@ export class DiskFaults {
     const { recorder } = this.deps;
     const limit = formatServerLimit(completeTolerance(this.deps.tolerance()!)[how]);
     const says = `is spared: the protocol states that it tolerates ${limit} ${hows[how]}`;
-    if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by: id });
+    if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by: id, isSpared: true });
     return false;
   }
 

@@ -2,7 +2,7 @@
 
 import type { DiskError, MembershipChange } from "../../protocol.ts";
 import type { NodeResponse } from "../contract/client-context.ts";
-import { type Effects, effectKind, type Refusal, type SkippedEffect } from "../contract/effects.ts";
+import { type Effects, effectKind, logKind, type Refusal, type SkippedEffect } from "../contract/effects.ts";
 import type { ContractViolation } from "../contract/violation.ts";
 import type { Cover } from "../contract/write-order.ts";
 import { type CurrentRoots, hashText, mix, randomForFault } from "../core/chance.ts";
@@ -10,7 +10,7 @@ import type { EventLoop } from "../core/loop.ts";
 import type { Delay, DelayRule } from "../model/delays.ts";
 import { channelNumber, eventKind } from "../model/events.ts";
 import { acceptanceFacts } from "../model/membership.ts";
-import type { StatedFact, Statement } from "../model/trace.ts";
+import type { MachineEvent, StatedFact, Statement } from "../model/trace.ts";
 import type { Transport } from "../network/transport.ts";
 import type { FaultEffects } from "../trace/fault-effects.ts";
 import { type MomentWord, momentOf, type Side, type Watches } from "../trace/moments.ts";
@@ -150,8 +150,8 @@ export class EffectRunner {
           if (deps.loop.stop !== undefined) return;
           break;
         case effectKind.log:
-          if (numbers[i] === 1) this.logInFlood(node, subjects[i] as string, cause);
-          else this.log(node, subjects[i] as string, details[i], hash, cause, site);
+          if (numbers[i] === logKind.flood) this.logInFlood(node, subjects[i] as string, cause);
+          else this.log(node, subjects[i] as string, details[i], hash, cause, site, numbers[i] === logKind.event);
           break;
         case effectKind.done:
           deps.operations.recordCompletion(node, {
@@ -378,12 +378,13 @@ export class EffectRunner {
     operator!.onResponse(response);
   }
 
-  private log(node: SimNode, message: string, data: unknown, hash: number, cause: number, site: string | undefined): void {
+  /** `isEvent`: `data` is a `MachineEvent`. */
+  private log(node: SimNode, message: string, data: unknown, hash: number, cause: number, site?: string, isEvent = false): void {
     const { recorder } = this.deps;
     recorder.addToDigest(digestKind.log, node.key, mix(hashText(message), hash));
     if (!recorder.tracing) return;
-    const bare = { kind: "log", message } as const;
-    recorder.record(node.id, cause, data === undefined ? bare : { ...bare, data }, site);
+    const details = isEvent ? { event: data as MachineEvent } : data !== undefined && { data };
+    recorder.record(node.id, cause, { kind: "log", message, ...details }, site);
   }
 
   private logInFlood(node: SimNode, message: string, cause: number): void {

@@ -89,7 +89,7 @@ export async function probeStart(
   if (isLive) return liveEvidence(tried.run, observations, project, named);
   const server = trace[0]?.node;
   const own = logs.filter(({ node }) => node === server);
-  const listens = own.find(({ message }) => /^listens on port \d+$/.test(message));
+  const listens = own.find(({ event }) => event?.kind === "listen" && event.protocol === "tcp");
   const succeeded = history.find(({ outcome }) => outcome === "ok");
   if (succeeded === undefined || listens === undefined) {
     const isSilent =

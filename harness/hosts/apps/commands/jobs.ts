@@ -11,7 +11,7 @@ import { causeOf } from "../../machine/crash.ts";
 import { judgeCommandExit } from "../../machine/exit-rule.ts";
 import type { Machine } from "../../machine/machine.ts";
 import { printedAt } from "../../machine/printed.ts";
-import { describeExit } from "../../machine/process.ts";
+import { describeExit, endOf } from "../../machine/process.ts";
 
 /** The timer by which a node learns of work that concerns commands. */
 export const commandTimer = "commands";
@@ -128,7 +128,7 @@ export class Jobs {
       const isUnderFaults = !this.cluster.healed;
       const onExit = (exit: SpawnedExit): void =>
         this.onExit(job, machine, isUnderFaults ? exit : { ...exit, diskError: undefined });
-      machine.log(`starts ${job.command.name}`);
+      machine.ctx.logEvent(`starts ${job.command.name}`, { kind: "command", name: job.command.name });
       job.spawned = process.spawn({ argv: [job.command.path], randomKey: job.randomKey, onExit });
     });
   }
@@ -147,7 +147,7 @@ export class Jobs {
         this.end(job, end);
         this.update();
       });
-    machine.log(`${name} ${describeExit(exit)}`);
+    ctx.logEvent(`${name} ${describeExit(exit)}`, { kind: "command", name, exit: endOf(exit) });
     // What a server may exit with says nothing about the commands beside it, and no check may fail.
     const mayStop = isDriver(job.command) && !this.listeningRoles.includes(ctx.role);
     const expectedExits = mayStop ? (executable?.expectedExits ?? []) : [];

@@ -251,7 +251,7 @@ export class Crashes {
   /** Reports find these lines: see report/failure/stack-traces.ts. */
   private log(thread: Thread, message: string, stack: CallStack): void {
     const { host } = this.kernel;
-    host.log(`Crash in thread ${this.kernel.part(ThreadDelays).labelOf(thread)}: ${message}`);
+    host.ctx.logEvent(`Crash in thread ${this.kernel.part(ThreadDelays).labelOf(thread)}: ${message}`, { kind: "thread-crash" });
     for (const line of stackLines(stack)) host.log(line);
   }
 }

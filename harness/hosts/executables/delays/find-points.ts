@@ -1,6 +1,7 @@
 /** Finds the instructions at which a program's own source lines lock, unlock or use an atomic. */
 
 import type { Instruction } from "iced-x86";
+import { afterUnlock } from "../../../sim/model/delays.ts";
 import { printing } from "../../machine/printing.ts";
 import { demangle, type SourceFrame, sourceFramesAt } from "../debug/binutils.ts";
 import type { CodeFile } from "../debug/code-files.ts";
@@ -108,7 +109,7 @@ function pointOf({ address, next, callee }: Candidate, frames: readonly SourceFr
   const names = [...(callee === undefined ? [] : [callee]), ...inlined.map(({ name }) => name)];
   // What a thread does after an unlock is no longer protected.
   if (names.some((name) => unlocking.test(name)))
-    return next === undefined ? undefined : { address: next, line, operation: "the code after an unlock" };
+    return next === undefined ? undefined : { address: next, line, operation: afterUnlock };
   if (inlined.some(({ file }) => countsReferences.test(file))) return undefined;
   const outermost = names.at(-1);
   const operation = outermost === undefined ? "an atomic operation" : plainName(outermost).split("::").slice(-2).join("::");

@@ -1,6 +1,7 @@
 /** UDP between simulated machines. Each datagram is one message of the simulator, so it may be lost, duplicated or overtaken. */
 
 import type { NodeId } from "../../../protocol.ts";
+import type { MachineEvent } from "../../../sim/model/trace.ts";
 import { activity } from "../activity.ts";
 import { type Datagram, datagramType } from "./segment.ts";
 import { ephemeralPortCount } from "./tcp.ts";
@@ -32,7 +33,7 @@ export interface UdpNetwork {
   /** Uniform in 0..2^32-1. */
   draw(): number;
   send(to: NodeId, datagram: Datagram): void;
-  log(message: string): void;
+  logEvent(line: string, event: MachineEvent): void;
 }
 
 export interface BindOptions {
@@ -91,7 +92,11 @@ export class UdpStack {
     const socket: UdpSocket = { ...options, local: { address, port }, remote: undefined };
     this.sockets.set(port, socket);
     if (asked !== 0)
-      this.network.log(`listens on UDP port ${port}${isLoopbackAddress(address) ? ", only for its own machine" : ""}`);
+      this.network.logEvent(`listens on UDP port ${port}${isLoopbackAddress(address) ? ", only for its own machine" : ""}`, {
+        kind: "listen",
+        protocol: "udp",
+        port,
+      });
     return socket;
   }
 

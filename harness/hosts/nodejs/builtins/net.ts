@@ -516,7 +516,7 @@ export function makeNet(proc: AppProcess): NetModule {
     }
     options.signal?.addEventListener("abort", () => (this as net.Server).close(), { once: true });
     if (options.signal?.aborted === true) process.nextTick(() => (this as net.Server).close());
-    host.log(`listens on port ${port}`);
+    host.log(`listens on port ${port}`, { kind: "listen", protocol: "tcp", port });
     proc.hasListened = true;
     // Node notes an `unref` before `listen` in this field.
     let isReferenced = server._unref !== true;

@@ -2,6 +2,7 @@
 
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { describeServerFault } from "../../../text/fault-words.ts";
 import { eventWords, type OperationWords, type RecordOf } from "../../words/events.ts";
 import { count, formatRoughDuration, ms, visible } from "../../words/text.ts";
 import { durationText, endOfStop } from "../faults/crash.ts";
@@ -9,11 +10,11 @@ import { effectsOfFaults, type FaultEffects } from "../faults/effects.ts";
 import { brokenPairs, describeCountedEffects, describeInputs, verbOf } from "../faults/steps.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
-import { isSearchFault, withoutFaultIds } from "../unnamed.ts";
+import { isSearchFault, withoutFaultIds, withRoundedShares } from "../unnamed.ts";
 import { type Clue, stepAt } from "./clue.ts";
 import { describeServerCrash } from "./crash.ts";
 import { type Focus, nearness } from "./focus.ts";
-import { withShortLinks } from "./links.ts";
+import { shortLinks } from "./links.ts";
 import { changedPaths, hasGraveLoss } from "./losses.ts";
 import { stackText } from "./stacks.ts";
 
@@ -65,11 +66,17 @@ function effectCandidate(run: TracedRun, { id, begin }: FaultEffects, record: Tr
   return { ...common, kind: "outage", step, endUs: record.kind === "clock" ? run.violation!.atUs : endUs };
 }
 
-/** A fault's item in the scenario, without the options that only say that it is whole, and with rounded times. */
-function periodText(what: string): string {
-  const short = what.replace(/, (?:clients: keep|share: 100%)/g, "");
+/** A fault's item in the scenario, without the options that only say that it is whole, and with rounded numbers. */
+function periodText({ item, what }: RecordOf<"fault">, servers: readonly string[]): string {
+  const isWhole = (key: string, value: unknown): boolean =>
+    (key === "clients" && value === "keep") || (key === "share" && value === "100%");
+  const options = Object.entries(item ?? {}).filter(([key, value]) => !isWhole(key, value));
+  const short = Object.fromEntries(
+    options.map(([key, value]) => [key, shortLinks(value, servers, key === "partition") ?? value]),
+  );
+  const text = withRoundedShares(item === undefined ? what : describeServerFault(short));
   return visible(
-    short.replace(/\b(\d+\.\d{3,})(m?s)\b/g, (_, size, unit) => formatRoughDuration(size * (unit === "s" ? 1e6 : 1e3))),
+    text.replace(/\b(\d+\.\d{3,})(m?s)\b/g, (_, size, unit) => formatRoughDuration(size * (unit === "s" ? 1e6 : 1e3))),
   );
 }
 
@@ -106,14 +113,13 @@ function periodCandidate(run: TracedRun, fault: FaultEffects, begin: RecordOf<"f
   const { id, end, messages, inputs } = fault;
   const endUs = end?.atUs ?? run.violation!.atUs;
   const lasted = end !== undefined && endUs - begin.atUs > 1_000 ? `, for ${formatRoughDuration(endUs - begin.atUs)}` : "";
-  const what = withShortLinks(withoutFaultIds(run, begin).what, serversOf(run));
   // Another fault may lose a message that this one has slowed.
   const isLatency = inputs.length === 0 && messages.some(({ fate }) => fate === "sent");
   return {
     kind: isLatency ? "latency" : "outage",
     word: begin.fault ?? "fault",
     source: id,
-    step: stepAt(begin, [`${periodText(what)}${lasted}`, ...effectTexts(run, fault)].join("; ")),
+    step: stepAt(begin, [`${periodText(begin, serversOf(run))}${lasted}`, ...effectTexts(run, fault)].join("; ")),
     nodes: [...messages.flatMap(({ node, to }) => [node, to]), ...inputs.map(({ node }) => node)],
     // An order, such as SIGTERM, is over when it has been given.
     endUs: messages.length === 0 && inputs.length > 0 ? inputs.at(-1)!.atUs : endUs,
@@ -126,7 +132,7 @@ function candidatesOf(run: TracedRun, fault: FaultEffects, words: OperationWords
   if (begin !== undefined && (!isInTime(begin) || isSearchFault(begin))) return [];
   if (atNodes.length === 0) return begin === undefined || run.effects[id] === 0 ? [] : [periodCandidate(run, fault, begin)];
   const isEffect = (record: TraceRecord): boolean =>
-    record.kind !== "delay" && !(record.kind === "disk" && record.says.startsWith("is spared"));
+    record.kind !== "delay" && !(record.kind === "disk" && record.isSpared === true);
   const effects = atNodes.filter((record) => isInTime(record) && isEffect(record));
   // A full disk refuses one call after another. The first one at each place in the program stands for the rest.
   const groups = groupBy(effects, (record) => ("isRefusal" in record ? `${record.node} ${stackText(record.stack)}` : record.n));

@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
-import { withShortLinks } from "./links.ts";
+import { begin, log, storyText } from "../../testing/server-stories.ts";
+import { shortLinks } from "./links.ts";
 
 /** "ab" is the link a -> b. */
-const list = (links: string): string => `[${links.replace(/(\w)(\w)/g, "$1 -> $2").replace(/(\w) (\w)/g, "$1, $2")}]`;
+const list = (links: string): string[] => links.split(" ").map(([from, to]) => `${from} -> ${to}`);
 
 it.each([
   ["ab ac ad ba ca da", "a is cut off from the other servers"],
@@ -15,11 +16,15 @@ it.each([
   ["ba ca da", "the other servers -> a"],
   ["ab ac ad ba ca", "[a <-> b, a <-> c, a -> d]"],
   ["ab bc ca", "[a -> b, b -> c, c -> a]"],
-  ["ab ba", "[a -> b, b -> a]"],
+  ["ab ba", undefined],
 ])("describes a partition of the links %s", (links, expected) => {
-  expect(withShortLinks(`partition: ${list(links)}`, [..."abcd"])).toBe(`partition: ${expected}`);
+  expect(shortLinks(list(links), [..."abcd"], true)).toBe(expected);
 });
 
 it("says of no other fault that it cuts a node off", () => {
-  expect(withShortLinks(`slow: ${list("ab ac ba ca")}, by: 1s`, [..."abc"])).toBe("slow: a <-> the other servers, by: 1s");
+  const starts = [..."abc"].map((node) => ({ kind: "start", node }));
+  const item = { slow: list("ab ac ba ca"), clients: "keep", share: "100%", by: "1.0004s" };
+  expect(storyText([...starts, { ...begin("f", "slow"), item }, log("idle")])).toContain(
+    "slow: a <-> the other servers, by: 1 s\n",
+  );
 });

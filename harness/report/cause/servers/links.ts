@@ -3,8 +3,8 @@
 import { formatLink, parseLink } from "../../../faults/links.ts";
 import type { Link } from "../../../sim/model/fault-target.ts";
 
-/** A list of three or more links, as a scenario has it. */
-const listOfLinks = /(partition: )?\[([^\s,[\]]+ -> [^\s,[\]]+(?:, [^\s,[\]]+ -> [^\s,[\]]+){2,})\]/;
+/** A shorter list is clear as it is. */
+const minLinks = 3;
 
 type Sides = readonly [readonly string[], readonly string[]];
 
@@ -34,19 +34,20 @@ function inPairs(links: readonly Link[]): string {
   return pairs.join(", ");
 }
 
-/** If the links in `what` are exactly those between two sides, names the sides: "partition: n1 is cut off from the other servers". */
-export function withShortLinks(what: string, servers: readonly string[]): string {
-  return what.replace(listOfLinks, (_, partition: string | undefined, list: string) => {
-    const word = partition ?? "";
-    const links = list.split(", ").map((text) => parseLink(text)!);
-    const first = links[0]!;
-    const starts = distinct(links.filter(({ to }) => to === first.to).map(({ from }) => from));
-    const ends = distinct(links.filter(({ from }) => from === first.from).map(({ to }) => to));
-    const forward = linksFrom([starts, ends]);
-    if (keyOf(links) === keyOf(forward)) return `${word}${nameSide(starts, ends, servers)} -> ${nameSide(ends, starts, servers)}`;
-    if (keyOf(links) !== keyOf([...forward, ...forward.map(reversed)])) return `${word}[${inPairs(links)}]`;
-    const [few, many] = ends.length < starts.length ? [ends, starts] : [starts, ends];
-    const relation = partition === undefined ? "<->" : `${few.length === 1 ? "is" : "are"} cut off from`;
-    return `${word}${few.join(", ")} ${relation} ${nameSide(many, few, servers)}`;
-  });
+/**
+ * Words the value of a fault's option, if that is a long list of links. If they are exactly those between two sides, it names the sides:
+ * "n1 is cut off from the other servers".
+ */
+export function shortLinks(value: unknown, servers: readonly string[], isPartition: boolean): string | undefined {
+  const links = Array.isArray(value) ? value.flatMap((text) => parseLink(String(text)) ?? []) : [];
+  if (links.length < minLinks) return undefined;
+  const first = links[0]!;
+  const starts = distinct(links.filter(({ to }) => to === first.to).map(({ from }) => from));
+  const ends = distinct(links.filter(({ from }) => from === first.from).map(({ to }) => to));
+  const forward = linksFrom([starts, ends]);
+  if (keyOf(links) === keyOf(forward)) return `${nameSide(starts, ends, servers)} -> ${nameSide(ends, starts, servers)}`;
+  if (keyOf(links) !== keyOf([...forward, ...forward.map(reversed)])) return `[${inPairs(links)}]`;
+  const [few, many] = ends.length < starts.length ? [ends, starts] : [starts, ends];
+  const relation = isPartition ? `${few.length === 1 ? "is" : "are"} cut off from` : "<->";
+  return `${few.join(", ")} ${relation} ${nameSide(many, few, servers)}`;
 }

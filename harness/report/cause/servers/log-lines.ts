@@ -5,7 +5,6 @@ import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { type LogLine, parseLogLine, patternOf } from "../../../text/log-lines.ts";
 import { withNodeNames } from "../../words/addresses.ts";
 import type { RecordOf } from "../../words/events.ts";
-import { isLoggedForFault } from "../repeated-logs.ts";
 import { isSearchFault } from "../unnamed.ts";
 
 export interface Line extends LogLine {
@@ -23,8 +22,8 @@ export interface Line extends LogLine {
 const restart = { us: 300_000, lines: 40 } as const;
 const stackTraceLine = /^\s|^\S*$|^\S+\(.*\)$|^goroutine \d|^created by /;
 
-/** The machine logs this at each start. Passing runs count only the lines of programs, so it would seem to be rare. */
-const openedPort = /^listens on (?:UDP )?port \d+/;
+/** A fault has its own step. Ports are opened at each start, but passing runs count only the lines of programs, so those would seem to be rare. */
+const isRoutineEvent = ({ event }: RecordOf<"log">): boolean => event?.kind === "break" || event?.kind === "listen";
 
 const known = new WeakMap<TracedRun["trace"], readonly Line[]>();
 
@@ -48,7 +47,7 @@ function readLines(run: TracedRun): Line[] {
     if (kind === "crash") restarts.set(node, { crash: record, atUs, lines: 0 });
     const last = restarts.get(node);
     if (kind === "restart" && last !== undefined) last.atUs = atUs;
-    if (kind !== "log" || clients.has(node) || isLoggedForFault(trace, record) || openedPort.test(record.message)) continue;
+    if (kind !== "log" || clients.has(node) || isRoutineEvent(record)) continue;
     const next = trace[record.n];
     const fact = next?.kind === "fact" && next.cause === record.cause && goals.includes(next.name) ? next.name : undefined;
     if (fact === undefined && stackTraceLine.test(record.message)) continue;

@@ -69,12 +69,10 @@ function hasValue({ text, record }: Line, { numbers, fromUs }: Focus): boolean {
   return false;
 }
 
-/** What seedquake logs for a test command. A pattern leaves out its path and its exit code, which are all that such lines say. */
-const commandEvent = /^starts \S+$|^\S+ (?:exits with code|dies of) /;
-
 /** `ofPattern`: all lines of its pattern. */
 function repeatsOf({ record, text }: Line, ofPattern: readonly Line[], isFlooded: boolean): string {
-  const same = commandEvent.test(text) ? ofPattern.filter((line) => line.text === text) : ofPattern;
+  // A pattern leaves out the path and the exit code of a test command, which are all that such lines say.
+  const same = record.event?.kind === "command" ? ofPattern.filter((line) => line.text === text) : ofPattern;
   const total = `${isFlooded ? "at least " : ""}${same.length}`;
   if (same.length < 2) return "";
   const otherNodes = (lines: readonly Line[]): string[] =>

@@ -378,7 +378,7 @@ it.each(["[ERR] cannot connect, attempt", `${"waits and ".repeat(15)}counts`])("
 
 it("does not list what the machine logs for a fault as the output of a server", () => {
   const order = { kind: "order", node: "kv1", order: "disconnect", by: "cut", breaks: { peer: "c1" } };
-  const lines = ["the connection with c1 breaks", "fatal: reset by c1"].map((line) => ({ ...log(line), cause: 1 }));
+  const lines = [{ ...log("the connection with c1 breaks"), event: { kind: "break" } }, log("fatal: reset by c1")];
   const violation = { check: "starts", code: "cannot-start", atUs: 900_000, sentence: "", data: { node: "kv1" } };
   expect(storyText([order, ...lines], [], { violation })).toContain("kv1 printed last:\n  fatal: reset by c1\n");
 });
@@ -440,9 +440,10 @@ it("quotes the server that gave the wrong response, although others have printed
 });
 
 it("counts only equal events of test commands", () => {
-  const ends = ["tests/a exits with code 0", "tests/a exits with code 0", "tests/check exits with code 1"].map((line) =>
-    log(line),
-  );
+  const ends = ["tests/a exits with code 0", "tests/a exits with code 0", "tests/check exits with code 1"].map((line) => ({
+    ...log(line),
+    event: { kind: "command" },
+  }));
   expect(storyText([begin("f", "pause"), ...ends])).toContain("tests/check exits with code 1\n");
 });
 

@@ -4,7 +4,7 @@ import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import { isOfApp } from "../../../run/run.ts";
 import { ms } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
-import { withLastingFaults } from "../lasting-faults.ts";
+import { lastingFaults } from "../lasting-faults.ts";
 import { type Activity, activityOf } from "./activity.ts";
 import { describeMessages } from "./messages.ts";
 import { findMissingResponses } from "./missing-responses.ts";
@@ -55,13 +55,15 @@ export function stallOf(run: TracedRun, operations: readonly RecordedOperation[]
     }),
   );
   const loop = repeats.find(({ isLoop }) => isLoop);
+  const left = lastingFaults(run);
+  const afterHeal = left === undefined ? "After the faults had ended" : `After the heal (with ${left})`;
   const sentences = [
     ...(suspect === undefined ? [] : [`${suspect.node} ${suspect.finding}.`]),
     ...(progress?.sentence === undefined ? [] : [progress.sentence]),
-    ...(loop === undefined ? [] : [withLastingFaults(run, `After the faults had ended, ${describeRepeat(loop)}.`)]),
+    ...(loop === undefined ? [] : [`${afterHeal}, ${describeRepeat(loop)}.`]),
   ];
   const exchanges = {
-    title: withLastingFaults(run, `Repeated from ${ms(activity.calmUs)} ms, when no fault was left, to the end`),
+    title: `Repeated from ${ms(activity.calmUs)} ms, ${left === undefined ? "when no fault was left" : `with ${left}`}, to the end`,
     lines: repeatLines(repeats),
   };
   // A Linux server shows no state, and its segments say nothing to a reader.

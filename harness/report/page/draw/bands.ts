@@ -35,7 +35,7 @@ export function drawBands(
   pen.fill();
   pen.globalAlpha = 1;
   for (const [row, strip] of strips.entries()) {
-    for (const [i, { id, isUnnamed, what, where, fromUs, toUs, effects }] of strip.entries()) {
+    for (const [i, { id, isUnnamed, word, what, where, fromUs, toUs, effects }] of strip.entries()) {
       const [from, to] = [x(fromUs), Math.max(x(fromUs) + 2, x(toUs))];
       if (to < gutter || from > width) continue;
       const y = ticksHeight + row * stripHeight;
@@ -54,7 +54,7 @@ export function drawBands(
       const end = next === undefined ? width : Math.min(width, Math.max(gutter, x(next.fromUs)));
       const prefix = effects === 0 ? "no effect: " : "";
       const whole = `${prefix}${isUnnamed ? "" : `${id}: `}${what}${where === undefined ? "" : ` (${where})`}`;
-      const name = fitLabel(pen, whole, prefix + (isUnnamed ? what.split(/[: ]/)[0]! : id), end - start - 12);
+      const name = fitLabel(pen, whole, prefix + (word ?? id), end - start - 12);
       pen.fillStyle = colours.ink;
       if (name !== "") pen.fillText(name, start + 4, y + (stripHeight - 3) / 2);
     }

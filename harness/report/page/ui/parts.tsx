@@ -50,7 +50,7 @@ export function Parts({ page, onStep }: Props): JSX.Element {
         </Fold>
       )}
       {noReturn !== undefined && (
-        <Fold id="lost" title="Point of no return" note={noReturn.sentence.replace(/^Point of no return: /, "")}>
+        <Fold id="lost" title="Point of no return" note={noReturn.sentence}>
           <NoReturnFigure lost={noReturn} faults={faults} endUs={endUs} onStep={onStep} />
         </Fold>
       )}
