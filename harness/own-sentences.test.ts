@@ -59,7 +59,7 @@ function parsedPhrases(sources: ReadonlyMap<string, string>): string[] {
 }
 
 it("finds each way of reading another file's sentence, and no pattern for foreign text", () => {
-  const writer = "const fact = `exits with code ${code}`; const ability = `listen ${port}`; // dies of";
+  const writer = `const fact = \`exits with code \${code}\`; const ability = \`listen \${port}\`; // dies of`;
   const found = (reader: string, path = "b.ts"): string[] =>
     parsedPhrases(
       new Map([
@@ -70,7 +70,7 @@ it("finds each way of reading another file's sentence, and no pattern for foreig
   const readers = [
     "if (/^(?:exits with code|dies of) /.test(name)) return;",
     'name.startsWith("exits with code")',
-    "name.replace(`exits with code ${code}`, other)",
+    `name.replace(\`exits with code \${code}\`, other)`,
     'name.slice("exits with code ".length)',
     'new RegExp("^exits with code")',
     "const patterns = [/exits with code (\\d+)/];",

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { HolderPeriod } from "../../run/metrics/holders.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { words } from "../testing/sample.ts";
-import { clusterPart } from "./cluster-part.ts";
+import { clusterPart, withoutLeaders } from "./cluster-part.ts";
 
 type Fields = Record<string, unknown>;
 
@@ -41,15 +41,11 @@ it("takes the leader only from the roles, until it reports another one or goes d
   expect(partOf(records, held)).toMatchObject({ source: "facts", leaders: [{ node: "c" }] });
 });
 
-it("takes no log line for evidence of who leads", () => {
-  expect(partOf([log("a", "became leader in term 1"), log("b", "became leader in term 2"), {}]).leaders).toEqual([]);
-});
-
-it("does not call a server the likely leader that only responds to another", () => {
-  const records = [send("a", "b"), send("a", "c"), send("b", "a"), send("c", "a"), {}];
-  const held = ["a", "b", "c"].map((node, i) => ({ selector: "likely-leader", node, fromUs: i === 0 ? 0 : i + 1, toUs: i + 2 }));
-  held.push({ selector: "likely leader", node: "c", fromUs: 0, toUs: 4 });
-  expect(partOf(records, held)).toMatchObject({ source: "traffic", leaders: [{ node: "a", label: "inferred leader" }] });
+it("guesses no leader from log lines or from traffic", () => {
+  const records = [log("a", "became leader in term 1"), send("a", "b"), send("a", "c"), {}];
+  const held = ["likely-leader", "likely leader"].map((selector) => ({ selector, node: "a", fromUs: 0, toUs: 4 }));
+  expect(partOf(records, held)).toMatchObject({ source: "none", leaders: [] });
+  expect(withoutLeaders([...held, { ...held[0]!, selector: "lock" }])).toMatchObject([{ selector: "lock" }]);
 });
 
 it("gives each success to the server that responded", () => {

@@ -45,31 +45,12 @@ function reportedLeaders({ changes }: RoleLog, endUs: number): NodePeriod[] {
   return periods.sort((a, b) => a.fromUs - b.fromUs);
 }
 
-/** The selector picks some server in any case. Its guess is shown only where that server has sent to several others, and more than any of them. */
-function guessedLeaders({ trace }: TracedRun, servers: readonly string[], held: readonly HolderPeriod[]): NodePeriod[] {
-  const sends = trace
-    .filter((record) => record.kind === "send")
-    .filter((send) => isData(send) && send.node !== send.to && servers.includes(send.node) && servers.includes(send.to));
-  const periods: NodePeriod[] = [];
-  let next = 0;
-  for (const { node, fromUs, toUs } of held.filter(({ selector }) => selector === guesses[0])) {
-    const first = next;
-    while (next < sends.length && sends[next]!.atUs < toUs) next++;
-    const bySender = groupBy(sends.slice(first, next), (send) => send.node);
-    const own = bySender.get(node) ?? [];
-    const sendsMost = [...bySender.values()].every((other) => other === own || other.length < own.length);
-    if (sendsMost && new Set(own.map(({ to }) => to)).size > 1) periods.push({ node, fromUs, toUs, label: "inferred leader" });
-  }
-  return periods;
-}
-
-/** From the best evidence that the run has. */
-function leadersOf(run: TracedRun, servers: readonly string[], held: readonly HolderPeriod[], endUs: number) {
-  if (run.roles !== undefined) return { source: "roles", leaders: reportedLeaders(run.roles, endUs) } as const;
+/** From the best evidence that the run has. Traffic is none: a replica that serves reads may send more than its primary. */
+function leadersOf({ roles }: TracedRun, held: readonly HolderPeriod[], endUs: number): Pick<PageCluster, "source" | "leaders"> {
+  if (roles !== undefined) return { source: "roles", leaders: reportedLeaders(roles, endUs) };
   const declared = held.filter(({ selector }) => !guesses.includes(selector) && leaderName.test(selector));
-  if (declared.length > 0)
-    return { source: "facts", leaders: declared.map(({ selector, ...period }) => ({ ...period, label: selector })) } as const;
-  return { source: "traffic", leaders: guessedLeaders(run, servers, held) } as const;
+  const leaders = declared.map(({ selector, ...period }) => ({ ...period, label: selector }));
+  return { source: leaders.length > 0 ? "facts" : "none", leaders };
 }
 
 /** The selectors that a page shows beside its cluster. Who led is left to that, so that the two cannot disagree. */
@@ -106,7 +87,7 @@ export function clusterPart(
 ): PageCluster {
   const endUs = run.trace.at(-1)?.atUs ?? run.virtualUs;
   const down = servers.flatMap((node) => downPeriods(run, node, endUs));
-  const { source, leaders } = leadersOf(run, servers, held, endUs);
+  const { source, leaders } = leadersOf(run, held, endUs);
   const untilDown = (period: NodePeriod): NodePeriod => {
     const stop = down.find(({ node, fromUs }) => node === period.node && fromUs >= period.fromUs);
     return { ...period, toUs: Math.min(period.toUs, stop?.fromUs ?? endUs) };

@@ -73,8 +73,8 @@ export interface NodePeriod {
 /** Who led and who served. */
 export interface PageCluster {
   readonly servers: readonly string[];
-  /** What `leaders` is known from: the roles that the servers report, the app's declared facts, or a guess from the traffic between servers. */
-  readonly source: "roles" | "facts" | "traffic";
+  /** What `leaders` is known from: the roles that the servers report, or the app's declared facts. */
+  readonly source: "roles" | "facts" | "none";
   readonly leaders: readonly NodePeriod[];
   readonly down: readonly NodePeriod[];
   /** `isNamed`: the violation is about this operation. */

@@ -8,13 +8,13 @@ import { Fold } from "./ui/fold.tsx";
 
 /** In units of the drawing. */
 const size = { width: 1_100, row: 40, bar: 17, character: 7, margin: 8, times: 18 } as const;
+const minLabel = 5;
 
 const sources = {
   roles:
     "A green bar shows when a server reported that it was the primary. Servers are polled, so a change is seen slightly late.",
   facts: "A green bar shows the leader, according to the app's fact.",
-  traffic:
-    "The servers were not asked for their roles. A green bar shows a leader that is inferred from the traffic, which may be wrong.",
+  none: "No leader is shown, because the servers cannot be asked for their roles, and the app has no fact named leader.",
 } as const;
 
 interface Scale {
@@ -22,18 +22,11 @@ interface Scale {
   readonly top: (node: string) => number;
 }
 
-interface PeriodProps extends Scale {
-  readonly period: NodePeriod;
-  readonly look: string;
-  /** Shown where the label has no room. */
-  readonly short?: string;
-}
-
-function Period({ period, look, short, x, top }: PeriodProps): JSX.Element {
+function Period({ period, look, x, top }: Scale & { readonly period: NodePeriod; readonly look: string }): JSX.Element {
   const { node, fromUs, toUs, label } = period;
   const width = Math.max(2, x(toUs) - x(fromUs));
   const room = Math.floor((width - 6) / size.character);
-  const shown = label.length <= room ? label : short !== undefined && room >= short.length ? short : "";
+  const shown = label.length <= room ? label : look === "leads" && room >= minLabel ? "leads" : "";
   return (
     <g>
       <rect class={look} x={x(fromUs)} y={top(node)} width={width} height={size.bar}>
@@ -118,14 +111,7 @@ function ClusterChart({ cluster, faults, endUs }: Props): JSX.Element {
           </g>
         ))}
         {leaders.map((period) => (
-          <Period
-            key={`${period.node} ${period.fromUs}`}
-            period={period}
-            look="leads"
-            short={source === "traffic" ? "leads?" : "leads"}
-            x={x}
-            top={top}
-          />
+          <Period key={`${period.node} ${period.fromUs}`} period={period} look="leads" x={x} top={top} />
         ))}
         {down.map((period) => (
           <Period key={`${period.node} ${period.fromUs}`} period={period} look="down" x={x} top={top} />

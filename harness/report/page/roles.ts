@@ -9,7 +9,7 @@ import type { Span, View } from "./view.ts";
 const confirmations: typeof acceptanceFacts = { add: "server-added", remove: "server-removed" };
 const leading = /^(?:leader|primary|master)$/i;
 
-/** For Linux servers these come from their roles, facts or traffic. Otherwise they are those of the protocol's selectors. */
+/** For Linux servers these come from their roles or facts. Otherwise they are those of the protocol's selectors. */
 export function leaderPeriods({ cluster, held = [] }: Pick<RunPage, "cluster" | "held">): readonly HolderPeriod[] {
   if (cluster === undefined) return held;
   return cluster.leaders.map((period) => ({ ...period, selector: period.label }));

@@ -34,6 +34,12 @@ export function shareOfRuns({ runs, counts }: UsualLogs): (pattern: string) => n
   };
 }
 
+/** Whether a pattern is among those of a run, which `ServerActivity` has as hashes. */
+export function isAmong(logPatterns: readonly number[]): (pattern: string) => boolean {
+  const hashes = new Set(logPatterns);
+  return (pattern) => hashes.has(hashText(pattern));
+}
+
 function addCounts(totals: Map<string, number>, counts: Readonly<Record<string, number>>): void {
   for (const [name, times] of Object.entries(counts)) totals.set(name, (totals.get(name) ?? 0) + times);
 }

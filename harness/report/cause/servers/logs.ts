@@ -3,9 +3,8 @@
  * or a pattern that passing runs seldom printed. What every healthy start or restart prints is none. Facts are ranked by themselves.
  */
 
-import { shareOfRuns } from "../../../run/metrics/servers.ts";
+import { isAmong, shareOfRuns } from "../../../run/metrics/servers.ts";
 import type { TracedRun } from "../../../run/run.ts";
-import { hashText } from "../../../sim/core/chance.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { restartPattern } from "../../../text/log-lines.ts";
 import { withNodeNames } from "../../words/addresses.ts";
@@ -180,11 +179,9 @@ function newProblems(
   isUnprinted: (line: Line) => boolean,
 ): Section[] {
   if (run.patternsWithoutFaults === undefined) return [];
-  const usual = new Set(run.patternsWithoutFaults);
+  const isUsual = isAmong(run.patternsWithoutFaults);
   const told = new Set(steps.filter(({ weight }) => weight === "fact").map(({ n }) => n));
-  const lacking = byPattern.filter(
-    ([first]) => isProblem(first!) && !first!.isOfFirstStart && !usual.has(hashText(first!.pattern)),
-  );
+  const lacking = byPattern.filter(([first]) => isProblem(first!) && !first!.isOfFirstStart && !isUsual(first!.pattern));
   const untold = lacking.filter((same) => same.every((line) => !told.has(line.record.n)) && isUnprinted(same[0]!));
   const weight = ([first]: readonly Line[]): number => weightOf(first!) ?? 0;
   const best = untold
