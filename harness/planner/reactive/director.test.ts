@@ -83,3 +83,16 @@ test("a run ends after about sixteen failover times, however long its single mov
   expect(lengths.reduce((sum, length) => sum + length) / lengths.length).toBeLessThan(23);
   expect(Math.max(...lengths)).toBeLessThan(35);
 });
+
+test("some outages end in the middle of an election", () => {
+  const prepared = raft("nodes: 3");
+  const interruptions = seeds(6).flatMap((seed) => {
+    const { plan, trace } = runTraced(prepared, seed);
+    const votesUs = trace.flatMap((one) => (one.kind === "send" && Object(one.message).type === "RequestVote" ? one.atUs : []));
+    // An action follows the message that it has waited for within microseconds.
+    return plan.faults.filter(({ atUs, forUs = 0 }) =>
+      votesUs.some((voteUs) => voteUs <= atUs + forUs && atUs + forUs - voteUs < 10),
+    );
+  });
+  expect(interruptions.length).toBeGreaterThan(3);
+});

@@ -14,7 +14,7 @@ export interface Interruption {
 }
 
 /**
- * The longest time from sending a write until it, or a later one, succeeded. A success counts only if the writes after it succeed too, up to
+ * The longest time from sending a write until it, or a later one, succeeded. A later one counts only if the writes after it succeed too, up to
  * `streak` in all, because the other shards of a store work while one fails over. `writes` are in the order of their sending.
  */
 export function longestInterruption(writes: readonly Write[], streak: number): Interruption | undefined {
@@ -25,8 +25,8 @@ export function longestInterruption(writes: readonly Write[], streak: number): I
   for (const { sentUs, endedUs, isOk } of writes.toReversed()) {
     successes = isOk ? successes + 1 : 0;
     if (successes >= streak) resumedUs = Math.min(resumedUs, endedUs);
-    if (longest === undefined || resumedUs - sentUs >= longest.toUs - longest.fromUs)
-      longest = { fromUs: sentUs, toUs: resumedUs };
+    const toUs = isOk ? Math.min(resumedUs, endedUs) : resumedUs;
+    if (longest === undefined || toUs - sentUs >= longest.toUs - longest.fromUs) longest = { fromUs: sentUs, toUs };
   }
   return longest;
 }

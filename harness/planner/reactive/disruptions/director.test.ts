@@ -1,0 +1,212 @@
+/** The standard disruptions on a model of a primary with two replicas, whose times are known. */
+
+import { describe, expect, it } from "vitest";
+import type { DisruptionName } from "../../../check/disruptions.ts";
+import type { KnownRole } from "../../../sim/model/roles.ts";
+import type { DisruptionPlan, Findings, ReactivePlan } from "../../../worlds/scenario.ts";
+import type { Stage, StageListener } from "../../../worlds/stage.ts";
+import { disruptionDirector } from "./director.ts";
+
+const servers = ["a", "b", "c"];
+const clients = ["c1", "c2", "c3"];
+const [stepUs, timeoutUs] = [10_000, 600_000];
+
+interface Model {
+  /** Default: nobody takes over. */
+  takeoverUs?: number;
+  /** A server that has been out stays detached. */
+  neverRejoins?: boolean;
+  hasReplicas?: boolean;
+  /** Servers that no fault may strike. */
+  excluded?: string[];
+  list?: Partial<DisruptionPlan>;
+  longestOutageUs?: number;
+}
+
+function createStage({ takeoverUs = Number.POSITIVE_INFINITY, neverRejoins, hasReplicas = true, excluded = [] }: Model) {
+  let primary = { node: "b", atUs: 0 };
+  const out = new Map<string, { word: string; sinceUs: number }>();
+  const returned = new Set<string>();
+  const open: { id: string; client: string; dueUs: number; outcome: "ok" | "info" }[] = [];
+  const faults: { fault: string; nodes: string[]; fromUs: number; toUs?: number }[] = [];
+  const nodesOf = ({ params }: Parameters<Stage["permits"]>[0]) =>
+    (params["nodes"] as string[]) ?? [(params["links"] as string[])[0]![0]!];
+  const isDown = (node: string) => !["pause", "partition", undefined].includes(out.get(node)?.word);
+  const roleOf = (node: string): KnownRole["role"] => {
+    if (out.has(node)) return undefined;
+    if (node === primary.node) return "primary";
+    if (!hasReplicas) return "none";
+    return neverRejoins && returned.has(node) ? "detached" : "replica";
+  };
+  const stage = {
+    nowUs: 0,
+    listener: undefined as StageListener | undefined,
+    findings: {} as Findings,
+    roles: {
+      polled: servers,
+      healthy: Object.fromEntries(servers.map((node) => [node, { role: roleOf(node)!, port: 1 }])),
+      of: (node: string): KnownRole => ({ node, role: roleOf(node), atUs: primary.atUs, askedUs: stage.nowUs }),
+    },
+    isDown,
+    isUp: (node: string) => !isDown(node),
+    isReady: (node: string) => !isDown(node),
+    standingOf: (node: string) => (out.get(node)?.word === "gone" ? "removed" : "member"),
+    permits: (fault) => !nodesOf(fault).some((node) => excluded.includes(node)),
+    offer({ id, client }) {
+      const isOk = !out.has(primary.node);
+      open.push({ id, client, dueUs: stage.nowUs + (isOk ? stepUs : timeoutUs), outcome: isOk ? "ok" : "info" });
+    },
+    begin(fault) {
+      const nodes = nodesOf(fault).filter((node) => !out.has(node));
+      const record: (typeof faults)[number] = { fault: fault.fault, nodes: nodesOf(fault), fromUs: stage.nowUs };
+      faults.push(record);
+      for (const node of nodes) out.set(node, { word: fault.fault, sinceUs: stage.nowUs });
+      return () => {
+        record.toUs = stage.nowUs;
+        for (const node of nodes) if (out.delete(node)) returned.add(node);
+      };
+    },
+    wait(forUs, isOver) {
+      const untilUs = stage.nowUs + Math.max(1, forUs);
+      while (stage.nowUs < untilUs && isOver?.() !== true) {
+        stage.nowUs = Math.min(untilUs, stage.nowUs + stepUs);
+        const successor = servers.find((node) => roleOf(node) === "replica");
+        if (successor && stage.nowUs - (out.get(primary.node)?.sinceUs ?? stage.nowUs) >= takeoverUs)
+          primary = { node: successor, atUs: stage.nowUs };
+        for (const one of open.filter(({ dueUs }) => dueUs <= stage.nowUs)) {
+          open.splice(open.indexOf(one), 1);
+          stage.listener!.onReturn({ ...one, client: { id: one.client } } as never);
+        }
+      }
+    },
+  } satisfies Stage;
+  return { stage, faults };
+}
+
+function play(names: DisruptionName[], model: Model) {
+  const { stage, faults } = createStage(model);
+  const times = { timeoutUs, beginsAtUs: 0, takeoverUs: 10_000_000, recoveryUs: 20_000_000 };
+  const list = {
+    runs: [names],
+    index: 0,
+    leaders: "asked",
+    serverCount: 3,
+    entries: servers,
+    indispensable: {},
+    ...times,
+    ...model.list,
+  };
+  const items = Object.fromEntries(
+    ["partition", "pause", "kill", "terminate", "power-cut"].map((id) => [id, { id, nodes: servers }]),
+  );
+  const { longestOutageUs } = model;
+  const plan = {
+    seed: 1,
+    servers,
+    stores: servers,
+    proxies: [],
+    groups: [servers],
+    items,
+    startUs: 0,
+    longestOutageUs,
+    disruptions: list,
+  };
+  const operations = Array.from({ length: 1_500 }, (_, i) => ({
+    id: `o${i}`,
+    client: clients[i % 3]!,
+    atUs: 0,
+    op: { f: "add" },
+  }));
+  const facts = { clients, usesTcp: true, isRead: () => false, readsOfAll: () => [] };
+  disruptionDirector(plan as unknown as ReactivePlan, facts)(stage, operations);
+  const rows = stage.findings.disruptions!;
+  return { faults, rows, results: rows.map(({ resumption }) => resumption), findings: stage.findings };
+}
+
+describe("a cluster that fails over after 3 s", () => {
+  const model = { takeoverUs: 3_000_000 };
+
+  it("has each disruption aimed at the primary of that moment, and the time measured to within a client's turn", () => {
+    const { rows, results } = play(["cut-off", "pause"], model);
+    expect(rows.map(({ label, servers }) => `${label}: ${servers}`)).toEqual(["primary is cut off: b", "primary is paused: a"]);
+    for (const result of results) {
+      expect(result.kind).toBe("resumed");
+      expect(Object(result).afterUs).toBeGreaterThanOrEqual(3_000_000);
+      expect(Object(result).afterUs).toBeLessThan(3_300_000);
+    }
+  });
+
+  it("is not interrupted by the restart of a replica", () => {
+    const { results, faults } = play(["replica-restart"], model);
+    expect(results).toEqual([{ kind: "uninterrupted" }]);
+    const [partition, kill] = faults;
+    expect([partition!.fault, kill!.fault, kill!.nodes]).toEqual(["partition", "kill", ["a"]]);
+    expect(kill!.toUs).toBeLessThan(partition!.toUs!);
+  });
+
+  it("is restarted one server at a time, with the primary last, and then all at once", () => {
+    const { faults } = play(["rolling-restart", "stop-all"], model);
+    expect(faults.flatMap(({ nodes }) => nodes).join("")).toBe("acbabc");
+    expect(faults[1]!.fromUs).toBeGreaterThan(faults[0]!.toUs!);
+    expect(faults[5]!.fromUs).toBeLessThan(faults[3]!.toUs!);
+  });
+
+  it("loses its primary for good, and then restarts a replica", () => {
+    const { faults, results, findings } = play(["stays-down", "second-restart"], model);
+    expect(faults.map(({ fault, nodes }) => `${fault} ${nodes}`)).toEqual(["gone b", "terminate c"]);
+    expect(results.map(({ kind }) => kind)).toEqual(["resumed", "uninterrupted"]);
+    expect(findings.hasLostLeader).toBe(true);
+  });
+
+  it("is out no longer than longest-outage", () => {
+    const { faults, results } = play(["pause"], { ...model, longestOutageUs: 1_000_000 });
+    expect(faults[0]!.toUs! - faults[0]!.fromUs).toBeLessThanOrEqual(1_000_000);
+    expect(results[0]!.kind).toBe("returned");
+  });
+
+  it("spares an excluded server, and says so", () => {
+    const { faults, rows, results } = play(["pause", "power-cut"], { ...model, excluded: ["b"] });
+    expect(results[0]).toEqual({ kind: "untested", reason: "b is excluded from this fault" });
+    expect(rows[1]!.label).toBe("2 of 3 servers lose power");
+    expect(faults.flatMap(({ nodes }) => nodes)).toEqual(["a", "c"]);
+  });
+
+  it("gets no further disruption while a replica is detached", () => {
+    const { faults, results } = play(["pause", "kill"], { ...model, neverRejoins: true });
+    expect(faults).toHaveLength(1);
+    expect(results[1]).toEqual({ kind: "untested", reason: 'the cluster did not recover after "primary is paused"' });
+  });
+});
+
+describe("a cluster that never fails over", () => {
+  it("takes writes again only when its primary returns", () => {
+    expect(play(["pause"], {}).results).toMatchObject([{ kind: "returned", outageUs: 10_000_000 }]);
+  });
+
+  it("loses its primary all the same, since that has replicas", () => {
+    const { faults, results } = play(["stays-down", "second-restart"], {});
+    expect(faults).toMatchObject([{ fault: "gone", nodes: ["b"] }]);
+    expect(results).toMatchObject([{ kind: "never" }, { kind: "untested", reason: "writes never resumed" }]);
+  });
+
+  it.each([
+    [{ hasReplicas: false }, "b has no replica"],
+    [
+      { list: { indispensable: { b: "clients connect only through it" } } },
+      "b cannot be lost, because clients connect only through it",
+    ],
+  ])("keeps a primary that cannot go", (model, reason) => {
+    const { faults, results, findings } = play(["stays-down"], model);
+    expect([faults, results, findings.hasLostLeader]).toEqual([[], [{ kind: "untested", reason }], undefined]);
+  });
+});
+
+it("lists the disruptions of the other runs as not tested", () => {
+  const { rows } = play([], { list: { runs: [["kill"], ["power-cut"]] } });
+  expect(rows[1]).toEqual({
+    name: "power-cut",
+    label: "all servers lose power",
+    servers: [],
+    resumption: { kind: "untested", reason: "seed 2 was not run" },
+  });
+});

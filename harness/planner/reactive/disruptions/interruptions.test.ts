@@ -1,0 +1,38 @@
+import * as fc from "fast-check";
+import { expect, it } from "vitest";
+import { longestInterruption, type Write } from "./interruptions.ts";
+
+/** One write every 10 µs, which takes 1 µs. "x" fails. */
+const writesOf = (text: string): Write[] =>
+  [...text].map((mark, i) => ({ sentUs: 10 * i, endedUs: 10 * i + 1, isOk: mark !== "x" }));
+
+it("lasts from the first failure to the next success", () => {
+  expect(longestInterruption(writesOf("..xxx...x..."), 3)).toEqual({ fromUs: 20, toUs: 51 });
+});
+
+it("does not end with the successes of other shards", () => {
+  expect(longestInterruption(writesOf("x..x.x..x...."), 3)).toEqual({ fromUs: 0, toUs: 91 });
+  expect(longestInterruption(writesOf("x..x.x..x...."), 1)).toEqual({ fromUs: 0, toUs: 11 });
+});
+
+it("has no end if the last write fails", () => {
+  expect(longestInterruption(writesOf("...xx"), 3)).toEqual({ fromUs: 30, toUs: Number.POSITIVE_INFINITY });
+});
+
+it("agrees with a search over all pairs of writes", () => {
+  const write = fc.record({ gapUs: fc.integer({ min: 1, max: 9 }), tookUs: fc.integer({ min: 1, max: 40 }), isOk: fc.boolean() });
+  const property = fc.property(fc.array(write, { minLength: 1 }), fc.integer({ min: 1, max: 3 }), (parts, streak) => {
+    let sentUs = 0;
+    const writes = parts.map(({ gapUs, tookUs, isOk }) => {
+      sentUs += gapUs;
+      return { sentUs, endedUs: sentUs + tookUs, isOk };
+    });
+    const counts = (i: number) => writes.slice(i, i + streak).every(({ isOk }) => isOk);
+    const waits = writes.map(
+      (one, i) => Math.min(...writes.flatMap(({ endedUs }, j) => ((j === i ? one.isOk : j > i && counts(j)) ? endedUs : []))) - one.sentUs,
+    );
+    const { fromUs, toUs } = longestInterruption(writes, streak)!;
+    expect(toUs - fromUs).toBe(Math.max(...waits));
+  });
+  fc.assert(property, { seed: 1, numRuns: 300 });
+});

@@ -1,0 +1,82 @@
+import { expect, it } from "vitest";
+import type { RecordedOperation } from "../check/checkers/recording.ts";
+import type { Disruption } from "../check/disruptions.ts";
+import { finalRequestId } from "../check/final-requests.ts";
+import { lostFromSet } from "../workloads/lost-writes.ts";
+import { completeDisruptions } from "./disruptions.ts";
+import { addSearches } from "./metrics/search.ts";
+
+/** One operation every 10 µs: a number is added, and a list is read. The last one is a final read. */
+function historyOf(...steps: (number | number[])[]): RecordedOperation[] {
+  return steps.map((step, i) => ({
+    id: i === steps.length - 1 ? finalRequestId("c1", 0, 0) : `o${i}`,
+    client: "c1",
+    process: 0,
+    input: Array.isArray(step) ? { f: "read" } : { f: "add", value: step },
+    output: Array.isArray(step) ? step : null,
+    outcome: "ok",
+    invoked: 2 * i,
+    returned: 2 * i + 1,
+    invokedAtUs: 10 * i,
+    returnedAtUs: 10 * i + 1,
+  }));
+}
+
+const row = (name: Disruption["name"], more: Partial<Disruption> = {}): Disruption => ({
+  name,
+  label: name,
+  servers: [],
+  resumption: { kind: "uninterrupted" },
+  ...more,
+});
+
+/** The first disruption ends with the third operation, and the second with the sixth. */
+function complete(history: RecordedOperation[], last = row("kill")) {
+  const periods = { pause: { fromUs: 0, toUs: 25 }, kill: { fromUs: 25, toUs: 55 } };
+  return completeDisruptions(
+    { disruptions: [row("pause"), last], periods },
+    history,
+    lostFromSet("add"),
+    ({ input }) => input.f === "add",
+  );
+}
+const countsOf = (...steps: (number | number[])[]) =>
+  complete(historyOf(...steps)).map(({ writes }) => writes && `${writes.lost} of ${writes.acknowledged}`);
+
+it("gives each disruption the writes that were missing after it", () => {
+  expect(countsOf(1, 2, [1], 3, 4, [1, 3, 4], [1, 3, 4])).toEqual(["1 of 2", "0 of 2"]);
+});
+
+it("counts an earlier write with the disruption that lost it", () => {
+  expect(countsOf(1, 2, [1, 2], 3, 4, [4], [4])).toEqual(["0 of 2", "3 of 4"]);
+});
+
+it("takes a stale read for no loss", () => {
+  expect(countsOf(1, 2, [], 3, 4, [1], [1, 2, 3, 4])).toEqual(["0 of 2", "0 of 2"]);
+});
+
+it("gives no counts where no read shows which disruption lost a write", () => {
+  expect(countsOf(1, 2, 3, 4, 5, 6, [2, 3, 4, 5, 6])).toEqual([undefined, undefined]);
+});
+
+it("gives no counts without a final read", () => {
+  expect(complete(historyOf(1, 2, [], 3, 4, [], []).slice(0, -1)).map(({ writes }) => writes)).toEqual([undefined, undefined]);
+});
+
+it("does not say never if a later write has succeeded", () => {
+  const never = row("kill", { resumption: { kind: "never", waitedUs: 30 } });
+  expect(complete(historyOf(1, 2, [], [], [], [], [], 3, []), never)[1]!.resumption).toEqual({ kind: "resumed", afterUs: 46 });
+  expect(complete(historyOf(1, 2, [], [], [], [], [], []), never)[1]!.resumption.kind).toBe("never");
+});
+
+it("merges the rows of several runs in any order", () => {
+  const figures = (...disruptions: Disruption[]) => ({
+    profiles: {},
+    longestOutageUs: 0,
+    steps: { ran: [], crashed: [] },
+    disruptions,
+  });
+  const [first, second] = [figures(row("pause", { seed: 1 }), row("kill")), figures(row("pause"), row("kill", { seed: 2 }))];
+  for (const sum of [addSearches(first, second), addSearches(second, first)])
+    expect(sum.disruptions).toEqual([row("pause", { seed: 1 }), row("kill", { seed: 2 })]);
+});
