@@ -37,7 +37,7 @@ function storesAmong(nodes: readonly NodeId[], { kinds }: DryRunCounts): NodeId[
   return syncing.length > 0 ? syncing : thatDo("write");
 }
 
-/** Undefined unless the scenario has several servers and tolerates partitions or a failover. `plan`: that of the dry run. */
+/** Undefined unless there are several servers, which report their roles or may be cut off. `plan`: that of the dry run. */
 export function measureFailover(
   prepared: Prepared,
   plan: Plan,
@@ -48,7 +48,8 @@ export function measureFailover(
   const { scenario, workload } = prepared;
   const isolates = scenario.faults.some(({ fault, isOptional }) => fault === "partition" && isOptional === true);
   const toleratesFailover = scenario.toleratesFailover === true;
-  if (!(isolates || toleratesFailover) || groups.flat().length < 2) return undefined;
+  const mayIsolate = isolates || toleratesFailover;
+  if ((!mayIsolate && stage.roles === undefined) || groups.flat().length < 2) return undefined;
   // A test command may do many things, and mostly succeeds although its requests have failed.
   if (workload.runsCommands === true) return undefined;
   const operations = Array.from({ length: rounds.count }, (_, i) =>
@@ -66,5 +67,6 @@ export function measureFailover(
     stores: storesAmong(groups.flat(), counts),
     longestOutageUs: scenario.longestOutageUs,
     toleratesFailover,
+    mayIsolate,
   });
 }

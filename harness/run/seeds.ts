@@ -2,7 +2,7 @@
 
 import { strategyRoot } from "../planner/index.ts";
 import { currentName } from "../planner/profiles/index.ts";
-import { isBound, type StrategyName, sized, usualStrategy } from "../scenario/index.ts";
+import { isBound, isOfDisruptions, type StrategyName, sized, usualStrategy } from "../scenario/index.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 
 /** Seeds of one enumeration share their plan and their network; each tries the fault at another effect. */
@@ -24,7 +24,8 @@ export function enumeratedEffect(seed: number): number {
  */
 export function strategyOf(scenario: Scenario): StrategyName {
   if (scenario.explicit !== undefined || enumerates(scenario)) return "random";
-  const hasLimits = !scenario.limits.every(isBound) && scenario.expect.kind === "valid";
+  const hasLimits =
+    !scenario.limits.every((limit) => isBound(limit) || isOfDisruptions(limit)) && scenario.expect.kind === "valid";
   return currentName(scenario.strategy ?? (hasLimits || scenario.observe !== undefined ? "random" : usualStrategy));
 }
 

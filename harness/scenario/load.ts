@@ -46,7 +46,7 @@ import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
 import { withComposeApp } from "./values/compose-app.ts";
 import { compileDate } from "./values/date.ts";
 import { diskModel, firstStart } from "./values/disk.ts";
-import { limitsOwnLoad, strategyForDisruptions } from "./values/disruption-limits.ts";
+import { checkDisruptionLimits, limitsOwnLoad } from "./values/disruption-limits.ts";
 import { compileEnvironment } from "./values/environment.ts";
 import { compileInvariants } from "./values/invariants.ts";
 import { compileLimits } from "./values/limits.ts";
@@ -355,6 +355,7 @@ function compile(
   const hasTargets = always.length > 0 && (file.old === undefined || old !== undefined);
   const implied = hasTargets ? readImpliedUpgrade(file, items, catalogue, targets, withinUs, report) : [];
   const tolerated = hasTargets ? readTolerated(file, items, catalogue, targets, withinUs, report) : undefined;
+  checkDisruptionLimits(file, world, workload, report);
   const aimed = tolerated === undefined ? [] : [...items, ...implied, ...tolerated.items];
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
   if (observe !== undefined && !explicit) checkNamedFaults(observe, faults, report);
@@ -412,7 +413,6 @@ function compile(
     ...compileGoals(file, protocol, report),
     ...(file["known-assertions"] && { knownAssertions: file["known-assertions"] }),
     limits: compileLimits(file.limits, check, report, file.old !== undefined && runs === "app" && !world.isLive),
-    ...strategyForDisruptions(file, world, workload, report),
     // The rollout follows the requests, so dry runs and delayed messages would add only cost.
     ...(old && workload.script && !explicit && { strategy: "random" as const }),
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),

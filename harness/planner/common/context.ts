@@ -45,8 +45,9 @@ export interface Replication {
   readonly hasShards: boolean;
   /** The servers of which one may stay away for good. Empty without `supports: [failover]`. */
   readonly losses: readonly NodeId[];
-  /** How long writes fail when only the leader is cut off. Undefined if they do for good. */
+  /** How long writes failed when only the leader was cut off, and whether they did for good. Neither is set if it was not cut off. */
   readonly leaderOutageUs: number | undefined;
+  readonly needsLeader: boolean;
   /** See `DisruptionPlan`, `ReactivePlan` and `Findings`. */
   readonly leaders: DisruptionPlan["leaders"];
   readonly stores: readonly NodeId[];

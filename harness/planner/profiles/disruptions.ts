@@ -11,7 +11,7 @@ import { reactivePlanOf } from "./reactive.ts";
 
 /** Enough for several long outages. A run uses only what it needs. */
 const generatedOperations = 2_000;
-/** How long the leader stays out if nothing took over in the dry run, and at least if something did, in µs. */
+/** How long the leader stays out if nothing took over in the dry run, and at least otherwise, in µs. */
 const takeoverUs = { unlikely: 10_000_000, min: 30_000_000 } as const;
 /** The end of the run waits again before it blames a server, so a disruption need not wait as long. In µs. */
 const minRecoveryUs = 60_000_000;
@@ -58,7 +58,7 @@ export function disruptions(draft: Draft): void {
     beginsAtUs: startUs + Math.max(plan.faults.length > 0 ? plan.healAtUs : 0, losesServer ? catchUpUs : 0),
     takeoverUs: Math.max(
       limitUs + 1_000_000,
-      measuredUs === undefined ? takeoverUs.unlikely : Math.max(takeoverUs.min, 4 * measuredUs),
+      replication?.needsLeader === true ? takeoverUs.unlikely : Math.max(takeoverUs.min, 4 * (measuredUs ?? 0)),
     ),
     recoveryUs: Math.max(minRecoveryUs, scenario.settleUs, 4 * startUs, 4 * (measuredUs ?? 0)),
   };

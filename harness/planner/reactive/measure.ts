@@ -26,6 +26,8 @@ export interface MeasureOptions {
   readonly stores: readonly NodeId[];
   readonly longestOutageUs?: number | undefined;
   readonly toleratesFailover: boolean;
+  /** Without this, no time of a failover is measured. */
+  readonly mayIsolate: boolean;
 }
 
 /** Undefined if no write succeeds. */
@@ -60,7 +62,7 @@ export function measureReplication(
     .filter((node) => !proxies.includes(node))
     .sort((a, b) => weightOf(b) - weightOf(a));
   const running = groups.flat().filter((node) => stage.isReady(node));
-  const outages = timeOutages(writer, { groups, ranked, holders: holdersOfAll, limitUs });
+  const outages = timeOutages(writer, { groups, ranked: options.mayIsolate ? ranked : [], holders: holdersOfAll, limitUs });
   const [slowest] = [...outages].flatMap(([node, us]) => (us === undefined ? [] : { node, us })).sort((a, b) => b.us - a.us);
   const needed = [...outages].find(([, us]) => us === undefined)?.[0];
   const isReplicated = holders.every(({ length }) => length > 1);
@@ -81,6 +83,7 @@ export function measureReplication(
     hasShards: primaries.length > 1 || (leader !== undefined && !holdersOfAll.includes(leader)),
     failoverUs: needed === undefined && slowest !== undefined ? rounded(slowest.us) : undefined,
     leaderOutageUs: leaderOutageUs && rounded(leaderOutageUs),
+    needsLeader: outages.has(leader!) && leaderOutageUs === undefined,
     writeUs: rounded(Math.min(...writes.map(({ tookUs }) => tookUs))),
     proxies,
     isReplicated,

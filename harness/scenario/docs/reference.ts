@@ -241,7 +241,7 @@ ${Object.entries(strategies)
 
 ### Profiles
 
-For Linux servers, \`mixture\` divides the CPU time among the profiles whose preconditions hold, in proportion to their weights. It estimates that time from the work counted in a run without faults, so a seed has the same profile on every machine. The first three runs include a power cut of all servers, and an outage that is long enough for a failover. A pass counts the runs of each profile, and \`--strategy\` can name one.
+For Linux servers, \`mixture\` divides the CPU time among the profiles whose preconditions hold, in proportion to their weights. It estimates that time from the work counted in a run without faults, so a seed has the same profile on every machine. The [standard disruptions](disruptions.md) come first. The three runs after them include a power cut of all servers, and an outage that is long enough for a failover. The reports count the runs of each profile, and \`--strategy\` can name one.
 Profiles choose the targets, times and durations of the faults of \`tolerated\` themselves, and no outage of theirs is longer than \`longest-outage\`. A run has at most 3,000 operations, unless the workload has more.
 
 | profile | weight | needs | its runs have |
@@ -254,8 +254,8 @@ ${Object.entries(profiles)
 
 A cluster repairs most of what one fault has done, so \`reactive\` begins each fault at the moment at which the last one has ended. It knows no protocol, and sees only who sends how much to whom, and which requests succeed.
 
-- **Times come from the system.** The run without faults ends by cutting off the busiest servers, for up to 90 s or \`longest-outage\`, and measures how long the others need to serve again. Each run goes on learning that time. It lasts for about 4 to 16 failovers, fewer for costly servers, and ignores the workload's \`within\`. Every other run first makes a third of the workload's operations as writes, so that logs get compacted.
-- **Requests are aimed.** The leader is taken to be the server that sends most during a write. A server that is cut off gets writes at once, and a read just after the others have acknowledged one. An aimed operation gets that server as \`server\`; an app that chooses its servers itself keeps doing so.
+- **Times come from the system.** The run without faults ends by cutting off the leader and the busiest other servers, for up to 90 s or \`longest-outage\`, and measures how long the others need to serve again. Each run goes on learning that time. It lasts for about 4 to 16 failovers, fewer for costly servers, and ignores the workload's \`within\`. Every other run first makes a third of the workload's operations as writes, so that logs get compacted.
+- **Requests are aimed.** The leader is the server that [reports that role](roles.md), or else the one that sends most during a write. A server that is cut off gets writes at once, and a read just after the others have acknowledged one. An aimed operation gets that server as \`server\`; an app that chooses its servers itself keeps doing so.
 - **An outage** is a partition, a hold, a pause or a crash of a minority. It ends when the others serve again, or at one of the first messages of their reaction. The first outage is that of the leader.
 - **A failure is saved as an ordinary plan**, which repeats the run exactly and is shrunk like any other. Its story says after which message or response a fault came.
 
@@ -265,11 +265,12 @@ ${Object.entries(moves)
   .map(([name, { description }]) => `| \`${name}\` | ${description} |`)
   .join("\n")}
 
-Every third run mostly repeats one move. With \`supports: [failover]\`, the others end with [one server gone for good](machine.md#a-server-that-stays-down).
+Every third run mostly repeats one move. With \`supports: [failover]\`, the others end with [one server gone for good](disruptions.md#a-server-that-stays-down).
 
 \`--strategy reactive\` also searches protocols and other simulated systems under \`tolerated\`. The names ${profiles["reactive"]!.aliases!.map((name) => `\`${name}\``).join(", ")} stand for it.`;
 
 function weightsOf({ weight, weightWithTransactions, weightWithoutCopies }: ProfileEntry): string {
+  if (weight === 0) return "only the first seeds";
   const withTransactions = weightWithTransactions === undefined ? "" : `; with transactions ${weightWithTransactions}`;
   const withoutCopies = weightWithoutCopies === undefined ? "" : `; ${weightWithoutCopies} if a write reaches only one server`;
   return `${weight}${withTransactions}${withoutCopies}`;

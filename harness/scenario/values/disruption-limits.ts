@@ -2,7 +2,6 @@
 
 import { parseShare } from "../../text/units.ts";
 import type { Workload } from "../../workloads/workload.ts";
-import type { Scenario } from "../../worlds/scenario.ts";
 import type { World } from "../../worlds/world.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
@@ -15,19 +14,13 @@ export function limitsOwnLoad({ limits = {} }: ScenarioFile): boolean {
   return Object.keys(limits).some((figure) => !isOfDisruptions({ figure }));
 }
 
-/** Other limits turn the default strategy off. These need it, because its first seeds have the disruptions. */
-export function strategyForDisruptions(
-  file: ScenarioFile,
-  world: World,
-  workload: Workload,
-  report: Report,
-): Pick<Scenario, "strategy"> {
+/** Reports each such limit that no run could measure. */
+export function checkDisruptionLimits(file: ScenarioFile, world: World, workload: Workload, report: Report): void {
   const figures = Object.keys(file.limits ?? {}).filter((figure) => isOfDisruptions({ figure }));
   for (const figure of figures) {
     const problem = whyUnmeasurable(figure, file, world, workload);
     if (problem !== undefined) report(["limits", figure], "check-does-not-apply", problem, "key");
   }
-  return figures.length === 0 ? {} : { strategy: usualStrategy };
 }
 
 function whyUnmeasurable(figure: string, file: ScenarioFile, world: World, workload: Workload): string | undefined {

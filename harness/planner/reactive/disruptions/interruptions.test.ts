@@ -29,7 +29,8 @@ it("agrees with a search over all pairs of writes", () => {
     });
     const counts = (i: number) => writes.slice(i, i + streak).every(({ isOk }) => isOk);
     const waits = writes.map(
-      (one, i) => Math.min(...writes.flatMap(({ endedUs }, j) => ((j === i ? one.isOk : j > i && counts(j)) ? endedUs : []))) - one.sentUs,
+      (one, i) =>
+        Math.min(...writes.flatMap(({ endedUs }, j) => ((j === i ? one.isOk : j > i && counts(j)) ? endedUs : []))) - one.sentUs,
     );
     const { fromUs, toUs } = longestInterruption(writes, streak)!;
     expect(toUs - fromUs).toBe(Math.max(...waits));

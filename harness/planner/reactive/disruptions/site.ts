@@ -125,8 +125,9 @@ export class Site {
     const afterUs = longest.toUs - longest.fromUs;
     const isUsual = afterUs <= Math.max(minInterruptionUs, 2 * this.slowestWriteUs);
     if (isUsual && (load.streak === 1 || writes.every(({ isOk }) => isOk))) return { kind: "uninterrupted" };
-    if (longest.fromUs < outageEndUs && longest.toUs > outageEndUs)
-      return { kind: "returned", afterUs, outageUs: outageEndUs - fromUs };
+    // A server that returns may cause an interruption of its own, such as an election, which hardly overlaps its outage.
+    const hasWaited = outageEndUs - longest.fromUs >= Math.min(this.list.timeoutUs, (outageEndUs - fromUs) / 2);
+    if (hasWaited && longest.toUs > outageEndUs) return { kind: "returned", afterUs, outageUs: outageEndUs - fromUs };
     return { kind: "resumed", afterUs };
   }
 
