@@ -74,18 +74,13 @@ export function judgeRun(
     seed,
     digest: recording.digest,
     verdict: finding.verdict,
-    ...(finding.verdict === "invalid" && {
-      violation: withPlaceOfHang(withFailedTakeover(finding.violation, prepared, plan, recording), recording),
-    }),
+    ...(finding.verdict === "invalid" && failureOf(finding.violation, prepared, plan, recording)),
     ...(finding.verdict === "unknown" && { unknown: finding.sentence, unknownCode: finding.code }),
     ...(finding.verdict !== "valid" && recording.brokenSetUp && { setUpEvidence: recording.brokenSetUp.slice(1) }),
-    ...(finding.verdict === "invalid" && recording.playedPlan && { playedPlan: recording.playedPlan }),
     ...(exceeded === undefined ? {} : { exceeded }),
-    ...(finding.verdict === "invalid" && recording.destroyed?.length ? { destroyed: recording.destroyed } : {}),
     ...(hasExtras(prepared, plan) ? { hasExtras: true } : {}),
     ...(hasFaultsAfterRareEvents(prepared.scenario, plan) && { hasAddedFaults: true as const }),
     ...(precedesMigration(prepared, recording) && { precedesMigration: true as const }),
-    ...(finding.verdict === "invalid" && recording.cutsFirstStart && { cutsFirstStart: true as const }),
     ...(recording.skipsWorkload && { skipsWorkload: true }),
     ...(recording.mixtures && { mixtures: recording.mixtures }),
     events: recording.events,
@@ -112,6 +107,17 @@ export function judgeRun(
     ...(coverage && { coverage }),
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
     figures: staleness.length === 0 ? figures : { ...figures, staleness },
+  };
+}
+
+/** The fields that only a run with a violation has. */
+function failureOf(violation: Violation, prepared: Prepared, plan: Plan, recording: PlayedRecording): Partial<Run> {
+  const { playedPlan, destroyed = [], cutsFirstStart } = recording;
+  return {
+    violation: withPlaceOfHang(withFailedTakeover(violation, prepared, plan, recording), recording),
+    ...(playedPlan && { playedPlan }),
+    ...(destroyed.length > 0 && { destroyed }),
+    ...(cutsFirstStart && { cutsFirstStart }),
   };
 }
 

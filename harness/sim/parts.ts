@@ -30,7 +30,7 @@ import { Intervals } from "./node/intervals.ts";
 import { Lifecycle } from "./node/lifecycle.ts";
 import { createNodes, Membership } from "./node/membership.ts";
 import { Timers } from "./node/timers.ts";
-import type { ClusterOptions } from "./options.ts";
+import type { ClusterOptions, MonitorOptions } from "./options.ts";
 import { FaultEffects } from "./trace/fault-effects.ts";
 import { Watches } from "./trace/moments.ts";
 import { Monitors } from "./trace/monitors.ts";
@@ -74,11 +74,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
   const recorder = new Recorder(loop, options.trace === true, options.hiddenClient?.id);
   const faultEffects = new FaultEffects(loop);
   const states = recorder.tracing && options.states !== false ? new StateHistory(recorder) : undefined;
-  const nodes = createNodes(
-    servers,
-    options.clients,
-    [options.monitoring, options.hiddenClient].flatMap((one) => one?.id ?? []),
-  );
+  const nodes = createNodes(servers, options.clients, [...monitorsOf(options).keys()]);
   recorder.exporter = options.monitoring?.exporter;
   const watches = new Watches();
   const monitors = createMonitors(options, recorder);
@@ -219,8 +215,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     create(context, node) {
       const { createClient, policy } = options;
       if (!node.isClient) return options.create(context, node.id);
-      if (node.id === options.hiddenClient?.id) return options.hiddenClient.create(context);
-      if (node.isMonitor) return options.monitoring!.create(context);
+      if (node.isMonitor) return monitorsOf(options).get(node.id)!.create(context);
       return createClient === undefined
         ? (new DefaultClient(context, policy, membership.hostsFor(policy)) as Node)
         : createClient(context);
@@ -250,6 +245,11 @@ export function createParts(options: ClusterOptions): ClusterParts {
     lifecycle,
     operator,
   };
+}
+
+/** The nodes that are neither servers nor clients, by their names. */
+function monitorsOf({ monitoring, hiddenClient }: ClusterOptions): Map<string, MonitorOptions> {
+  return new Map([monitoring, hiddenClient].flatMap((one) => (one === undefined ? [] : [[one.id, one]])));
 }
 
 function createMonitors({ servers, invariants, selectors, operator }: ClusterOptions, recorder: Recorder): Monitors {

@@ -171,9 +171,8 @@ export async function prepareApp(
     name,
     description: definition.description ?? "",
     timeoutMs: definition.timeoutMs ?? defaultClientMs,
-    operates: typeof definition.operate === "function" || definition.client !== undefined,
+    ...functionsOf(definition),
     ...(definition.client && { nativeClient: await prepareNative("the client", { ...definition.client, cover: false }) }),
-    ...(definition.status && { hasStatus: true }),
     client: client.name,
     compose: containers.compose,
     roles,
@@ -189,6 +188,10 @@ export async function prepareApp(
     programs: [...programs.values()],
   };
   return moduleOf(await withClient(prepared, connectOf(name, path, definition), { app: definition, path, root, settings }));
+}
+
+function functionsOf({ operate, client, status }: App): Pick<HostedApp, "operates" | "hasStatus"> {
+  return { operates: typeof operate === "function" || client !== undefined, ...(status && { hasStatus: true }) };
 }
 
 /** `isSupported`: whether this platform can simulate the app's programs. @throws BundleError */
