@@ -167,13 +167,16 @@ describe("a driver that does not end", () => {
   });
 });
 
-describe("a final command that hangs after a driver was killed", () => {
+describe("a final command that hangs after a driver was killed", { tags: "gate" }, () => {
   const commands = { timeout: "5s", operations: 1 };
 
   it("leaves no verdict, since the driver may have held a lock", async () => {
     const lock = "until mkdir /data/lock; do sleep 1; done";
-    writeCommands({ parallel_driver_a: `${lock}; while :; do sleep 1; done`, eventually_b: lock });
-    await expectResult(check({ tester }, { commands }), 3, "seedquake had killed a driver");
+    writeCommands({
+      parallel_driver_a: `if mkdir /data/first; then exit; fi; ${lock}; while :; do sleep 1; done`,
+      eventually_b: lock,
+    });
+    await expectResult(check({ tester }, { commands: { ...commands, operations: 2 } }), 3, "seedquake had killed a driver");
   });
 
   it("is a violation if that driver had already stopped getting responses", async () => {
