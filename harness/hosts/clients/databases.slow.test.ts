@@ -13,16 +13,19 @@ function runOnce(app: string, ...lines: string[]): ReturnType<typeof run> {
   return run(write(`${++written}.yaml`, `app: ${fixtures}/${app}.app.ts`, "runs: 1", ...lines), "--shrink", "none");
 }
 
-async function expectPass(result: ReturnType<typeof run>): Promise<void> {
+/** `reported`: what the servers must have said about themselves. */
+async function expectPass(result: ReturnType<typeof run>, reported: RegExp): Promise<void> {
   const { status, said } = await result;
   expect(status, said).toBe(0);
+  expect(said).toMatch(reported);
 }
 
-async function expectLoss(result: ReturnType<typeof run>): Promise<void> {
+async function expectLoss(result: ReturnType<typeof run>, reported: RegExp): Promise<void> {
   const { status, said } = await result;
   expect(status, said).toBe(1);
   expect(said).toMatch(/records-kept is violated.*was acknowledged, but .* lacks it/);
   expect(said).toContain("check: [replicas-agree]");
+  expect(said).toMatch(reported);
 }
 
 describe.skipIf(lacks("postgres"))("postgres://", () => {
@@ -31,8 +34,13 @@ describe.skipIf(lacks("postgres"))("postgres://", () => {
     "faults: [{ partition: db2, clients: keep, at: 500ms, for: 4s }, { gone: db1, how: down, at: 4s }]",
   ];
 
-  it("follows a failover to a synchronous standby", () => expectPass(runOnce("postgres", 'env: { STANDBYS: "*" }', ...failover)));
-  it("finds the writes that an asynchronous standby lacks", () => expectLoss(runOnce("postgres", ...failover)));
+  it("follows a failover to a synchronous standby", () =>
+    expectPass(
+      runOnce("postgres", 'env: { STANDBYS: "*" }', ...failover),
+      /PostgreSQL [\d.]+; primary: db1; replica: db2.*a copy on 1 synchronous standby/,
+    ));
+  it("finds the writes that an asynchronous standby lacks", () =>
+    expectLoss(runOnce("postgres", ...failover), /db2 reports that it has become the primary.*Set synchronous_standby_names/));
 });
 
 describe.skipIf(lacks("mariadbd"))("mysql://", () => {
@@ -41,8 +49,13 @@ describe.skipIf(lacks("mariadbd"))("mysql://", () => {
     "faults: [{ power-cut: db1, at: 1500ms, back-after: 100ms }]",
   ];
 
-  it("neither reads nor writes a replica that accepts writes", () => expectPass(runOnce("mariadb", ...powerCut)));
-  it("finds the commits that were not synced", () => expectLoss(runOnce("mariadb", 'env: { FLUSH: "0" }', ...powerCut)));
+  it("neither reads nor writes a replica that accepts writes", () =>
+    expectPass(runOnce("mariadb", ...powerCut), /MariaDB [\d.]+; primary: db1; replica: db2/));
+  it("finds the commits that were not synced", () =>
+    expectLoss(
+      runOnce("mariadb", 'env: { FLUSH: "0" }', ...powerCut),
+      /Set innodb_flush_log_at_trx_commit and sync_binlog to 1/,
+    ));
 });
 
 describe.skipIf(lacks("mongod"))("mongodb://", () => {
@@ -56,16 +69,24 @@ describe.skipIf(lacks("mongod"))("mongodb://", () => {
     "faults: [{ partition: db1, clients: keep, at: 500ms, for: 4s }]",
   ];
 
-  it("finds a replica set linearizable during a partition", () => expectPass(runOnce("mongodb", ...partition)));
-  it("waits for the journal", () => expectPass(runOnce("mongodb-alone", ...powerCut)));
-  it("finds the writes that were not in the journal", () => expectLoss(runOnce("mongodb-unjournaled", ...powerCut)));
+  it("finds a replica set linearizable during a partition", () =>
+    expectPass(runOnce("mongodb", ...partition), /MongoDB [\d.]+; primary: db\d; replicas: db\d, db\d/));
+  it("waits for the journal", () => expectPass(runOnce("mongodb-alone", ...powerCut), /primary: db.*a copy in the journal/));
+  it("finds the writes that were not in the journal", () =>
+    expectLoss(runOnce("mongodb-unjournaled", ...powerCut), /Remove journal=false/));
 });
 
 describe.skipIf(lacks("minio"))("s3://", () => {
   const powerCut = "faults: [{ power-cut: store, at: 1500ms, back-after: 100ms }]";
 
   it("finds MinIO linearizable on ext4", () =>
-    expectPass(runOnce("minio", "workload: { register: { operations: 20, within: 2s } }", "disk: ext4", powerCut)));
+    expectPass(
+      runOnce("minio", "workload: { register: { operations: 20, within: 2s } }", "disk: ext4", powerCut),
+      /MinIO; peer: store/,
+    ));
   it("finds the objects that are lost with a directory that was not synced", () =>
-    expectLoss(runOnce("minio", "workload: { records: { operations: 20, within: 2s } }", "disk: strict", powerCut)));
+    expectLoss(
+      runOnce("minio", "workload: { records: { operations: 20, within: 2s } }", "disk: strict", powerCut),
+      /MinIO; peer: store/,
+    ));
 });

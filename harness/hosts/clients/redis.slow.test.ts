@@ -41,7 +41,7 @@ describe("one server behind a proxy", () => {
   it("loses writes that it has not synced, in a counterexample that replays without holding the password", async () => {
     setUp(services("everysec"), { connect, workload, faults, disk: "strict", runs: 4 });
     const found = await seedquake();
-    expect(found.said).toMatch(/asks for the primary's acknowledgement alone.*Redis documents.*converges is violated.*lost/);
+    expect(found.said).toMatch(/had only the primary's acknowledgement.*converges is violated.*lost.*Set appendfsync always/);
     const counterexample = /reports\/\S+counterexample.yaml/.exec(found.said)![0];
     expect(read(counterexample)).toContain("redis://:{{secret:./s.yaml}}@proxy:7000");
     const replayed = await seedquake(`replay ${counterexample}`);
@@ -54,7 +54,7 @@ describe("one server behind a proxy", () => {
     setUp(services("always"), { connect, workload, faults, disk: "strict", runs: 4 });
     const { status, said } = await seedquake();
     expect(status, said).toBe(0);
-    expect(said).not.toContain("Redis documents");
+    expect(said).toMatch(/primary: store; proxy: proxy.*had a sync to the primary's disk \(appendfsync always\)/);
   });
 
   it("gets the faults of `tolerated`, although the string names only the proxy", async () => {
@@ -87,13 +87,20 @@ describe("a primary with a replica", () => {
 describe("a replica that the string does not name", () => {
   const { write, seedquake } = redisProject();
 
-  function runWith(primaryPort: string): ReturnType<typeof seedquake> {
+  function runWith(primaryPort: string, faults = "[]"): ReturnType<typeof seedquake> {
     const args = ["--protected-mode", "no", "--repl-diskless-sync-delay", "0"];
     const role = (...more: string[]) => ({ executable: "redis-server", ports: { client: 6379 }, args: [...args, ...more] });
     const roles = { a: role(), b: role("--replicaof", "a", primaryPort) };
     const app = JSON.stringify({ roles, connect: "redis://a" });
     write("a.app.ts", 'import { defineApp } from "seedquake/app";', `export default defineApp(${app});`);
-    write("s.yaml", "app: ./a.app.ts", "workload: { counter: { operations: 6, within: 500ms } }", "settle: 1s", "runs: 1");
+    write(
+      "s.yaml",
+      "app: ./a.app.ts",
+      "workload: { counter: { operations: 6, within: 500ms } }",
+      "settle: 1s",
+      "runs: 1",
+      `faults: ${faults}`,
+    );
     return seedquake();
   }
 
@@ -102,7 +109,12 @@ describe("a replica that the string does not name", () => {
       status: 3,
       said: expect.stringContaining("b is not connected to its primary"),
     });
-    expect(await runWith("6379")).toMatchObject({ status: 0 });
+  });
+
+  it("is asked for its role, confirms the writes, and rejoins after a restart", { tags: "gate" }, async () => {
+    const { status, said } = await runWith("6379", "[{ kill: b, at: 400ms, back-after: 100ms }]");
+    expect(status, said).toBe(0);
+    expect(said).toMatch(/(?:Redis|Valkey) [\d.]+; primary: a; replica: b.*had a copy on 1 replica \(WAIT\)/);
   });
 });
 
@@ -129,6 +141,7 @@ describe("a cluster", () => {
     setUp(services, { ...scenario, connect: "redis+cluster://node" });
     const { status, said } = await seedquake();
     expect(status, said).toBe(0);
+    expect(said).toContain("primaries: node1, node2, node3; replicas: node4, node5, node6");
   });
 });
 
@@ -141,6 +154,7 @@ describe("the example with Sentinel", () => {
     const { status, said } = await seedquake("run failover.yaml --workers 1 --shrink none");
     expect(status, said).toBe(0);
     expect(said).toMatch(/2 as expected/);
+    expect(said).toContain("primary: redis1; replicas: redis2, redis3; without the data: sentinel1, sentinel2, sentinel3");
   });
 });
 

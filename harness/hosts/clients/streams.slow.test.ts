@@ -28,7 +28,8 @@ async function run({ skip }: TestContext, connect: string, ...lines: string[]) {
 }
 
 const passed = { status: 0, said: expect.stringContaining("1 as expected") };
-const violated = (check: string, note: string) => ({ status: 1, said: expect.stringMatching(`${note}.*${check} is violated`) });
+const passedWith = (servers: RegExp) => ({ status: 0, said: expect.stringMatching(servers) });
+const violated = (check: string, advice = "") => ({ status: 1, said: expect.stringMatching(`${check} is violated.*${advice}`) });
 /** A power cut may keep what was not synced, so the tests that expect a loss run until the first. */
 const untilLoss = "runs: 8";
 const powerCut = "faults: [{ power-cut: all, at: 900ms, for: 100ms }]";
@@ -43,11 +44,13 @@ describe("etcd", () => {
   ];
 
   it("is linearizable while a member is cut off", async (context) => {
-    expect(await run(context, connect, ...partition)).toEqual(passed);
+    expect(await run(context, connect, ...partition)).toEqual(
+      passedWith(/etcd [\d.]+; primary: etcd\d; replicas: etcd\d, etcd\d.*2 of the 3 voting members/),
+    );
   });
 
   it("has stale reads with reads=serializable", async (context) => {
-    expect(await run(context, `${connect}?reads=serializable`, ...partition)).toEqual(violated("linearizable", "may be stale"));
+    expect(await run(context, `${connect}?reads=serializable`, ...partition)).toEqual(violated("linearizable"));
   });
 
   it.for(["records", "list-append", "watch"])("passes %s across a power cut", async (name, context) => {
@@ -61,7 +64,9 @@ describe("NATS", () => {
   const records = "workload: { records: { operations: 20, within: 1s } }";
 
   it("keeps its messages in a power cut if it syncs each", async (context) => {
-    expect(await run(context, connect, "env: { SYNC_INTERVAL: always }", records, powerCut, "runs: 2")).toEqual(passed);
+    expect(await run(context, connect, "env: { SYNC_INTERVAL: always }", records, powerCut, "runs: 2")).toEqual(
+      passedWith(/NATS [\d.]+; primary: nats\d; replicas: nats\d, nats\d/),
+    );
   });
 
   it("loses messages in a power cut by default", async (context) => {
@@ -80,7 +85,9 @@ describe("Kafka", () => {
 
   it("keeps its records in a power cut with the client's settings", async (context) => {
     const workload = "workload: { kafka: { operations: 20, within: 1s } }";
-    expect(await run(context, "kafka://app:a-made-up-password@kafka:9094", workload, powerCut)).toEqual(passed);
+    expect(await run(context, "kafka://app:a-made-up-password@kafka:9094", workload, powerCut)).toEqual(
+      passedWith(/primary: kafka.*a sync to disk \(flush.messages=1\)/),
+    );
   });
 
   it("loses records in a power cut with the server's settings", async (context) => {

@@ -20,12 +20,12 @@ const counter = "workload: { counter: { operations: 10, within: 1s } }";
 
 it("has a default workload, which goes to the role that the string names", async () => {
   const found = await runApp('connect: "redis://cache"', "faults: [{ kill: cache, at: 3s, back-after: 10ms }]");
-  expect(found.said).toMatch(/the Redis client asks for.*converges is violated/);
+  expect(found.said).toMatch(/converges is violated.*read cache/);
 });
 
-it("names the documented loss only for a wrong response", async () => {
+it("names the weaker check only for lost writes", async () => {
   const lost = await runApp('connect: "redis://cache"', "faults: [{ kill: cache, at: 3s, back-after: 10ms }]");
-  expect(lost.said).toContain("Redis documents");
+  expect(lost.said).toContain("check: [replicas-agree]");
   const down = await runApp(
     'connect: "redis://cache"',
     "supports: [failover]",
@@ -33,7 +33,7 @@ it("names the documented loss only for a wrong response", async () => {
     "settle: 1s",
   );
   expect(down.said).toContain("liveness is violated");
-  expect(down.said).not.toContain("Redis documents");
+  expect(down.said).not.toContain("check: [replicas-agree]");
 });
 
 it("gives an app's own operate the driver's connection, and then states no guarantee", async () => {
