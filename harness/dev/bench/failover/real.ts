@@ -87,8 +87,11 @@ export async function pauseRealPrimary(cluster: BenchCluster): Promise<number> {
   try {
     const primary = await awaitPrimary(cluster, layout);
     clients.push(...three.map((i) => ({ n: (primary + i) % three.length })));
-    const open = (n: number): Connection => cluster.open(layout, n);
-    await writeUntilStreak(open, clients);
+    await writeUntilStreak((n) => cluster.open(layout, n), clients);
+    // Clients avoid the paused server, if it is one of theirs.
+    const avoided = Object.keys(cluster.kinds)[0] === cluster.store ? primary : undefined;
+    if (avoided !== undefined) clients[0] = { n: avoided };
+    const open = (n: number): Connection => cluster.open(layout, n === avoided ? (n + 1) % three.length : n);
     servers.find(({ kind, n }) => kind === cluster.store && n === primary)!.child.kill("SIGSTOP");
     const { fromUs, toUs } = longestInterruption(await writeUntilStreak(open, clients), streak)!;
     return toUs - fromUs;

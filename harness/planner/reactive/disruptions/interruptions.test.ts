@@ -15,6 +15,11 @@ it("does not end with the successes of other shards", () => {
   expect(longestInterruption(writesOf("x..x.x..x...."), 1)).toEqual({ fromUs: 0, toUs: 11 });
 });
 
+it("goes on counting successes past a write to a server that is out", () => {
+  const writes = writesOf("xx..x...").map((write, i) => ({ ...write, isMisdirected: i === 4 }));
+  expect(longestInterruption(writes, 3)).toEqual({ fromUs: 0, toUs: 21 });
+});
+
 it("has no end if the last write fails", () => {
   expect(longestInterruption(writesOf("...xx"), 3)).toEqual({ fromUs: 30, toUs: Number.POSITIVE_INFINITY });
 });

@@ -5,6 +5,8 @@ export interface Write {
   readonly sentUs: number;
   readonly endedUs: number;
   readonly isOk: boolean;
+  /** It went to a server that was out, although clients have others. Its failure says nothing about those. */
+  readonly isMisdirected?: boolean;
 }
 
 export interface Interruption {
@@ -22,9 +24,10 @@ export function longestInterruption(writes: readonly Write[], streak: number): I
   let resumedUs = Number.POSITIVE_INFINITY;
   // The end of the list does not break a streak.
   let successes = streak;
-  for (const { sentUs, endedUs, isOk } of writes.toReversed()) {
-    successes = isOk ? successes + 1 : 0;
-    if (successes >= streak) resumedUs = Math.min(resumedUs, endedUs);
+  for (const { sentUs, endedUs, isOk, isMisdirected } of writes.toReversed()) {
+    if (isOk) successes++;
+    else if (isMisdirected !== true) successes = 0;
+    if (isOk && successes >= streak) resumedUs = Math.min(resumedUs, endedUs);
     const toUs = isOk ? Math.min(resumedUs, endedUs) : resumedUs;
     if (longest === undefined || toUs - sentUs >= longest.toUs - longest.fromUs) longest = { fromUs: sentUs, toUs };
   }

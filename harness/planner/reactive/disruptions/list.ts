@@ -1,6 +1,7 @@
 /** The standard disruptions: what each needs, and how it is played. */
 
 import type { DisruptionName } from "../../../check/disruptions.ts";
+import type { Params } from "../../../faults/fault.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { linksBetween } from "../outages.ts";
 import type { Site } from "./site.ts";
@@ -91,11 +92,11 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
   },
 };
 
-const stopParams = (word: string, nodes: readonly NodeId[]): Parameters<Site["begin"]>[1] =>
+const stopParams = (word: string, nodes: readonly NodeId[]): Params =>
   word === "terminate" ? { nodes, graceUs } : { nodes, disk: "keep" };
 
 /** Clients and proxies still reach it, so that it can acknowledge writes which the others never get. */
-function linksOf({ members, plan }: Site, node: NodeId): Parameters<Site["begin"]>[1] & { readonly links: readonly string[] } {
+function linksOf({ members, plan }: Site, node: NodeId): Params {
   const others = members.filter((other) => other !== node);
   const peers = others.filter((other) => !plan.proxies.includes(other));
   return { links: linksBetween([node], peers.length > 0 ? peers : others) };
@@ -106,23 +107,23 @@ function cutOffLeader(site: Site): Strike | string {
   if (leader === undefined) return noLeader;
   const links = linksOf(site, leader);
   if (!site.permits("partition", links)) return "an exclusion keeps a server from being cut off";
-  return takeOut(site, leader, () => site.begin("partition", links));
+  return takeOut(site, leader, "partition", links);
 }
 
 function pauseLeader(site: Site): Strike | string {
   const { leader } = site;
   if (leader === undefined) return noLeader;
-  return site.allows("pause", leader)
-    ? takeOut(site, leader, () => site.begin("pause", { nodes: [leader] }))
-    : isExcluded(leader);
+  if (!site.allows("pause", leader)) return isExcluded(leader);
+  return takeOut(site, leader, "pause", { nodes: [leader] });
 }
 
 /** Keeps the leader out until another server has taken over, or for as long as that may take. */
-function takeOut(site: Site, leader: NodeId, begin: () => () => void): Strike {
+function takeOut(site: Site, leader: NodeId, word: string, params: Params): Strike {
   const { load, stage, requests, list } = site;
   const [fromUs, untilUs] = [stage.nowUs, site.endOfOutage(list.takeoverUs)];
   const hasTakenOver = takeoverOf(site, leader);
-  const end = begin();
+  const stopAvoiding = load.avoid(leader, word !== "partition");
+  const end = site.begin(word, params);
   requests.traffic.ignored = [leader];
   if (load.writeUntil(hasTakenOver, untilUs)) {
     const overlapEndUs = stage.nowUs + overlapUs;
@@ -130,6 +131,7 @@ function takeOut(site: Site, leader: NodeId, begin: () => () => void): Strike {
   }
   requests.traffic.ignored = [];
   end();
+  stopAvoiding();
   return { servers: [leader], outageEndUs: stage.nowUs };
 }
 
@@ -152,10 +154,12 @@ function killLeader(site: Site): Strike | string {
 /** Returns when the server has been started again. */
 function restart(site: Site, word: string, node: NodeId): void {
   const { load, stage } = site;
+  const stopAvoiding = load.avoid(node);
   const end = site.begin(word, stopParams(word, [node]));
   load.writeUntil(() => stage.isDown(node), stage.nowUs + 2 * graceUs);
   load.writeUntil(() => false, site.endOfOutage(downUs.one));
   end();
+  stopAvoiding();
 }
 
 /** A replica by its own word, or else another server of the leader's kind. */
@@ -171,11 +175,13 @@ function restartReplica(site: Site): Strike | string {
   const links = linksOf(site, replica);
   if (!site.allows("kill", replica) || !site.permits("partition", links)) return isExcluded(replica);
   const untilUs = site.endOfOutage(Number.POSITIVE_INFINITY);
+  const stopAvoiding = site.load.avoid(replica);
   const end = site.begin("partition", links);
   restart(site, "kill", replica);
   site.load.writeUntil(() => site.stage.isReady(replica), Math.min(untilUs, site.stage.nowUs + aloneUs + site.plan.startUs));
   site.load.writeUntil(() => false, Math.min(untilUs, site.stage.nowUs + aloneUs));
   end();
+  stopAvoiding();
   return { servers: [replica], outageEndUs: site.stage.nowUs };
 }
 
@@ -225,6 +231,7 @@ function loseLeader(site: Site): Strike | string {
   if (list.leaders !== "asked" && !mayGo) return `nothing shows that another server has a copy of the data of ${leader}`;
   const params = { nodes: [leader], how: "down" };
   if (!site.permits("gone", params)) return isExcluded(leader);
+  site.load.avoid(leader);
   site.begin("gone", params);
   site.requests.traffic.ignored = [leader];
   stage.findings.hasLostLeader = true;

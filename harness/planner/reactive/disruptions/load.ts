@@ -33,6 +33,8 @@ export class Load {
   private readonly servers = new Map<NodeId, NodeId>();
   private lastSuccess: { readonly server: NodeId; readonly atUs: number } | undefined;
   private writesSinceRead = 0;
+  private readonly avoided = new Set<NodeId>();
+  private readonly misdirected = new Set<string>();
 
   constructor(stage: Stage, requests: Requests, options: LoadOptions) {
     this.stage = stage;
@@ -44,6 +46,18 @@ export class Load {
 
   get isExhausted(): boolean {
     return !this.requests.has("write");
+  }
+
+  /**
+   * Clients use other servers than this one, as if health checks had told them, so that the figures are those of the cluster. With `isNoticed`
+   * false, a client that is using it leaves only after a failure. Returns the function that ends this.
+   */
+  avoid(server: NodeId, isNoticed = true): () => void {
+    const { avoided, servers, options } = this;
+    if (avoided.has(server) || !options.entries.some((entry) => entry !== server && !avoided.has(entry))) return () => {};
+    avoided.add(server);
+    for (const [client, own] of servers) if (own === server && isNoticed) servers.set(client, this.after(own));
+    return () => void avoided.delete(server);
   }
 
   /** The writes that were sent from this time on, in µs, and have ended. */
@@ -102,7 +116,9 @@ export class Load {
 
   private sendWrite(): void {
     const request = this.requests.sendFromIdle(this.serverOf, "write");
-    if (request !== undefined) this.sent.set(request.id, undefined);
+    if (request === undefined) return;
+    this.sent.set(request.id, undefined);
+    if (this.avoided.has(request.server)) this.misdirected.add(request.id);
   }
 
   private read(): void {
@@ -110,15 +126,23 @@ export class Load {
     if (this.requests.has("read")) this.requests.sendFromIdle(this.serverOf, "read");
   }
 
+  /** The next server that is not avoided. */
+  private after(server: NodeId): NodeId {
+    const { entries } = this.options;
+    const next = entries[(entries.indexOf(server) + 1) % entries.length]!;
+    return this.avoided.has(next) ? this.after(next) : next;
+  }
+
   private onResult(client: NodeId, { id, server, sentUs }: Request, isOk: boolean): void {
     if (!this.sent.has(id)) return;
-    const { entries } = this.options;
     const { lastSuccess, stage } = this;
-    this.sent.set(id, { sentUs, endedUs: stage.nowUs, isOk });
+    this.sent.set(id, { sentUs, endedUs: stage.nowUs, isOk, isMisdirected: this.misdirected.has(id) });
     this.writesSinceRead = isOk ? this.writesSinceRead + 1 : 0;
-    if (isOk) this.lastSuccess = { server, atUs: stage.nowUs };
-    else if (lastSuccess !== undefined && lastSuccess.server !== server && stage.nowUs - lastSuccess.atUs < recentUs)
-      this.servers.set(client, lastSuccess.server);
-    else this.servers.set(client, entries[(entries.indexOf(server) + 1) % entries.length]!);
+    if (isOk) {
+      this.lastSuccess = { server, atUs: stage.nowUs };
+      return;
+    }
+    const working = lastSuccess !== undefined && stage.nowUs - lastSuccess.atUs < recentUs ? lastSuccess.server : server;
+    this.servers.set(client, working === server || this.avoided.has(working) ? this.after(server) : working);
   }
 }
