@@ -13,7 +13,7 @@ const exempt = ["reference/scenarios.md", "reference/errors.md", "reference/syst
 
 /** Pages that are too long already. They should be split, and may not grow past these lengths. */
 const longPages = {
-  "reference/machine.md": 3_935,
+  "reference/machine.md": 2_800,
   "reference/app-file.md": 2_950,
   "reference/report-files.md": 2_950,
   "guides/containers.md": 2_750,

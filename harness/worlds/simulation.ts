@@ -5,7 +5,6 @@
 
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Script } from "../check/checkers/reruns.ts";
-import { legacyOf } from "../compat/formats.ts";
 import { Cluster, setGuards } from "../sim/index.ts";
 import type { GroupHealth } from "../sim/model/health.ts";
 import type { ClusterOptions } from "../sim/options.ts";
@@ -194,7 +193,6 @@ export class Simulation {
 
   /** Whether the history already has a violation, so that the verdict does not depend on a recovery. */
   hasViolation(): boolean {
-    if (legacyOf(this.setup.format ?? 1).undescribedHealth) return false;
     this.isViolated ||= this.options.hasViolation?.(this.record()) === true;
     return this.isViolated;
   }

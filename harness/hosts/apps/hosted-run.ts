@@ -49,8 +49,8 @@ import { releaseOf } from "./upgrades/release.ts";
 const maxEffects = 500_000;
 
 export class HostedRun {
-  /** What may have caused a stall of this run, other than the servers. See `confirmStall`. */
-  readonly doubts = { description: false, tcpTimeout: false };
+  /** Whether it has stalled after a connection timed out sooner than on Linux. See `confirmStall`. */
+  followsShortTimeout = false;
   private readonly setup: Setup;
   private readonly plan: Plan;
   private readonly seed: number;
@@ -331,8 +331,7 @@ export class HostedRun {
     const { app, activity, probe, hosting, boots, readyAtUs, reusableBootUs } = this;
     const blamed = this.recovery?.blamed;
     const hasStalled = blamed !== undefined || (recording.stop === undefined && (recording.settled?.unanswered.length ?? 0) > 0);
-    this.doubts.description = blamed?.isDoubtful === true;
-    this.doubts.tcpTimeout = hasStalled && activity?.hasShortenedTimeout === true && !this.legacy.undescribedHealth;
+    this.followsShortTimeout = hasStalled && activity?.hasShortenedTimeout === true && !this.legacy.undescribedHealth;
     if (hosting?.hasContainers === true) warnOfFailures(recording);
     for (const { input, outcome } of recording.maintenance ?? []) activity?.onMaintenance(input.f, outcome === "ok");
     const mayEnd = this.checksEnd || this.setup.workload.runsToEnd === true;

@@ -57,7 +57,7 @@ export function worldOfApp(hosting?: Hosting): World {
       hosted = new HostedRun(setup, plan, seed, options, hosting);
       return withRemarks(() => hosted!.run());
     });
-    return { recording: withWatch(recording, recovery), recovery, followsShortTimeout: hosted!.doubts.tcpTimeout };
+    return { recording: withWatch(recording, recovery), recovery, followsShortTimeout: hosted!.followsShortTimeout };
   };
   const run: World["run"] = (setup, plan, seed, options) => {
     const recording = confirmStall(runOnce, { ...setup, faults: withDatagramFaults(setup.faults) }, plan, seed, options);
