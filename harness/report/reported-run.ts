@@ -2,6 +2,7 @@
 
 import type { Campaign, Failure } from "../campaign/campaign.ts";
 import { idOf } from "../campaign/failure-groups.ts";
+import type { Disruption } from "../check/disruptions.ts";
 import { faultCount } from "../run/failure/shrink/shrink.ts";
 import type { TracedRun } from "../run/run.ts";
 import { scenarioOfSeed } from "../run/seeds.ts";
@@ -25,6 +26,8 @@ export interface ReportedRun {
   readonly failure?: Failure;
   /** The parts that the violation needs, and its point of no return. Only for an explicit plan. */
   readonly why?: Why;
+  /** The standard disruptions of all runs of that failure's campaign. */
+  readonly disruptions?: readonly Disruption[] | undefined;
   /** Navigation links from its page to others. Absent for a standalone run. */
   readonly links?: { readonly index: string; readonly previous?: string; readonly next?: string };
 }
@@ -41,14 +44,15 @@ export function reportedRun(scenario: Scenario, run: TracedRun): ReportedRun {
 export function reportedFailures(campaigns: readonly Campaign[]): ReadonlyMap<Failure, ReportedRun> {
   const reported = new Map<Failure, ReportedRun>();
   const taken = new Set<string>();
-  for (const { scenario: origin, failures } of campaigns) {
+  for (const { scenario: origin, failures, metrics } of campaigns) {
     for (const failure of failures) {
       const name = failure.fromTest?.folder ?? folderName(origin, idOf(failure));
       let folder = name;
       // Some file systems are case-insensitive.
       for (let i = 2; taken.has(folder.toLowerCase()); i++) folder = `${name}.${i}`;
       taken.add(folder.toLowerCase());
-      reported.set(failure, { origin, scenario: failure.scenario, run: failure.run, folder, failure, why: failure });
+      const { scenario, run } = failure;
+      reported.set(failure, { origin, scenario, run, folder, failure, why: failure, disruptions: metrics.search?.disruptions });
     }
   }
   const pages = [...reported].map(([failure, { folder }]) => ({

@@ -84,8 +84,10 @@ export function withFailedTakeover(violation: Violation, prepared: Prepared, pla
   if (violation.family !== "liveness" || roles === undefined) return violation;
   const lost = lostLeaderOf(lossesOf(prepared, plan, recording), recording);
   if (lost === undefined || lost.isPeer || failoversIn(roles).some(({ atUs }) => atUs >= lost.atUs)) return violation;
-  return {
-    ...violation,
-    sentence: `no server took over from the primary ${lost.node}, which stayed down: ${violation.sentence}`,
-  };
+  return { ...violation, lostPrimary: lost.node, sentence: `${describeFailedTakeover(lost.node)}: ${violation.sentence}` };
+}
+
+/** A clause for a violation's `lostPrimary`. */
+export function describeFailedTakeover(primary: NodeId): string {
+  return `no server took over from the primary ${primary}, which stayed down`;
 }

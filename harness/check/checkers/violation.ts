@@ -23,5 +23,7 @@ export interface Violation {
   readonly cycle?: string;
   /** For a server that hangs: the function in which it waits. */
   readonly waitsIn?: string;
+  /** For a stall: the primary that stayed down, if no other server took over. */
+  readonly lostPrimary?: string;
   readonly atUs: number;
 }

@@ -22,6 +22,8 @@ interface Details {
   readonly sentence: string;
   /** See `causeOf`. */
   readonly cause: string;
+  /** Set if the server is known to respond, so that it does not hang. */
+  readonly responds?: boolean;
 }
 
 const details = new WeakMap<RecoveryFailure, Details>();
@@ -102,8 +104,8 @@ export const starts: Invariant = {
       },
       facts: {
         [cannotRecover](failure: RecoveryFailure, { node }) {
-          const { sentence, cause } = details.get(failure)!;
-          fail(`${node} ${sentence}`, "cannot-start", { node, error: failure.error, cause });
+          const { sentence, cause, responds } = details.get(failure)!;
+          fail(`${node} ${sentence}`, "cannot-start", { node, error: failure.error, cause, ...(responds && { responds }) });
         },
         [cannotStart](failure: Failure, { node }) {
           if (excused.has(node)) return;

@@ -14,9 +14,13 @@ const max = { nodes: 2, frames: 3, names: 4, lines: 15 } as const;
 function shownNodes({ goroutines = [], violation }: TracedRun, suspect: string | undefined): NodeGoroutines[] {
   // A deadlock explains why other nodes wait.
   const hasDeadlock = goroutines.some(({ cycle }) => cycle.length > 0);
+  // Idle threads say nothing about a server that is only in the wrong role.
+  const hasWrongRoles =
+    violation?.data?.["responds"] === true || (violation?.lostPrimary !== undefined && violation.waitsIn === undefined);
   const isSilent = (node: string): boolean =>
-    !hasDeadlock && (suspect === undefined ? violation?.check === "liveness" : node === suspect);
-  const named = violation?.code === "cannot-start" || violation?.check === "liveness" ? violation.data?.["node"] : undefined;
+    !hasDeadlock && !hasWrongRoles && (suspect === undefined ? violation?.check === "liveness" : node === suspect);
+  const mayHang = !hasWrongRoles && (violation?.code === "cannot-start" || violation?.check === "liveness");
+  const named = mayHang ? violation.data?.["node"] : undefined;
   const suspects = goroutines
     .filter(({ node, cycle, hasDied }) => cycle.length > 0 || hasDied || node === named || isSilent(node))
     .toSorted(

@@ -35,13 +35,14 @@ describe("a client that is never answered", () => {
     outcome: "fail" | "info",
     more: { timedOut?: true } = {},
     trace = run.trace,
+    roles: { lostPrimary?: string } = {},
   ): string | undefined => {
     const end = outcome === "fail" ? { outcome, returned: 12, returnedAtUs: 3_250_000 } : { infoAtUs: 3_250_000, infoAt: 12 };
     const tries = [
       { ...probe(11, 300_000), ...open, ...end, reason, ...more },
       { ...probe(13, 3_260_000), ...open },
     ];
-    const violation = { family: "liveness", check: "liveness", sentence: "stuck", atUs: 3_300_000 } as const;
+    const violation = { family: "liveness", check: "liveness", sentence: "stuck", atUs: 3_300_000, ...roles } as const;
     const invoked = tries.map(({ id: op, process, input, invokedAtUs: atUs, client: node }, i) => {
       return { n: 100 + i, atUs, node, cause: 0, kind: "invoke", op, process, input } as const;
     });
@@ -70,6 +71,12 @@ describe("a client that is never answered", () => {
     } as const;
     expect(headlineAfter("too slow", "info", {}, [...run.trace, gone])).toMatch(
       /^c1 got no successful response for 3 s, with only "gone: n1" still in effect; /,
+    );
+  });
+
+  it("is first told that no server took over", () => {
+    expect(headlineAfter("too slow", "info", {}, run.trace, { lostPrimary: "db1" })).toMatch(
+      /^No server took over from the primary db1, which stayed down\. c1 got no successful response for 3 s, /,
     );
   });
 

@@ -3,6 +3,7 @@
 import { evidenceOf } from "../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import { isOfApp } from "../../run/run.ts";
+import { describeFailedTakeover } from "../../run/search-figures.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
 import { count, formatData, formatRoughDuration, visible } from "../words/text.ts";
@@ -215,9 +216,14 @@ function noResponseHeadline(run: TracedRun, words: Words): Headline | undefined 
   const before = tried === undefined ? "" : `; the last error was: ${tried}`;
   const waited = formatRoughDuration(run.violation!.atUs - waitingSince(run, clients, sinceUs));
   const missing = tried === undefined ? "no response" : "no successful response";
-  const advice = run.violation!.data?.["advice"];
+  const { data, lostPrimary } = run.violation!;
+  const advice = data?.["advice"];
+  const takeover =
+    lostPrimary === undefined
+      ? ""
+      : `${visible(describeFailedTakeover(lostPrimary)).replace(/^./, (first) => first.toUpperCase())}. `;
   return {
-    sentence: `${clients.join(", ")} got ${missing} for ${waited}, ${calmOf(run)}; ${asked}${before}.${advice === undefined ? "" : ` ${visible(String(advice))}.`}`,
+    sentence: `${takeover}${clients.join(", ")} got ${missing} for ${waited}, ${calmOf(run)}; ${asked}${before}.${advice === undefined ? "" : ` ${visible(String(advice))}.`}`,
     operations: open,
   };
 }

@@ -57,8 +57,9 @@ export interface RunPage {
   readonly held?: readonly HolderPeriod[];
   /** For several Linux servers. */
   readonly cluster?: PageCluster;
-  /** The standard disruptions of this run. */
+  /** The standard disruptions of this run, or with `hasCampaignDisruptions` those of all runs of its campaign. */
   readonly disruptions?: DisruptionTable | undefined;
+  readonly hasCampaignDisruptions?: boolean;
   /** Names of parts that could not be made. */
   readonly missing?: readonly string[];
 }

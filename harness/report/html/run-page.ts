@@ -14,7 +14,7 @@ import { partOf } from "../missing.ts";
 import { asFound, judgedTrace, type ReportedRun, replayOf, smallerOf } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
 import { correlationLines, dashboardPart } from "../telemetry/index.ts";
-import { disruptionsOfRun } from "../words/disruptions.ts";
+import { disruptionsOfRun, disruptionTable } from "../words/disruptions.ts";
 import { withExample } from "../words/sentences.ts";
 import { endedEarly, isFromSearch } from "../words/sizes.ts";
 import { count, visible } from "../words/text.ts";
@@ -89,9 +89,15 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     ...(correlation.length === 0 ? {} : { correlation }),
     ...(otherHolders.length === 0 ? {} : { held: otherHolders }),
     ...(hasCluster && part("cluster", () => clusterPart(run, servers, held, words))),
-    disruptions: disruptionsOfRun(origin, run),
+    ...disruptionsPart(reported),
     ...(lacks.length === 0 ? {} : { missing: lacks }),
   };
+}
+
+/** A failure has the table of its campaign, and a replayed run only its own rows. */
+function disruptionsPart({ origin, run, disruptions }: ReportedRun): Pick<RunPage, "disruptions" | "hasCampaignDisruptions"> {
+  if (disruptions === undefined) return { disruptions: disruptionsOfRun(origin, run) };
+  return { disruptions: disruptionTable(origin, disruptions), hasCampaignDisruptions: true };
 }
 
 function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] {

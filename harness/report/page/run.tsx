@@ -184,7 +184,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
         )}
         {replay !== undefined && <Command {...replay} />}
       </header>
-      <DisruptionsSection title="Standard disruptions" table={page.disruptions} />
+      <DisruptionsSection title="Standard disruptions" table={page.disruptions} hasSeeds={page.hasCampaignDisruptions === true} />
       {isHistoryFirst && (
         <div id="history" class="brief">
           {historySection}

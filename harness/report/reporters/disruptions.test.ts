@@ -7,7 +7,7 @@ import { disruptionLines } from "../../cli/replay/output.ts";
 import { accepts } from "../../scenario/testing/draft7.ts";
 import { runPage } from "../html/run-page.ts";
 import { suitePage } from "../html/suite-page.ts";
-import { reportedRun } from "../reported-run.ts";
+import { reportedFailures, reportedRun } from "../reported-run.ts";
 import { failure, run, scenario, setting, valid, violated } from "../testing/sample.ts";
 import { confidenceLines } from "./confidence.ts";
 import { consoleReporter } from "./console.ts";
@@ -110,6 +110,13 @@ it("the page of a suite links the rows whose run has a report", () => {
   const [row] = suitePage(suiteOf(violated), setting).scenarios;
   const link = `./${row!.failures[0]!.folder}/report.html`;
   expect(row!.disruptions!.rows.slice(0, 3).map((one) => one.link)).toEqual([link, link, undefined]);
+});
+
+it("the page of a failure has all rows of its campaign, with their seeds", () => {
+  const [reported] = reportedFailures(suiteOf(violated).campaigns).values();
+  const page = runPage(reported!, setting);
+  expect(page.disruptions?.rows.map((row) => row.seed)).toEqual([seed, seed, 1, 1, 1, undefined]);
+  expect(page.hasCampaignDisruptions).toBe(true);
 });
 
 it("a replay and its page have only the rows of their run", () => {

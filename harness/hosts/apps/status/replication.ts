@@ -45,7 +45,8 @@ export function awaitReplication(setup: Setup, cluster: Cluster, roles: Polled):
 function blame(cluster: Cluster, roles: Polled, problem: ReplicationProblem, waitedUs: number): void {
   const { node, error, details } = describe(problem, roles);
   const sentence = `has not rejoined the cluster: ${formatUs(waitedUs)} after the faults have ended, it still ${error}; ${details}`;
-  cluster.stateFact(node, cannotRecover, recoveryFailure(error, { sentence, cause: `${cluster.role(node)} ${error}` }));
+  const responds = problem.kind === "primaries" || problem.known?.role !== undefined;
+  cluster.stateFact(node, cannotRecover, recoveryFailure(error, { sentence, cause: `${cluster.role(node)} ${error}`, responds }));
 }
 
 /** `error` continues "it still", and is part of a baseline's signature. */

@@ -63,7 +63,7 @@ describe("after the heal", () => {
     ["detached", /^db2 has not rejoined.* neither leads nor follows; before the faults, its role was replica/],
   ])("a replica that has become %s is a violation", async (mode, sentence) => {
     const { violation } = await simulate(mode);
-    expect(violation).toMatchObject({ check: "starts", sentence: expect.stringMatching(sentence) });
+    expect(violation).toMatchObject({ check: "starts", sentence: expect.stringMatching(sentence), data: { responds: true } });
   });
 
   it("a replica may take a while to attach", async () => {
