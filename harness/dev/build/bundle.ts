@@ -75,6 +75,9 @@ export async function bundleProgram(): Promise<readonly string[]> {
     external,
     outdir: "dist/bundle",
     outExtension: { ".js": ".cjs" },
+    // For the size of the package. Names stay, for stacks. Node prints the whole line of an uncaught error, so lines are kept short.
+    minifyWhitespace: true,
+    lineLimit: 160,
     plugins: [englishOnly],
   });
   return Object.keys(metafile.inputs);
