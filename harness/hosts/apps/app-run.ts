@@ -1,6 +1,7 @@
 /** One run of an app: creates the machines of its servers and clients, and holds what they share. */
 
 import { resolve } from "node:path";
+import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { ClientContext, ClientPolicy, Context, NodeId, Options } from "../../protocol.ts";
 import type { MachineContext } from "../../sim/contract/machine.ts";
 import { type Cluster, defaultEpochMs } from "../../sim/index.ts";
@@ -149,11 +150,12 @@ export class AppRun {
 
   private clientOptions(env: Options): NodeMachineOptions {
     const { app } = this;
+    const legacy = legacyOf(this.options.setup.format ?? latestFormat);
     return {
       ...app.machineOptions,
       program: app.programOf(app.hosted.client),
       // `operate` gets the scenario's variables, as in a live run. Other apps were released without them.
-      env: () => ({ ...(app.hasExecutables && (env as Environment)), ...app.clientVariables }),
+      env: () => ({ ...(app.hasExecutables && (env as Environment)), ...app.clientVariables(legacy) }),
       ...(app.hasContainers && { onExit: onClientExit }),
       image: app.emptyDisk,
       facts: app.definition.facts,

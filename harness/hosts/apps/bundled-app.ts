@@ -3,9 +3,10 @@
 import { readFileSync } from "node:fs";
 import { dirname, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { Legacy } from "../../compat/formats.ts";
 import type { Variables } from "../../text/secrets.ts";
 import type { ResultCache } from "../../worlds/world.ts";
-import { targetVariable } from "../clients/attach.ts";
+import { type PlainTarget, targetVariable } from "../clients/attach.ts";
 import type { App } from "../common/define.ts";
 import { maskOf, readEnvFile } from "../common/env-files.ts";
 import { embeddedSqlite } from "../databases/sqlite/index.ts";
@@ -36,8 +37,7 @@ export class BundledApp {
   readonly composition: Composition | undefined;
   /** The variables of each .env file. */
   readonly secrets: readonly Variables[];
-  /** What a built-in client gets in its environment. */
-  readonly clientVariables: Environment;
+  private readonly target: PlainTarget | undefined;
   readonly discovery = new Discovery();
   /** The options that all its machines have. */
   readonly machineOptions: Pick<NodeMachineOptions, "discovery" | "hosts" | "roles" | "mask" | "addressing">;
@@ -58,9 +58,7 @@ export class BundledApp {
     this.hasContainers = roles.some((role) => "isContainer" in role);
     this.composition = hosted.compose && new Composition(hosted.compose.settings, hosted.compose.images);
     const connection = hosted.connect && connectionOf(hosted.connect.written, hosted.connect.settings);
-    this.clientVariables = connection
-      ? { [targetVariable]: JSON.stringify({ ...hosted.connect!.target, password: connection.password }) }
-      : {};
+    this.target = connection && { ...hosted.connect!.target, password: connection.password };
     this.secrets = [
       ...secretFiles.map((file) => readEnvFile(resolve(this.root, file))),
       ...(this.composition?.secrets ?? []),
@@ -73,6 +71,12 @@ export class BundledApp {
       mask: maskOf(this.secrets),
       addressing: this.composition?.addressing,
     };
+  }
+
+  /** The variables that tell a built-in client where to connect. */
+  clientVariables({ unawaitedReplicas }: Legacy): Environment {
+    if (this.target === undefined) return {};
+    return { [targetVariable]: JSON.stringify({ ...this.target, unawaitedReplicas }) };
   }
 
   /** The role that clients use, unless the scenario names another. */

@@ -52,7 +52,8 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
     root: app.root,
     mask: app.machineOptions.mask,
     hasContainers: app.hasContainers,
-    hasStatus: app.hosted.hasStatus === true || app.hosted.connect !== undefined,
+    // A simulated service has one address, and fails over by itself.
+    hasStatus: app.hosted.hasStatus === true || (app.hosted.connect !== undefined && !("service" in app.hosted.roles[0]!)),
     hasNativePrograms: app.nativePrograms.length > 0,
     createMonitor: (ctx, monitored) => app.discovery.createMonitor(ctx, monitored),
     begin,

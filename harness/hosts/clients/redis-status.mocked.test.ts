@@ -143,11 +143,12 @@ describe("details", () => {
 });
 
 it.each([
-  [kvrocks, ["wait 1 0"]],
-  [`${primary} slave1:ip=c.ip,port=1,state=wait_bgsave`, ["wait 1 0"]],
-  ["role:master", []],
-])("a write to a server with %s waits for the replicas that have the data", async (info, waits) => {
-  const { functions, sent } = setUp({ a: server(info) });
+  [kvrocks, ["wait 1 0"], false],
+  [kvrocks, [], true],
+  [`${primary} slave1:ip=c.ip,port=1,state=wait_bgsave`, ["wait 1 0"], false],
+  ["role:master", [], false],
+])("a write to a server with %s waits for the replicas that have the data", async (info, waits, unawaitedReplicas) => {
+  const { functions, sent } = setUp({ a: server(info) }, { unawaitedReplicas });
   const asked = { servers: ["a"], client: "c1", nodes: () => ["a"], signal: new AbortController().signal, session: undefined };
   const connection = await functions.connect("a", asked);
   await functions.operate(

@@ -39,7 +39,7 @@ return 1`;
 const readsOf = (key: string): string => `{${key}}:reads`;
 
 /** Returns the commands that wait until a write to this key is as safe as the server can make it. Each must return its first argument. */
-async function waitsFor(connection: Connection, key: string): Promise<Command[]> {
+async function waitsFor(connection: Connection, key: string, target: Target): Promise<Command[]> {
   const [exists, replication, persistence, policy] = await pipeline(connection, [
     ["exists", key],
     ["info", "replication"],
@@ -51,7 +51,7 @@ async function waitsFor(connection: Connection, key: string): Promise<Command[]>
   const info = parseInfo(`${replication}\n${persistence}`);
   // WAITAOF would never return. A server may refuse CONFIG.
   const neverSyncs = Array.isArray(policy) && policy[1] === "no";
-  const replicas = countOnline(info);
+  const replicas = countOnline(info, target.unawaitedReplicas);
   const waits: Command[] = [];
   // The timeout 0 leaves it to the client's own.
   if (info["aof_enabled"] === "1" && !neverSyncs) waits.push(["waitaof", 1, 0, 0]);
@@ -75,10 +75,12 @@ async function confirm(connection: Connection, key: string, waits: readonly Comm
 /** Reads and writes keys on one connection, with the guarantee of the connection string. */
 class Store {
   private readonly connection: Connection;
+  private readonly target: Target;
   private readonly waits: boolean;
 
-  constructor(connection: Connection, waits: boolean) {
+  constructor(connection: Connection, target: Target, waits = target.options["wait"] !== "off") {
     this.connection = connection;
+    this.target = target;
     this.waits = waits;
   }
 
@@ -98,7 +100,8 @@ class Store {
     const { connection } = this;
     const keys = [...batches.keys()];
     // Without this first request, a connection that is already broken would leave the outcome unknown.
-    const prepare = (key: string) => (this.waits ? waitsFor(connection, key) : connection.exists(key).then(() => []));
+    const prepare = (key: string) =>
+      this.waits ? waitsFor(connection, key, this.target) : connection.exists(key).then(() => []);
     const waits = await Promise.all(keys.map(prepare)).catch((cause: unknown) => {
       throw new NotDone("the command was not sent", { cause });
     });
@@ -168,11 +171,11 @@ function create({ ioredis }: { readonly ioredis: Driver }, target: Target): Clie
       const { replica } = op;
       const workload = run?.workload ?? "";
       if (typeof replica !== "string" || target.scheme !== "redis" || all.length === 1)
-        return operate(op, new Store(connection, target.options["wait"] !== "off"), workload, keys);
+        return operate(op, new Store(connection, target), workload, keys);
       // A last read shows what this very server has.
       return servers.ask(servers.addressOf(replica), signal, async (redis) => {
         await catchUp(redis, connection, signal);
-        return operate(op, new Store(redis, false), workload, keys);
+        return operate(op, new Store(redis, target, false), workload, keys);
       });
     },
   };
