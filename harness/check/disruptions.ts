@@ -46,4 +46,6 @@ export interface Disruption {
   readonly resumption: Resumption;
   /** The writes that were acknowledged during it, and any earlier ones that it lost. Absent if losses cannot be counted. */
   readonly writes?: WriteCounts;
+  /** In the last row of a run: the lost writes that no read assigns to one of its rows. */
+  readonly uncountedLosses?: number;
 }

@@ -18,6 +18,11 @@ it("counts a replica that becomes the primary, and the way back", () => {
   expect(takeovers(...pair, "b primary", "a detached", "b detached", "a primary")).toEqual(["b", "a"]);
 });
 
+it("does not count a deposed primary that returns as one, and then follows", () => {
+  expect(takeovers(...pair, "a ?", "b primary", "a primary", "a replica b")).toEqual(["b"]);
+  expect(takeovers(...pair, "a ?", "b primary", "a detached", "a primary", "a replica b")).toEqual(["b"]);
+});
+
 it("does not count primaries that restart", () => {
   expect(takeovers("a primary", "b primary", "a ?", "b ?", "a detached", "a primary", "b primary")).toEqual([]);
 });

@@ -11,16 +11,26 @@ export function failoversIn({ changes }: RoleLog): RoleChange[] {
   const latest = new Map<NodeId, RoleChange>();
   /** By server: the last primary that it has followed. */
   const followed = new Map<NodeId, NodeId>();
+  /** By former primary that has not followed since: the server that took over from it. */
+  const successors = new Map<NodeId, NodeId>();
   return changes.filter((change) => {
     const { node, role, follows } = change;
     const isFirst = !responded.has(node);
     if (role !== undefined) responded.add(node);
     latest.set(node, change);
     if (follows !== undefined) followed.set(node, follows);
-    if (role === "replica") primaries.delete(node);
+    if (role === "replica") {
+      primaries.delete(node);
+      successors.delete(node);
+    }
     if (role !== "primary" || primaries.has(node)) return false;
-    for (const other of primaries)
-      if (latest.get(other)!.role !== "primary" || other === followed.get(node)) primaries.delete(other);
+    // It has returned, and does not know yet that it was deposed.
+    if (successors.has(node) && latest.get(successors.get(node)!)!.role === "primary") return false;
+    for (const other of primaries) {
+      if (latest.get(other)!.role === "primary" && other !== followed.get(node)) continue;
+      primaries.delete(other);
+      successors.set(other, node);
+    }
     primaries.add(node);
     const isFailover = hasHadPrimary && !isFirst;
     hasHadPrimary = true;

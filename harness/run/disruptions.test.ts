@@ -4,6 +4,7 @@ import type { Disruption } from "../check/disruptions.ts";
 import { finalRequestId } from "../check/final-requests.ts";
 import { lostFromSet } from "../workloads/lost-writes.ts";
 import { completeDisruptions } from "./disruptions.ts";
+import { disruptionFigures } from "./metrics/figures.ts";
 import { addSearches } from "./metrics/search.ts";
 
 /** One operation every 10 µs: a number is added, and a list is read. The last one is a final read. */
@@ -57,6 +58,8 @@ it("takes a stale read for no loss", () => {
 
 it("gives no counts where no read shows which disruption lost a write", () => {
   expect(countsOf(1, 2, 3, 4, 5, 6, [2, 3, 4, 5, 6])).toEqual([undefined, undefined]);
+  const figures = disruptionFigures(complete(historyOf(1, 2, 3, 4, 5, 6, [2, 3, 4, 5, 6])));
+  expect(figures.filter(({ figure }) => figure === "lost-writes")).toEqual([{ figure: "lost-writes", value: 1 }]);
 });
 
 it("gives no counts without a final read", () => {
@@ -67,6 +70,8 @@ it("does not say never if a later write has succeeded", () => {
   const never = row("kill", { resumption: { kind: "never", waitedUs: 30 } });
   expect(complete(historyOf(1, 2, [], [], [], [], [], 3, []), never)[1]!.resumption).toEqual({ kind: "resumed", afterUs: 46 });
   expect(complete(historyOf(1, 2, [], [], [], [], [], []), never)[1]!.resumption.kind).toBe("never");
+  // Some writes have succeeded all along.
+  expect(complete(historyOf(1, 2, [], [], 4, [], [], 3, []), never)[1]!.resumption.kind).toBe("never");
 });
 
 it("merges the rows of several runs in any order", () => {

@@ -29,20 +29,34 @@ export function completeDisruptions(
     history,
     findLostWrites,
   );
-  return disruptions.map((row) => {
+  const lost = finalLosses(findLostWrites, history)?.lost.length ?? 0;
+  const uncountedLosses = counts.includes(undefined) ? counts.reduce((rest, one) => rest - (one?.lost ?? 0), lost) : 0;
+  const last = played.at(-1);
+  const lateUs = last && lateResumptionUs(last.row.resumption, last.toUs, history, isWrite);
+  return disruptions.map((row, position) => {
     const index = played.findIndex((one) => one.row === row);
-    if (index < 0) return row;
-    const { toUs } = played[index]!;
     const writes = counts[index];
-    const { resumption } = row;
-    // The final requests wait longer than the disruption did.
-    const late = history.find((one) => one.outcome === "ok" && one.invokedAtUs >= toUs && isWrite(one));
-    const resumed =
-      resumption.kind === "never" &&
-      late !== undefined &&
-      ({ kind: "resumed", afterUs: resumption.waitedUs + late.returnedAtUs - toUs } as const);
-    return { ...row, ...(resumed && { resumption: resumed }), ...(writes && { writes }) };
+    if (row === last?.row) {
+      const resumption = lateUs === undefined ? row.resumption : ({ kind: "resumed", afterUs: lateUs } as const);
+      return { ...row, resumption, ...(writes && { writes }), ...(uncountedLosses > 0 && { uncountedLosses }) };
+    }
+    if (lateUs !== undefined && row.seed === last!.row.seed && position > disruptions.indexOf(last!.row))
+      return { ...row, resumption: { kind: "untested", reason: `writes resumed too late after "${last!.row.label}"` } };
+    return { ...row, ...(writes && { writes }) };
   });
+}
+
+/** The final requests wait longer than a disruption does. Their success says nothing if some writes, such as those to other shards, never failed. */
+function lateResumptionUs(
+  resumption: Disruption["resumption"],
+  endUs: number,
+  history: readonly RecordedOperation[],
+  isWrite: (operation: RecordedOperation) => boolean,
+): number | undefined {
+  if (resumption.kind !== "never") return undefined;
+  const fromUs = endUs - resumption.waitedUs;
+  const next = history.find((one) => one.outcome === "ok" && one.invokedAtUs >= fromUs && isWrite(one));
+  return next === undefined || next.invokedAtUs < endUs ? undefined : next.returnedAtUs - fromUs;
 }
 
 /**

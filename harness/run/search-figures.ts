@@ -83,7 +83,11 @@ export function withFailedTakeover(violation: Violation, prepared: Prepared, pla
   const { roles } = recording;
   if (violation.family !== "liveness" || roles === undefined) return violation;
   const lost = lostLeaderOf(lossesOf(prepared, plan, recording), recording);
-  if (lost === undefined || lost.isPeer || failoversIn(roles).some(({ atUs }) => atUs >= lost.atUs)) return violation;
+  if (lost === undefined || lost.isPeer) return violation;
+  // Another may have taken over while the primary was only cut off.
+  const stillLeads = (server: NodeId): boolean => roles.changes.findLast(({ node }) => node === server)!.role === "primary";
+  if (failoversIn(roles).some(({ node, atUs }) => node !== lost.node && (atUs >= lost.atUs || stillLeads(node))))
+    return violation;
   return { ...violation, lostPrimary: lost.node, sentence: `${describeFailedTakeover(lost.node)}: ${violation.sentence}` };
 }
 

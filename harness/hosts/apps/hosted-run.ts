@@ -12,6 +12,7 @@ import type { Healthy } from "../../sim/model/health.ts";
 import { firstEffects } from "../../worlds/outages.ts";
 import { type Experiment, endsWhenReady, type Purpose, purposeOf } from "../../worlds/purpose.ts";
 import type { Plan } from "../../worlds/scenario.ts";
+import { isEndStillJudged } from "../../worlds/settle.ts";
 import { Simulation } from "../../worlds/simulation.ts";
 import type { Setup, System, WorldOptions } from "../../worlds/world.ts";
 import { withSenders } from "../databases/senders.ts";
@@ -182,7 +183,8 @@ export class HostedRun {
   private recover(run: Simulation): void {
     this.recovery!.recover();
     const hasRecovered = run.cluster.stop === undefined && run.settled?.unanswered.length === 0;
-    if (hasRecovered && !run.isExcused && !run.hasViolation()) this.status?.checkRecovery();
+    if (!hasRecovered || run.isExcused || run.hasViolation()) return;
+    this.status?.checkRecovery(!isEndStillJudged(this.setup, run.cluster, this.seed));
   }
 
   private record(run: Simulation): Recording {
@@ -330,7 +332,9 @@ export class HostedRun {
   private complete(recording: Recording): Recording {
     const { app, activity, probe, hosting, boots, readyAtUs, reusableBootUs } = this;
     const blamed = this.recovery?.blamed;
-    const hasStalled = blamed !== undefined || (recording.stop === undefined && (recording.settled?.unanswered.length ?? 0) > 0);
+    const lacksResponses = recording.stop === undefined && (recording.settled?.unanswered.length ?? 0) > 0;
+    const hasStalled =
+      blamed !== undefined || lacksResponses || (recording.stop !== undefined && this.status?.hasStalled === true);
     this.followsShortTimeout = hasStalled && activity?.hasShortenedTimeout === true && !this.legacy.undescribedHealth;
     if (hosting?.hasContainers === true) warnOfFailures(recording);
     for (const { input, outcome } of recording.maintenance ?? []) activity?.onMaintenance(input.f, outcome === "ok");

@@ -2,6 +2,7 @@
 
 import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import { defaultEpochMs } from "../../sim/index.ts";
+import { linuxTimeoutUs } from "../../sim/model/health.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { PlayedRecording, Setup, WorldOptions } from "../../worlds/world.ts";
@@ -24,9 +25,6 @@ interface Given {
   readonly seed: number;
   readonly options: WorldOptions;
 }
-
-/** How long Linux retransmits before a connection fails. */
-const linuxTimeoutUs = 900_000_000;
 
 /** How many control runs must confirm a lack. A program that chooses among a few ports may repeat its choice, so it gets more. */
 const controlRuns = { usual: 2, forOtherPort: 6 } as const;

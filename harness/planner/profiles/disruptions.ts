@@ -1,6 +1,7 @@
 /** The standard disruptions, which the first seeds go through. The plan only lists them; planner/reactive/disruptions/ directs the run. */
 
 import { type DisruptionName, disruptionNames } from "../../check/disruptions.ts";
+import { linuxTimeoutUs } from "../../sim/model/health.ts";
 import type { DisruptionPlan } from "../../worlds/scenario.ts";
 import type { PlanContext } from "../common/context.ts";
 import { multiplyOperations } from "../common/operations.ts";
@@ -15,8 +16,6 @@ const generatedOperations = 2_000;
 const takeoverUs = { unlikely: 10_000_000, min: 30_000_000 } as const;
 /** The end of the run waits again before it blames a server, so a disruption need not wait as long. In µs. */
 const minRecoveryUs = 60_000_000;
-/** How long Linux retransmits before a connection fails, in µs. */
-const linuxTimeoutUs = 900_000_000;
 /** A standby that has just started may refuse to take over until it has caught up, in µs. */
 const catchUpUs = 10_000_000;
 

@@ -1,15 +1,21 @@
 /** The primaries of the test's data, by what the servers say themselves. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { HealthyStatuses, Roles } from "../../sim/model/roles.ts";
+import { type HealthyStatuses, leadsOrFollows, type Roles } from "../../sim/model/roles.ts";
 
 /** The one that has become a primary last comes first, since a deposed one may not know it yet. `stores`: see `storesOf`. */
 export function primariesOf(roles: Roles | undefined, stores: readonly NodeId[] = []): NodeId[] {
-  const known = stores.flatMap((node) => roles?.of(node) ?? []);
+  const known = currentStores(roles, stores).flatMap((node) => roles?.of(node) ?? []);
   return known
     .filter(({ role }) => role === "primary")
     .sort((a, b) => b.atUs - a.atUs)
     .map(({ node }) => node);
+}
+
+/** Adds the servers that had no copy of the data in the dry run, but have one in this run. */
+export function currentStores(roles: Roles | undefined, stores: readonly NodeId[] = []): NodeId[] {
+  const added = roles?.polled.filter((node) => roles.healthy[node]!.role === "none" && leadsOrFollows(roles.initial[node]));
+  return [...stores, ...(added ?? [])];
 }
 
 /**
@@ -22,5 +28,5 @@ export function storesOf(healthy: HealthyStatuses, involved: readonly NodeId[]):
   const unused = new Set(primaries.length > 1 ? primaries.filter((node) => !involved.includes(node)) : []);
   // The set grows while it is read, by the replicas of its members.
   for (const source of unused) for (const node of nodes) if (healthy[node]!.follows === source) unused.add(node);
-  return nodes.filter((node) => ["primary", "replica"].includes(healthy[node]!.role) && !unused.has(node));
+  return nodes.filter((node) => leadsOrFollows(healthy[node]) && !unused.has(node));
 }

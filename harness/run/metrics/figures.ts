@@ -94,10 +94,11 @@ interface Measurement {
 /** The values of `writes-resume` and `lost-writes`. A row that was not tested has none, and losses count only if there was something to lose. */
 export function disruptionFigures(rows: readonly Disruption[]): Measurement[] {
   const measurements: Measurement[] = [];
-  for (const { label: row, resumption, writes } of rows) {
+  for (const { label: row, resumption, writes, uncountedLosses } of rows) {
     if (resumption.kind === "untested") continue;
     measurements.push({ figure: "writes-resume", value: downtimeUs(resumption), row });
     if (writes !== undefined && writes.acknowledged > 0) measurements.push({ figure: "lost-writes", value: writes.lost, row });
+    if (uncountedLosses !== undefined) measurements.push({ figure: "lost-writes", value: uncountedLosses });
   }
   return measurements;
 }

@@ -66,3 +66,6 @@ export function shortfallsOf({ size, counts }: GroupHealth, servers: readonly Ab
     return servers.filter((abilities) => abilities.has(ability)).length < required;
   });
 }
+
+/** How long Linux retransmits before a TCP connection fails, in µs. */
+export const linuxTimeoutUs = 900_000_000;

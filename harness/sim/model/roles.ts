@@ -60,9 +60,15 @@ export interface KnownRole extends RoleChange {
 /** The roles of a run that is under way. */
 export interface Roles {
   readonly healthy: HealthyStatuses;
+  /** Before the faults of this run. A cluster may place the test's data on other servers at each start. */
+  readonly initial: RoleLog["initial"];
   /** The servers whose roles are followed. Empty unless several may lead or follow. */
   readonly polled: readonly NodeId[];
   of(node: NodeId): KnownRole | undefined;
+}
+
+export function leadsOrFollows(status: Pick<ServerStatus, "role"> | undefined): boolean {
+  return status?.role === "primary" || status?.role === "replica";
 }
 
 export type ReplicationProblem =
@@ -77,14 +83,15 @@ export type ReplicationProblem =
  */
 export function replicationProblems(roles: Roles, servers: readonly NodeId[], sinceUs: number): ReplicationProblem[] {
   const { healthy } = roles;
-  const replicating = servers.filter((node) => healthy[node]?.role === "primary" || healthy[node]?.role === "replica");
+  const replicating = servers.filter((node) => leadsOrFollows(healthy[node]) || leadsOrFollows(roles.initial[node]));
   const problems: ReplicationProblem[] = [];
   for (const node of replicating) {
     const known = roles.of(node);
     if (known === undefined || known.askedUs < sinceUs) problems.push({ kind: "unattached", node, known: undefined });
     else if (known.role === undefined || known.role === "detached") problems.push({ kind: "unattached", node, known });
   }
-  const usual = Object.values(healthy).filter(({ role }) => role === "primary").length;
+  const counts = [healthy, roles.initial].map((all) => Object.values(all).filter(({ role }) => role === "primary").length);
+  const usual = Math.max(...counts);
   const primaries = replicating.filter((node) => roles.of(node)?.role === "primary");
   primaries.sort((a, b) => roles.of(a)!.atUs - roles.of(b)!.atUs);
   return primaries.length > usual ? [{ kind: "primaries", primaries, usual }, ...problems] : problems;

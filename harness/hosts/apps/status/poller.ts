@@ -18,10 +18,10 @@ export interface PolledRun {
 
 export class RolePoller implements Roles {
   readonly healthy: HealthyStatuses;
+  readonly initial: Record<NodeId, ServerStatus> = {};
   readonly polled: readonly NodeId[];
   private readonly run: PolledRun;
   private readonly known = new Map<NodeId, KnownRole>();
-  private readonly initial: Record<NodeId, ServerStatus> = {};
   private readonly changes: RoleChange[] = [];
   /** The servers with an open request. */
   private readonly asked = new Set<NodeId>();

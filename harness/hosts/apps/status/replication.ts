@@ -4,35 +4,28 @@ import { failoversIn } from "../../../check/failovers.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import { recoveryLimitUs } from "../../../sim/model/health.ts";
-import { type ReplicationProblem, replicationProblems } from "../../../sim/model/roles.ts";
+import { type ReplicationProblem, replicationProblems, type ServerRole } from "../../../sim/model/roles.ts";
 import { countOf } from "../../../text/count.ts";
 import { formatUs } from "../../../text/units.ts";
 import type { Setup } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import { cannotRecover, recoveryFailure, starts } from "../../machine/restart-invariant.ts";
+import { staysAway } from "../lifetime/servers.ts";
 import type { RolePoller } from "./poller.ts";
 
-type Polled = Pick<RolePoller, "healthy" | "polled" | "log" | "of" | "hurry">;
+type Polled = Pick<RolePoller, "healthy" | "initial" | "polled" | "log" | "of" | "hurry">;
 
 /** Returns whether replication has recovered. */
 export function awaitReplication(setup: Setup, cluster: Cluster, roles: Polled): boolean {
-  const mustRecover = (id: NodeId): boolean =>
-    (cluster.operator?.standingOf(id) ?? "member") === "member" && !cluster.isGone(id) && !cluster.damagedServers.has(id);
   const fromUs = cluster.nowUs;
   const limitUs = recoveryLimitUs(setup.scenario.settleUs, setup.healthy);
-  const servers = roles.polled.filter(mustRecover);
+  const servers = roles.polled.filter((node) => !staysAway(cluster, node));
   roles.hurry();
   cluster.runWhile(fromUs + limitUs, () => replicationProblems(roles, servers, fromUs).length > 0);
   const problems = replicationProblems(roles, servers, fromUs);
   if (cluster.stop !== undefined) return false;
-  const isExcused = (problem: ReplicationProblem): boolean => {
-    const upstream = problem.kind === "unattached" ? problem.known?.follows : undefined;
-    if (upstream === undefined || roles.healthy[upstream] === undefined || mustRecover(upstream)) return false;
-    // Nothing claims that the replica of a replica finds another source, or that a replica is promoted.
-    const hasLed = roles.log.changes.some(({ node, role }) => node === upstream && role === "primary");
-    return !hasLed || failoversIn(roles.log).length === 0;
-  };
-  const problem = problems.find((one) => !isExcused(one));
+  const away = roles.polled.filter((node) => !servers.includes(node));
+  const problem = problems.find((one) => !isExcused(one, roles, away));
   if (problem === undefined) {
     if (problems.length > 0) remark("warning", "a replica did not recover, because it follows a server that stays away");
     return problems.length === 0;
@@ -40,6 +33,20 @@ export function awaitReplication(setup: Setup, cluster: Cluster, roles: Polled):
   if (setup.invariants.some(({ name }) => name === starts.name)) blame(cluster, roles, problem, limitUs);
   else remark("warning", "replication did not recover, which passes only because `check` lacks `starts`");
   return false;
+}
+
+/** Nothing claims that the replica of a replica finds another source, or that a replica is promoted. */
+function isExcused(problem: ReplicationProblem, { log }: Polled, away: readonly NodeId[]): boolean {
+  if (problem.kind !== "unattached" || problem.known?.role === undefined) return false;
+  // A detached server may no longer name its source, and some never do.
+  const source = log.changes.findLast(({ node, follows }) => node === problem.node && follows !== undefined)?.follows;
+  const hasBeen = (server: NodeId, role: ServerRole): boolean =>
+    log.changes.some((one) => one.node === server && one.role === role);
+  return away.some((server) => {
+    if (source !== undefined && server !== source) return false;
+    if (hasBeen(server, "primary")) return failoversIn(log).length === 0;
+    return hasBeen(server, "replica");
+  });
 }
 
 function blame(cluster: Cluster, roles: Polled, problem: ReplicationProblem, waitedUs: number): void {

@@ -37,9 +37,12 @@ export interface StatusRunOptions {
 export class StatusRun {
   /** Undefined until `begin`, and if no server responds to `status`. */
   roles: RolePoller | undefined;
+  /** Whether replication has not recovered after the heal. */
+  hasStalled = false;
   private readonly options: StatusRunOptions;
   private readonly cluster: Cluster;
   private machine: StatusMachine | undefined;
+  private mask: NodeMachineOptions["mask"];
   private kept: KeptConnection | undefined;
 
   constructor(options: StatusRunOptions) {
@@ -49,6 +52,7 @@ export class StatusRun {
 
   createMachine(ctx: Context, options: NodeMachineOptions): StatusMachine {
     this.machine = new StatusMachine(ctx, options);
+    this.mask = options.mask;
     return this.machine;
   }
 
@@ -82,19 +86,22 @@ export class StatusRun {
         remark("warning", `${node} neither leads nor follows even without faults, so it may have no copy of the data`);
   }
 
-  /** After the clients have recovered. */
-  checkRecovery(): void {
+  /** After the clients have recovered. `mayWrite` is false if a write would disturb a check of the final state. */
+  checkRecovery(mayWrite: boolean): void {
     const { cluster, roles, kept } = this;
     if (cluster.firstEffectsUs.size === 0) return;
-    if (roles !== undefined && !awaitReplication(this.options.setup, cluster, roles)) return;
+    if (roles !== undefined && !awaitReplication(this.options.setup, cluster, roles)) {
+      this.hasStalled = true;
+      return;
+    }
     roles?.stop();
-    const nextWrite = this.writes();
+    const nextWrite = mayWrite ? this.writes() : undefined;
     if (kept === undefined || nextWrite === undefined || cluster.isGone(kept.server)) return;
     const refusal = this.perform(() => kept.findRefusal(nextWrite));
     if (refusal === undefined) return;
     const problem = `a connection through ${kept.server} from before the faults stays open, but its writes are refused for good`;
     const consequence = "New connections work, so a client that reconnects only when its connection is closed does not recover";
-    remark("warning", `${problem} (${shortened(refusal, 160)}). ${consequence}`);
+    remark("warning", `${problem} (${shortened(this.mask?.(refusal) ?? refusal, 160)}). ${consequence}`);
   }
 
   /** Runs the cluster until the task has ended in the client's process. Undefined if the run has ended first. */

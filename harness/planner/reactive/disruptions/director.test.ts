@@ -19,11 +19,26 @@ interface Model {
   hasReplicas?: boolean;
   /** Servers that no fault may strike. */
   excluded?: string[];
+  /** Servers that the plan does not list among its targets. */
+  unharmed?: string[];
+  /** Servers that had no copy of the data in the dry run. */
+  moved?: string[];
+  /** How long "a" takes to shut down. */
+  shutdownUs?: number;
+  writes?: number;
   list?: Partial<DisruptionPlan>;
   longestOutageUs?: number;
 }
 
-function createStage({ takeoverUs = Number.POSITIVE_INFINITY, neverRejoins, hasReplicas = true, excluded = [] }: Model) {
+function createStage(model: Model) {
+  const {
+    takeoverUs = Number.POSITIVE_INFINITY,
+    neverRejoins,
+    hasReplicas = true,
+    excluded = [],
+    moved = [],
+    shutdownUs = 0,
+  } = model;
   let primary = { node: "b", atUs: 0 };
   const out = new Map<string, { word: string; sinceUs: number }>();
   const returned = new Set<string>();
@@ -31,7 +46,9 @@ function createStage({ takeoverUs = Number.POSITIVE_INFINITY, neverRejoins, hasR
   const faults: { fault: string; nodes: string[]; fromUs: number; toUs?: number }[] = [];
   const nodesOf = ({ params }: Parameters<Stage["permits"]>[0]) =>
     (params["nodes"] as string[]) ?? [(params["links"] as string[])[0]![0]!];
-  const isDown = (node: string) => !["pause", "partition", undefined].includes(out.get(node)?.word);
+  const isDown = (node: string): boolean =>
+    !["pause", "partition", undefined].includes(out.get(node)?.word) &&
+    (node !== "a" || stage.nowUs >= out.get(node)!.sinceUs + shutdownUs);
   const roleOf = (node: string): KnownRole["role"] => {
     if (out.has(node)) return undefined;
     if (node === primary.node) return "primary";
@@ -44,7 +61,10 @@ function createStage({ takeoverUs = Number.POSITIVE_INFINITY, neverRejoins, hasR
     findings: {} as Findings,
     roles: {
       polled: servers,
-      healthy: Object.fromEntries(servers.map((node) => [node, { role: roleOf(node)!, port: 1 }])),
+      healthy: Object.fromEntries(
+        servers.map((node) => [node, { role: moved.includes(node) ? "none" : roleOf(node)!, port: 1 }]),
+      ),
+      initial: Object.fromEntries(servers.map((node) => [node, { role: roleOf(node)! }])),
       of: (node: string): KnownRole => ({ node, role: roleOf(node), atUs: primary.atUs, askedUs: stage.nowUs }),
     },
     isDown,
@@ -102,8 +122,8 @@ function play(names: DisruptionName[], model: Model) {
   const { longestOutageUs } = model;
   const plan = {
     seed: 1,
-    servers,
-    stores: servers,
+    servers: servers.filter((node) => !model.unharmed?.includes(node)),
+    stores: servers.filter((node) => !model.moved?.includes(node)),
     proxies: [],
     groups: [servers],
     items,
@@ -111,7 +131,7 @@ function play(names: DisruptionName[], model: Model) {
     longestOutageUs,
     disruptions: list,
   };
-  const operations = Array.from({ length: 1_500 }, (_, i) => ({
+  const operations = Array.from({ length: model.writes ?? 1_500 }, (_, i) => ({
     id: `o${i}`,
     client: clients[i % 3]!,
     atUs: 0,
@@ -169,6 +189,27 @@ describe("a cluster that fails over after 3 s", () => {
     expect(results[0]).toEqual({ kind: "untested", reason: "b is excluded from this fault" });
     expect(rows[1]!.label).toBe("2 of 3 servers lose power");
     expect(faults.flatMap(({ nodes }) => nodes)).toEqual(["a", "c"]);
+  });
+
+  it("starts its servers within longest-outage, although one is slow to stop", () => {
+    const { faults } = play(["stop-all"], { ...model, longestOutageUs: 3_000_000, shutdownUs: 9_000_000 });
+    expect(faults.map(({ fromUs, toUs }) => Math.round((toUs! - fromUs) / 1_000_000))).toEqual([9, 3, 3]);
+  });
+
+  it("waits for the exit of a server when the workload has no writes left", () => {
+    const { faults } = play(["rolling-restart"], { ...model, shutdownUs: 9_000_000, writes: 20 });
+    expect(faults[0]!.toUs! - faults[0]!.fromUs).toBeGreaterThanOrEqual(9_000_000);
+  });
+
+  it("counts unharmed replicas, but does not strike them", () => {
+    const { faults, rows, results } = play(["cut-off", "power-cut", "stays-down"], { ...model, unharmed: ["a", "c"] });
+    expect(results.map(({ kind }) => kind)).toEqual(["untested", "resumed", "resumed"]);
+    expect(rows[1]!.label).toBe("1 of 3 servers lose power");
+    expect(faults.flatMap(({ nodes }) => nodes)).toEqual(["b", "b"]);
+  });
+
+  it("finds a primary that had no copy in the dry run", () => {
+    expect(play(["pause"], { ...model, moved: ["b"] }).rows).toMatchObject([{ servers: ["b"], resumption: { kind: "resumed" } }]);
   });
 
   it("gets no further disruption while a replica is detached", () => {

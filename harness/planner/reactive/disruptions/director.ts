@@ -69,6 +69,7 @@ function play(site: Site, name: DisruptionName, facts: ClientFacts): { row: Disr
   const strike = strikeWith(site);
   if (typeof strike === "string") return strike;
   const hasRecovered = strike.isStuck !== true && site.awaitRecovery();
+  if (!hasRecovered) site.confirmFailure();
   if (load.isExhausted) return "the workload has too few writes";
   load.finish([]);
   const resumption = site.resumptionSince(fromUs, strike.outageEndUs);

@@ -24,6 +24,10 @@ it("has no end if the last write fails", () => {
   expect(longestInterruption(writesOf("...xx"), 3)).toEqual({ fromUs: 30, toUs: Number.POSITIVE_INFINITY });
 });
 
+it("has no end if a shard still fails, even if the last write succeeds", () => {
+  expect(longestInterruption(writesOf("x..x..x."), 3)).toEqual({ fromUs: 0, toUs: Number.POSITIVE_INFINITY });
+});
+
 it("agrees with a search over all pairs of writes", () => {
   const write = fc.record({ gapUs: fc.integer({ min: 1, max: 9 }), tookUs: fc.integer({ min: 1, max: 40 }), isOk: fc.boolean() });
   const property = fc.property(fc.array(write, { minLength: 1 }), fc.integer({ min: 1, max: 3 }), (parts, streak) => {
@@ -32,7 +36,7 @@ it("agrees with a search over all pairs of writes", () => {
       sentUs += gapUs;
       return { sentUs, endedUs: sentUs + tookUs, isOk };
     });
-    const counts = (i: number) => writes.slice(i, i + streak).every(({ isOk }) => isOk);
+    const counts = (i: number) => i + streak <= writes.length && writes.slice(i, i + streak).every(({ isOk }) => isOk);
     const waits = writes.map(
       (one, i) =>
         Math.min(...writes.flatMap(({ endedUs }, j) => ((j === i ? one.isOk : j > i && counts(j)) ? endedUs : []))) - one.sentUs,

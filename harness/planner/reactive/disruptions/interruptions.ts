@@ -16,14 +16,13 @@ export interface Interruption {
 }
 
 /**
- * The longest time from sending a write until it, or a later one, succeeded. A later one counts only if the writes after it succeed too, up to
+ * The longest time from sending a write until it, or a later one, succeeded. A later one counts only if the writes after it succeed too,
  * `streak` in all, because the other shards of a store work while one fails over. `writes` are in the order of their sending.
  */
 export function longestInterruption(writes: readonly Write[], streak: number): Interruption | undefined {
   let longest: Interruption | undefined;
   let resumedUs = Number.POSITIVE_INFINITY;
-  // The end of the list does not break a streak.
-  let successes = streak;
+  let successes = 0;
   for (const { sentUs, endedUs, isOk, isMisdirected } of writes.toReversed()) {
     if (isOk) successes++;
     else if (isMisdirected !== true) successes = 0;

@@ -43,6 +43,7 @@ const aloneUs = 5_000_000;
 const overlapUs = 1_000_000;
 
 const noLeader = "no server that faults may strike is a primary";
+const cannotCut = "an exclusion keeps a server from being cut off";
 const isExcluded = (node: NodeId): string => `${node} is excluded from this fault`;
 
 export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisruption>> = {
@@ -102,11 +103,16 @@ function linksOf({ members, plan }: Site, node: NodeId): Params {
   return { links: linksBetween([node], peers.length > 0 ? peers : others) };
 }
 
+/** An unharmed server keeps all its links. */
+function mayCut(site: Site, links: Params): boolean {
+  return site.stores.every((node) => site.members.includes(node)) && site.permits("partition", links);
+}
+
 function cutOffLeader(site: Site): Strike | string {
   const { leader } = site;
   if (leader === undefined) return noLeader;
   const links = linksOf(site, leader);
-  if (!site.permits("partition", links)) return "an exclusion keeps a server from being cut off";
+  if (!mayCut(site, links)) return cannotCut;
   return takeOut(site, leader, "partition", links);
 }
 
@@ -156,16 +162,23 @@ function restart(site: Site, word: string, node: NodeId): void {
   const { load, stage } = site;
   const stopAvoiding = load.avoid(node);
   const end = site.begin(word, stopParams(word, [node]));
-  load.writeUntil(() => stage.isDown(node), stage.nowUs + 2 * graceUs);
+  awaitExit(site, () => stage.isDown(node));
   load.writeUntil(() => false, site.endOfOutage(downUs.one));
   end();
   stopAvoiding();
 }
 
+/** A fault that is ended before its process has exited would not be repeated by the plan. */
+function awaitExit({ load, stage }: Site, hasExited: () => boolean, untilUs = stage.nowUs + 2 * graceUs): void {
+  load.writeUntil(hasExited, untilUs);
+  // The workload may have no writes left.
+  while (!hasExited() && stage.nowUs < untilUs) stage.wait(Math.min(downUs.one, untilUs - stage.nowUs));
+}
+
 /** A replica by its own word, or else another server of the leader's kind. */
 function replicaOf(site: Site): NodeId | undefined {
   const { leader, list, plan, members } = site;
-  if (list.leaders === "asked") return site.replicasOf()[0];
+  if (list.leaders === "asked") return site.replicasOf().find((node) => members.includes(node));
   return plan.groups.find((group) => group.includes(leader!))?.find((node) => node !== leader && members.includes(node));
 }
 
@@ -173,7 +186,8 @@ function restartReplica(site: Site): Strike | string {
   const replica = replicaOf(site);
   if (replica === undefined) return "no server that faults may strike is a replica";
   const links = linksOf(site, replica);
-  if (!site.allows("kill", replica) || !site.permits("partition", links)) return isExcluded(replica);
+  if (!site.allows("kill", replica)) return isExcluded(replica);
+  if (!mayCut(site, links)) return cannotCut;
   const untilUs = site.endOfOutage(Number.POSITIVE_INFINITY);
   const stopAvoiding = site.load.avoid(replica);
   const end = site.begin("partition", links);
@@ -212,11 +226,22 @@ function stopAll(site: Site, word: string): Strike | string {
   // A power cut strikes all at one moment. A process that is told to stop is down from a time of its own.
   const batches = word === "terminate" ? servers.map((node) => [node]) : [servers];
   const untilUs = site.endOfOutage(Number.POSITIVE_INFINITY);
-  const ends = batches.map((nodes) => site.begin(word, stopParams(word, nodes)));
-  load.writeUntil(() => servers.every((node) => stage.isDown(node)), stage.nowUs + 2 * graceUs);
+  let open = batches.map((nodes) => ({
+    end: site.begin(word, stopParams(word, nodes)),
+    isDown: () => nodes.every((node) => stage.isDown(node)),
+  }));
+  const exitedUs = stage.nowUs + 2 * graceUs;
+  awaitExit(site, () => open.every(({ isDown }) => isDown()), Math.min(untilUs, exitedUs));
   load.writeUntil(() => false, Math.min(untilUs, stage.nowUs + downUs.all));
-  for (const end of ends) end();
-  return { servers, ...(servers.length < members.length && { subject: `${servers.length} of ${members.length} servers` }) };
+  // With a short `longest-outage`, some start again while others are still shutting down.
+  while (open.length > 0) {
+    awaitExit(site, () => open.some(({ isDown }) => isDown()), exitedUs);
+    const due = open.filter(({ isDown }) => isDown() || stage.nowUs >= exitedUs);
+    for (const { end } of due) end();
+    open = open.filter((batch) => !due.includes(batch));
+  }
+  const total = new Set([...members, ...site.stores]).size;
+  return { servers, ...(servers.length < total && { subject: `${servers.length} of ${total} servers` }) };
 }
 
 function loseLeader(site: Site): Strike | string {

@@ -7,7 +7,7 @@ import { replicationProblems } from "../../../sim/model/roles.ts";
 import type { PlannedOperation } from "../../../workloads/workload.ts";
 import type { DisruptionPlan, ReactivePlan } from "../../../worlds/scenario.ts";
 import type { Stage } from "../../../worlds/stage.ts";
-import { primariesOf } from "../primaries.ts";
+import { currentStores, primariesOf } from "../primaries.ts";
 import { type ClientFacts, Requests } from "../requests.ts";
 import { longestInterruption } from "./interruptions.ts";
 import { Load } from "./load.ts";
@@ -45,24 +45,29 @@ export class Site {
     return [...this.plan.servers, ...this.plan.proxies].filter((node) => this.stage.standingOf(node) === "member");
   }
 
+  /** The servers with a copy of the test's data. Faults may have to spare some of them. */
+  get stores(): NodeId[] {
+    return currentStores(this.stage.roles, this.plan.stores).filter((node) => this.stage.standingOf(node) === "member");
+  }
+
   /** The servers that say that they are a primary of the test's data. */
   get primaries(): NodeId[] {
-    return primariesOf(this.stage.roles, this.plan.stores).filter((node) => this.members.includes(node));
+    return primariesOf(this.stage.roles, this.plan.stores).filter((node) => this.stores.includes(node));
   }
 
   /** The servers that say that they follow one, or the given one. */
   replicasOf(primary?: NodeId): NodeId[] {
-    return this.members.filter((node) => {
+    return this.stores.filter((node) => {
       const { role, follows = primary } = this.stage.roles?.of(node) ?? {};
-      return role === "replica" && this.plan.stores?.includes(node) === true && (primary ?? follows) === follows;
+      return role === "replica" && (primary ?? follows) === follows;
     });
   }
 
   /** Of several primaries, one with replicas is preferred. Without roles, it is the server that writes depend on most. */
   get leader(): NodeId | undefined {
     const { members, requests, plan } = this;
-    if (this.list.leaders === "asked")
-      return this.primaries.find((node) => this.replicasOf(node).length > 0) ?? this.primaries[0];
+    const primaries = this.primaries.filter((node) => members.includes(node));
+    if (this.list.leaders === "asked") return primaries.find((node) => this.replicasOf(node).length > 0) ?? primaries[0];
     return [requests.leader, plan.leader, ...members].find((node) => node !== undefined && members.includes(node));
   }
 
@@ -115,6 +120,13 @@ export class Site {
     return load.writeUntil(() => stage.nowUs >= caughtUpUs && load.worksSince(wholeUs) && this.isWhole(fromUs), untilUs);
   }
 
+  /** After a wait in vain, a failure shortly before its end need not mean that writes have stopped. */
+  confirmFailure(): void {
+    const { load, stage, list } = this;
+    const latest = load.writesSince(0).slice(-2 * load.streak);
+    if (latest.some(({ isOk }) => isOk)) load.writeUntil(() => load.worksSince(0), stage.nowUs + load.streak * list.timeoutUs);
+  }
+
   /** How the writes since this time have fared. `outageEndUs`: when seedquake stopped waiting for another server to take over. */
   resumptionSince(fromUs: number, outageEndUs = Number.POSITIVE_INFINITY): Resumption {
     const { load, stage } = this;
@@ -135,7 +147,7 @@ export class Site {
   private isWhole(sinceUs: number): boolean {
     const { stage, members } = this;
     if (!this.running.every((node) => !members.includes(node) || stage.isReady(node))) return false;
-    const polled = members.filter((node) => stage.roles?.polled.includes(node));
+    const polled = stage.roles?.polled.filter((node) => stage.standingOf(node) === "member") ?? [];
     return stage.roles === undefined || replicationProblems(stage.roles, polled, sinceUs).length === 0;
   }
 
