@@ -69,8 +69,10 @@ describe("the profiles", () => {
     expect(wordsOf("nodes: 1")).not.toContain("hold");
   });
 
-  test("begin with an outage that is long enough for a failover, and with crashes", () => {
-    expect(namesOf("complete", "tolerated", 3)).toEqual(expect.arrayContaining(["reactive", "disk-crashes"]));
+  test("go on after the standard disruptions with an outage that is long enough for a failover, and with crashes", () => {
+    const [first, ...searched] = namesOf("complete", "tolerated", 4);
+    expect(first).toBe("disruptions");
+    expect(searched).toEqual(expect.arrayContaining(["reactive", "disk-crashes"]));
     expect(namesOf("complete", "tolerated", 3, "nodes: 1")).toContain("disk-crashes");
   });
 

@@ -48,7 +48,7 @@ it("finds a window between two calls, and shrinks to one crash at a named step",
 
 it("says in a pass which profiles ran, and at how many steps they crashed", { tags: "gate" }, async () => {
   define(role, ...general);
-  const { said, status } = await search(6, "--workers", "1");
+  const { said, status } = await search(7, "--workers", "1", "--verbose");
   expect(said).toMatch(/runs by profile: 4 disk-crashes.*crashed at \d+ of the \d+ steps on disk that ran/);
   expect(status).toBe(0);
   expect(JSON.parse(read("reports/summary.json")).campaigns[0].metrics.search.steps.ran).toContain(

@@ -42,10 +42,10 @@ it("shrinks such a plan to a few faults", async () => {
 });
 
 it("counts the failovers of a pass, and suggests testing a server that stays down", async () => {
-  const { said, status } = await run(raft(), "--runs", "3");
+  const { said, status } = await run(raft(), "--seed", "3", "--runs", "3", "--verbose");
   expect(status, said).toBe(0);
-  expect(said).toMatch(/saw [1-9]\d* failovers/);
-  expect(said).toContain("so add `supports: [failover]`");
+  expect(said).toMatch(/inferred [1-9]\d* failovers/);
+  expect(said).toContain("a server that stays down (`supports: [failover]`)");
   // The dry run has seen a failover, so the first runs need no outage of a fixed length.
   expect(said).not.toContain("long-outage");
 });
@@ -53,7 +53,7 @@ it("counts the failovers of a pass, and suggests testing a server that stays dow
 it("passes a correct cluster whose leader stays down", { tags: "gate" }, async () => {
   const { said, status } = await run(raft("supports: [persistence, failover]"), "--runs", "4");
   expect(status, said).toBe(0);
-  expect(said).not.toContain("a server that stays down");
+  expect(said).not.toContain("that stays down");
   expect(searchOf().losses).toBeGreaterThan(0);
 });
 

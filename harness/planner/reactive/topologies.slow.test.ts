@@ -58,6 +58,8 @@ const replicas = { nodes: { n: 3 }, shards: ["n1,n2,n3"] };
 const pairs = { nodes: { p: 1, n: 4 }, shards: ["n1,n2", "n3,n4"] };
 const failover = ["supports: [persistence, failover]", "faults: [tolerated]"];
 const reactively = ["--strategy", "reactive", "--bail", "--shrink", "none"];
+/** The three runs that follow the two of the standard disruptions. */
+const afterDisruptions = ["--seed", "3", "--runs", "3", "--verbose"];
 const lossCount = (): number => JSON.parse(read("reports/summary.json")).campaigns[0].metrics.search.losses;
 
 describe("a server that stays down", () => {
@@ -75,7 +77,7 @@ describe("a server that stays down", () => {
   it("is no copy that its shard needs", { tags: "gate" }, async () => {
     const { said, status } = await run(scenarioOf(pairs, ...failover), "--runs", "1", ...reactively);
     expect(status, said).toBe(0);
-    expect(said).toContain("not tested: a server that stays down");
+    expect(said).toContain("not tested: `failover`, a leader that stays down");
   });
 
   it("is not the only one for writes, or for reads", async () => {
@@ -100,8 +102,8 @@ describe("a server that stays down", () => {
   });
 });
 
-it("takes no write to another shard for a failover, so that the first runs have a long outage", async () => {
-  const { said, status } = await run(scenarioOf(pairs, "supports: [persistence]", "faults: [tolerated]"), "--runs", "3");
+it("takes no write to another shard for a failover, so that the search begins with a long outage", async () => {
+  const { said, status } = await run(scenarioOf(pairs, "supports: [persistence]", "faults: [tolerated]"), ...afterDisruptions);
   expect(status, said).toBe(0);
   expect(said).toContain("1 long-outage");
 });
@@ -109,7 +111,7 @@ it("takes no write to another shard for a failover, so that the first runs have 
 it("measures a failover behind a proxy that writes a log", async () => {
   const system = { ...replicas, nodes: { p: 1, n: 3 } };
   const scenario = scenarioOf(system, "supports: [persistence]", "faults: [tolerated]", "env: { LOG: requests }");
-  const { said, status } = await run(scenario, "--runs", "3");
+  const { said, status } = await run(scenario, ...afterDisruptions);
   expect(status, said).toBe(0);
   expect(said).toMatch(/runs by profile: [^:]*reactive/);
   expect(said).not.toContain("long-outage");

@@ -118,8 +118,7 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
       const { call } = record;
       const place = `for ${formatRoughDuration(record.forUs)} ${call ?? `at ${visible(record.line)}`}`;
       const who = record.thread === undefined ? "a goroutine" : `its thread ${visible(record.thread)}`;
-      const isAfterUnlock = record.operation === ("the code after an unlock" satisfies typeof afterUnlock);
-      const occasion = call !== undefined ? "" : isAfterUnlock ? ", after an unlock" : `, before ${record.operation}`;
+      const occasion = call === undefined ? describeOccasion(record.operation) : "";
       return say("z", `has ${who} delayed ${place}${occasion}`, `delayed ${place}`);
     }
     case "pause":
@@ -260,4 +259,8 @@ export function clockText({ offsetUs, ppm, frozen }: Pick<RecordOf<"clock">, "of
   const offset = `${offsetUs < 0 ? "-" : "+"}${size >= 1_000_000 ? `${size / 1_000_000} s` : `${size / 1000} ms`}`;
   const still = frozen === undefined ? "" : `, ${frozen === "both" ? "both are" : `the ${frozen} is`} frozen`;
   return ppm === 0 ? `${offset}${still}` : `${offset}, ${Math.abs(ppm)} ppm ${ppm < 0 ? "slow" : "fast"}${still}`;
+}
+
+function describeOccasion(operation: string): string {
+  return operation === ("the code after an unlock" satisfies typeof afterUnlock) ? ", after an unlock" : `, before ${operation}`;
 }

@@ -31,7 +31,7 @@ describe("the verdict", { tags: "gate" }, () => {
     writeStore("true");
     await expectResult(check({ tester }, scenario, "--bail"), 1, 'the assertion "the state is whole" failed on tester');
     writeStore("sync /data/new");
-    await expectResult(check({ tester }, scenario), 0, /crashed at [1-9]/);
+    await expectResult(check({ tester }, scenario, "--verbose"), 0, /crashed at [1-9]/);
   });
 
   it("is a violation if a command exits with an error", async () => {

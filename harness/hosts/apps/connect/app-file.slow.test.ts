@@ -49,7 +49,7 @@ it("gives an app's own operate the driver's connection, and then states no guara
   );
   expect(status, said).toBe(0);
   expect(said).toContain("1 of 1 goal reached");
-  expect(said).not.toContain("asks for");
+  expect(said).not.toMatch(/asks for|an acknowledged write had/);
 });
 
 it.each([
