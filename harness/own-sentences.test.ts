@@ -87,10 +87,11 @@ const foreign: Readonly<Record<string, readonly string[]>> = {
   "campaign/queue/connection.ts": ["DB index is out of range"],
   "cli/init/app-text.ts": ["export default"],
   "cli/init/init-app.ts": ["export default define"],
-  "cli/init/start/find-start.ts": ["prisma generate", "Cannot find"],
+  "cli/init/start/find-start.ts": ["prisma generate", "Cannot find", "not installed"],
   "cli/init/start/probe.ts": ["connection string"],
   "cli/init/start/repairs.ts": ["already exists", "does not exist", "duplicate key"],
   "cli/init/start/variables.ts": ["one of", "start with"],
+  "cli/init/summary.ts": ["npm install", "prisma generate"],
   "cli/init/survey/deployments.ts": ["export default"],
   "cli/init/survey/programs.ts": ["fastify start"],
   "cli/wrong-words.ts": ["is invalid", "one of"],
@@ -134,41 +135,21 @@ const foreign: Readonly<Record<string, readonly string[]>> = {
 const stored: typeof foreign = {
   "cli/init/earlier.ts": ["async login"],
   "cli/init/generated.ts": ["Written by", "seedquake init", "which replaces this file only while it is unchanged"],
+  // The supervisor of real processes is a process of its own, and reports a failure as one text.
+  "cli/init/start/probe.ts": ["did not listen", "its last output was"],
   "hosts/go/native/limits.ts": ["second thread"],
+  // Baselines store the names of effects, which are therefore never reworded.
+  "hosts/test-suites/findings.ts": ["lost update", "wrong value", "missing row"],
+  // The agents in the processes of the tests write this to their journal.
+  "hosts/test-suites/unsealed-run.ts": ["the program"],
+  // A campaign's notes may come from journals, where they are plain strings.
+  "races/coverage/left-out.ts": ["two nodes of", "as this case has one"],
   "report/explain/explanations.ts": ["Usual causes", "What to do"],
   "report/explain/pasted.ts": ["what this means: seedquake explain"],
   "report/html/document.ts": ["script type"],
   "report/own-files.ts": ["seedquake race", "doctype html", "link rel", "Coverage of", "Runs until", "mutant is found"],
   "run/failure/signature.ts": ["led to by"],
-};
-
-/** These do read a sentence, and should get its data instead. Add nothing here. */
-const debts: typeof foreign = {
-  "cli/init/start/find-start.ts": [
-    "has no simulated",
-    "native add",
-    "not installed",
-    "cannot find the package",
-    "query engine",
-    "asks for isolation",
-    "which is not installed",
-  ],
-  "cli/init/start/probe.ts": ["not ready", "did not listen", "its last output was"],
-  "cli/init/start/repairs.ts": ["the setup of the role"],
-  "cli/init/summary.ts": ["never succeeded", "npm install", "prisma generate"],
-  "cli/wrong-words.ts": ["`expected ${", "there is"],
-  "hosts/apps/lifetime/servers.ts": ["`run ${"],
-  "hosts/executables/process.ts": ["run the app with"],
-  "hosts/learner/learn.ts": ["it ended the run", "exited with code"],
-  "hosts/nodejs/modules/loader.ts": ["this cannot be bundled"],
-  "hosts/test-suites/findings.ts": ["lost update", "wrong value", "missing row"],
-  "hosts/test-suites/problems.ts": ["the set"],
-  "hosts/test-suites/unsealed-run.ts": ["the program"],
-  "planner/common/dry-run-counts.ts": ["`message ${", "`timer ${"],
-  "planner/strategies/deviations.ts": ["`send ${"],
-  "races/checks/as-if-serial.ts": ["extra row in"],
-  "races/coverage/left-out.ts": ["two nodes of", "as this case has one"],
-  "report/words/tested.ts": ["not tested"],
+  // zod returns a schema's own message only as text, and users write schemas too.
   "scenario/problems/match-schema.ts": ["`expected ${", "number of runs"],
 };
 
@@ -177,7 +158,7 @@ it("no code outside compat/ reads one of seedquake's own sentences", () => {
   const found = parsedPhrases(new Map(paths.map((path) => [path, readFileSync(join(import.meta.dirname, path), "utf8")])));
   const entriesOf = (list: typeof foreign): string[] =>
     Object.entries(list).flatMap(([path, phrases]) => phrases.map((phrase) => `${path}: ${phrase}`));
-  const known = [foreign, stored, debts].flatMap(entriesOf);
+  const known = [foreign, stored].flatMap(entriesOf);
   const advice = "pass the data beside the sentence; if the text is another program's, list the phrase under `foreign`";
   expect(
     found.filter((entry) => !known.includes(entry)),

@@ -113,3 +113,9 @@ export function findingOf({ seed, coverage }: { readonly seed: number; readonly 
   const findings = coverage?.findings ?? 0;
   return findings === 0 ? undefined : (seed + findings - 1) % findings;
 }
+
+/** An operation that never succeeded, and the note that says why. */
+export interface Unreached {
+  readonly f: string;
+  readonly note: string;
+}

@@ -38,8 +38,9 @@ export function usageErrorOf({ code, message }: CommanderError, command: string 
   }
 }
 
+/** A parser whose message names the option itself throws a `UsageError`, and does not come here. */
 function wrongValue(place: string, value: string, why: string): string {
   const [, choices] = /^Allowed choices are (.*)$/.exec(why) ?? [];
   if (choices !== undefined) return `${place}: unknown value; ${didYouMean(value, choices.split(", "))}`;
-  return why.startsWith("expected ") || why.startsWith("there is ") ? `${place}: ${why}` : why;
+  return `${place}: ${why}`;
 }

@@ -49,13 +49,13 @@ export function judgeRun(
   const staleness: number[] = [];
   const notes: string[] = [];
   const remarks = [...(recording.remarks ?? [])];
-  let coverage: Finding["coverage"];
+  let searched: Finding | undefined;
   const own = verdictOf(prepared, plan, recording, (checker) => {
     const found = findingOf(checker);
     if (found.stalenessUs !== undefined) staleness.push(found.stalenessUs);
     notes.push(...(found.notes ?? []));
     remarks.push(...(found.remarks ?? []));
-    coverage ??= found.coverage;
+    if (found.coverage !== undefined) searched ??= found;
     return withServerNamed(found, recording);
   });
   const finding = unlessUnstartable(own, reruns);
@@ -104,10 +104,14 @@ export function judgeRun(
     goals: [...new Set([...goals, ...functionGoals(prepared, recording), ...heldAssertions(recording)])].sort(),
     ...(notes.length > 0 && { notes }),
     ...(remarks.length > 0 && { remarks: remarks.map((remark) => withAdvice(remark, finding.verdict === "valid")) }),
-    ...(coverage && { coverage }),
+    ...(searched && coverageOf(searched)),
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
     figures: staleness.length === 0 ? figures : { ...figures, staleness },
   };
+}
+
+function coverageOf({ coverage, unreached = [] }: Finding): Pick<Run, "coverage" | "unreached"> {
+  return { ...(coverage && { coverage }), ...(unreached.length > 0 && { unreached }) };
 }
 
 /** The fields that only a run with a violation has. */

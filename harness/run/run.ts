@@ -11,7 +11,7 @@ import type {
   Traffic,
   WorldKind,
 } from "../check/checkers/recording.ts";
-import type { Coverage } from "../check/coverage.ts";
+import type { Coverage, Unreached } from "../check/coverage.ts";
 import type { WriteCounts } from "../check/disruptions.ts";
 import type { Code } from "../codes.ts";
 import type { SilentCheck } from "../sim/index.ts";
@@ -96,6 +96,8 @@ export interface Run {
   readonly notes?: readonly string[];
   /** With the workload `api`: what its search tested. */
   readonly coverage?: Coverage;
+  /** The operations that this search could not make succeed. */
+  readonly unreached?: readonly Unreached[];
   /** Invariants whose monitors observed nothing; absent when there is none. */
   readonly silent?: readonly SilentCheck[];
   /** In a scenario with `old`: the names of the mixtures of versions that ran. */

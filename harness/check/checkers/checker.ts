@@ -3,7 +3,7 @@
 import type { Code } from "../../codes.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import type { Anomaly } from "../anomaly.ts";
-import type { Coverage } from "../coverage.ts";
+import type { Coverage, Unreached } from "../coverage.ts";
 import type { Op, Recording } from "./recording.ts";
 import type { Reruns } from "./reruns.ts";
 import type { Violation } from "./violation.ts";
@@ -34,6 +34,8 @@ export type Finding = {
   readonly remarks?: readonly Remark[];
   /** What a search that belongs to this checker has tested. It is the same for every run of a scenario. */
   readonly coverage?: Coverage;
+  /** The reads and writes that this search could not make succeed. */
+  readonly unreached?: readonly Unreached[];
   /** Called only for a run that is reported, since evidence may cost more than the verdict. */
   readonly evidence?: () => Evidence;
   /** How old the reads had to be allowed to be, in microseconds, where that was measured. */

@@ -105,13 +105,18 @@ export function judgeIsolation(
         ? doubt!
         : verdict === "valid"
           ? `the transactions show no anomaly that ${level} forbids.`
-          : `the transactions show ${listWords(anomalies.map(({ name }) => name))}, which ${level} forbids.`,
+          : describeForbidden("transactions", anomalies, level),
     anomalies,
     allowed: all.filter(({ name }) => !forbids(level, name)),
     holds: doubt === undefined ? strongestOf(isolationLevels.filter((one) => !broken.includes(one))) : [],
     broken: weakestOf(broken),
     ...(notes.length > 0 && { notes }),
   };
+}
+
+/** The reason of an invalid verdict. `subjects`: what the history consists of, in the plural. */
+export function describeForbidden(subjects: string, anomalies: readonly Anomaly[], level: string): string {
+  return `the ${subjects} show ${listWords(anomalies.map(({ name }) => name))}, which ${level} forbids.`;
 }
 
 /** Why a history without anomalies is not known to be valid. */

@@ -5,7 +5,7 @@ import type { History } from "../history.ts";
 import { checkLinearizable } from "../linearizable.ts";
 import type { Model } from "../model.ts";
 import { fingerprint } from "../search/fingerprint.ts";
-import { checkTransactions } from "../transactions/isolation.ts";
+import { checkTransactions, describeForbidden } from "../transactions/isolation.ts";
 import { grouped, type Placed, placed, resultOf } from "./shared.ts";
 
 const STEPS = 2_000_000;
@@ -34,12 +34,12 @@ export function checkSequential(history: History, model: Model): ConsistencyResu
     return { ...operation, input: { value }, output: value };
   });
   const options = { realTime: false, initial: () => model.init };
-  const { verdict, reason, anomalies } = checkTransactions(transactions, "rw-register", "strong-session-serializable", options);
+  const { verdict, anomalies } = checkTransactions(transactions, "rw-register", "strong-session-serializable", options);
   if (verdict === "invalid")
     return {
       consistency: "sequential",
       verdict,
-      reason: reason.replace("transactions", "operations").replace("strong-session-serializable", "sequential consistency"),
+      reason: describeForbidden("operations", anomalies, "sequential consistency"),
       anomalies,
     };
   const stuck = searchOrder(happened, model);

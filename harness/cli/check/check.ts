@@ -1,6 +1,6 @@
 /** seedquake check: checks recorded histories. */
 
-import { InvalidArgumentError, Option } from "commander";
+import { Option } from "commander";
 import { withinTime } from "../../campaign/project/foreign-code.ts";
 import { HistoryFileError, importModel, isModelFile, readHistory } from "../../campaign/project/histories.ts";
 import { anomalyEvidence } from "../../check/checkers/consistency.ts";
@@ -120,7 +120,7 @@ const unitBytes: Readonly<Record<string, number>> = { KB: 1e3, MB: 1e6, GB: 1e9 
 function parseBytes(text: string): number {
   const [, number, unit] = /^(\d{1,6}(?:\.\d{1,3})?)\s?(KB|MB|GB)$/i.exec(text) ?? [];
   const found = Number(number) * (unitBytes[unit?.toUpperCase() ?? ""] ?? 0);
-  if (!(found > 0)) throw new InvalidArgumentError(`--memory takes a size such as 500MB or 2GB; found "${text}".`);
+  if (!(found > 0)) throw new UsageError(`--memory takes a size such as 500MB or 2GB; found "${text}"`, "option-value");
   return found;
 }
 
@@ -129,8 +129,9 @@ function chosenFields(text: string): ChosenFields {
   for (const pair of text.split(",")) {
     const [, role, name] = /^\s*([a-z]+)\s*=\s*(.+?)\s*$/.exec(pair) ?? [];
     if (!roles.includes(role as Role))
-      throw new InvalidArgumentError(
-        `--columns takes pairs such as f=action,process=who; found "${pair}". The possible keys are: ${roles.join(", ")}.`,
+      throw new UsageError(
+        `--columns takes pairs such as f=action,process=who; found "${pair}". The possible keys are: ${roles.join(", ")}`,
+        "option-value",
       );
     chosen[role as Role] = name!;
   }

@@ -76,8 +76,7 @@ export function judgeTrial(run: TracedRun): {
     const own = run.history.filter(({ output }) => Object(output).status >= min && Object(output).status <= max);
     return [...new Set(own.map(({ input }) => input.f))].sort();
   };
-  const hasFailed = (f: string): boolean =>
-    [run.unknown, ...(run.notes ?? [])].some((note) => note?.includes(`${f} never succeeded`));
+  const hasFailed = (name: string): boolean => run.unreached?.some(({ f }) => f === name) === true;
   const explored = run.coverage?.operations.filter(({ name, status }) => status !== "skipped" && !hasFailed(name)) ?? [];
   const good = [...new Set([...withStatus(200, 299), ...explored.map(({ name }) => name)])]
     .filter((f) => !f.includes(" /.seedquake/"))
@@ -125,16 +124,14 @@ export function noWrites({ name }: Server): string {
 }
 
 /** The operations that the workload could not make succeed, apart from those about which `needed` says more. */
-export function untested({ notes = [] }: TracedRun, needed: readonly string[]): string[] {
+export function untested({ notes = [], unreached = [] }: TracedRun, needed: readonly string[]): string[] {
   const listed = new Set(needed.flatMap(operationsIn));
-  const failed = notes.map(withoutLevel).flatMap((note) => {
-    const f = /^(.+?) never succeeded/.exec(note)?.[1];
-    return f === undefined || listed.has(f) ? [] : { f, note };
-  });
+  // A run without a verdict gives one of them as its reason, and not among its notes.
+  const failed = unreached.filter(({ f, note }) => notes.includes(note) && !listed.has(f));
   // Reads often fail only because a write does, so they are then just named.
   const reads = failed.filter(({ f }) => needed.length > 0 && f.startsWith("GET "));
   return [
-    ...failed.filter((one) => !reads.includes(one)).map(({ note }) => note),
+    ...failed.filter((one) => !reads.includes(one)).map(({ note }) => withoutLevel(note)),
     ...(reads.length === 0 ? [] : [`${reads.map(({ f }) => f).join(", ")}: never succeeded`]),
   ];
 }
@@ -166,7 +163,7 @@ export function advice({ project, name, base, survey }: Server, start: Start): (
     Object(outcome).createsTables !== true;
   const lacksAssets = base.uses("@adonisjs/vite").length > 0 && base.kindOf("public/assets/.vite/manifest.json") === undefined;
   const newer = survey.launcher === "next" ? newerThanBuild(project, base) : undefined;
-  const hasFailed = typeof outcome === "string" && start.observations.length > 0;
+  const hasFailed = typeof outcome === "string" && start.observations.some(({ kind }) => kind !== "problem");
   const unset = hasFailed ? lackingVariables(base, config, start).slice(0, 10) : [];
   const envFile = observed(start, "missing-file")
     .map(({ path }) => path.replace(/^\/app\//, ""))

@@ -32,6 +32,7 @@ import { unsupportedPlatform } from "../executables/limits.ts";
 import { encodeFiles, type StartFiles } from "../machine/disk/image.ts";
 import { findReplacements } from "../nodejs/add-ons/replace.ts";
 import { readDefinition } from "../nodejs/describe.ts";
+import { setupOfRole } from "../nodejs/diagnostics/observations.ts";
 import { inMacrotask } from "../nodejs/drain.ts";
 import {
   type Bundle,
@@ -322,7 +323,7 @@ export async function bundleRole(
   const { replace, setup } = fields;
   const swapped = findReplacements(`${name}: the role ${role}`, replace, path);
   const options = { root, from, modules: [...packages, ...sources], replace: swapped };
-  const first = setup === undefined ? undefined : await bundleSetup(`${name}: the setup of the role ${role}`, setup, options);
+  const first = setup === undefined ? undefined : await bundleSetup(`${name}: ${setupOfRole(role)}`, setup, options);
   const program = await bundleProgram(file, options).catch((error: unknown) => {
     throw error instanceof MissingEntry ? new BundleError(`${name}: ${noEntry(role, entry, path, root)}`) : error;
   });

@@ -3,6 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
+import { classified } from "../nodejs/diagnostics/observations.ts";
 
 export interface EnginePackage {
   readonly name: string;
@@ -68,7 +69,7 @@ export function describeMissingEngine(engine: EnginePackage, from: string): stri
   const found = installedVersion(name, from);
   const needs = `needs version ${version} of ${name}`;
   const command = `npm install --save-dev --save-exact ${engineDependency(engine, from).join("@")}`;
-  if (found === undefined) return `${needs}, which is not installed; run: ${command}`;
+  if (found === undefined) return `${classified("missing-engine", `${needs}, which is not installed`, name)}; run: ${command}`;
   if (found === version)
     return `${needs}, whose installed files differ from the published ones; delete its folder and run: ${command}`;
   return `${needs}, found ${found}; to install it beside that version, run: ${command}`;

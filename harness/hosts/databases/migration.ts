@@ -15,6 +15,7 @@ import { TcpStack } from "../machine/network/tcp.ts";
 import { blameAddOn } from "../nodejs/add-ons/refusal.ts";
 import { AppProcess, type Host } from "../nodejs/app-process.ts";
 import { nowhere } from "../nodejs/describe.ts";
+import { setupOfRole } from "../nodejs/diagnostics/observations.ts";
 import type { NodeMachineOptions } from "../nodejs/node-process.ts";
 import { lineOfError } from "../nodejs/places.ts";
 import { makeScope } from "../nodejs/scope.ts";
@@ -103,5 +104,5 @@ function runSetup({ role, id, epochMs = defaultEpochMs }: SetupNode, options: No
       ? ""
       : `; it tried to connect to the host ${wanted}, but can only access its role's disk: migrate a database server with the \`setup\` of that server's role`;
   const output = printed.length === 0 ? "" : `; it printed: ${printed.slice(-linesShown).join(" | ").slice(0, 1_000)}`;
-  throw new CannotHostError(`the setup of the role ${role} ${what}${network}${output}`);
+  throw new CannotHostError(`${setupOfRole(role)} ${what}${network}${output}`);
 }

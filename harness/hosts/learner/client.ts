@@ -10,6 +10,7 @@ import { rateLimitWaitsUs } from "../../races/retries.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import { rerunsOf } from "../../run/reruns.ts";
 import { record } from "../../run/simulate.ts";
+import type { Stop } from "../../sim/model/budgets.ts";
 import type { Statement, TraceRecord } from "../../sim/model/trace.ts";
 import { tableOfKey } from "../common/activities.ts";
 import type { LiveWorld } from "../live/host.ts";
@@ -82,7 +83,7 @@ export class Host {
   }
 
   /** Starts the app from scratch without faults, and lets `work` use it. Returns why the run ended early, if it did. */
-  run(work: (client: Client) => void): Promise<string | undefined> {
+  run(work: (client: Client) => void): Promise<Stop | undefined> {
     if (this.isOutOfTime) return Promise.resolve(undefined);
     let trace: readonly TraceRecord[] = [];
     const reruns = rerunsOf(this.prepared, (prepared, seed, options) =>
@@ -101,7 +102,7 @@ export class Host {
       }
       return [];
     };
-    return inMacrotask(() => this.observer.during(() => reruns.calm(script, { seed: 1, trace: true }).stop?.sentence));
+    return inMacrotask(() => this.observer.during(() => reruns.calm(script, { seed: 1, trace: true }).stop));
   }
 }
 

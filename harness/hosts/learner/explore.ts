@@ -181,9 +181,12 @@ export class Explorer {
         end?.();
       });
       if (isDone || (this.host.isOutOfTime && !this.hasTime())) return;
-      if (stop !== undefined && current !== undefined) current.skipped = `it ended the run: ${stop}`;
+      if (stop !== undefined && current !== undefined) {
+        current.skipped = `it ended the run: ${stop.sentence}`;
+        current.endsServer = stop.code === "error-exit";
+      }
       if (current === undefined || ++this.restarts > limits.restarts) {
-        this.cutShort = stop ?? `the app had to be started again ${limits.restarts} times`;
+        this.cutShort = stop?.sentence ?? `the app had to be started again ${limits.restarts} times`;
         return;
       }
     }

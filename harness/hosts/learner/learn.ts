@@ -108,7 +108,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     for (const operation of operations) operation.readsUpload = uploads.includes(operation.f);
   });
   if (operations.length === 0) {
-    const advice = `no routes were found${stop === undefined ? ", as the server uses no router that seedquake knows" : ` (${stop})`}; name an OpenAPI document as \`openapi\` in ${folder}/${name}.yaml, or write \`flows\` in ${folder}/${name}.app.ts (docs/guides/api-races.md#flows-and-log-in)`;
+    const advice = `no routes were found${stop === undefined ? ", as the server uses no router that seedquake knows" : ` (${stop.sentence})`}; name an OpenAPI document as \`openapi\` in ${folder}/${name}.yaml, or write \`flows\` in ${folder}/${name}.app.ts (docs/guides/api-races.md#flows-and-log-in)`;
     return { openapi: source, skip: [], files: [], fields: "", found: [], needed: [advice] };
   }
   for (const operation of operations) {
@@ -227,7 +227,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
   const hasSearchedAll = explorer.cutShort === timeWasUp && explorer.endedBefore === "last-round" && unsearched.length === 0;
   const skipped = tested.filter((one) => one.skipped !== undefined && !isRead(one));
   const leftOut = tested.filter(
-    (one) => one.skipped !== undefined && one.skipped !== unsupportedBody && !isCrash(one.skipped) && listed.includes(one),
+    (one) => one.skipped !== undefined && one.skipped !== unsupportedBody && one.endsServer !== true && listed.includes(one),
   );
   const isInDocument = (one: Operation): boolean => (writesFile ? listed.includes(one) : one.documented !== undefined);
   const writes = existing.filter((one) => !isRead(one));
@@ -254,8 +254,8 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
         "left out, because the same route is tested under another path",
         duplicates.filter((one) => !isRead(one)),
       ),
-      ...skipped.map(({ f, skipped: why }) =>
-        isCrash(why!) ? `${f} was not learned, as ${why}` : `${f} is left out, as ${why}`,
+      ...skipped.map(({ f, skipped: why, endsServer }) =>
+        endsServer === true ? `${f} was not learned, as ${why}` : `${f} is left out, as ${why}`,
       ),
     ],
     droppedReads: stuckReads(
@@ -288,9 +288,6 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     ],
   };
 }
-
-/** A request that makes the server exit stays in the scenario, whose runs then report it. */
-const isCrash = (why: string): boolean => /^it ended the run: \S+ exited with code/.test(why);
 
 const unsupportedBody = "its body is neither JSON nor a form";
 

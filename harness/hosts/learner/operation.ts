@@ -60,6 +60,8 @@ export interface Operation {
   stuckAt?: string | undefined;
   /** Why it must not be sent in the scenario, as the end of a sentence. */
   skipped?: string;
+  /** It is skipped because the server has exited with an error. It then stays in the scenario, whose runs report that. */
+  endsServer?: boolean;
 }
 
 export interface Attempt extends Exchange {

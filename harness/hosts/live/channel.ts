@@ -7,6 +7,7 @@ import { type ChildProcess, execFileSync, type IOType, spawn } from "node:child_
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { classified } from "../nodejs/diagnostics/observations.ts";
 import { helperFile } from "./helpers.ts";
 import { checkIsolation } from "./isolation/availability.ts";
 import { startIsolated } from "./isolation/sandbox.ts";
@@ -27,7 +28,7 @@ function startSupervisor({ system, old }: RunSpec, stdio: (IOType | number)[]): 
   const unavailable = checkIsolation();
   if (unavailable !== undefined)
     throw new Error(
-      `the app asks for isolation, but ${unavailable.reason}, so nothing was started; ${unavailable.remedy}. Or remove the key \`isolation\`, which lets its programs reach your own databases and files`,
+      `${classified("unsupported", "the app asks for isolation")}, but ${unavailable.reason}, so nothing was started; ${unavailable.remedy}. Or remove the key \`isolation\`, which lets its programs reach your own databases and files`,
     );
   const { from, kept, isolation } = system;
   const needed = [system, old?.system].flatMap((one) => (one !== undefined && "needed" in one ? one.needed : []));

@@ -49,6 +49,8 @@ export interface TestRunOutcome extends Searched, Pick<SuiteResult, "notes"> {
   readonly stoppedBy: Stop | "bail" | "hang" | "burst" | undefined;
   /** Why the command could not be run, or a database did not start. */
   readonly error: string | undefined;
+  /** Whether `error` is about the exit code of the set-up command. */
+  readonly hasSetupFailed?: boolean;
   /** The last lines of the output, without colours, and the last one that names an error. */
   readonly lastLines: readonly string[];
   readonly errorLine: string | undefined;

@@ -50,6 +50,12 @@ it("has the sentence by which the CI guide accepts tests that do not write, but 
   expect(sentences.map((sentence) => sentence?.includes("none sent a write request"))).toEqual([true, false]);
 });
 
+it("advises on a connection error only if the set-up command has failed", () => {
+  const error = "connection refused";
+  expect(sentenceOf({ error, hasSetupFailed: true, evidence: noDatabases })).toContain("--host");
+  expect(sentenceOf({ error, evidence: noDatabases })).toBe(error);
+});
+
 it("says that isolation hides a file only if the file exists", () => {
   const missing = (path: string) =>
     sentenceOf({ error: `the set-up command exited with code 1 (psql: error: ${path}: No such file or directory)` });

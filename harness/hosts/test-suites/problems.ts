@@ -100,7 +100,7 @@ export function problemOf(
   const { error, stoppedBy, coverage, evidence } = outcome;
   if (error !== undefined) {
     const remedy =
-      evidence.databases.length === 0 && error.startsWith("the set-up") && connectionError.test(error)
+      evidence.databases.length === 0 && outcome.hasSetupFailed === true && connectionError.test(error)
         ? `; ${connectionRemedy(options, outcome)}`
         : hiddenFileRemedy(options, error);
     return { kind: "set-up", code: "test-command", sentence: error + remedy };

@@ -79,6 +79,7 @@ export type SavedPath = { readonly path: string; readonly isOfAttempt: boolean }
 export type JournalEntry =
   | SavedPath
   /** The seal has stopped code outside an attempt from reaching `what`, such as "127.0.0.1:9200" or "the program curl". */
+  /** For a program, `what` begins with "the program ". */
   | { readonly kind: "blocked"; readonly what: string }
   /**
    * A process that no agent has started, such as npm or pytest, begins or ends. `stamps` has `stampOf` each path that has been saved so

@@ -2,6 +2,7 @@
 
 import type { PlannedMoment } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
+import { handlerKind, messageTypeOf } from "../../sim/contract/handler-kinds.ts";
 import { type Effects, effectKind, type MomentWord, momentOf, type Observer } from "../../sim/index.ts";
 import type { Chance } from "./chance.ts";
 
@@ -47,9 +48,9 @@ export class Census {
   /** Starts counting another run. */
   begin(): Observer {
     this.runs++;
-    return (node, handler, effects, { atUs }) => {
+    return (node, handler, effects, { atUs, kind, subject }) => {
       if (!node.isClient) this.timers(effects, atUs);
-      this.handler(node.id, handler);
+      this.handler(node.id, kind, subject);
       this.effects(node.id, handler, effects);
     };
   }
@@ -64,10 +65,12 @@ export class Census {
     }
   }
 
-  private handler(node: NodeId, handler: string): void {
-    if (handler.startsWith("message ")) this.count("receive", handler.slice("message ".length), node);
-    else if (handler.startsWith("timer ")) this.count("timer", handler.slice("timer ".length), node);
-    else if (handler === "request" || handler === "answer") this.count("receive", handler, node);
+  private handler(node: NodeId, kind: number, subject: unknown): void {
+    const type = kind === handlerKind.message ? messageTypeOf(subject) : undefined;
+    if (type !== undefined) this.count("receive", type, node);
+    else if (kind === handlerKind.timer) this.count("timer", String(subject), node);
+    else if (kind === handlerKind.request) this.count("receive", "request", node);
+    else if (kind === handlerKind.answer) this.count("receive", "answer", node);
   }
 
   private effects(node: NodeId, handler: string, { count, kinds, subjects, details, numbers }: Effects): void {

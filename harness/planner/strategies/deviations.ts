@@ -4,6 +4,7 @@ import { atBegin } from "../../faults/crash.ts";
 import type { Params, PlannedFault, Traits } from "../../faults/fault.ts";
 import { isCrash } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
+import { handlerKind } from "../../sim/contract/handler-kinds.ts";
 import { effectKind, momentOf, type Observer } from "../../sim/index.ts";
 import type { FaultItem, Plan } from "../../worlds/scenario.ts";
 import type { Chance } from "../common/chance.ts";
@@ -72,16 +73,18 @@ export class Recorder {
   /** The nodes with unsynced writes. "exposed": the node has sent a message since such a write. */
   private readonly unsynced = new Map<NodeId, "written" | "exposed">();
 
-  readonly observer: Observer = (node, handler, { count, kinds, subjects, details, numbers }, { atUs, subject }) => {
-    if (handler === "start" && !this.booted.has(node.id)) {
+  readonly observer: Observer = (
+    node,
+    handler,
+    { count, kinds, subjects, details, numbers },
+    { atUs, subject, kind: called },
+  ) => {
+    if (called === handlerKind.start && !this.booted.has(node.id)) {
       this.booted.add(node.id);
       return;
     }
-    const names: string[] = [];
-    for (let i = 0; i < count; i++) {
-      const moment = momentOf(kinds[i]!, subjects[i], details[i], numbers[i]!);
-      names.push(moment === undefined ? "" : `${moment.what} ${moment.name}`);
-    }
+    const moments = Array.from({ length: count }, (_, i) => momentOf(kinds[i]!, subjects[i], details[i], numbers[i]!));
+    const names = moments.map((moment) => (moment === undefined ? "" : `${moment.what} ${moment.name}`));
     const last = (is: (i: number) => boolean): number => names.findLastIndex((name, i) => name !== "" && is(i));
     const lastLasting = last((i) => kinds[i] !== effectKind.setTimer);
     const lastWrite = last((i) => kinds[i] === effectKind.disk || kinds[i] === effectKind.sync);
@@ -91,7 +94,7 @@ export class Recorder {
     const done = new Set<string>();
     let first: number | undefined;
     const points: CrashPoint[] = [];
-    if (!node.isClient && (handler === "request" || handler.startsWith("message"))) {
+    if (!node.isClient && (called === handlerKind.request || called === handlerKind.message)) {
       const did = names.filter((name, i) => name !== "" && name !== names[i - 1]);
       const sending = this.sendings.get(subject)?.findLast(({ to }) => to === node.id);
       const kind = `${handler}\n${did.join("\n")}`;
@@ -130,7 +133,7 @@ export class Recorder {
       if (numbers[i] !== 0) continue;
       const { id: to } = subjects[i] as { readonly id: NodeId };
       if (to !== node.id) receivers.push(to);
-      const type = names[i]!.slice("send ".length);
+      const type = moments[i]!.name;
       const key = `${node.id}\n${type}`;
       const sequence = (this.sends.get(key) ?? 0) + 1;
       this.sends.set(key, sequence);

@@ -14,16 +14,20 @@ export interface AcceptedFinding {
 
 const routesOf = (findings: readonly AcceptedFinding[]): string[] => [...new Set(findings.map(({ f }) => nameOf(f)))];
 
+/** The tables that `describeAccepted` warns about. */
+export function tablesWithExtraRows(findings: readonly AcceptedFinding[]): string[] {
+  return [...new Set(findings.flatMap(({ impact }) => (impact.severity === "extra-rows" ? impact.tables : [])))];
+}
+
 /** `ignoring`: how the user excludes a table from the comparison. */
 export function describeAccepted(
   findings: readonly AcceptedFinding[],
   ignoring = (table: string): string => `write ignore: [${JSON.stringify(table)}]`,
 ): string[] {
   const of = (severity: Impact["severity"]): AcceptedFinding[] => findings.filter(({ impact }) => impact.severity === severity);
-  const tables = new Set(of("extra-rows").flatMap(({ impact }) => impact.tables));
   return [
     ...of("server-errors").map(({ sentence }) => `warning: ${sentence}`),
-    ...[...tables].map((table) => {
+    ...tablesWithExtraRows(findings).map((table) => {
       const operations = routesOf(findings.filter(({ impact }) => impact.tables.includes(table))).join(", ");
       return `warning: a race leaves an extra row in ${table} (${operations}). That is harmless in an audit log or a table of sessions, but not in an outbox; to hide this, ${ignoring(table)}`;
     }),

@@ -34,7 +34,7 @@ export const asIfSerial: Checker = {
         sentence: "as-if-serial needs the app, and cannot judge a history alone",
       };
     const search = reruns.isDrawn ? searchOf(reruns) : undefined;
-    const about = { notes: search?.notes ?? [], ...(search && { coverage: search.coverage }) };
+    const about = { notes: search?.notes ?? [], ...(search && { coverage: search.coverage, unreached: search.unreached }) };
     if (search !== undefined && reruns.operations.length === 0) {
       const [why, ...notes] = search.notes;
       return {
@@ -118,7 +118,7 @@ function judgeRun(
     const severity = severityOf(impact, search?.tableRoles ?? {});
     if (severity !== "wrong-data" && settings.allow!.includes(severity)) {
       // The search warns once for each table or operation, but a run with random timing may find another.
-      const isKnown = (table: string): boolean => search?.notes.some((note) => note.includes(`extra row in ${table} `)) === true;
+      const isKnown = (table: string): boolean => search?.warnedTables.includes(table) === true;
       const finding = {
         f: explanation.code,
         sentence: explanation.sentence,

@@ -1,10 +1,10 @@
 /** Turns what a search has done so far into its result: findings, coverage, and notes on what was not tested. */
 
-import type { Coverage, OperationCoverage, PairCoverage } from "../../check/coverage.ts";
+import type { Coverage, OperationCoverage, PairCoverage, Unreached } from "../../check/coverage.ts";
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
 import { isRead } from "../call.ts";
-import { describeAccepted } from "../checks/accepted.ts";
+import { describeAccepted, tablesWithExtraRows } from "../checks/accepted.ts";
 import { severities, severityOf } from "../checks/severity.ts";
 import type { TableRoles } from "../checks/table-roles.ts";
 import { type GeneratedValues, listPlaces } from "../compare/generated-values.ts";
@@ -27,6 +27,9 @@ export interface SearchResult extends Measured {
   readonly coverage: Coverage;
   /** What was not tested or not compared, and why. */
   readonly notes: readonly string[];
+  readonly unreached: readonly Unreached[];
+  /** The tables for which `notes` has a warning about an extra row. */
+  readonly warnedTables: readonly string[];
   /** For runs with random timing: plans whose requests succeed, by pair, and each write and read alone. */
   readonly plans: readonly (readonly RacePlan[])[];
   readonly singles: readonly Single[];
@@ -52,6 +55,8 @@ export const nothingTested: SearchResult = {
   findings: [],
   coverage: { operations: [], pairs: [], faultPoints: 0, findings: 0 },
   notes: [],
+  unreached: [],
+  warnedTables: [],
   plans: [],
   singles: [],
   rules: [],
@@ -71,13 +76,15 @@ export function resultOf(state: SearchState, races: Races, found: Findings): Sea
         ? { ...one, status: "not-reached", reason: "it succeeded without changing anything" }
         : one,
   );
-  const unreached = [...discovery.unreached].sort(([a], [b]) => Number(isRead({ f: a })) - Number(isRead({ f: b })));
+  const unreached = [...discovery.unreached]
+    .sort(([a], [b]) => Number(isRead({ f: a })) - Number(isRead({ f: b })))
+    .map(([f, why]) => ({ f, note: notTested(`${f} never succeeded: ${why}`) }));
   return {
     findings: bySeriousness(found.all, tableRoles),
     coverage: { operations, pairs: races.pairs, faultPoints: 0, findings: found.all.length },
     notes: [
       ...describeAccepted(found.accepted),
-      ...unreached.map(([f, why]) => notTested(`${f} never succeeded: ${why}`)),
+      ...unreached.map(({ note }) => note),
       ...[...found.alwaysFailing.values()]
         .filter((names) => names.length > 1)
         .map(
@@ -91,6 +98,8 @@ export function resultOf(state: SearchState, races: Races, found: Findings): Sea
       ...(idle.length === 0 ? [] : [`these succeeded without changing a database or a file: ${idle.join(", ")}`]),
       ...notesOf(found),
     ],
+    unreached,
+    warnedTables: tablesWithExtraRows(found.accepted),
     plans: withoutJobs(races.plans),
     singles: discovery.known
       .filter(({ template }) => template.base === undefined)

@@ -45,10 +45,12 @@ export function gapLists({ coverage, notes }: Tested): string[][] {
   const inCode = codeGapsOf(coverage?.code).map(({ label, lines }) =>
     lines.map((line) => `${label}: ${visible(describeLine(line))}`),
   );
-  const others = groupNotes(notes).notTested.map((text) => `not tested: ${visible(text)}`);
+  const others = groupNotes(notes).notTested;
+  const lineOf = (text: string): string => `not tested: ${visible(text)}`;
   // An app may have dozens of operations that never succeeded.
-  const isOfOperation = (line: string): boolean => /^not tested: [A-Z]+ \//.test(line);
-  return [...inCode, others.filter(isOfOperation), ...others.filter((line) => !isOfOperation(line)).map((line) => [line])];
+  const isOfOperation = (text: string): boolean => /^[A-Z]+ \//.test(text);
+  const rest = others.filter((text) => !isOfOperation(text));
+  return [...inCode, others.filter(isOfOperation).map(lineOf), ...rest.map((text) => [lineOf(text)])];
 }
 
 /** Everything, beginning with "tested: ...". */

@@ -17,6 +17,12 @@ export function handlerLabel(kind: number, subject: unknown): string {
   const name = names[kind]!;
   if (kind === handlerKind.timer || kind >= handlerKind.connect) return `${name} ${String(subject)}`;
   if (kind !== handlerKind.message) return name;
+  const type = messageTypeOf(subject);
+  return type === undefined ? "message" : `message ${type}`;
+}
+
+/** The `type` of the message that a handler was called with, or the message itself if it is a string. */
+export function messageTypeOf(subject: unknown): string | undefined {
   const type = typeof subject === "object" ? (subject as { readonly type?: unknown } | null)?.type : subject;
-  return typeof type === "string" ? `message ${type}` : "message";
+  return typeof type === "string" ? type : undefined;
 }

@@ -6,6 +6,8 @@ import type { Effects } from "./effects.ts";
 /** A handler that has returned. */
 export interface Handled {
   readonly atUs: number;
+  /** One of `handlerKind`. */
+  readonly kind: number;
   /** What it was called with: the message, the timer's name ... */
   readonly subject: unknown;
 }

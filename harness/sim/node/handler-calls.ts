@@ -313,7 +313,7 @@ export class HandlerCalls {
     if (intervals !== undefined) intervals.handled(node);
     if (monitors.observesAhead) this.announceFacts(node);
     if (observer !== undefined) {
-      observer(node, handler.label(), handler.effects, { atUs: loop.nowUs, subject: handler.subject });
+      observer(node, handler.label(), handler.effects, { atUs: loop.nowUs, kind: handler.kind, subject: handler.subject });
     }
     if (node.slowBy.size > 0) {
       faultEffects.countAll(node.slowBy.keys());

@@ -6,7 +6,7 @@ import { ormOf } from "../survey/models.ts";
 import type { ProjectSurvey } from "../survey/survey.ts";
 import { timeIsUp } from "../trial.ts";
 import { availableMigrations, type Config, isSame, migrationsOf } from "./config.ts";
-import type { Evidence } from "./probe.ts";
+import { type Evidence, hasCause } from "./probe.ts";
 import { alternatives, isAboutTables, missingTable, repair } from "./repairs.ts";
 
 export interface Start extends Evidence {
@@ -22,9 +22,12 @@ const maxTrials = 12;
 const maxBranches = 3;
 /** After so many trials with the same failure, no more variables are tried against it. */
 const maxRepeats = 3;
-/** No change of the configuration helps against these. */
-const hopeless =
-  /has no simulated|needs a native add-on|not installed|cannot find the package|prisma generate|did not initialize yet|\.prisma\/client|Prisma's query engine|asks for isolation|querySrv|refused the name _mongodb/;
+/** What real processes and packages print about problems against which no change of the configuration helps. */
+const hopelessOutput = /not installed|prisma generate|did not initialize yet|\.prisma\/client|querySrv|refused the name _mongodb/;
+
+function isHopeless(start: Start): boolean {
+  return hasCause(start, "unsupported") || hasCause(start, "missing-engine") || hopelessOutput.test(String(start.outcome));
+}
 
 /** The package that a real process has not found, if that is why it failed. */
 export function missingPackageOf({ config, outcome }: Start): string | undefined {
@@ -58,7 +61,7 @@ export async function findStart(
     if (isCutShort && tried.length === 0) return start;
     if (isCutShort) break;
     // The server has chosen SQLite. No other configuration is worth a trial until its engine is installed.
-    if (started === undefined && String(outcome).includes(`${sqliteEngine.name}, which is not installed`))
+    if (started === undefined && hasCause(start, "missing-engine", sqliteEngine.name))
       return { ...start, config: { ...config, stores: { ...config.stores, sqlite: true } } };
     tried.push(start);
     if (config.tables === "first-start" && typeof outcome === "string" && started !== undefined) break;
@@ -85,10 +88,10 @@ export async function findStart(
       failures.push(tried.find((one) => isSameFailure(one.outcome, outcome))!);
       if (failures.length > maxBranches || missingPackageOf(start) !== undefined) continue;
       const others = alternatives(base, config, start, entries);
-      waiting.unshift(...others.filter(({ stores }) => !hopeless.test(outcome) || stores.postgres !== config.stores.postgres));
+      waiting.unshift(...others.filter(({ stores }) => !isHopeless(start) || stores.postgres !== config.stores.postgres));
     }
   }
-  const seeds = failures.find(({ config, outcome }) => config.tables === "seeded" && isAboutTables(String(outcome)));
+  const seeds = failures.find((one) => one.config.tables === "seeded" && isAboutTables(one));
   if (started !== undefined)
     return {
       ...started,
@@ -112,7 +115,7 @@ export function isSameFailure(one: Start["outcome"], other: Start["outcome"] | u
 
 /** Whether a configuration differs from one that failed in more than made-up values, or tables that the failure is not about. */
 function isOtherApproach(config: Config, failed: Start): boolean {
-  const blamesTables = isAboutTables(String(failed.outcome)) || failed.observations.some(({ kind }) => kind === "sql-error");
+  const blamesTables = isAboutTables(failed) || failed.observations.some(({ kind }) => kind === "sql-error");
   const essence = (one: Config): Config => ({
     ...one,
     variables: { NODE_ENV: one.variables["NODE_ENV"] ?? [] },

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { newStatementFilter } from "../../../hosts/databases/sql-activity.ts";
-import { type Observation, observeInto } from "../../../hosts/nodejs/diagnostics/observations.ts";
+import { type Observation, observeInto, type ProblemCause } from "../../../hosts/nodejs/diagnostics/observations.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { extendedAppText } from "../app-text.ts";
@@ -27,6 +27,17 @@ export interface Evidence {
   /** Everything that the programs printed. */
   readonly printed: string;
   readonly observations: readonly Observation[];
+}
+
+/** Whether the outcome states a problem with this cause, and if `name` is given, with that package. */
+export function hasCause({ outcome, observations }: Omit<Evidence, "printed">, cause: ProblemCause, name?: string): boolean {
+  return observations.some(
+    (one) =>
+      one.kind === "problem" &&
+      one.cause === cause &&
+      (name === undefined || one.name === name) &&
+      String(outcome).includes(one.text),
+  );
 }
 
 /** Does `work`, and returns also what the programs of its runs asked for. Their warnings are among that, and are not printed. */
@@ -92,8 +103,8 @@ export async function probeStart(
   const listens = own.find(({ event }) => event?.kind === "listen" && event.protocol === "tcp");
   const succeeded = history.find(({ outcome }) => outcome === "ok");
   if (succeeded === undefined || listens === undefined) {
-    const isSilent =
-      violation === undefined && listens === undefined && (succeeded !== undefined || /not ready/.test(problemOf(tried.run)));
+    const hasWaited = succeeded !== undefined || hasCause({ outcome: problemOf(tried.run), observations }, "not-ready");
+    const isSilent = violation === undefined && listens === undefined && hasWaited;
     const last = own.slice(-5).map(({ message }) => `  ${stripVTControlCharacters(message).slice(0, 300)}`);
     const silent = [`${server} never listens on a port`, ...(last.length === 0 ? [] : [`${server} printed last:`, ...last])];
     const problem = named(problemOf(tried.run));

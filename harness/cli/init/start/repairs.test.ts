@@ -33,11 +33,11 @@ function project(packages: readonly string[], files: Readonly<Record<string, str
     base,
     repaired: (outcome: Evidence["outcome"], ...observations: Observation[]) =>
       repair(base, first, { outcome, printed: "", observations }),
-    async trials(outcomeOf: (config: Config) => Evidence["outcome"], hasTime?: () => boolean) {
+    async trials(outcomeOf: (config: Config) => Evidence["outcome"], hasTime?: () => boolean, observations: Observation[] = []) {
       let count = 0;
       const probe = async (config: Config): Promise<Evidence> => {
         count++;
-        return { outcome: outcomeOf(config), printed: "", observations: [] };
+        return { outcome: outcomeOf(config), printed: "", observations };
       };
       const start = await findStart(base, survey, first, probe, hasTime);
       return { ...start, count };
@@ -182,7 +182,18 @@ describe("the trials", () => {
   });
 
   it("end at once where no configuration helps", async () => {
-    expect((await project([]).trials(() => "seedquake has no simulated MongoDB")).count).toBe(1);
+    const problem: Observation = { kind: "problem", cause: "unsupported", text: "any words" };
+    expect((await project([]).trials(() => "api: any words", undefined, [problem])).count).toBe(1);
+    // The server has got past that problem, and fails for another reason.
+    expect((await project([]).trials(() => "api has crashed", undefined, [problem])).count).toBeGreaterThan(1);
+  });
+
+  it("choose SQLite if its engine is missing", async () => {
+    const hasSqlite = async (name: string) => {
+      const problem: Observation = { kind: "problem", cause: "missing-engine", text: "absent", name };
+      return (await project([]).trials(() => "absent", undefined, [problem])).config.stores.sqlite;
+    };
+    expect([await hasSqlite("@sqlite.org/sqlite-wasm"), await hasSqlite("@electric-sql/pglite")]).toEqual([true, false]);
   });
 
   it("end when the time is up, but not before the first", async () => {

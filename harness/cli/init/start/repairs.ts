@@ -17,6 +17,7 @@ import {
 } from "./config.ts";
 import { repairLiveDatabases } from "./live-databases.ts";
 import type { Evidence } from "./probe.ts";
+import { hasCause } from "./probe.ts";
 import { repairVariables, withLackingVariables } from "./variables.ts";
 
 type Repair = (base: Codebase, config: Config, evidence: Evidence) => Config;
@@ -201,7 +202,7 @@ export function alternatives(base: Codebase, config: Config, evidence: Evidence,
   ];
   return [
     ...(rejected.length > 0 ? [{ ...config, unset: [...(config.unset ?? []), ...rejected] }] : []),
-    ...(isAboutTables(problem) ? [...fewerTables, ...others] : [...others, ...fewerTables]),
+    ...(isAboutTables(evidence) ? [...fewerTables, ...others] : [...others, ...fewerTables]),
   ];
 }
 
@@ -209,5 +210,6 @@ export function alternatives(base: Codebase, config: Config, evidence: Evidence,
 export const missingTable = (evidence: Pick<Evidence, "observations">): string | undefined =>
   observed(evidence, "sql-error").find(({ text }) => /no such table|relation \S+ does not exist/.test(text))?.text;
 
-export const isAboutTables = (problem: string): boolean =>
-  /the setup of the role|, for db, |Table \S+ already exists|\.sql:\d+|\.prisma\b|duplicate key|UNIQUE/.test(problem);
+export const isAboutTables = (evidence: Evidence): boolean =>
+  hasCause(evidence, "setup") ||
+  /, for db, |Table \S+ already exists|\.sql:\d+|\.prisma\b|duplicate key|UNIQUE/.test(String(evidence.outcome));

@@ -11,6 +11,7 @@ import { watchSql } from "../../databases/sql-activity.ts";
 import type { Machine } from "../../machine/machine.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { recordLimit } from "../../nodejs/diagnostics/limits.ts";
+import { classified } from "../../nodejs/diagnostics/observations.ts";
 import { type ContainerRun, longestStartOfContainersMs } from "../containers/container-run.ts";
 import { sleep, withTimeout } from "../timers.ts";
 import { Diagnosis } from "./diagnosis.ts";
@@ -81,7 +82,7 @@ export class Readiness {
       matters: (run) => run.history.length > 0 && nothingSucceeded(run) && !this.restarts.hasRestarted(id),
       sentence: () => {
         const problem = this.portProblemOf(id);
-        return problem && `the app was not ready: ${problem}`;
+        return problem && `${notReady()}: ${problem}`;
       },
     });
   }
@@ -122,6 +123,8 @@ interface ClientFacts {
 const isDeaf =
   "is not listening on any port; if that is intended, define `ready` in the app's file to signal when clients may start";
 
+const notReady = (): string => classified("not-ready", "the app was not ready");
+
 /** Why the app is not ready yet. */
 interface Obstacle {
   readonly why: string;
@@ -137,7 +140,7 @@ function watchForSilence(proc: AppProcess, countRequests: () => number): (obstac
     if (why !== last.why || requests !== last.requests) last = { why, requests, sinceMs: nowMs };
     if (thrown === undefined || nowMs - last.sinceMs < longestSilenceMs) return;
     throw new Error(
-      `the app was not ready: for ${longestSilenceMs / 1_000} s, \`ready\` sent nothing and threw the same error, so waiting cannot help: ${thrown}`,
+      `${notReady()}: for ${longestSilenceMs / 1_000} s, \`ready\` sent nothing and threw the same error, so waiting cannot help: ${thrown}`,
     );
   };
 }
@@ -183,9 +186,7 @@ export async function getReady(
       const { why } = obstacle;
       if (proc.host.elapsed() >= readiness.longestStartMs) {
         const reasons = app.ready === undefined ? [readiness.portProblem ?? why] : [why, readiness.portProblem];
-        throw new Error(
-          `the app was not ready after ${readiness.longestStartMs / 1_000} s: ${reasons.filter(Boolean).join("; ")}`,
-        );
+        throw new Error(`${notReady()} after ${readiness.longestStartMs / 1_000} s: ${reasons.filter(Boolean).join("; ")}`);
       }
       checkProgress(obstacle);
       await sleep(proc, app.ready === undefined ? lookEveryMs : askEveryMs);

@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { webAssembly } from "../../nodejs/builtins/webassembly.ts";
+import { classified } from "../../nodejs/diagnostics/observations.ts";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import { cached } from "./cache.ts";
 
@@ -31,10 +32,12 @@ function findEngine(from: string): string | undefined {
 export async function sqlOfPrismaSchema(paths: readonly string[], from: string): Promise<string> {
   const name = relative(process.cwd(), paths[0]!);
   const folder = findEngine(from);
-  if (folder === undefined)
+  if (folder === undefined) {
+    const lack = classified("missing-engine", `${schemaEngine.name}, which is not installed`, schemaEngine.name);
     throw new BundleError(
-      `${name}: tables from a Prisma schema need ${schemaEngine.name}, which is not installed; run: npm install --save-dev --save-exact ${schemaEngine.name}@${schemaEngine.version}`,
+      `${name}: tables from a Prisma schema need ${lack}; run: npm install --save-dev --save-exact ${schemaEngine.name}@${schemaEngine.version}`,
     );
+  }
   const files = paths.map((path) => ({ path: relative(process.cwd(), path), content: withAddress(readFileSync(path, "utf8")) }));
   const inputs = [readFileSync(join(folder, "package.json"), "utf8"), files.map(({ content }) => content)];
   return cached(join(folder, "dist"), inputs, () =>

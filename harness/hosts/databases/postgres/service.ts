@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 import type { AppRole, PostgresOptions } from "../../common/define.ts";
 import { message, query } from "../../common/postgres-wire.ts";
 import type { Image } from "../../machine/disk/image.ts";
+import { setupOfRole } from "../../nodejs/diagnostics/observations.ts";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
 import { describeMissingEngine } from "../engine-package.ts";
 import type { Service, Site } from "../service.ts";
@@ -67,7 +68,7 @@ export const postgresService: Service<PostgresOptions, Built> = {
           const after = await runSetup(server, site.role, portOf(settings), role, bundled!).catch((error: Error) =>
             error instanceof MissingExtension
               ? Promise.reject(error)
-              : refuse(`the setup of the role ${site.role}, ${role.entry}, failed: ${withAdvice(error.message)}`),
+              : refuse(`${setupOfRole(site.role)}, ${role.entry}, failed: ${withAdvice(error.message)}`),
           );
           image = new Workshop(engine, after.image).close();
           reads = after.reads;

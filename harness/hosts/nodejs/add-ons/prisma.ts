@@ -8,6 +8,7 @@ import { dirname, join } from "node:path";
 import type { AppProcess } from "../app-process.ts";
 import { endRun } from "../builtins/refused.ts";
 import { webAssembly } from "../builtins/webassembly.ts";
+import { classified } from "../diagnostics/observations.ts";
 
 const engineFile = "query_engine_bg.postgresql";
 
@@ -89,10 +90,8 @@ export function makePrismaWrapper(proc: AppProcess): object {
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== "MODULE_NOT_FOUND") throw error;
         const install = `npm install --save-dev --save-exact @prisma/adapter-pg@${version} pg`;
-        return endRun(
-          proc,
-          `Prisma needs a driver adapter in place of its native engine, and it is not installed; run: ${install}`,
-        );
+        const lack = "Prisma needs a driver adapter in place of its native engine, and it is not installed";
+        return endRun(proc, `${classified("unsupported", lack)}; run: ${install}`);
       }
     };
     const address = new URL(url);
@@ -123,7 +122,7 @@ export function makePrismaWrapper(proc: AppProcess): object {
       if (problem !== undefined)
         return class PrismaClient {
           constructor() {
-            endRun(proc, problem!);
+            endRun(proc, classified("unsupported", problem!));
           }
         };
       const Client = getClient({

@@ -8,7 +8,7 @@ import { type AppProcess, currentProcess } from "../app-process.ts";
 import { RefusedError } from "../builtins/refused.ts";
 import { blameStub } from "../diagnostics/invented.ts";
 import { notice } from "../diagnostics/notices.ts";
-import { observe } from "../diagnostics/observations.ts";
+import { classified, observe } from "../diagnostics/observations.ts";
 import { packagesNow } from "../places.ts";
 
 /** These only find or carry add-ons for others. */
@@ -23,10 +23,13 @@ const refused = new WeakMap<AppProcess, string>();
 /** `file`: its path in the project, if the program has come as far as naming it. */
 export function refuseAddOn(file?: string): never {
   const name = packagesNow().find((one) => !finders.test(one));
-  const what = name === undefined ? `${file ?? "a module"} is` : `the package ${name} needs`;
+  const what =
+    name === undefined
+      ? `${file ?? "a module"} is a native add-on`
+      : classified("unsupported", `the package ${name} needs a native add-on`);
   const key = name ?? file?.replace(/^(?![./])/, "../") ?? "its name";
   const standIn = `./fake-${key.replace(/^.*\/|\.node$/g, "")}.ts`;
-  const sentence = `${what} a native add-on, which cannot run in a simulated process; write a stand-in, and add replace: { ${JSON.stringify(key)}: "${standIn}" } to the role`;
+  const sentence = `${what}, which cannot run in a simulated process; write a stand-in, and add replace: { ${JSON.stringify(key)}: "${standIn}" } to the role`;
   if (!accelerators.test(key)) {
     notice(sentence);
     if (name !== undefined) observe(() => ({ kind: "add-on", name }));

@@ -2,7 +2,7 @@
 
 import type { AppProcess } from "../app-process.ts";
 import { endRun } from "../builtins/refused.ts";
-import { observe } from "../diagnostics/observations.ts";
+import { classified, observe } from "../diagnostics/observations.ts";
 import { packagesNow } from "../places.ts";
 
 const servers = [
@@ -46,8 +46,6 @@ export function checkServer(proc: AppProcess, name: string, port: number | undef
   const server = servers.find(({ drivers }) => drivers.includes(caller)) ?? usual;
   if (server === undefined) return;
   const address = port === undefined ? name : `${name}:${port}`;
-  endRun(
-    proc,
-    `the app connects to ${server.name} at ${address}, and seedquake has no simulated ${server.name}; ${server.instead}`,
-  );
+  const lack = classified("unsupported", `seedquake has no simulated ${server.name}`);
+  endRun(proc, `the app connects to ${server.name} at ${address}, and ${lack}; ${server.instead}`);
 }

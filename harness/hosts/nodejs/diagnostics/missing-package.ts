@@ -6,6 +6,7 @@
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { AppProcess } from "../app-process.ts";
 import { isPath, splitName } from "../modules/resolve.ts";
+import { classified } from "./observations.ts";
 
 interface Missing {
   /** By specifier: the file that imported it. */
@@ -71,6 +72,7 @@ export function blameMissingPackage(proc: AppProcess, code: number, error: unkno
 function blame(proc: AppProcess, { importers }: Missing, specifier: string | undefined): void {
   if (specifier === undefined) return;
   const importer = importers.get(specifier)!.replace(/^\/app\//, "");
-  const sentence = `${proc.host.id} cannot find the package ${specifier}, which ${importer} imports; run: npm install ${splitName(specifier)[0]}`;
+  const lack = classified("unsupported", `cannot find the package ${specifier}`);
+  const sentence = `${proc.host.id} ${lack}, which ${importer} imports; run: npm install ${splitName(specifier)[0]}`;
   proc.host.escaped(new CannotHostError(sentence));
 }

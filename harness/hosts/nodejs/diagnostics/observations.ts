@@ -7,7 +7,15 @@ import { appendFileSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 
+/**
+ * What a problem is about. "unsupported": no other configuration helps. "missing-engine": the package of a simulated database is not
+ * installed. "setup": a role's `setup`. "not-ready": the wait for the app has ended.
+ */
+export type ProblemCause = "unsupported" | "missing-engine" | "setup" | "not-ready";
+
 export type Observation =
+  /** See `classified`. `name`: the package, for "missing-engine". */
+  | { readonly kind: "problem"; readonly cause: ProblemCause; readonly text: string; readonly name?: string | undefined }
   /** A connection, or without a port a DNS lookup. `peer`: the node that the host leads to. `packages`: those on the stack, innermost first. */
   | {
       readonly kind: "connection";
@@ -62,3 +70,15 @@ export function observe(make: () => Observation): void {
   // A worker that is used again outlives its observer, which removes the folder.
   if (existsSync(dirname(file))) appendFileSync(file, line);
 }
+
+/**
+ * Returns `text`, which is part of an error's message, and reports its cause. The message may be wrapped, or caught and printed by the
+ * program, before `init` sees it, so it cannot carry the cause itself.
+ */
+export function classified(cause: ProblemCause, text: string, name?: string): string {
+  observe(() => ({ kind: "problem", cause, text, name }));
+  return text;
+}
+
+/** Names a role's `setup` in the message of an error. */
+export const setupOfRole = (role: string): string => classified("setup", `the setup of the role ${role}`);

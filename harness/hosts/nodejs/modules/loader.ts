@@ -240,7 +240,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   function evaluate(module: Module, source: Source): void {
     const path = module.filename!;
     if (source.kind === "add-on") refuseAddOn(path.replace(/^\/app\//, ""));
-    if (source.kind === "broken") throw new SyntaxError(path + source.code.replace("this cannot be bundled: ", ""));
+    if (source.kind === "broken") throw new SyntaxError(path + source.syntaxError);
     if (source.kind === "json") {
       module.exports = JSON.parse(source.code);
       return;

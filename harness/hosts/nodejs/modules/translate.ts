@@ -17,6 +17,8 @@ export interface Translation {
    */
   readonly kind: "script" | "module" | "awaiting" | "json" | "add-on" | "broken";
   readonly code: string;
+  /** For `broken`: the position and the reason, which follow the file's name in a SyntaxError. */
+  readonly syntaxError?: string;
   /** Node itself would take it for an ES module, by its name or its package's type. Otherwise a compiler would make CommonJS of it. */
   readonly isNative?: boolean;
   /** The names in its import statements. */
@@ -58,7 +60,8 @@ export function translate(file: string, written: string, { type, compilerOptions
     if (first === undefined) throw error;
     const { location, text: why } = first;
     const place = location === null ? "" : `:${location.line}:${location.column + 1}`;
-    return { kind: "broken", code: `${place}: this cannot be bundled: ${why.charAt(0).toLowerCase()}${why.slice(1)}` };
+    const reason = `${why.charAt(0).toLowerCase()}${why.slice(1)}`;
+    return { kind: "broken", code: `${place}: this cannot be bundled: ${reason}`, syntaxError: `${place}: ${reason}` };
   }
 }
 

@@ -56,6 +56,7 @@ export class SuiteRun {
   private outside: Outside | undefined;
   private stoppedBy: TestRunOutcome["stoppedBy"];
   private error: string | undefined;
+  private hasSetupFailed = false;
 
   constructor(supervisor: Supervisor, order: Order, emit: (event: SupervisorEvent) => void) {
     this.supervisor = supervisor;
@@ -202,7 +203,8 @@ export class SuiteRun {
     await guard?.watch(this.command!);
     const setup = await ended;
     if (this.isStopped) return;
-    if (setup.code !== 0)
+    this.hasSetupFailed = setup.code !== 0;
+    if (this.hasSetupFailed)
       throw new Error(
         `the set-up command exited with code ${setup.code}${quotedOutput(this.errorLine, setup.printed.map(plainLine))}`,
       );
@@ -283,6 +285,7 @@ export class SuiteRun {
       exitCode: command?.code === 5 && this.order.shard !== undefined && log.testCount === 0 ? 0 : command?.code,
       stoppedBy,
       error: this.error,
+      hasSetupFailed: this.hasSetupFailed,
       lastLines: (command?.printed ?? []).map(plainLine),
       errorLine: this.errorLine,
       unmatched: {
