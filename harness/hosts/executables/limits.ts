@@ -1,6 +1,7 @@
 /** What the simulation cannot do for an executable. Reaching a limit ends the run without a verdict. */
 
 import { readFileSync } from "node:fs";
+import { orLive } from "../linux/limit-error.ts";
 import { requiredFeatures } from "./processor/cpuid.ts";
 
 /** For each machine, with those that have ended and have not been waited for. */
@@ -12,11 +13,17 @@ export const maxBusySeconds = 10;
 
 const live = "run the app with --live";
 
+/** For a `LimitError`, after the name of the node. */
+export const limits = {
+  memory: `needs more than ${maxResidentBytes / 2 ** 30} GiB of memory, which is the limit for a simulated machine; configure smaller caches or a smaller heap`,
+  stuck: (place: string): string =>
+    `has computed for ${maxBusySeconds} s in ${place} without a system call. If that loop waits for another thread, add a sleep or a yield to it`,
+};
+
 /** Each text continues a sentence that begins with the name of the node. */
 export const reasons = {
-  memory: `needs more than ${maxResidentBytes / 2 ** 30} GiB of memory, which is the limit for a simulated machine; configure smaller caches or a smaller heap, or ${live}`,
-  stuck: (place: string): string =>
-    `has computed for ${maxBusySeconds} s in ${place} without a system call. If that loop waits for another thread, add a sleep or a yield to it, or ${live}`,
+  memory: orLive(limits.memory),
+  stuck: (place: string): string => orLive(limits.stuck(place)),
   stub: (what: string): string => `cannot be simulated: ${what}; ${live}`,
   daemon:
     "has exited with code 0 and left a process in the background. A role's first process must stay in the foreground: turn off its option to run as a daemon, or start it with `exec`",

@@ -14,6 +14,7 @@ import { errorNameOf } from "../linux/failure.ts";
 import { Locks } from "../linux/files/locks.ts";
 import { Kernel, type KernelOptions } from "../linux/kernel.ts";
 import { variantOf } from "../linux/legacy/variants.ts";
+import { LimitError } from "../linux/limit-error.ts";
 import type { Output } from "../linux/output.ts";
 import { StandardStreams } from "../linux/standard-streams.ts";
 import type { RealVolume } from "../linux/tree/real-volume.ts";
@@ -273,9 +274,8 @@ export class ExecutableProcess implements Process {
       return work();
     } catch (error) {
       this.kill();
-      // A container cannot follow that advice.
-      if (error instanceof CannotHostError && this.kernel.container !== undefined)
-        throw new CannotHostError(error.message.replace(/(?:,? or|;) run the app with --live/, ""));
+      // A container cannot be run with --live.
+      if (error instanceof LimitError && this.kernel.container !== undefined) throw new CannotHostError(error.limit);
       throw error instanceof StubError ? new CannotHostError(`${this.host.id} ${reasons.stub(error.message)}`) : error;
     }
   }
@@ -326,6 +326,7 @@ export class ExecutableProcess implements Process {
       const remedy = lastWords.some((line) => line.unmasked.includes(name)) ? this.options.explainAbsent?.(path) : undefined;
       if (remedy !== undefined) return `has ended, and ${remedy}`;
     }
-    return findIn(lastWords, (lines) => this.kernel.missing.explainDeath(this.kernel.nowMs, lines));
+    const { missing, nowMs, container } = this.kernel;
+    return findIn(lastWords, (lines) => missing.explainDeath(nowMs, lines, container === undefined));
   }
 }

@@ -1,6 +1,5 @@
 /** Runs one thread up to its next system call or fault, and handles that. */
 
-import { CannotHostError } from "../../sim/contract/violation.ts";
 import { PROT_READ, PROT_WRITE } from "../linux/abi/memory.ts";
 import { RLIMIT_STACK } from "../linux/abi/process.ts";
 import { SA_RESTART, SEGV_ACCERR, SI_KERNEL, SIGSEGV, SIGSYS, SIGTRAP } from "../linux/abi/signals.ts";
@@ -8,6 +7,7 @@ import { continuationOf, Dispatcher, invoke, recordProgress } from "../linux/dis
 import { FailedCalls } from "../linux/exits/failed-calls.ts";
 import { errorNumber, Failure } from "../linux/failure.ts";
 import type { Kernel } from "../linux/kernel.ts";
+import { LimitError } from "../linux/limit-error.ts";
 import { limitOf } from "../linux/process-calls.ts";
 import type { Arguments, Blocked, Handler } from "../linux/task.ts";
 import { printing } from "../machine/printing.ts";
@@ -17,7 +17,7 @@ import { tracing } from "./debug/tracer.ts";
 import { Breakpoints, delayedSignal } from "./delays/breakpoints.ts";
 import { LockPoints } from "./delays/lock-points.ts";
 import { ThreadDelays } from "./delays/thread-delays.ts";
-import { maxBusySeconds, maxResidentBytes, reasons } from "./limits.ts";
+import { limits, maxBusySeconds, maxResidentBytes } from "./limits.ts";
 import { type Access, type AddressSpace, AddressSpaces } from "./memory/address-space.ts";
 import { layout, pageStart } from "./memory/layout.ts";
 import { PageCache } from "./memory/page-cache.ts";
@@ -209,7 +209,7 @@ export class Runner {
       hasMoved = previous !== undefined && (previous.rsp !== report.rsp || Math.abs(previous.rip - report.rip) > shortLoopBytes);
       previous = report;
       printing.onProgress();
-      if (busyMs >= maxBusySeconds * 1_000) this.refuse(reasons.stuck(thread.memory.describe(report.rip)));
+      if (busyMs >= maxBusySeconds * 1_000) this.refuse(limits.stuck(thread.memory.describe(report.rip)));
       if (report.isFromDebugger !== true) busyMs += tickMs;
     }
   }
@@ -219,11 +219,11 @@ export class Runner {
     space.residentBytes = space.stub.residentBytes;
     printing.onProgress();
     const total = [...this.kernel.part(AddressSpaces).all].reduce((sum, { residentBytes }) => sum + residentBytes, 0);
-    if (total > maxResidentBytes) this.refuse(reasons.memory);
+    if (total > maxResidentBytes) this.refuse(limits.memory);
   }
 
   private refuse(reason: string): never {
-    throw new CannotHostError(`${this.kernel.host.id} ${reason}`);
+    throw new LimitError(`${this.kernel.host.id} ${reason}`);
   }
 
   private handleReport(thread: Thread, report: Report): boolean {

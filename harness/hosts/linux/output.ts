@@ -1,8 +1,8 @@
 /** What a program prints: passes it on to its machine, and keeps the end of it to explain an exit. */
 
-import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { PrintedLine } from "../machine/printed.ts";
 import type { ProcessHost } from "../machine/process.ts";
+import { LimitError } from "./limit-error.ts";
 import { maxOutputBytes } from "./limits.ts";
 import { LineOutput } from "./line-output.ts";
 
@@ -49,8 +49,8 @@ export class Output {
   protected print(line: string): void {
     this.bytes += line.length + 1;
     if (this.bytes > maxOutputBytes)
-      throw new CannotHostError(
-        `${this.host.id} has printed more than ${maxOutputBytes / 2 ** 20} MiB, which is the limit for a simulated process; lower its log level, or run the app with --live`,
+      throw new LimitError(
+        `${this.host.id} has printed more than ${maxOutputBytes / 2 ** 20} MiB, which is the limit for a simulated process; lower its log level`,
       );
     const masked = this.host.mask?.(line) ?? line;
     const isContinuation = this.stdout.isContinuation || this.stderr.isContinuation;

@@ -52,8 +52,8 @@ it("has the sentence by which the CI guide accepts tests that do not write, but 
 
 it("advises on a connection error only if the set-up command has failed", () => {
   const error = "connection refused";
-  expect(sentenceOf({ error, hasSetupFailed: true, evidence: noDatabases })).toContain("--host");
-  expect(sentenceOf({ error, evidence: noDatabases })).toBe(error);
+  expect(sentenceOf({ error, hasSetupFailed: true })).toContain("--host");
+  expect(sentenceOf({ error })).toBe(error);
 });
 
 it("says that isolation hides a file only if the file exists", () => {

@@ -6,7 +6,7 @@ import { goroutineStory } from "./goroutines.ts";
 
 const idle: NodeGoroutines = {
   node: "db2",
-  groups: [{ count: 1, threads: ["server"], waits: "in epoll_wait", stack: [{ name: "main", line: "" }] }],
+  groups: [{ count: 1, threads: ["server"], waits: "in epoll_wait", isInCall: true, stack: [{ name: "main", line: "" }] }],
   cycle: [],
   omitted: 0,
   hasDied: false,

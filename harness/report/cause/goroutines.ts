@@ -47,7 +47,7 @@ function waitOf(group: GoroutineGroup): string {
   // Threads without a name of their own share their last label.
   const isComplete = threads.length <= max.names && (threads.length === group.count || !threads.at(-1)!.includes("#"));
   const names = `${isComplete ? "" : "such as "}${threads.slice(0, max.names).map(visible).join(", ")}`;
-  const place = stack.length === 0 ? "" : `${waits.startsWith("in ") ? ", called by" : " in"} ${nameOf(group)}`;
+  const place = stack.length === 0 ? "" : `${group.isInCall === true ? ", called by" : " in"} ${nameOf(group)}`;
   return `${who} (${names}) ${verb} ${visible(waits)}${place}`;
 }
 

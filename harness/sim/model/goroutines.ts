@@ -16,6 +16,8 @@ export interface GoroutineGroup {
   readonly threads?: readonly string[];
   /** "for a lock", "to send on a channel". */
   readonly waits: string;
+  /** Only for threads: `waits` names a library function or a system call, which the first frame has called. */
+  readonly isInCall?: boolean;
   /** The innermost frame first, without those of the standard library. */
   readonly stack: readonly GoFrame[];
   /** Only if they wait for a lock: the indexes of the groups that hold it. */

@@ -34,7 +34,7 @@ function awaitedPeerOf(thread: Thread): NodeId | undefined {
   return kernel.part(FailedCalls).awaitedPeer(thread, call.entry.name, call.args[0]);
 }
 
-interface Waiter extends Pick<GoroutineGroup, "waits" | "stack"> {
+interface Waiter extends Pick<GoroutineGroup, "waits" | "isInCall" | "stack"> {
   readonly thread: Thread;
   /** Lower ones say more about a stall. */
   readonly rank: number;
@@ -48,10 +48,11 @@ function describe(thread: Thread, holders: ReadonlyMap<Thread, readonly Thread[]
   const { blocked, call, futex } = thread;
   if (holders.has(thread)) return { thread, stack, waits: "for a lock", rank: isHolder ? 1 : 2 };
   const libraryCall = frames[ownIndex - 1]?.name ?? call?.entry.name;
-  const waits = blocked === undefined ? "for its turn" : `in ${libraryCall}`;
+  const isInCall = blocked !== undefined;
+  const waits = isInCall ? `in ${libraryCall}` : "for its turn";
   const hasNoEnd = futex !== undefined && blocked?.untilMs === undefined;
-  if (isHolder) return { thread, stack, waits, rank: 1 };
-  return { thread, stack, waits, rank: hasNoEnd ? 3 : 4 };
+  if (isHolder) return { thread, stack, waits, isInCall, rank: 1 };
+  return { thread, stack, waits, isInCall, rank: hasNoEnd ? 3 : 4 };
 }
 
 /** Stacks take time, so without `isForStory` it lists only the threads of a cycle. */
@@ -75,13 +76,14 @@ export function waitingThreads({ threads, kernel }: ProcessTable, isForStory: bo
   }
   const shown = [...byPlace.values()].slice(0, Math.max(maxGroups, cycle.length));
   const groups = shown.map((members): GoroutineGroup => {
-    const { thread, waits, stack } = members[0]!;
+    const { thread, waits, isInCall, stack } = members[0]!;
     const holder = shown.findIndex((group) => group.some((one) => one.thread === holders.get(thread)?.[0]));
     const names = [...new Set(members.map((one) => kernel.part(ThreadDelays).labelOf(one.thread)))];
     const awaitedPeers = [...new Set(members.flatMap((one) => awaitedPeerOf(one.thread) ?? []))];
     return {
       count: members.length,
       waits,
+      ...(isInCall === true && { isInCall }),
       stack,
       threads: names,
       ...(holder >= 0 && { holders: [holder] }),

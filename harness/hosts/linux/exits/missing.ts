@@ -1,6 +1,7 @@
 /** Remembers what a program has asked for that the simulated Linux lacks, and decides whether that explains its death. */
 
 import { shortened } from "../../../text/data.ts";
+import { orLive } from "../limit-error.ts";
 import { AbsentFeatures } from "./absent.ts";
 
 /** A program that has lived this long after a refusal does without the feature. */
@@ -24,9 +25,10 @@ export interface MissingOptions {
 }
 
 /** Continues a sentence that begins with the name of the node. */
-export function describeMissing(what: string, lastWords: string | undefined): string {
+export function describeMissing(what: string, lastWords: string | undefined, canRunLive = true): string {
   const quote = lastWords === undefined || lastWords === "" ? "" : ` (${shortened(lastWords, 200)})`;
-  return `has ended after it used ${what}, which the simulated machine does not have${quote}; turn off the feature that needs it, or run the app with --live`;
+  const sentence = `has ended after it used ${what}, which the simulated machine does not have${quote}; turn off the feature that needs it`;
+  return canRunLive ? orLive(sentence) : sentence;
 }
 
 export class MissingFeatures {
@@ -83,10 +85,10 @@ export class MissingFeatures {
   }
 
   /** If a missing feature may have ended the program, a sentence without its subject that says so. `lastLines`: what it printed last. */
-  explainDeath(nowMs: number, lastLines: readonly string[]): string | undefined {
+  explainDeath(nowMs: number, lastLines: readonly string[], canRunLive = true): string | undefined {
     const cause = this.causeOfDeath(nowMs, lastLines);
     const quote = lastLines.findLast((line) => refusalMessage.test(line)) ?? lastLines.find((line) => /\bpanic/.test(line));
-    return cause && describeMissing(cause, quote ?? lastLines.at(-1));
+    return cause && describeMissing(cause, quote ?? lastLines.at(-1), canRunLive);
   }
 
   private causeOfDeath(nowMs: number, lastLines: readonly string[]): string | undefined {

@@ -449,7 +449,14 @@ it("counts only equal events of test commands", () => {
 
 it("shows the threads of the server for whose response a stuck one waits", () => {
   const waiting = (node: string, awaitedPeers?: string[]) => {
-    const group = { count: 1, threads: ["main"], waits: "in read", stack: [{ name: `serve_${node}`, line: "" }], awaitedPeers };
+    const group = {
+      count: 1,
+      threads: ["main"],
+      waits: "in read",
+      isInCall: true,
+      stack: [{ name: `serve_${node}`, line: "" }],
+      awaitedPeers,
+    };
     return { node, groups: [group], cycle: [], omitted: 0 };
   };
   const text = storyText([invoke("o1", "get"), { ...respond, node: "c1", to: "kv1" }], [], {
