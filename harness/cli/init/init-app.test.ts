@@ -75,6 +75,10 @@ describe("seedquake init --app", () => {
     expect(initApp('throw new Error("no licence");', 3)).toMatch(/still needed api threw .*no licence \(src\/server\.ts:1\)/);
   });
 
+  it("says that a server never listens", () => {
+    expect(initApp("setInterval(() => {}, 60_000);", 3)).toContain("api never listens on a port");
+  });
+
   it("stops a start that never ends when the time is up", () => {
     expect(initApp("for (;;);", 3, "1s")).toContain(
       "the time was up the server had not started yet; run init again with a longer",

@@ -38,7 +38,7 @@ function news(those: readonly Step[], these: readonly Step[]): number {
         throw new Error("nobody asks for a profile");
       },
       dry: (_seed, _plan, observer) => {
-        const handled = { atUs: 0, subject: undefined };
+        const handled = { atUs: 0, kind: 0, subject: undefined };
         for (const [id, handler] of steps) observer({ id, isClient: false }, handler, new Effects(), handled);
       },
     };
