@@ -132,8 +132,8 @@ const lastFormatWith = {
   blamedSignals: 7,
   /** A final command that hangs is a violation even if a driver was killed before it. */
   blamedFinalCommands: 7,
-  /** The Redis client does not wait for a replica that its primary lists without a state, as Kvrocks does. */
-  unawaitedReplicas: 7,
+  /** The Redis client does not wait for a replica that its primary lists without a state, as Kvrocks does. It takes the source of a replica for the primary. */
+  earlyRedisClient: 7,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -74,9 +74,9 @@ export class BundledApp {
   }
 
   /** The variables that tell a built-in client where to connect. */
-  clientVariables({ unawaitedReplicas }: Legacy): Environment {
+  clientVariables({ earlyRedisClient }: Legacy): Environment {
     if (this.target === undefined) return {};
-    return { [targetVariable]: JSON.stringify({ ...this.target, unawaitedReplicas }) };
+    return { [targetVariable]: JSON.stringify({ ...this.target, earlyRedisClient }) };
   }
 
   /** The role that clients use, unless the scenario names another. */

@@ -16,8 +16,8 @@ export interface Target {
   readonly path: string | undefined;
   /** The query. It has only keys of the client's `options`. */
   readonly options: Readonly<Record<string, string>>;
-  /** Set in the replay of an earlier format (`unawaitedReplicas` in compat/formats.ts). */
-  readonly unawaitedReplicas?: boolean;
+  /** Set in the replay of an earlier format (`earlyRedisClient` in compat/formats.ts). */
+  readonly earlyRedisClient?: boolean;
   /** Returns the port that the string gives for one of `servers`, or else the default of the scheme. */
   portOf(server: string): number;
 }

@@ -18,6 +18,8 @@ import { type Address, otherNodeTimeoutMs } from "./routes.ts";
 
 /** A replica tries to connect once a second, so a primary that has had the same replicas for longer has all of them. */
 const settleMs = 1_500;
+/** Misconfigured replicas may follow each other in a cycle. */
+const maxChainLength = 8;
 
 /** Sentinel describes a primary as a list of names and values. */
 function fieldsOf(list: readonly string[]): Info {
@@ -57,13 +59,19 @@ export class Servers {
       const { ip, port } = await this.askSentinel(server, signal);
       return this.open({ host: ip!, port: Number(port) }, signal);
     }
-    const redis = await this.open(address, signal);
     // A single host may be a proxy, which must not be bypassed.
-    if (servers.length === 1) return redis;
+    if (servers.length === 1) return this.open(address, signal);
+    return this.openPrimary(address, signal, this.target.earlyRedisClient === true ? 1 : maxChainLength);
+  }
+
+  /** A replica may follow another replica. */
+  private async openPrimary(address: Address, signal: AbortSignal, maxHops: number): Promise<Redis> {
+    const redis = await this.open(address, signal);
+    if (maxHops === 0) return redis;
     const { role, master_host: host, master_port: port } = parseInfo(await redis.info("replication"));
     if (role !== "slave") return redis;
     redis.disconnect();
-    return this.open({ host: host!, port: Number(port) }, signal);
+    return this.openPrimary({ host: host!, port: Number(port) }, signal, maxHops - 1);
   }
 
   /** @throws until the servers have kept their roles for a while */

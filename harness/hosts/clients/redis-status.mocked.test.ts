@@ -147,8 +147,8 @@ it.each([
   [kvrocks, [], true],
   [`${primary} slave1:ip=c.ip,port=1,state=wait_bgsave`, ["wait 1 0"], false],
   ["role:master", [], false],
-])("a write to a server with %s waits for the replicas that have the data", async (info, waits, unawaitedReplicas) => {
-  const { functions, sent } = setUp({ a: server(info) }, { unawaitedReplicas });
+])("a write to a server with %s waits for the replicas that have the data", async (info, waits, earlyRedisClient) => {
+  const { functions, sent } = setUp({ a: server(info) }, { earlyRedisClient });
   const asked = { servers: ["a"], client: "c1", nodes: () => ["a"], signal: new AbortController().signal, session: undefined };
   const connection = await functions.connect("a", asked);
   await functions.operate(
@@ -156,4 +156,14 @@ it.each([
     { ...asked, server: "a", connection, run: { workload: "set-full", random: 0 } },
   );
   expect(sent.filter((command) => command.startsWith("wait"))).toEqual(waits);
+});
+
+it.each([
+  [false, "a"],
+  [true, "b"],
+])("a client follows a chain of replicas to the primary, unless it replays an earlier format", async (earlyRedisClient, host) => {
+  const follower = (source: string) => server(`role:slave master_host:${source} master_port:6379`);
+  const { functions } = setUp({ a: server("role:master"), b: follower("a"), c: follower("b") }, { earlyRedisClient });
+  const connection = await functions.connect("c", { servers: ["a", "b", "c"], signal: new AbortController().signal } as never);
+  expect(connection).toMatchObject({ options: { host } });
 });
