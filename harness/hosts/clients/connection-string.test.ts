@@ -52,12 +52,13 @@ describe("a connection string", () => {
     ["redis://db?wiat=off", 'did you mean "wait"?'],
     ["redis://db?wait=no", "one of on, off"],
     ["redis://db?wait=on&wait=off", "twice"],
-    ["redis://:$NONE@db", "NONE has no value"],
+    [`redis://:${braced("NONE")}@db`, "NONE has no value"],
+    ["redis://:Xy7$kQ9@db", /^(?!.*kQ9).*%24 for a dollar sign/],
     ["redis://:$constructor@db", "has no value"],
     ["redis://:${PASSWORD@db", "no closing brace"],
     [`redis://:${braced("PASSWORD:+x")}@db`, "another form"],
     [`redis://${"a".repeat(2_000)}`, "at most 2000"],
-  ])("%s is refused", (text, message) => expect(errorOf(text)).toContain(message));
+  ])("%s is refused", (text, message) => expect(errorOf(text)).toMatch(message));
 
   it("agrees with the URL parser about any credentials", () => {
     const text = fc.string({ unit: "grapheme", minLength: 1 });
@@ -78,6 +79,7 @@ describe("a connection string", () => {
     });
     const property = fc.property(pieces, pieces, pieces, (user, more, rest) => {
       expect(errorOf(`redis://${user.join("")}:!hunter${more.join("")}@${rest.join("")}`) ?? "").not.toContain("hunter");
+      expect(errorOf(`redis://:!$hunter${more.join("")}@${rest.join("")}`) ?? "").not.toContain("hunter");
     });
     fc.assert(property, { seed: 1, numRuns: 3_000 });
   });

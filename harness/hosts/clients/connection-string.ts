@@ -37,6 +37,11 @@ function valueOfReference(written: string, variables: Variables): string {
   if (name === undefined) throw new ConnectError(`expected a variable as \${NAME} or \${NAME:-default}, found another form`);
   if (Object.hasOwn(variables, name) && variables[name] !== "") return variables[name]!;
   if (operator === "-") return fill(operand, variables);
+  // Without braces, the name may be the rest of a password that has a dollar sign.
+  if (!written.startsWith("${"))
+    throw new ConnectError(
+      'a "$" begins a variable that has no value; set it in the environment or the .env file, or write "$$" or %24 for a dollar sign',
+    );
   throw new ConnectError(
     `the variable ${name} has no value; set it in the environment, or in the .env file beside a compose file`,
   );

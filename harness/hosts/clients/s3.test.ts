@@ -1,5 +1,6 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { hedged } from "./s3.ts";
+import { hedged, s3 } from "./s3.ts";
+import { targetWith } from "./testing/status.ts";
 
 afterEach(() => void vi.useRealTimers());
 
@@ -21,4 +22,14 @@ it("ends at an error, and when the operation is aborted", async () => {
   const read = hedged(operation.signal, hang);
   operation.abort(new Error("timeout"));
   await expect(read).rejects.toThrow("timeout");
+});
+
+it("takes no truncated listing for a complete one", async () => {
+  const { operate } = s3.create({} as never, targetWith({ scheme: "s3" }));
+  const readOf = (page: object) => {
+    const connection = { listObjectsV2: async () => page };
+    return operate({ f: "read" }, { connection, signal: new AbortController().signal, run: { workload: "records" } } as never);
+  };
+  expect(await readOf({ IsTruncated: false })).toEqual([]);
+  await expect(readOf({ IsTruncated: true })).rejects.toThrow("no continuation token");
 });

@@ -188,6 +188,8 @@ class Bucket implements Store {
       const request = { Bucket: this.name, Prefix: recordsPrefix, ContinuationToken: token };
       const page = await hedged(this.signal, (abortSignal) => this.s3.listObjectsV2(request, { abortSignal }));
       for (const { Key } of page.Contents ?? []) if (Key !== recordsPrefix) keys.push(Key!);
+      if (page.IsTruncated && page.NextContinuationToken === undefined)
+        throw new Error("the listing is truncated, but has no continuation token");
       token = page.IsTruncated ? page.NextContinuationToken : undefined;
     } while (token !== undefined);
     return keys;

@@ -1,6 +1,7 @@
 title: CURRENT points at a manifest that is not synced
 system: goleveldb
 origin: released
+discovered: true
 tier: full
 setAside: true
 faulty: { version: "v1.0.0" }

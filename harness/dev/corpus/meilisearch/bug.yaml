@@ -1,6 +1,7 @@
 title: the VERSION file is rewritten without a sync
 system: meilisearch
 origin: released
+discovered: true
 tier: full
 setAside: true
 faulty: { version: "1.5.1" }

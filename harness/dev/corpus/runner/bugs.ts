@@ -18,6 +18,8 @@ const entry = z.strictObject({
   title: z.string(),
   system: z.enum(Object.keys(systems)),
   origin: z.enum(["released", "planted"]),
+  /** Set for a released bug that seedquake found before anyone had published it. */
+  discovered: z.literal(true).optional(),
   tier: z.enum(["quick", "full", "population"]),
   /** Nobody tunes the search on such a bug. */
   setAside: z.boolean(),

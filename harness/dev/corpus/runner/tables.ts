@@ -182,9 +182,11 @@ export function withTables(page: string, bugs: readonly Bug[], results: readonly
   const isCurrent = ({ result }: Search): boolean => result.label === `edition ${edition}`;
   const tuning = describeFound(searches.filter(({ bug }) => !bug.setAside));
   const setAside = describeFound(searches.filter(({ bug }) => bug.setAside));
+  const published = describeFound(searches.filter(({ bug }) => bug.setAside && bug.origin === "released" && !bug.discovered));
   const rows = searches.filter(isCurrent).map(({ bug, result }) => [nameOf(bug), describeFirst(result), describeCounts(result)]);
   const lines = [
     `The latest searches found ${tuning} bugs that were used for tuning, and **${setAside}** that were set aside.`,
+    `Of the bugs that were set aside and that others had published, they found **${published}**.`,
     describeCorrected(latestSearches(bugs, results, "corrected").map(({ result }) => result)),
     `This version's search is edition ${edition}, and gives these results:`,
     "",

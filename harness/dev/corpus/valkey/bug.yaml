@@ -1,6 +1,7 @@
 title: a primary crashes if an import fails while its writes are paused
 system: valkey
 origin: released
+discovered: true
 tier: full
 setAside: true
 faulty: { version: "9.1.0" }
