@@ -145,7 +145,8 @@ class SqlClient<Connection extends SqlConnection> {
     await this.createTables(primary).catch(from(server));
     await this.checkRollback(primary);
     const mark = await this.commitMark(primary).catch(from(server));
-    for (const other of servers) if (other !== server) await this.catchUp(other, mark, signal).catch(from(other));
+    const advice = " within a second; if it is delayed on purpose, leave it out of `connect`";
+    for (const other of servers) if (other !== server) await this.catchUp(other, mark, signal, advice).catch(from(other));
   }
 
   /** A primary that has lost the tables gets new ones, so that the next read shows the loss. */
@@ -218,13 +219,13 @@ class SqlClient<Connection extends SqlConnection> {
   }
 
   /** Returns a connection to a server that has everything up to the mark, so that its lag is no violation. */
-  private async catchUp(server: string, mark: string, signal: AbortSignal): Promise<Connection> {
+  private async catchUp(server: string, mark: string, signal: AbortSignal, advice = ""): Promise<Connection> {
     const connection = await this.sql.open(server, signal);
     for (let poll = 0; poll < catchUpPolls; poll++) {
       if (await this.hasMark(connection, mark)) return connection;
       await sleep(catchUpPollMs);
     }
-    throw new Error(`a write on the primary has not reached ${server}`);
+    throw new Error(`a write on the primary has not reached ${server}${advice}`);
   }
 
   private storeOn(connection: Connection): Store {

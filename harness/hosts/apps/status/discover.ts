@@ -14,11 +14,15 @@ export async function discover(
   pause: () => Promise<void>,
 ): Promise<HealthyStatuses> {
   const findPort = async (server: NodeId): Promise<[NodeId, HealthyStatuses[NodeId]][]> => {
+    const withoutData: [NodeId, HealthyStatuses[NodeId]][] = [];
     for (const port of ports.get(server)!) {
       const status = await ask({ server, port, needsDetails: true });
-      if (status !== undefined) return [[server, { ...status, port }]];
+      if (status === undefined) continue;
+      if (status.role !== "none" && status.role !== "proxy") return [[server, { ...status, port }]];
+      // A Sentinel or a proxy may run beside the store.
+      withoutData.push([server, { ...status, port }]);
     }
-    return [];
+    return withoutData.slice(0, 1);
   };
   const found = new Map((await Promise.all([...ports.keys()].map(findPort))).flat());
   const isAnyDetached = (): boolean => [...found.values()].some(({ role }) => role === "detached");

@@ -26,6 +26,8 @@ interface Model {
   /** How long "a" takes to shut down. */
   shutdownUs?: number;
   writes?: number;
+  /** A server without a process, on which SIGTERM has no effect. */
+  job?: string;
   list?: Partial<DisruptionPlan>;
   longestOutageUs?: number;
 }
@@ -68,7 +70,7 @@ function createStage(model: Model) {
       of: (node: string): KnownRole => ({ node, role: roleOf(node), atUs: primary.atUs, askedUs: stage.nowUs }),
     },
     isDown,
-    isUp: (node: string) => !isDown(node),
+    isUp: (node: string) => ["pause", "partition", undefined].includes(out.get(node)?.word),
     isReady: (node: string) => !isDown(node),
     standingOf: (node: string) => (out.get(node)?.word === "gone" ? "removed" : "member"),
     permits: (fault) => !nodesOf(fault).some((node) => excluded.includes(node)),
@@ -77,7 +79,7 @@ function createStage(model: Model) {
       open.push({ id, client, dueUs: stage.nowUs + (isOk ? stepUs : timeoutUs), outcome: isOk ? "ok" : "info" });
     },
     begin(fault) {
-      const nodes = nodesOf(fault).filter((node) => !out.has(node));
+      const nodes = nodesOf(fault).filter((node) => !out.has(node) && node !== model.job);
       const record: (typeof faults)[number] = { fault: fault.fault, nodes: nodesOf(fault), fromUs: stage.nowUs };
       faults.push(record);
       for (const node of nodes) out.set(node, { word: fault.fault, sinceUs: stage.nowUs });
@@ -194,6 +196,11 @@ describe("a cluster that fails over after 3 s", () => {
   it("starts its servers within longest-outage, although one is slow to stop", () => {
     const { faults } = play(["stop-all"], { ...model, longestOutageUs: 3_000_000, shutdownUs: 9_000_000 });
     expect(faults.map(({ fromUs, toUs }) => Math.round((toUs! - fromUs) / 1_000_000))).toEqual([9, 3, 3]);
+  });
+
+  it("does not wait for a finished job to stop", () => {
+    const { faults } = play(["stop-all"], { ...model, job: "c" });
+    expect(faults[0]!.toUs! - faults[0]!.fromUs).toBeLessThan(1_100_000);
   });
 
   it("waits for the exit of a server when the workload has no writes left", () => {

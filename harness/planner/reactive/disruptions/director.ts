@@ -72,7 +72,7 @@ function play(site: Site, name: DisruptionName, facts: ClientFacts): { row: Disr
   if (!hasRecovered) site.confirmFailure();
   if (load.isExhausted) return "the workload has too few writes";
   load.finish([]);
-  const resumption = site.resumptionSince(fromUs, strike.outageEndUs);
+  const resumption = site.resumptionSince(fromUs, strike.outageEndUs, strike.isUnreplaced);
   if (resumption.kind !== "never") load.finish(facts.readsOfAll(requests.offered));
   const label = labelOf(list, name, strike);
   const isInferred = list.leaders === "inferred" && list.serverCount > 1 && (subject === "leader" || subject === "replica");

@@ -28,6 +28,12 @@ it("has no end if a shard still fails, even if the last write succeeds", () => {
   expect(longestInterruption(writesOf("x..x..x."), 3)).toEqual({ fromUs: 0, toUs: Number.POSITIVE_INFINITY });
 });
 
+it("does not end while a write to one shard still waits", () => {
+  const writes = writesOf("x.....").map((write, i) => (i === 2 ? { ...write, endedUs: 45 } : write));
+  expect(longestInterruption(writes, 3)).toEqual({ fromUs: 0, toUs: 11 });
+  expect(longestInterruption(writes.slice(0, 5), 3, 5)).toEqual({ fromUs: 0, toUs: 45 });
+});
+
 it("agrees with a search over all pairs of writes", () => {
   const write = fc.record({ gapUs: fc.integer({ min: 1, max: 9 }), tookUs: fc.integer({ min: 1, max: 40 }), isOk: fc.boolean() });
   const property = fc.property(fc.array(write, { minLength: 1 }), fc.integer({ min: 1, max: 3 }), (parts, streak) => {

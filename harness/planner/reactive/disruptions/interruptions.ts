@@ -18,15 +18,23 @@ export interface Interruption {
 /**
  * The longest time from sending a write until it, or a later one, succeeded. A later one counts only if the writes after it succeed too,
  * `streak` in all, because the other shards of a store work while one fails over. `writes` are in the order of their sending.
+ * It also counts only from when those have ended that took longer than `usualUs`, since their shard was still away.
  */
-export function longestInterruption(writes: readonly Write[], streak: number): Interruption | undefined {
+export function longestInterruption(
+  writes: readonly Write[],
+  streak: number,
+  usualUs = Number.POSITIVE_INFINITY,
+): Interruption | undefined {
   let longest: Interruption | undefined;
   let resumedUs = Number.POSITIVE_INFINITY;
-  let successes = 0;
-  for (const { sentUs, endedUs, isOk, isMisdirected } of writes.toReversed()) {
-    if (isOk) successes++;
-    else if (isMisdirected !== true) successes = 0;
-    if (isOk && successes >= streak) resumedUs = Math.min(resumedUs, endedUs);
+  let successes: Write[] = [];
+  for (const write of writes.toReversed()) {
+    const { sentUs, endedUs, isOk, isMisdirected } = write;
+    if (isOk) successes = [write, ...successes].slice(0, streak);
+    else if (isMisdirected !== true) successes = [];
+    const slow = successes.filter((one) => one.endedUs - one.sentUs > usualUs);
+    if (isOk && successes.length === streak)
+      resumedUs = Math.min(resumedUs, Math.max(endedUs, ...slow.map((one) => one.endedUs)));
     const toUs = isOk ? Math.min(resumedUs, endedUs) : resumedUs;
     if (longest === undefined || toUs - sentUs >= longest.toUs - longest.fromUs) longest = { fromUs: sentUs, toUs };
   }

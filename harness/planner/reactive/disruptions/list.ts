@@ -11,6 +11,8 @@ export interface Strike {
   readonly servers: readonly NodeId[];
   /** When seedquake ended an outage during which another server could have taken over, in µs. */
   readonly outageEndUs?: number;
+  /** Set if the servers' roles show that none took over during that outage. */
+  readonly isUnreplaced?: boolean;
   /** Set if it has already waited in vain for the cluster to recover. */
   readonly isStuck?: boolean;
   /** Replaces the usual subject of its label. */
@@ -131,14 +133,15 @@ function takeOut(site: Site, leader: NodeId, word: string, params: Params): Stri
   const stopAvoiding = load.avoid(leader, word !== "partition");
   const end = site.begin(word, params);
   requests.traffic.ignored = [leader];
-  if (load.writeUntil(hasTakenOver, untilUs)) {
+  const isReplaced = load.writeUntil(hasTakenOver, untilUs);
+  if (isReplaced) {
     const overlapEndUs = stage.nowUs + overlapUs;
     load.writeUntil(() => stage.nowUs >= overlapEndUs && load.worksSince(fromUs), untilUs);
   }
   requests.traffic.ignored = [];
   end();
   stopAvoiding();
-  return { servers: [leader], outageEndUs: stage.nowUs };
+  return { servers: [leader], outageEndUs: stage.nowUs, isUnreplaced: !isReplaced && list.leaders === "asked" };
 }
 
 /** Without roles, a takeover is assumed once it has had the time that it took in the dry run. */
@@ -226,9 +229,11 @@ function stopAll(site: Site, word: string): Strike | string {
   // A power cut strikes all at one moment. A process that is told to stop is down from a time of its own.
   const batches = word === "terminate" ? servers.map((node) => [node]) : [servers];
   const untilUs = site.endOfOutage(Number.POSITIVE_INFINITY);
+  // A job that has finished has no process to stop, so its machine stays up.
+  const hasEnded = (node: NodeId): boolean => stage.isDown(node) || stage.isUp(node);
   let open = batches.map((nodes) => ({
     end: site.begin(word, stopParams(word, nodes)),
-    isDown: () => nodes.every((node) => stage.isDown(node)),
+    isDown: () => nodes.every(hasEnded),
   }));
   const exitedUs = stage.nowUs + 2 * graceUs;
   awaitExit(site, () => open.every(({ isDown }) => isDown()), Math.min(untilUs, exitedUs));

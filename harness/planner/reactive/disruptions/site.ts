@@ -128,17 +128,19 @@ export class Site {
   }
 
   /** How the writes since this time have fared. `outageEndUs`: when seedquake stopped waiting for another server to take over. */
-  resumptionSince(fromUs: number, outageEndUs = Number.POSITIVE_INFINITY): Resumption {
+  resumptionSince(fromUs: number, outageEndUs = Number.POSITIVE_INFINITY, isUnreplaced = false): Resumption {
     const { load, stage } = this;
     const writes = load.writesSince(fromUs);
-    const longest = longestInterruption(writes, load.streak);
+    const usualUs = Math.max(minInterruptionUs, 2 * this.slowestWriteUs);
+    const longest = longestInterruption(writes, load.streak, this.plan.hasShards ? usualUs : undefined);
     if (longest === undefined || longest.toUs === Number.POSITIVE_INFINITY)
       return { kind: "never", waitedUs: stage.nowUs - (longest?.fromUs ?? fromUs) };
     const afterUs = longest.toUs - longest.fromUs;
-    const isUsual = afterUs <= Math.max(minInterruptionUs, 2 * this.slowestWriteUs);
+    const isUsual = afterUs <= usualUs;
     if (isUsual && (load.streak === 1 || writes.every(({ isOk }) => isOk))) return { kind: "uninterrupted" };
     // A server that returns may cause an interruption of its own, such as an election, which hardly overlaps its outage.
-    const hasWaited = outageEndUs - longest.fromUs >= Math.min(this.list.timeoutUs, (outageEndUs - fromUs) / 2);
+    const minOverlapUs = isUnreplaced ? 0 : Math.min(this.list.timeoutUs, (outageEndUs - fromUs) / 2);
+    const hasWaited = outageEndUs - longest.fromUs >= minOverlapUs;
     if (hasWaited && longest.toUs > outageEndUs) return { kind: "returned", afterUs, outageUs: outageEndUs - fromUs };
     return { kind: "resumed", afterUs };
   }
