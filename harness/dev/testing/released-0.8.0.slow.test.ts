@@ -1,6 +1,6 @@
 /**
- * The counterexamples and the baseline that 0.8.0 wrote for servers that do not recover. The C server is rebuilt, so its runs may have
- * other digests than they had then.
+ * The counterexamples and the baseline that 0.8.0 and 0.9.0 wrote for servers that do not recover. The C server is rebuilt, so its runs
+ * may have other digests than they had then.
  */
 
 import { execFileSync } from "node:child_process";
@@ -14,6 +14,7 @@ import { type } from "./command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-released-"));
 cpSync(join(import.meta.dirname, "released/0.8.0"), folder, { recursive: true });
+cpSync(join(import.meta.dirname, "released/0.9.0"), folder, { recursive: true });
 mkdirSync(join(folder, "node_modules"));
 symlinkSync(join(import.meta.dirname, "../../.."), join(folder, "node_modules/seedquake"), "junction");
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -49,4 +50,15 @@ describe("the files of a Node.js server, with their digests:", { tags: "gate" },
     errors: ["liveness is violated", "5a572c365385a8fd"],
   });
   testFiles("unused", { hangs: ["it still does not listen on any port; its process is running", "b2e5259d1b3cd8df"] });
+});
+
+describe("the files of 0.9.0 for the same Node.js server:", () => {
+  it.each([
+    ["errors", "5087a96509535ff4"],
+    ["hangs", "a012a592d5387e6a"],
+  ])("the counterexample %s has its digest", (name, digest) =>
+    expectCommand(`replay counterexamples-0.9.0/node.${name}.yaml --futures 1`, 1, "liveness is violated", digest));
+
+  it("the baseline still matches", () =>
+    expectCommand("run node.yaml --case errors --baseline baseline-0.9.0.json --workers 1 --futures 1", 0, "1 known"));
 });
