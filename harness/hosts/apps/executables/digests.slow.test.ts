@@ -38,7 +38,7 @@ describe("pinned digests of executables", () => {
     );
     const workload = "workload: { register: { operations: 12, within: 300ms, mix: { read: 1, write: 1 } } }";
     const scenario = write("db.yaml", "app: ./db.app.ts", workload, "supports: [persistence]", "faults: [tolerated]");
-    expect(await digestOf(scenario)).toBe("0f94f01264d2272e");
+    expect(await digestOf(scenario)).toBe("9ce644f0f5b03c75");
   });
 
   it("Redis under a power cut", async ({ skip }) => {
@@ -46,7 +46,7 @@ describe("pinned digests of executables", () => {
     skip(hashOf("/usr/bin/redis-server", libc, ...libraries) !== "86962a62398e", "another Redis, library or version of Node.js");
     for (const name of ["redis", "redis-sentinel"])
       cpSync(join(import.meta.dirname, "../../../../scenarios/live", name), join(folder, name), { recursive: true });
-    expect(await digestOf("redis/redis.yaml", "--case", "always")).toBe("78bd92cea5ac908f");
+    expect(await digestOf("redis/redis.yaml", "--case", "always")).toBe("82751e4deb981032");
   });
 
   it("a compose file of three services under power cuts", async ({ skip }) => {
