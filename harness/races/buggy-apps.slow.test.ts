@@ -14,7 +14,7 @@ const root = mkdtempSync(join(tmpdir(), "api-"));
 beforeAll(() => installPackages(root));
 afterAll(() => rmSync(root, { recursive: true }));
 
-it("finds that a room is booked twice, and nothing once that is corrected", { tags: "gate" }, async () => {
+it("finds that a room is booked twice, and nothing once that is corrected", async () => {
   const wrong = await tryProject(await initialised("bookings", "wrong", root), { seeds: 20 });
   expect(wrong.failed).toMatch(/POST \/bookings .* got 201; one after the other, .* gets 409/);
   expect((await tryProject(await initialised("bookings", "fixed", root), { seeds: 2 })).failed).toBeUndefined();

@@ -14,7 +14,7 @@ mkdirSync(join(folder, "node_modules"));
 symlinkSync(join(import.meta.dirname, "../../.."), join(folder, "node_modules/seedquake"), "junction");
 afterAll(() => rmSync(folder, { recursive: true }));
 
-describe.skipIf(unsupportedPlatform() !== undefined || lacks("go"))("a counterexample of a Go server", { tags: "gate" }, () => {
+describe.skipIf(unsupportedPlatform() !== undefined || lacks("go"))("a counterexample of a Go server", () => {
   it.each([
     ["delay", "unique is violated (seed 1, digest b1aa4f6a2720c396)"],
     ["shrunk-delay", "unique is violated (seed 1, digest dc5f939989346920)"],

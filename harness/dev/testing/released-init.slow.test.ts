@@ -2,7 +2,6 @@
  * Projects that `init` of 0.2.0 and 0.3.0 set up, with the counterexamples and baselines that those releases then wrote.
  * `released/init/common` holds the files that both share: a shop on Redis, and the protocol of the template.
  */
-// @module-tag gate
 
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -40,7 +40,7 @@ function scenario(variant: string, budget = shortSearch, ...lines: string[]): st
 }
 
 describe.skipIf(python === undefined)("the workload api on real processes", () => {
-  it("finds a lost update beside a polling job, shows its SQL, and repeats it", { tags: "gate" }, async () => {
+  it("finds a lost update beside a polling job, shows its SQL, and repeats it", async () => {
     const { status, said } = await run(scenario("polling"), "--out", "lost");
     expect(said).toMatch(/as-if-serial is violated/);
     expect(read("lost/polling-1/story.txt")).toContain("| runs UPDATE wallets SET balance = 40");
@@ -50,7 +50,7 @@ describe.skipIf(python === undefined)("the workload api on real processes", () =
   });
 
   for (const variant of ["deadlock redis-quota", "mutex"])
-    it(`passes the twin with ${variant}`, { tags: variant === "mutex" ? [] : ["gate"] }, async () => {
+    it(`passes the twin with ${variant}`, async () => {
       const { status, said } = await run(scenario(variant, twinSearch));
       expect(said).toContain("outgoing calls are not compared");
       expect(said).not.toContain("started again for each try");

@@ -24,7 +24,7 @@ async function logOf(name: string, seed: number): Promise<string> {
 }
 
 describe("a store in Go", () => {
-  it("passes with fsync; without it, it gives a counterexample that repeats in a new process", { tags: ["gate"] }, async () => {
+  it("passes with fsync; without it, it gives a counterexample that repeats in a new process", async () => {
     const lines = [...store, "supports: [persistence]", "faults: [tolerated]", "runs: 10"];
     const right = await run(write("right.yaml", ...lines));
     expect(right.said).toContain("1 as expected");
