@@ -24,12 +24,10 @@ export function completeDisruptions(
   isWrite: (operation: RecordedOperation) => boolean,
 ): Disruption[] {
   const played = disruptions.flatMap((row) => (periods[row.name] === undefined ? [] : { row, ...periods[row.name]! }));
-  const counts = countWrites(
-    played.map(({ toUs }) => toUs),
-    history,
-    findLostWrites,
-  );
-  const lost = finalLosses(findLostWrites, history)?.lost.length ?? 0;
+  const final = finalLosses(findLostWrites, history);
+  const endsUs = played.map(({ toUs }) => toUs);
+  const counts = final === undefined ? [] : countWrites(endsUs, history, findLostWrites, final);
+  const lost = final?.lost.length ?? 0;
   const uncountedLosses = counts.includes(undefined) ? counts.reduce((rest, one) => rest - (one?.lost ?? 0), lost) : 0;
   const last = played.at(-1);
   const lateUs = last && lateResumptionUs(last.row.resumption, last.toUs, history, isWrite);
@@ -67,9 +65,8 @@ function countWrites(
   endsUs: readonly number[],
   history: readonly RecordedOperation[],
   findLostWrites: FindLostWrites,
+  final: NonNullable<ReturnType<typeof finalLosses>>,
 ): Disruption["writes"][] {
-  const final = finalLosses(findLostWrites, history);
-  if (final === undefined) return [];
   const last = endsUs.length - 1;
   const states = endsUs.map((endUs, i) => {
     const found = i === last ? final : findLostWrites!(history.filter(({ invokedAtUs }) => invokedAtUs <= endUs));
