@@ -20,7 +20,7 @@ export type DisruptionName = (typeof disruptionNames)[number];
 export type Resumption =
   | { readonly kind: "uninterrupted" }
   | { readonly kind: "resumed"; readonly afterUs: number }
-  /** Nothing took over: writes failed until seedquake ended the outage after `outageUs`, which `afterUs` includes. */
+  /** Nothing took over: writes failed until seedquake ended the outage after `outageUs`, on which `afterUs` depends. */
   | { readonly kind: "returned"; readonly afterUs: number; readonly outageUs: number }
   /** Writes still failed when seedquake stopped waiting. */
   | { readonly kind: "never"; readonly waitedUs: number }

@@ -35,7 +35,7 @@ const isOfReplica = ({ by }: Read): boolean => by.input["replica"] !== undefined
  * The reads that are least likely to be stale: those of each replica, or else the final reads and probes, or else all. The probes that
  * directly follow the reads of each replica do not replace them, because no replica has had time to catch up with their writes.
  */
-function mostReliable(reads: readonly Read[], history: readonly RecordedOperation[]): readonly Read[] {
+function selectReliableReads(reads: readonly Read[], history: readonly RecordedOperation[]): readonly Read[] {
   const finals = reads.filter(({ by }) => isFinalRequest(by));
   const ofReplicas = reads.filter(isOfReplica);
   if (ofReplicas.length === 0) return finals.length > 0 ? finals : reads;
@@ -77,7 +77,7 @@ function compare(
   const sorted = reads.toSorted((a, b) => a.by.invoked - b.by.invoked);
   const readsByKey = grouped(sorted, ({ key }) => key);
   const latest = new Map<unknown, { readonly round: readonly Read[]; readonly present: ReadonlySet<unknown> }>();
-  for (const [key, reliable] of grouped(mostReliable(sorted, history), ({ key }) => key)) {
+  for (const [key, reliable] of grouped(selectReliableReads(sorted, history), ({ key }) => key)) {
     const round = latestRound(reliable);
     const recent = readsByKey.get(key)!.filter(({ by }) => by.returned > round[0]!.by.invoked);
     latest.set(key, { round, present: new Set(recent.flatMap(({ values }) => values.map((value) => fingerprint(value)))) });

@@ -13,7 +13,7 @@ export interface Strike {
   readonly outageEndUs?: number;
   /** Set if the servers' roles show that none took over during that outage. */
   readonly isUnreplaced?: boolean;
-  /** Set if it has already waited in vain for the cluster to recover. */
+  /** Set if its own wait for the cluster to recover has already timed out. */
   readonly isStuck?: boolean;
   /** Replaces the usual subject of its label. */
   readonly subject?: string;

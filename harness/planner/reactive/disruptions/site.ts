@@ -120,7 +120,7 @@ export class Site {
     return load.writeUntil(() => stage.nowUs >= caughtUpUs && load.worksSince(wholeUs) && this.isWhole(fromUs), untilUs);
   }
 
-  /** After a wait in vain, a failure shortly before its end need not mean that writes have stopped. */
+  /** After the wait for recovery has timed out: writes a little longer, since one late failure need not mean that writes have stopped. */
   confirmFailure(): void {
     const { load, stage, list } = this;
     const latest = load.writesSince(0).slice(-2 * load.streak);

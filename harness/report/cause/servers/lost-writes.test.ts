@@ -55,7 +55,7 @@ describe("advice about a setting", () => {
     ["a primary that loses power and is replaced", stop("kv1", "power-cut"), replaced, "Wait for a replica."],
     ["a primary that steps down after an earlier failover", [], ["50 kv2 primary", "400 kv1 replica"], "Wait for a replica."],
     [
-      "a power cut of all, whoever leads then",
+      "a power cut of all servers, regardless of the next primary",
       [...stop("kv1", "power-cut"), ...stop("kv2", "power-cut")],
       replaced,
       "Sync the log.",
