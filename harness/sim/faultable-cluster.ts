@@ -199,7 +199,11 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
 
   crash(id: FaultId, node: NodeId, only?: ProcessOnly): boolean {
     this.endPeriod(id, Number.POSITIVE_INFINITY);
-    return only === undefined ? this.parts.lifecycle.crash(id, this.find(node)) : this.parts.lifecycle.kill(id, this.find(node));
+    const { lifecycle } = this.parts;
+    if (only === undefined) return lifecycle.crash(id, this.find(node));
+    if (this.find(node).code?.isSupervised !== true) return lifecycle.kill(id, this.find(node));
+    const container = only === "process" ? undefined : only.container;
+    return lifecycle.killContainer(id, this.find(node), { container, choice: this.draw(id, `container of ${node}`) });
   }
 
   restart(id: FaultId, node: NodeId, only?: ProcessOnly): boolean {
@@ -209,8 +213,8 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
       : this.parts.lifecycle.startProcess(this.find(node));
   }
 
-  terminate(id: FaultId, node: NodeId, graceUs: number, then: (isOwn: boolean) => void): boolean {
-    return this.parts.lifecycle.terminate(id, this.find(node), graceUs, (isOwn) => {
+  terminate(id: FaultId, node: NodeId, graceUs: number | undefined, then: (isOwn: boolean) => void, recreates = false): boolean {
+    return this.parts.lifecycle.terminate(id, this.find(node), { graceUs, recreates }, (isOwn) => {
       this.terminatedUs.set(id, this.nowUs);
       then(isOwn);
     });
@@ -265,7 +269,9 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   }
 
   armCrash(id: FaultId, node: NodeId, where: CutCondition | CutPlace, then: () => void, only?: ProcessOnly): void {
-    this.parts.lifecycle.armCrash(this.find(node), { id, where, then, only });
+    if (only !== undefined && this.find(node).code?.isSupervised === true) {
+      if (this.crash(id, node, only)) then();
+    } else this.parts.lifecycle.armCrash(this.find(node), { id, where, then, only });
   }
 
   disarmCrash(id: FaultId, node: NodeId): void {

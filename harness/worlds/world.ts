@@ -21,6 +21,20 @@ import type { Director } from "./stage.ts";
 /** See `OldVersion`. */
 export type VersionComparison = Partial<Pick<OldVersion, "services" | "migrated" | "notes">>;
 
+/** What faults and the planner must know about a node that runs containers. */
+export interface ContainerTraits {
+  /** The names of the containers that keep running. */
+  readonly names: readonly string[];
+  /** How long an orderly stop with its own grace period takes at most, in µs. */
+  readonly longestStopUs: number;
+  /** Whether it can write to a volume that outlives the fault `recreate`. */
+  readonly hasVolume: boolean;
+  /** Whether every orderly stop replaces it, as it does a pod. `persistence` then includes the fault `recreate`. */
+  readonly isReplacedAtStop: boolean;
+  /** If a controller rolls it out: its place in that order, from 0. The next one then stops as soon as this one is ready. */
+  readonly rolloutPlace?: number | undefined;
+}
+
 export interface World {
   /** The key by which scenarios name its systems. */
   readonly runs: WorldKind;
@@ -42,6 +56,8 @@ export interface World {
   readonly inspectableRoles?: readonly string[];
   /** By role: the names of its nodes, where a compose file fixes them. */
   readonly nodeNames?: ReadonlyMap<string, readonly string[]>;
+  /** The servers that run containers. */
+  readonly containers?: ReadonlyMap<string, ContainerTraits> | undefined;
   /** See `unharmed` of Cluster in faults/fault.ts. */
   readonly unharmed?: readonly string[] | undefined;
   /** The servers that get only these faults, by their words, unless the scenario aims another at them. */

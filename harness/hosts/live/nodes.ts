@@ -46,7 +46,7 @@ export class ProcessNode implements MachineNode {
         this.state = "terminating";
         remote.order({ kind: "terminate", node: ctx.id });
       }
-    } else if (what !== undefined && "killAfter" in what) {
+    } else if (typeof what === "object" && "killAfter" in what) {
       ctx.cancelTimer("restart");
       remote.order({ kind: "kill", node: ctx.id });
       this.stopped();

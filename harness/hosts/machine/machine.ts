@@ -457,7 +457,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
         this.isKilled = false;
         if (this.current === undefined && !this.staysDown) this.boot();
       });
-    } else if (what === "terminate") this.attend(() => this.terminate());
+    } else if (typeof what === "string" || "recreates" in what || "container" in what) this.attend(() => this.terminate());
     else if ("killAfter" in what) this.kill(what.killAfter);
     else if ("damage" in what) this.attend(() => what.perform(() => this.damage(what)));
     else this.attend(() => this.deliver(() => this.breakConnections(what)));

@@ -11,8 +11,34 @@ import type { ConnectionBreak, MachineEvent, Statement } from "../model/trace.ts
 import type { ContractViolation } from "./violation.ts";
 import type { Cover, DiskModelName, DiskWrite } from "./write-order.ts";
 
-/** Kills the machine's process after `killAfter` effects of its last handler, sends it SIGTERM, starts a new one, or breaks connections. */
-export type MachineOrder = { readonly killAfter: number } | "terminate" | "start" | BreakOrder | DamageOrder;
+/** What a fault asks of a machine. Only one with `isSupervised` gets "pause" and "resume", and a `ContainerKill`. */
+export type MachineOrder =
+  | "terminate"
+  | "start"
+  | "pause"
+  | "resume"
+  | KillOrder
+  | ContainerKill
+  | StopOrder
+  | BreakOrder
+  | DamageOrder;
+
+/** Kills the machine's process after this many effects of its last handler. */
+export interface KillOrder {
+  readonly killAfter: number;
+}
+
+/** Kills one container: see `ProcessOnly`. `choice`: a random number in 0..2^32-1. */
+export interface ContainerKill {
+  readonly container: string | undefined;
+  readonly choice: number;
+}
+
+/** Like "terminate", for a container. See `terminate` of FaultTarget. */
+export interface StopOrder {
+  readonly recreates: boolean;
+  readonly usesOwnGrace: boolean;
+}
 
 /** Damages a file. `perform` calls `act` unless the node must be spared, and records what that returns. */
 export interface DamageOrder {
@@ -73,6 +99,15 @@ export interface MachineNode extends Node {
   readonly isExternal?: boolean;
   /** Whether its process has done its work for good, so that there is none to stop. */
   readonly isFinished?: boolean;
+  /**
+   * Whether a supervisor on the machine outlives the faults of its processes. A kill or a pause is then an order, which it carries out between
+   * two handlers, since one handler has the effects of several containers.
+   */
+  readonly isSupervised?: boolean;
+  /** For a container: how long an orderly stop with its own grace period takes at most, in µs. */
+  readonly longestStopUs?: number | undefined;
+  /** Called when the machine loses power. It is no handler, so it may have no effects. */
+  onPowerCut?(): void;
   readonly diskCrash?: DiskCrash | undefined;
   /** Which of the unsynced writes its kernel has made durable by now. */
   readonly writtenBack?: ((unsynced: readonly DiskWrite[], nowUs: number) => ReadonlySet<DiskWrite>) | undefined;

@@ -86,9 +86,10 @@ export interface CutPlace {
 
 /**
  * For a node that is a machine of an app: only the process on it dies or starts. The machine stays up, its disk keeps every write, and it
- * learns of it by the orders "kill" and "start".
+ * learns of it by the orders "kill" and "start". Of a node with several containers only one dies: its main one, the one that is named, or
+ * with "any" one that the seed chooses.
  */
-export type ProcessOnly = "process";
+export type ProcessOnly = "process" | { readonly container: string };
 
 /**
  * What is wrong with a disk while a fault lasts. unreadable: reads fail. full: writes fail. unsyncable: syncs of an app fail. slow: a sync takes longer. lies: a sync has
@@ -178,8 +179,9 @@ export interface FaultTarget extends Pick<EarlierFaultNames, "worsen" | "mend" |
   /**
    * Sends the process of an app SIGTERM, and kills it if it still runs after `graceUs`. False when none runs. `then` is called when it has
    * ended, with whether this fault ended it and so has to restart it. One that ends after the heal is restarted at once.
+   * Without `graceUs`, a container has its own grace period. `recreates`: the next process gets a new container, as it always does in a pod.
    */
-  terminate(id: FaultId, node: NodeId, graceUs: number, then: (isOwn: boolean) => void): boolean;
+  terminate(id: FaultId, node: NodeId, graceUs: number | undefined, then: (isOwn: boolean) => void, recreates?: boolean): boolean;
   /**
    * Empties the disk of a node that is down, which counts as an effect if it held anything. Like all faults that destroy durable state it
    * stays within the protocol's tolerance, unless `beyond` is set.
@@ -270,6 +272,9 @@ export abstract class EarlierFaultNames {
     this.stopLying(id, node);
   }
 }
+
+/** The time between SIGTERM and SIGKILL unless a scenario or a container states another, in µs. Docker waits as long. */
+export const usualGraceUs = 10_000_000;
 
 /** A sync that a fault makes at least this slow has stalled, in µs. A server may stop on purpose then, as after a disk error. */
 export const minStallUs = 1_000_000;

@@ -111,7 +111,22 @@ export type MachineEvent =
   /** A test command begins, or ends with `exit`. */
   | { readonly kind: "command"; readonly name: string; readonly exit?: ProcessEnd }
   /** A thread has crashed. The following lines have its stack. */
-  | { readonly kind: "thread-crash" };
+  | { readonly kind: "thread-crash" }
+  /** The platform has done or noticed something. `container`: the one that it concerns, if the node has several. */
+  | { readonly kind: "platform"; readonly change: PlatformChange; readonly container?: string | undefined };
+
+/** "pending": a pod waits for its controller. "hook": one has ended. "stopped": a container, by its supervisor or by a fault. */
+export type PlatformChange =
+  | "recreated"
+  | "pending"
+  | "started"
+  | "completed"
+  | "stopped"
+  | "back-off"
+  | "hook"
+  | "probe-failed"
+  | "ready"
+  | "unready";
 
 export type TraceRecord = RecordBase &
   /** `version`, here and in a restart: only in a scenario with `old`. */

@@ -74,6 +74,7 @@ export class Crashes {
       ...(before && { losses: witness!.lossesOf(before, node.disk, unsynced) }),
     };
     mutation?.afterCrash(node);
+    node.code?.onPowerCut?.();
     node.crashes++;
     node.killed = false;
     node.code = undefined;
@@ -120,7 +121,8 @@ export class Crashes {
     this.deps.monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
   }
 
-  private recordEnd(node: SimNode, how: "kill" | "terminate", { by, cause = 0, place, site }: CrashReason): number {
+  /** Marks the node's process as ended by a fault. Returns the number of the trace record. */
+  recordEnd(node: SimNode, how: "kill" | "terminate", { by, cause = 0, place, site }: CrashReason): number {
     const { recorder } = this.deps;
     node.killed = true;
     recorder.addToDigest(digestKind.crash, node.key, 0);

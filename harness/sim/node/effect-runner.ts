@@ -259,7 +259,7 @@ export class EffectRunner {
       }
     }
     if (loop.stop !== undefined || node.incarnation !== incarnation || !node.up) return false;
-    if (!node.paused) return true;
+    if (!node.isHalted) return true;
     // It continues with the next effect when it is resumed.
     if (next < effects.count) this.postpone(node, effects.rest(next), cause, 0);
     return false;

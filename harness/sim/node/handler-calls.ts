@@ -92,7 +92,7 @@ export class HandlerCalls {
       watches.trigger(node, "after", "transfer", "");
     watches.trigger(node, "before", "receive", name);
     // A fault that began at this moment may have crashed or paused the node, or cut the link.
-    if (node.up && !node.paused) {
+    if (node.up && !node.isHalted) {
       this.handleMessage(node, event);
       watches.trigger(node, "after", "receive", name);
     } else transport.arrive(event);
@@ -209,7 +209,7 @@ export class HandlerCalls {
     const { order, meaning, change, by } = given;
     recorder.addToDigest(digestKind.order, node.key, event.hash);
     if (by === undefined) {
-      this.deliverOrder(node, given, 0);
+      this.deliverOrder(node, given, given.cause ?? 0);
       return;
     }
     const breaks =
@@ -240,7 +240,7 @@ export class HandlerCalls {
     if (!watches.none) {
       watches.trigger(node, "before", "timer", timer.name);
       if (!node.up) return;
-      if (node.paused) {
+      if (node.isHalted) {
         timer.armed = true;
         node.overdue.unshift(timer);
         return;

@@ -46,7 +46,7 @@ export class Inbox {
       transport.drop(event, "down");
       return;
     }
-    if (!node.paused && node.busy === undefined) {
+    if (!node.isHalted && node.busy === undefined) {
       calls.handle(node, event);
       return;
     }
@@ -60,7 +60,7 @@ export class Inbox {
     const node = nodes[event.node!.index]!;
     const timer = timers.due(node, event);
     if (timer === undefined) return;
-    if (node.paused) {
+    if (node.isHalted) {
       faultEffects.countAll(node.pausedBy);
       node.overdue.push(timer);
     } else if (node.busy !== undefined) node.waiting.push(event);
@@ -74,7 +74,7 @@ export class Inbox {
   /** A busy node may continue, unless a crash has dropped its effects or a resume has already applied them. */
   private resumeEffects(event: ScheduledEvent): void {
     const node = this.deps.nodes[event.node!.index]!;
-    if (node.busy === event.subject && !node.paused) this.continue(node);
+    if (node.busy === event.subject && !node.isHalted) this.continue(node);
   }
 
   private continue(node: SimNode): void {
@@ -95,7 +95,7 @@ export class Inbox {
   private drain(node: SimNode): void {
     const { loop, calls } = this.deps;
     node.punctualSinceUs = node.clock.elapsedUs(loop.nowUs);
-    while (loop.stop === undefined && node.up && !node.paused && node.busy === undefined) {
+    while (loop.stop === undefined && node.up && !node.isHalted && node.busy === undefined) {
       const next = node.waiting.shift();
       if (next !== undefined) {
         if (next.kind !== eventKind.timer) calls.handle(node, next);

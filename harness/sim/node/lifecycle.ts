@@ -3,10 +3,11 @@
 import type { Node } from "../../protocol.ts";
 import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
+import type { ContainerKill } from "../contract/machine.ts";
 import { hashText } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { eventKind } from "../model/events.ts";
-import type { FaultId } from "../model/fault-target.ts";
+import { type FaultId, usualGraceUs } from "../model/fault-target.ts";
 import type { Transport } from "../network/transport.ts";
 import type { FaultEffects } from "../trace/fault-effects.ts";
 import type { Watches } from "../trace/moments.ts";
@@ -43,6 +44,12 @@ interface Dependencies {
   readonly createContext: (node: SimNode) => NodeContext;
   /** Calls the protocol's constructor. */
   readonly create: (context: NodeContext, node: SimNode) => Node;
+}
+
+/** See `terminate` of FaultTarget. */
+interface Termination {
+  readonly graceUs: number | undefined;
+  readonly recreates: boolean;
 }
 
 export class Lifecycle {
@@ -134,18 +141,27 @@ export class Lifecycle {
     return true;
   }
 
+  /** Ends one container of a machine with `isSupervised`. False when a fault has already stopped the node. */
+  killContainer(id: FaultId, node: SimNode, meaning: ContainerKill): boolean {
+    if (!this.hasProcess(node) || node.terminating !== undefined) return false;
+    const { crashes, faultEffects } = this.deps;
+    this.queueOrder(node, { order: "kill", meaning, by: undefined, cause: crashes.recordEnd(node, "kill", { by: id }) });
+    faultEffects.count(id);
+    return true;
+  }
+
   private hasProcess(node: SimNode): boolean {
     const isMidway = node.busy !== undefined || this.deps.effectRunner.position?.node === node;
     return node.up && !node.killed && (isMidway || node.code!.isFinished !== true);
   }
 
   /** See `terminate` of FaultTarget. */
-  terminate(id: FaultId, node: SimNode, graceUs: number, then: (isOwn: boolean) => void): boolean {
+  terminate(id: FaultId, node: SimNode, { graceUs, recreates }: Termination, then: (isOwn: boolean) => void): boolean {
     if (!this.hasProcess(node) || node.terminating !== undefined) return false;
     const { loop } = this.deps;
     const terminating = {
       by: id,
-      untilUs: loop.nowUs + graceUs,
+      untilUs: loop.nowUs + (graceUs ?? node.code!.longestStopUs ?? usualGraceUs),
       ended: (by: FaultId): void => {
         node.terminating = undefined;
         if (this.isHealed) loop.call(loop.nowUs, () => this.startProcess(node));
@@ -153,7 +169,12 @@ export class Lifecycle {
       },
     };
     node.terminating = terminating;
-    this.queueOrder(node, { order: "SIGTERM", meaning: "terminate", by: id });
+    const usesOwnGrace = graceUs === undefined && node.code!.longestStopUs !== undefined;
+    this.queueOrder(node, {
+      order: "SIGTERM",
+      meaning: recreates || usesOwnGrace ? { recreates, usesOwnGrace } : "terminate",
+      by: id,
+    });
     // The heal does not cut the grace period short, as a program may rely on it.
     loop.call(terminating.untilUs, () => {
       if (node.terminating === terminating && !this.kill(id, node)) terminating.ended("");
@@ -186,6 +207,9 @@ export class Lifecycle {
       if (recorder.tracing) recorder.record(node.id, 0, { kind: "pause" });
     }
     node.pausedBy.add(id);
+    if (node.code!.isSupervised !== true) return;
+    this.deps.faultEffects.count(id);
+    this.queueOrder(node, { order: "pause", meaning: "pause", by: undefined });
   }
 
   resume(id: FaultId, node: SimNode): void {
@@ -196,7 +220,8 @@ export class Lifecycle {
     const { recorder, inbox } = this.deps;
     recorder.addToDigest(digestKind.resume, node.key, 0);
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "resume" });
-    inbox.nodeResumed(node);
+    if (node.code!.isSupervised === true) this.queueOrder(node, { order: "resume", meaning: "resume", by: undefined });
+    else inbox.nodeResumed(node);
   }
 
   /** Sends the node an order. */

@@ -19,6 +19,8 @@ export interface Order {
   readonly change?: Request<MembershipChange>;
   /** Undefined: it is part of what a fault did before, and counts for nothing. */
   readonly by: FaultId | undefined;
+  /** For an order without `by`: the trace record of what the fault did. */
+  readonly cause?: number;
 }
 
 /**
@@ -125,6 +127,11 @@ export class SimNode implements NodeIdentity {
 
   get paused(): boolean {
     return this.pausedBy.size > 0;
+  }
+
+  /** Whether its handlers wait for the end of a pause. */
+  get isHalted(): boolean {
+    return this.pausedBy.size > 0 && this.code?.isSupervised !== true;
   }
 
   /** Drops the state of a node whose run is over. */

@@ -1,0 +1,174 @@
+/** What a set of manifests describes, after every default and reference is resolved. It holds secrets, so it is never written to a file. */
+
+import type { NodeId } from "../../../../protocol.ts";
+import type { Variables } from "../../../../text/secrets.ts";
+
+/** What a probe or a hook does. Named ports are resolved. Without `host`, the pod's own address is used. */
+export type Action =
+  | { readonly kind: "exec"; readonly argv: readonly string[] }
+  | { readonly kind: "sleep"; readonly ms: number }
+  | { readonly kind: "tcp"; readonly host?: string | undefined; readonly port: number }
+  | { readonly kind: "grpc"; readonly port: number; readonly service: string }
+  | {
+      readonly kind: "http";
+      readonly host?: string | undefined;
+      readonly port: number;
+      readonly path: string;
+      readonly headers: readonly (readonly [name: string, value: string])[];
+      readonly isSecure: boolean;
+    };
+
+export interface Probe {
+  readonly action: Action;
+  readonly initialDelayMs: number;
+  readonly periodMs: number;
+  readonly timeoutMs: number;
+  readonly successThreshold: number;
+  readonly failureThreshold: number;
+  /** Replaces the pod's grace period when this probe stops the container. */
+  readonly graceMs?: number | undefined;
+}
+
+/** A file of a ConfigMap, a Secret, the downward API or a projected volume. */
+export interface VolumeFile {
+  /** Relative to the volume. */
+  readonly path: string;
+  readonly contents: Buffer;
+  readonly mode: number;
+}
+
+export type Volume =
+  | { readonly kind: "claim" }
+  | { readonly kind: "emptyDir"; readonly isInMemory: boolean }
+  | { readonly kind: "files"; readonly files: readonly VolumeFile[] };
+
+export interface VolumeMount {
+  /** A key of the pod's `volumes`. */
+  readonly volume: string;
+  readonly target: string;
+  /** Relative to the volume, with `subPathExpr` expanded. Empty for the whole volume. */
+  readonly subPath: string;
+  readonly isReadOnly: boolean;
+}
+
+/** What differs between a pod and its replacement. */
+export interface PodIdentity {
+  readonly name: string;
+  readonly uid: string;
+  readonly address: string;
+  readonly hostAddress: string;
+}
+
+/** With $(NAME) expanded. `command` and `args` are undefined where the image decides. `env` has the variables of Services too. */
+export interface Invocation {
+  readonly command: readonly string[] | undefined;
+  readonly args: readonly string[] | undefined;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+export interface PodContainer {
+  readonly name: string;
+  /** "init": it runs to its end before the next one starts. "sidecar": an init container with `restartPolicy: Always`. */
+  readonly kind: "init" | "sidecar" | "main";
+  readonly image: string;
+  /** Its place for messages: "manifests.yaml:31". */
+  readonly place: string;
+  invocationIn(pod: PodIdentity): Invocation;
+  readonly directory?: string | undefined;
+  /** From its own security context, or else from the pod's. */
+  readonly uid?: number | undefined;
+  readonly gid?: number | undefined;
+  readonly hasReadOnlyRoot: boolean;
+  readonly hasInput: boolean;
+  readonly stopSignal?: string | undefined;
+  /** The TCP ports that it declares. */
+  readonly ports: readonly number[];
+  /** With that of the service account's token, unless the pod does without it. */
+  readonly mounts: readonly VolumeMount[];
+  readonly startupProbe?: Probe | undefined;
+  readonly readinessProbe?: Probe | undefined;
+  readonly livenessProbe?: Probe | undefined;
+  readonly postStart?: Action | undefined;
+  readonly preStop?: Action | undefined;
+}
+
+export interface PodSpec {
+  /** The name of its first pod, if that is stable. The pods of a Deployment are numbered from 0, as those of a StatefulSet are. */
+  readonly node: NodeId;
+  readonly namespace: string;
+  /** Undefined if it is the pod's name, and that changes with each replacement. */
+  readonly hostname: string | undefined;
+  readonly subdomain: string | undefined;
+  /** `setHostnameAsFQDN`. */
+  readonly hasQualifiedHostname: boolean;
+  readonly restartPolicy: "Always" | "OnFailure" | "Never";
+  readonly graceMs: number;
+  readonly fsGroup: number | undefined;
+  readonly supplementalGroups: readonly number[];
+  /** In the order in which they start. */
+  readonly containers: readonly PodContainer[];
+  /** The one that `kubectl exec` would choose. */
+  readonly defaultContainer: string;
+  readonly volumes: ReadonlyMap<string, Volume>;
+  readonly hostAliases: readonly { readonly address: string; readonly names: readonly string[] }[];
+  /** The lines of /etc/resolv.conf after that of the name server. */
+  readonly resolverLines: readonly string[];
+}
+
+export interface Workload {
+  readonly kind: "StatefulSet" | "Deployment" | "Pod" | "Job";
+  /** Unique among the workloads, and usable as the name of a role. */
+  readonly name: string;
+  /** By ascending ordinal. */
+  readonly pods: readonly PodSpec[];
+  /** `podManagementPolicy: OrderedReady`. */
+  readonly isOrdered: boolean;
+  readonly minReadyMs: number;
+  /** For a Job: how many failures it may have. */
+  readonly backoffLimit: number;
+  /** The Jobs that must have completed before its pods are created, as Helm's hooks demand. */
+  readonly after: readonly string[];
+}
+
+export interface ServicePort {
+  /** Empty if it has none. */
+  readonly name: string;
+  readonly protocol: "TCP" | "UDP";
+  readonly port: number;
+  /** By pod. A pod that lacks a named port is absent. */
+  readonly targets: ReadonlyMap<NodeId, number>;
+}
+
+export interface Service {
+  readonly name: string;
+  readonly namespace: string;
+  /** In 10.96.0.0/12, unless the manifest states it. Undefined for a headless Service and for an ExternalName. */
+  readonly address: string | undefined;
+  readonly externalName: string | undefined;
+  readonly publishesUnready: boolean;
+  /** `sessionAffinity: ClientIP`. */
+  readonly isSticky: boolean;
+  /** The pods that its selector matches. */
+  readonly pods: readonly NodeId[];
+  readonly ports: readonly ServicePort[];
+}
+
+export interface Manifests {
+  /** That of the release, in which clients look names up. */
+  readonly namespace: string;
+  readonly workloads: readonly Workload[];
+  readonly services: readonly Service[];
+  /** The values to mask, also in base64. */
+  readonly secrets: readonly Variables[];
+  /** What `connect` may use as ${NAME}. */
+  readonly variables: Variables;
+  /** For the reports: what is ignored, and warnings. */
+  readonly notes: readonly string[];
+  /** Changes with everything that a run depends on, apart from secret values. */
+  readonly hash: string;
+}
+
+export const clusterDomain = "cluster.local";
+/** The addresses of the Services `kubernetes` and `kube-dns`. */
+export const apiAddress = "10.96.0.1";
+export const dnsAddress = "10.96.0.10";
