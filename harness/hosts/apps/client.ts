@@ -1,5 +1,6 @@
 /** A client of an app: a hosted process that performs operations by calling the app's `operate`. */
 
+import { isFinalRequest } from "../../check/final-requests.ts";
 import type { ClientContext, ClientPolicy, Context, Request } from "../../protocol.ts";
 import { startedNodeOf } from "../../races/http.ts";
 import type { MachineContext } from "../../sim/contract/machine.ts";
@@ -163,6 +164,7 @@ export class ClientMachine extends Machine<NodeProcess> {
       signal: controller.signal,
       session,
       run: this.runInfo,
+      isFinal: isFinalRequest(request),
     };
     const { writes } = this.tcp;
     const failed = (error: unknown): void => {

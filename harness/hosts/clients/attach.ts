@@ -15,7 +15,11 @@ export interface PlainTarget extends Omit<Target, "portOf"> {
 }
 
 export function targetOf({ ports, port, ...rest }: PlainTarget): Target {
-  return { ...rest, portOf: (server) => (Object.hasOwn(ports, server) ? ports[server]! : port) };
+  return {
+    isEarly: Object(rest).earlyRedisClient,
+    ...rest,
+    portOf: (server) => (Object.hasOwn(ports, server) ? ports[server]! : port),
+  };
 }
 
 /** The client is created at its first use, so none of its code runs while the app is only described. */

@@ -16,10 +16,16 @@ export interface Target {
   readonly path: string | undefined;
   /** The query. It has only keys of the client's `options`. */
   readonly options: Readonly<Record<string, string>>;
-  /** Set in the replay of an earlier format (`earlyRedisClient` in compat/formats.ts). */
-  readonly earlyRedisClient?: boolean;
+  /** Set in the replay of an earlier format (`earlyClients` in compat/formats.ts). */
+  readonly isEarly?: boolean;
   /** Returns the port that the string gives for one of `servers`, or else the default of the scheme. */
   portOf(server: string): number;
+}
+
+/** What `operate` gets. */
+export interface ClientContext<Connection> extends OperationContext<unknown, Connection> {
+  /** Set for the last reads and the probes, which are no part of the plan. */
+  readonly isFinal?: boolean;
 }
 
 export type StatusFunction = (server: string, asked: StatusContext) => Promise<ServerStatus | undefined>;
@@ -33,7 +39,7 @@ export interface ClientFunctions<Connection = unknown> {
   ready(asked: Omit<Asked, "session">): Promise<unknown>;
   connect(server: string, asked: Asked): Promise<Connection>;
   /** Never retries a write whose outcome is unknown. */
-  operate(op: Operation, asked: OperationContext<unknown, Connection>): Promise<unknown>;
+  operate(op: Operation, asked: ClientContext<Connection>): Promise<unknown>;
   /** It is called a few times a second for each server, so it keeps its connection. It writes nothing. */
   readonly status: StatusFunction;
 }

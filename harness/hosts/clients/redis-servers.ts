@@ -61,7 +61,7 @@ export class Servers {
     }
     // A single host may be a proxy, which must not be bypassed.
     if (servers.length === 1) return this.open(address, signal);
-    return this.openPrimary(address, signal, this.target.earlyRedisClient === true ? 1 : maxChainLength);
+    return this.openPrimary(address, signal, this.target.isEarly === true ? 1 : maxChainLength);
   }
 
   /** A replica may follow another replica. */

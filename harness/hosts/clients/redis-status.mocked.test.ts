@@ -147,8 +147,8 @@ it.each([
   [kvrocks, [], true],
   [`${primary} slave1:ip=c.ip,port=1,state=wait_bgsave`, ["wait 1 0"], false],
   ["role:master", [], false],
-])("a write to a server with %s waits for the replicas that have the data", async (info, waits, earlyRedisClient) => {
-  const { functions, sent } = setUp({ a: server(info) }, { earlyRedisClient });
+])("a write to a server with %s waits for the replicas that have the data", async (info, waits, isEarly) => {
+  const { functions, sent } = setUp({ a: server(info) }, { isEarly });
   const asked = { servers: ["a"], client: "c1", nodes: () => ["a"], signal: new AbortController().signal, session: undefined };
   const connection = await functions.connect("a", asked);
   await functions.operate(
@@ -161,9 +161,9 @@ it.each([
 it.each([
   [false, "a"],
   [true, "b"],
-])("a client follows a chain of replicas to the primary, unless it replays an earlier format", async (earlyRedisClient, host) => {
+])("a client follows a chain of replicas to the primary, unless it replays an earlier format", async (isEarly, host) => {
   const follower = (source: string) => server(`role:slave master_host:${source} master_port:6379`);
-  const { functions } = setUp({ a: server("role:master"), b: follower("a"), c: follower("b") }, { earlyRedisClient });
+  const { functions } = setUp({ a: server("role:master"), b: follower("a"), c: follower("b") }, { isEarly });
   const connection = await functions.connect("c", { servers: ["a", "b", "c"], signal: new AbortController().signal } as never);
   expect(connection).toMatchObject({ options: { host } });
 });

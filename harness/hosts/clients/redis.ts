@@ -51,7 +51,7 @@ async function waitsFor(connection: Connection, key: string, target: Target): Pr
   const info = parseInfo(`${replication}\n${persistence}`);
   // WAITAOF would never return. A server may refuse CONFIG.
   const neverSyncs = Array.isArray(policy) && policy[1] === "no";
-  const replicas = countOnline(info, target.earlyRedisClient);
+  const replicas = countOnline(info, target.isEarly);
   const waits: Command[] = [];
   // The timeout 0 leaves it to the client's own.
   if (info["aof_enabled"] === "1" && !neverSyncs) waits.push(["waitaof", 1, 0, 0]);

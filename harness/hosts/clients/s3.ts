@@ -19,8 +19,10 @@ interface Drivers {
 const defaultPort = 9000;
 const recordsPrefix = "seedquake/records/";
 const valuesPrefix = "seedquake/values/";
-/** How many of the listed records one read downloads. */
+/** How many of the listed records a read of the workload downloads. */
 const downloadsPerRead = 12;
+/** More would wait for a socket, and be sent again while they wait. */
+const maxParallelDownloads = 32;
 const hedgeAfterMs = 300;
 
 /** A server without conditional writes ignores their headers. */
@@ -76,6 +78,8 @@ class Records {
   readonly tried = new Set<string>();
   /** Those whose writes were acknowledged to it. */
   readonly acknowledged = new Set<string>();
+  /** By server: those that a last read has found intact before it failed. Its retry skips them, so that it ends however many there are. */
+  readonly intact = new Map<string, Set<string>>();
 }
 
 /** The requests of one operation. */
@@ -85,8 +89,11 @@ class Bucket implements Store {
   private readonly name: string;
   private readonly signal: AbortSignal;
   private readonly records: Records;
+  private readonly intact: Set<string> | undefined;
 
-  constructor(s3: Aws.S3, target: Target, signal: AbortSignal, records = new Records()) {
+  /** `intact`: given for a last read, which verifies all records. */
+  constructor(s3: Aws.S3, target: Target, signal: AbortSignal, records = new Records(), intact?: Set<string>) {
+    this.intact = intact;
     this.s3 = s3;
     this.target = target;
     this.name = bucketOf(target);
@@ -119,28 +126,37 @@ class Bucket implements Store {
     this.records.acknowledged.add(recordsPrefix + record);
   }
 
-  /** A listing does not show that the contents have survived, so each read also downloads those that were checked least recently. */
+  /** A listing does not show that the contents have survived, so a read also downloads those that were checked least recently, or all. */
   async list(): Promise<readonly unknown[]> {
     const keys = await this.keys();
+    const { intact } = this;
+    const order = new Map([...this.records.tried].map((key, i) => [key, i]));
+    const sorted = keys.toSorted((a, b) => (order.get(a) ?? -1) - (order.get(b) ?? -1));
+    const due = intact === undefined ? sorted.slice(0, downloadsPerRead) : sorted.filter((key) => !intact.has(key));
+    const values = new Map<string, unknown>(keys.map((key) => [key, Number(key.slice(recordsPrefix.length))]));
+    const work = async (): Promise<void> => {
+      for (let key = due.shift(); key !== undefined; key = due.shift()) await this.verify(key, values);
+    };
+    // After an error, the other downloads stop too.
+    await Promise.all(Array.from({ length: Math.min(due.length, maxParallelDownloads) }, work)).finally(() => due.splice(0));
+    intact?.clear();
+    return [...values.values()];
+  }
+
+  /** Replaces the value that the name of a record implies with its contents. */
+  private async verify(key: string, values: Map<string, unknown>): Promise<void> {
     const { tried, acknowledged } = this.records;
-    const order = [...tried];
-    const due = [...keys].sort((a, b) => order.indexOf(a) - order.indexOf(b)).slice(0, downloadsPerRead);
-    const records = new Map<string, unknown>(keys.map((key) => [key, Number(key.slice(recordsPrefix.length))]));
-    await Promise.all(
-      due.map(async (key) => {
-        try {
-          const object = await this.download(key);
-          if (object === undefined) records.delete(key);
-          else records.set(key, object.value);
-        } catch (error) {
-          // An interrupted write may leave an object that is listed but unreadable. Only its writer knows whether it was acknowledged.
-          if (acknowledged.has(key) || statusOf(error) === undefined) throw error;
-        }
-        tried.delete(key);
-        tried.add(key);
-      }),
-    );
-    return [...records.values()];
+    try {
+      const object = await this.download(key);
+      if (object === undefined) values.delete(key);
+      else if (object.value === values.get(key)) this.intact?.add(key);
+      else values.set(key, object.value);
+    } catch (error) {
+      // An interrupted write may leave an object that is listed but unreadable. Only its writer knows whether it was acknowledged.
+      if (acknowledged.has(key) || statusOf(error) === undefined) throw error;
+    }
+    tried.delete(key);
+    tried.add(key);
   }
 
   async get(key: string): Promise<unknown> {
@@ -220,7 +236,11 @@ function create(drivers: Drivers, target: Target): ClientFunctions<Aws.S3> {
     // A bucket that was lost is created again, so that the next read shows the loss.
     ready: readyWhen({ form, rejoin: (server, signal) => bucketOn(server, signal).create() }),
     connect: async (server, { signal }) => open(drivers, target, server, signal),
-    operate: (op, { connection, signal, run }) => perform(new Bucket(connection, target, signal, records), op, run!.workload),
+    operate(op, { connection, server, signal, run, isFinal }) {
+      if (isFinal && !target.isEarly && !records.intact.has(server)) records.intact.set(server, new Set());
+      const intact = isFinal ? records.intact.get(server) : undefined;
+      return perform(new Bucket(connection, target, signal, records, intact), op, run!.workload);
+    },
     status: s3Status(target, defaultPort, ({ host, port }, signal) =>
       scoped(signal, (until) => new Bucket(open(drivers, atPort(target, port), host, until), target, until).exists()),
     ),
@@ -263,7 +283,10 @@ export const s3: BuiltInClient<Drivers, Aws.S3> = {
   defaults: () => defaultWorkload,
   guarantee: (target) => ({
     summary: "reads and listings that show every acknowledged write, as in Amazon S3",
-    settings: hasConditionalWrites(target) ? ["If-Match and If-None-Match for cas"] : [],
+    settings: [
+      ...(hasConditionalWrites(target) ? ["If-Match and If-None-Match for cas"] : []),
+      `a read of all records downloads ${downloadsPerRead} and takes the others from the listing, but the last reads download all`,
+    ],
   }),
   suggest,
   create,
