@@ -11,6 +11,9 @@ export const disruptionNames = [
   "rolling-restart",
   "stop-all",
   "power-cut",
+  "recreate",
+  "replica-recreate",
+  "recreate-all",
   "stays-down",
   "second-restart",
 ] as const;

@@ -134,6 +134,10 @@ const lastFormatWith = {
   blamedFinalCommands: 7,
   /** The Redis client does not wait for a replica that its primary lists without a state, as Kvrocks does. It takes the source of a replica for the primary. */
   earlyRedisClient: 7,
+  /** A stop without `grace` has 10 s, whatever grace period its container has. */
+  fixedGrace: 7,
+  /** The health checks of a compose file never run throughout a run. */
+  healthOnlyAtStart: 7,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -63,6 +63,12 @@ const options = {
     .optional(),
 };
 
+const container = z
+  .string()
+  .describe("which container of a pod dies: its name, or any for a random one (default: its main container)")
+  .meta({ examples: ["sentinel", "any"] })
+  .optional();
+
 interface Options {
   readonly "back-after"?: string | undefined;
   readonly disk?: "keep" | "wipe" | undefined;
@@ -70,6 +76,7 @@ interface Options {
   readonly beyond?: boolean | undefined;
   readonly clients?: "reset" | undefined;
   readonly between?: "handlers" | "any" | "effects" | "persists" | "sends" | undefined;
+  readonly container?: string | undefined;
   readonly cut?: Pick<CutPlace, "handler" | "after"> | undefined;
 }
 
@@ -81,6 +88,8 @@ type How = Beyond & {
   /** Absent: all at once. */
   readonly spreadUs?: number;
   readonly resetsClients?: true;
+  /** See `ProcessOnly`. */
+  readonly container?: string;
 };
 
 /** How long a crash with "any" waits for a handler that it can interrupt, in microseconds. */
@@ -117,7 +126,7 @@ export function crashFault<const W extends string>({ only, ...kind }: CrashKind<
     forFrom: "effect",
     lengthOption: "back-after",
     traits: { stopsNode: "once" },
-    options,
+    options: only === undefined ? options : { ...options, container },
     usualForUs: (item) => downTimes(item["back-after"]),
     check,
     draw(item) {
@@ -127,13 +136,15 @@ export function crashFault<const W extends string>({ only, ...kind }: CrashKind<
           ...(where !== undefined && { where }),
           ...beyondOf(item),
           ...(item.clients === "reset" && { resetsClients: true }),
+          ...(item.container !== undefined && { container: item.container }),
         }),
       );
       if (item.spread === undefined) return how;
       return fc.tuple(how, generateUs(item.spread)).map(([generated, spreadUs]) => ({ ...generated, spreadUs }));
     },
     exact: (item) => (item.between === undefined && item.cut === undefined ? { ...item, between: "handlers" } : item),
-    explicit: ({ disk, where, spreadUs, resetsClients, ...rest }) => ({
+    explicit: ({ disk, where, spreadUs, resetsClients, container, ...rest }) => ({
+      ...(container !== undefined && { container }),
       ...(resetsClients && { clients: "reset" as const }),
       ...(disk === "wipe" && { disk }),
       ...beyondOf(rest),
@@ -143,17 +154,20 @@ export function crashFault<const W extends string>({ only, ...kind }: CrashKind<
     milder(how) {
       const { where, ...atOnce } = how;
       const { spreadUs, ...together } = how;
+      const { container, ...ofMain } = how;
       const { beyond: _, ...within } = how;
       return [
         ...(where === undefined ? [] : [atOnce]),
         ...(how.disk === "wipe" ? [{ ...within, disk: "keep" } as const] : []),
         ...(spreadUs === undefined ? [] : [together]),
+        ...(container === undefined ? [] : [ofMain]),
       ];
     },
     pin: (params, { handler, after }) => (params.where === undefined ? params : { ...params, where: { handler, after } }),
     waitUs: waitForCrash,
     begin(world, id, nodes, how, forUs) {
-      const stop = (node: NodeId): (() => void) => crashOne(world, id, node, how, forUs, only);
+      const part = how.container === undefined ? only : { container: how.container };
+      const stop = (node: NodeId): (() => void) => crashOne(world, id, node, how, forUs, part);
       const { spreadUs } = how;
       const undos = nodes.map((node) =>
         spreadUs === undefined

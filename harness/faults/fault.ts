@@ -7,6 +7,20 @@ import type { Byzantine, NodeId, Tolerance } from "../protocol.ts";
 import type { CutPlace, FaultTarget } from "../sim/model/fault-target.ts";
 import type { MomentWord } from "../sim/trace/moments.ts";
 
+/** What faults and the planner must know about a node that runs containers. */
+export interface ContainerTraits {
+  /** The names of the containers that keep running. */
+  readonly names: readonly string[];
+  /** How long an orderly stop with its own grace period takes at most, in µs. */
+  readonly longestStopUs: number;
+  /** Whether it can write to a volume that outlives the fault `recreate`. */
+  readonly hasVolume: boolean;
+  /** Whether every orderly stop replaces it, as it does a pod. `persistence` then includes the fault `recreate`. */
+  readonly isReplacedAtStop: boolean;
+  /** If a controller rolls it out: its place in that order, from 0. The next one then stops as soon as this one is ready. */
+  readonly rolloutPlace?: number | undefined;
+}
+
 /** The cluster as it is known before a run: what targets and shapes are generated from. */
 export interface Cluster {
   readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
@@ -27,6 +41,10 @@ export interface Cluster {
   readonly versions?: { readonly services: readonly NodeId[] };
   /** Whether its nodes can receive SIGTERM. */
   readonly hasSignals?: boolean;
+  /** The servers that run containers. Absent if unknown. */
+  readonly containers?: ReadonlyMap<NodeId, ContainerTraits> | undefined;
+  /** Whether a stop without `grace` ignores the grace period of a container, as in earlier formats. */
+  readonly hasFixedGrace?: boolean;
   /** Whether some of its servers are Go programs whose goroutines can be delayed. */
   readonly hasGoroutines?: boolean;
   /** Whether some of its servers are executables, whose threads can be delayed. */
@@ -108,6 +126,8 @@ export interface Traits {
    * a crash before any effect of a node.
    */
   readonly stopsNode?: "once" | "repeatedly";
+  /** Nodes get new containers, which keep only their volumes. */
+  readonly recreatesNode?: true;
   /** Nodes change between the old and the new version. */
   readonly changesVersion?: true;
   /** The operator adds or removes servers. */

@@ -31,6 +31,7 @@ import { partition } from "./partition.ts";
 import { pause } from "./pause.ts";
 import { powerCut } from "./power-cut.ts";
 import { readError } from "./read-error.ts";
+import { recreate } from "./recreate.ts";
 import { removeOthers } from "./remove-others.ts";
 import { reorder } from "./reorder.ts";
 import { replay } from "./replay.ts";
@@ -79,6 +80,7 @@ export const faults: readonly Fault[] = [
   pause,
   powerCut,
   readError,
+  recreate,
   removeOthers,
   removeServer,
   reorder,

@@ -6,6 +6,7 @@ import type { FaultTarget } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
+import { controllerPace, hasController, hasOwnGrace, orderedForRollout } from "./containers.ts";
 import { generateInOrder, nodeFault } from "./node-fault.ts";
 import { patienceUs } from "./target.ts";
 import { grace, usualGrace } from "./terminate.ts";
@@ -19,8 +20,8 @@ interface Options {
   readonly pace?: string | undefined;
   readonly grace?: string | undefined;
 }
-/** Only the processes of apps have a grace period. */
-type Pace = { readonly downUs: number; readonly paceUs: number; readonly graceUs?: number };
+/** Only the processes of apps have a grace period: `graceUs`, or with `usesOwnGrace` that of each container. */
+type Pace = { readonly downUs: number; readonly paceUs: number; readonly graceUs?: number; readonly usesOwnGrace?: true };
 
 export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
   word: "rolling-restart",
@@ -28,11 +29,13 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
   effect: "a node that was up went down",
   traits: { stopsNode: "repeatedly" },
   whose: "who is restarted",
-  whoseOrder: "several in random order, a list in the order written",
+  whoseOrder: "several in random order, pods in the order of their controller, a list in the order written",
   examples: ["all", "majority", ["n3", "n1", "n2"]],
   options: {
     down: durations.describe(`how long each is down, or a range (default ${usual.down})`).optional(),
-    pace: durations.describe(`how long to wait between two restarts, or a range (default ${usual.pace})`).optional(),
+    pace: durations
+      .describe(`how long to wait between two restarts, or a range (default ${usual.pace}, and none for pods)`)
+      .optional(),
     grace,
   },
   check: (item, { hasSignals }) => [
@@ -43,12 +46,13 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
       ? []
       : [{ path: ["grace"], message: '"grace" is for apps, whose processes get SIGTERM; remove it' }]),
   ],
-  generateTarget: generateInOrder,
-  draw(item, { hasSignals }) {
+  generateTarget: (value, cluster) => generateInOrder(value, cluster).map((chosen) => orderedForRollout(chosen, value, cluster)),
+  draw(item, cluster) {
     const pace = fc
-      .tuple(generateUs(item.down ?? usual.down), generateUs(item.pace ?? usual.pace))
+      .tuple(generateUs(item.down ?? usual.down), generateUs(item.pace ?? (hasController(cluster) ? controllerPace : usual.pace)))
       .map(([downUs, paceUs]) => ({ downUs, paceUs }));
-    if (hasSignals !== true) return pace;
+    if (cluster.hasSignals !== true) return pace;
+    if (item.grace === undefined && hasOwnGrace(cluster)) return pace.map((generated) => ({ ...generated, usesOwnGrace: true }));
     return fc.tuple(pace, generateUs(item.grace ?? usualGrace)).map(([generated, graceUs]) => ({ ...generated, graceUs }));
   },
   explicit: ({ downUs, paceUs, graceUs }) => ({
@@ -65,12 +69,14 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
 });
 
 /** A node that is down already is skipped: the fault that stopped it restarts it. */
-function restartInTurn(world: FaultTarget, id: string, nodes: readonly NodeId[], { downUs, paceUs, graceUs }: Pace): () => void {
+function restartInTurn(world: FaultTarget, id: string, nodes: readonly NodeId[], pace: Pace): () => void {
+  const { downUs, paceUs, graceUs } = pace;
+  const isOrderly = graceUs !== undefined || pace.usesOwnGrace === true;
   let down: NodeId | undefined;
   let over = false;
   const restartNode = (): void => {
     if (down === undefined) return;
-    world.restart(id, down, graceUs === undefined ? undefined : "process");
+    world.restart(id, down, isOrderly ? "process" : undefined);
     down = undefined;
   };
   const next = (i: number): void => {
@@ -91,7 +97,7 @@ function restartInTurn(world: FaultTarget, id: string, nodes: readonly NodeId[],
         if (!over) world.later(paceUs, nextWhenReady);
       });
     };
-    if (graceUs === undefined) stopped(world.crash(id, node));
+    if (!isOrderly) stopped(world.crash(id, node));
     else if (!world.terminate(id, node, graceUs, stopped)) stopped(false);
   };
   next(0);

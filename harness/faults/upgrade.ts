@@ -7,6 +7,7 @@ import type { Version } from "../sim/model/rollout.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
+import { controllerPace, hasController, inRolloutOrder, orderedForRollout } from "./containers.ts";
 import type { Cluster, Problem } from "./fault.ts";
 import { generateInOrder, generatePermutation, nodeFault } from "./node-fault.ts";
 import { type Chosen, checkServers, parseTarget, patienceUs, type Target, target } from "./target.ts";
@@ -33,6 +34,8 @@ type Params = Sequel & {
   readonly paceUs: number;
   readonly graceUs?: number;
   readonly batch?: number;
+  /** A controller rolls back in the order in which it upgrades. */
+  readonly keepsOrder?: true;
 };
 
 const rollback = z
@@ -40,7 +43,7 @@ const rollback = z
     error: "expected true, false, a number of servers, halfway, unfinished or any",
   })
   .describe(
-    "true: the nodes are downgraded afterwards, in reverse order; a number: the rollback stops after that many; halfway: only in some of the runs that stop early; any: some runs roll back, some of those stop halfway, and some upgrade again; unfinished: the same, but only in runs that stop early (default: false)",
+    "true: the nodes are downgraded afterwards, in reverse order, but pods in the same; a number: the rollback stops after that many; halfway: only in some of the runs that stop early; any: some runs roll back, some of those stop halfway, and some upgrade again; unfinished: the same, but only in runs that stop early (default: false)",
   )
   .optional();
 
@@ -59,7 +62,9 @@ function versionFault<const Word extends string>(word: Word, to: Version, doc: s
       .meta({ examples: ["all", "any", ["n3", "n1", "n2"]] }),
     options: {
       down: durations.describe(`how long each is down, or a range (default ${usual.down})`).optional(),
-      pace: durations.describe(`how long to wait once a node is ready, or a range (default ${usual.pace})`).optional(),
+      pace: durations
+        .describe(`how long to wait once a node is ready, or a range (default ${usual.pace}, and none for pods)`)
+        .optional(),
       grace,
       batch: z.int().min(1).describe("how many nodes restart at once (default: 1)").optional(),
       ...(to === "new" && { rollback, again }),
@@ -79,36 +84,30 @@ function versionFault<const Word extends string>(word: Word, to: Version, doc: s
       const nodes = "nodes" in chosen ? chosen.nodes : [chosen.select];
       const isPartial = nodes.length < groupOf(item[word], cluster).length;
       const servers = nodes.filter((node) => !cluster.versions?.services.includes(node)).length;
-      const times = [item.down ?? usual.down, item.pace ?? usual.pace, item.grace ?? "0s"].map((range) => generateUs(range));
+      const isControlled = hasController(cluster);
+      const pace = item.pace ?? (isControlled ? controllerPace : usual.pace);
+      const times = [item.down ?? usual.down, pace, item.grace ?? "0s"].map((range) => generateUs(range));
       return fc.tuple(generateSequel(item, servers, isPartial), ...times).map(([sequel, downUs, paceUs, graceUs]) => ({
         downUs: downUs!,
         paceUs: paceUs!,
         ...(item.grace !== undefined && { graceUs: graceUs! }),
         ...(item.batch !== undefined && { batch: item.batch }),
+        ...(isControlled && { keepsOrder: true }),
         ...sequel,
       }));
     },
-    explicit: ({ downUs, paceUs, graceUs, ...rest }) => ({
+    explicit: ({ downUs, paceUs, graceUs, keepsOrder: _keepsOrder, ...rest }) => ({
       down: formatUs(downUs),
       pace: formatUs(paceUs),
       ...(graceUs !== undefined && { grace: formatUs(graceUs) }),
       ...rest,
     }),
-    milder(params) {
-      const { again: isRepeated, ...once } = params;
-      const { rollback: back, ...forward } = once;
-      return [
-        ...(back ? [forward] : []),
-        ...(isRepeated ? [once] : []),
-        ...shrinkAmount(params.downUs, minUs).map((downUs) => ({ ...params, downUs })),
-        ...shrinkAmount(params.paceUs, minUs).map((paceUs) => ({ ...params, paceUs })),
-      ];
-    },
+    milder,
     waitUs: () => patienceUs,
-    begin(world, id, nodes, { rollback: back, again: isRepeated, ...pace }) {
+    begin(world, id, nodes, { rollback: back, again: isRepeated, keepsOrder, ...pace }) {
       world.versions?.rollOut(id, { ...pace, to, nodes });
       const servers = nodes.filter((node) => world.versions?.isService(node) !== true);
-      const downgraded = servers.toReversed().slice(0, back === true ? servers.length : (back ?? 0));
+      const downgraded = (keepsOrder ? servers : servers.toReversed()).slice(0, back === true ? servers.length : (back ?? 0));
       if (back) world.versions?.rollOut(id, { ...pace, to: "old", nodes: downgraded });
       if (isRepeated) world.versions?.rollOut(id, { ...pace, to, nodes });
       return () => {};
@@ -127,6 +126,17 @@ export const downgrade = versionFault(
   "old",
   "Nodes that were upgraded restart one after the other with the old version, and keep their disks. A database stays migrated.",
 );
+
+function milder(params: Params): Params[] {
+      const { again: isRepeated, ...once } = params;
+      const { rollback: back, ...forward } = once;
+      return [
+        ...(back ? [forward] : []),
+        ...(isRepeated ? [once] : []),
+        ...shrinkAmount(params.downUs, minUs).map((downUs) => ({ ...params, downUs })),
+        ...shrinkAmount(params.paceUs, minUs).map((paceUs) => ({ ...params, paceUs })),
+      ];
+    }
 
 /** `servers`: how many the upgrade restarts. `isPartial`: it stops before the last one of its target. */
 function generateSequel({ rollback, again }: Options, servers: number, isPartial: boolean): fc.Arbitrary<Sequel> {
@@ -167,12 +177,15 @@ function checkVersioned(word: string, to: Version, value: Target, cluster: Clust
   return typeof choice === "string" ? refuse(choice) : [];
 }
 
-/** Databases come first, then the servers in random order. One upgrade in three of `all` stops early. */
+/** Databases come first, then the servers in random order, or in that of their controller. One upgrade in three of `all` stops early. */
 function generateOrder(to: Version, value: Target, cluster: Cluster): fc.Arbitrary<Chosen> {
   const group = groupOf(value, cluster);
-  if (group.length === 0) return generateInOrder(value, Array.isArray(value) ? cluster : withoutServices(cluster));
+  if (group.length === 0)
+    return generateInOrder(value, Array.isArray(value) ? cluster : withoutServices(cluster)).map((chosen) =>
+      orderedForRollout(chosen, value, cluster),
+    );
   const services = group.filter((id) => cluster.versions?.services.includes(id));
-  const orders = generatePermutation(group.filter((id) => !services.includes(id)));
+  const orders = generatePermutation(group.filter((id) => !services.includes(id))).map((nodes) => inRolloutOrder(nodes, cluster));
   if (to === "old") return orders.map((nodes) => ({ nodes }));
   // A later item may rely on the whole role being upgraded.
   if (value !== "all") return orders.map((order) => ({ nodes: [...services, ...order] }));

@@ -54,10 +54,13 @@ function rotationFor(context: PlanContext, app: AppFacts, generate: (seed: numbe
     new Map(names.map((name, i) => [name, Math.max(1, Math.round((rotationLength * rates[i]!) / total))])),
   );
   // Its first run has the workload, and the first three have an outage that is long enough for a failover, and a crash.
+  // A recreation comes before those two, since its runs are costly, and so have few seeds.
   const workload = rotation.findIndex((name) => name !== "forming");
   const outage = app.replication?.failoverUs === undefined ? "long-outage" : "reactive";
   const crash = names.includes("disk-crashes") ? "disk-crashes" : "random-crashes";
-  const firsts = [...new Set([workload, rotation.indexOf(outage), rotation.indexOf(crash)])].filter((index) => index >= 0);
+  const firsts = [...new Set([workload, ...["recreations", outage, crash].map((name) => rotation.indexOf(name))])].filter(
+    (index) => index >= 0,
+  );
   return [...firsts.map((index) => rotation[index]!), ...rotation.filter((_, index) => !firsts.includes(index))];
 }
 
@@ -76,7 +79,7 @@ function workOf(name: ProfileName, context: PlanContext, app: AppFacts, generate
     profiles[name]!.build(draft);
     const { operations, faults, healAtUs, start } = draft.finish();
     const restarts = faults.flatMap(({ fault, params }) =>
-      isCrash(context.traits(fault)) ? [params["nodes"]].flat() : [],
+      isCrash(context.traits(fault)) || context.traits(fault).recreatesNode ? [params["nodes"]].flat() : [],
     ).length;
     const workUs = bootUs + operations.length * operationUs + (healAtUs * idleUs) / 1_000_000 + restarts * restartUs;
     // A run without the workload counts as a whole one. Otherwise most seeds would go to it wherever the workload is costly.

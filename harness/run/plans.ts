@@ -121,6 +121,7 @@ export class Plans {
       planner: world.policy.planner,
       needsOverlap: workload.needsOverlap === true,
       unharmed,
+      containers: world.containers,
       hasThreads: () => world.policy.hasGoroutines || this.singleDryRun().hasThreads,
       measurements: () => (this.hasSingleDryRun ? this.singleDryRun().measurements : undefined),
       losses:

@@ -1,6 +1,6 @@
 /** Everything that a scenario can refer to by name. The caller passes it in, so that the harness itself knows no protocol. */
 
-import { legacyOf } from "../compat/formats.ts";
+import { latestFormat, legacyOf } from "../compat/formats.ts";
 import type { Cluster, Fault } from "../faults/fault.ts";
 import type { Invariant, Protocol } from "../protocol.ts";
 import { apiUpgrade } from "../workloads/api/upgrade.ts";
@@ -66,13 +66,14 @@ export function clusterOf(
     | "membership"
     | "toleratesDamage"
     | "toleratesFailover"
+    | "format"
   >,
   catalogue: Catalogue,
 ): Cluster {
   const protocol = protocolOf(scenario, catalogue);
   const { selectors, transport, orders, client, createClient, bears } = protocol;
   const hasMachines = worldOf(protocol).nodeKind === "machines";
-  const { unharmed, testerRoles = [] } = worldOf(protocol);
+  const { unharmed, testerRoles = [], containers = new Map() } = worldOf(protocol);
   const testers = scenario.servers.filter((server) => testerRoles.includes(server.role)).map(({ id }) => id);
   const role = scenario.membership;
   const spares = scenario.servers.filter((server) => server.role === role && server.spare === true).map(({ id }) => id);
@@ -90,6 +91,8 @@ export function clusterOf(
     transport,
     usesTcp: hasMachines,
     hasSignals: hasMachines,
+    containers,
+    hasFixedGrace: legacyOf(scenario.format ?? latestFormat).fixedGrace,
     hasThreads: (worldOf(protocol).executableRoles ?? []).length > 0,
     hasGoroutines: (worldOf(protocol).goRoles ?? []).length > 0,
     hasUnknownTolerance: hasMachines,

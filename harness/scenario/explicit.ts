@@ -83,7 +83,7 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
       ...(hasVia && { via: via as string }),
     };
   });
-  const cluster = clusterOf(scenario, catalogue);
+  const cluster = clusterOf({ ...scenario, format: file.format ?? 1 }, catalogue);
   const faults = scenario.faults.map((item, i) => {
     const fault = faultOf(item.fault, catalogue);
     const [params, ...others] = sampleCount(fault.draw(item.item, cluster));

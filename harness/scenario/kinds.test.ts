@@ -21,13 +21,15 @@ const all: Protocol = { ...paxos!, name: "all", survivesWithout: () => ({ server
 /** As paxos, on streams. */
 const piped: Protocol = { ...all, name: "piped", transport: "stream" };
 const hosted = { ...all, name: "hosted", world: hostedWorld };
+const container = { names: ["db"], longestStopUs: 10_000_000, hasVolume: true, isReplacedAtStop: false };
+const contained = { ...all, name: "contained", world: { ...hostedWorld, containers: new Map([["server1", container]]) } };
 const talking = {
   ...all,
   name: "talking",
   world: { ...hostedWorld, runs: "program" as const, goRoles: ["server"], hasCompleteServers: true as const },
 };
 const catalogue: Catalogue = {
-  protocols: [all, piped, small.protocols[1]!, hosted, talking],
+  protocols: [all, piped, small.protocols[1]!, hosted, talking, contained],
   workloads: small.workloads,
   faults,
   own: { url: "", sha256: "", names: { "x.yaml": { [composeKey()]: "hosted", [composeKey("redis://cache")]: "hosted" } } },
@@ -682,6 +684,12 @@ const words: Readonly<Record<string, Kind>> = {
     item("read-error: nobody"),
     item("read-error: [n1, n1]"),
     item("read-error: n1, record: log"),
+  ],
+  recreate: [
+    `app: contained\n${work}\nfaults: [{ recreate: any, grace: 1s }]\n`,
+    item("recreate: any"),
+    ofApp("faults: [{ recreate: nobody }]"),
+    ofApp("faults: [{ recreate: any, grace: soon }]"),
   ],
   "remove-others": [
     changing("remove-others: leader"),

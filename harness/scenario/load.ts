@@ -56,6 +56,7 @@ import { checkNamedFaults, compileObservation, type ObserveContext } from "./val
 import { compileOptions, openOptions } from "./values/options.ts";
 import { longestOutage } from "./values/outage.ts";
 import { compileArguments, readProgramKeys } from "./values/program.ts";
+import { checkRecreation } from "./values/recreation.ts";
 import { compileOld, readImpliedUpgrade } from "./values/versions.ts";
 
 /** For a text that is not the id of a mutation. */
@@ -355,6 +356,7 @@ function compile(
   const hasTargets = always.length > 0 && (file.old === undefined || old !== undefined);
   const implied = hasTargets ? readImpliedUpgrade(file, items, catalogue, targets, withinUs, report) : [];
   const tolerated = hasTargets ? readTolerated(file, items, catalogue, targets, withinUs, report) : undefined;
+  checkRecreation(file, protocol, targets, report);
   checkDisruptionLimits(file, world, workload, report);
   const aimed = tolerated === undefined ? [] : [...items, ...implied, ...tolerated.items];
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
@@ -367,9 +369,8 @@ function compile(
     workload.script === undefined &&
     [file.strategy, observe, old, zoned].every((key) => key === undefined);
   const extraClients = isLoadOpen ? compileExtraClients(file, cluster.servers) : undefined;
-  const name = scenarioName(path);
   const notes = [...(numberingOf(file, protocol).notes ?? []), ...readProgramKeys(file, world, report)];
-  const own = variant.name === undefined ? { name } : { name, case: variant.name };
+  const own = { name: scenarioName(path), ...(variant.name !== undefined && { case: variant.name }) };
   return {
     file: path,
     ...own,

@@ -32,6 +32,8 @@ const synonyms: Readonly<Record<string, string>> = { "power-cut": "crash", "dela
 function wordsFor(item: Item): string[] {
   const words = [wordOf(item), ...(typeof item["inside"] === "string" ? [item["inside"]] : [])];
   if (item["restart"] === true) words.push("kill");
+  // It begins with the same stop.
+  if ("recreate" in item) words.push("terminate");
   // A slow sync stops a thread, or a whole server that has only one.
   if ("slow-sync" in item) words.push("pause", "delay-thread");
   return words.flatMap((word) => [word, synonyms[word] ?? word]);

@@ -14,7 +14,7 @@ export function longestOutageOf(
   for (const { id, fault, forUs = Number.POSITIVE_INFINITY } of plan.faults) {
     const { traits = {}, lasts } = faults.get(fault)!;
     const fromUs = firstEffectsUs.get(id);
-    const isOut = isCrash(traits) || traits.isolatesNode === true || traits.holdsLinks === true;
+    const isOut = isCrash(traits) || traits.recreatesNode === true || traits.isolatesNode === true || traits.holdsLinks === true;
     if (fromUs === undefined || lasts === "moment" || !isOut) continue;
     longestUs = Math.max(longestUs, Math.min(forUs, plan.healAtUs - fromUs));
   }

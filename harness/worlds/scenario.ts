@@ -3,7 +3,7 @@
 import type { Observation } from "../alerts/monitoring/settings.ts";
 import type { Disruption, DisruptionName } from "../check/disruptions.ts";
 import type { PromiseShape } from "../check/invariants/promise.ts";
-import type { Params, PlannedFault, PlannedMoment } from "../faults/fault.ts";
+import type { ContainerTraits, Params, PlannedFault, PlannedMoment } from "../faults/fault.ts";
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
 import type { DiskModelName } from "../sim/contract/write-order.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
@@ -308,6 +308,8 @@ export interface ReactivePlan {
   readonly minMembers: number;
   /** By the word of each fault that is tolerated: an item of the scenario, and the servers that such a fault may strike. */
   readonly items: Readonly<Record<string, { readonly id: string; readonly nodes: readonly NodeId[] }>>;
+  /** The servers that run containers, if there are any. */
+  readonly containers?: Readonly<Record<NodeId, ContainerTraits>> | undefined;
   /** Some occurrences of the tolerated faults that no other move uses, such as a jump of a clock. */
   readonly others: readonly Pick<PlannedFault, "id" | "fault" | "params" | "forUs">[];
   readonly usesTcp: boolean;

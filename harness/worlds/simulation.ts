@@ -133,6 +133,7 @@ export class Simulation {
   start(): void {
     const { setup, cluster, seed } = this;
     if (this.plan.bootSeed !== undefined) cluster.reroot(rootsOf(seed, this.options));
+    if (this.rollouts !== undefined) this.rollouts.startUpUs = cluster.nowUs;
     const start = startOf(setup, seed);
     if (start !== undefined) cluster.endStartUp(start !== "first");
     if (this.parts.postponesPlan === true) this.postponedUs = Math.max(0, cluster.nowUs - beginningOf(this.plan));

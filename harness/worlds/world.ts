@@ -4,7 +4,7 @@ import type { CodePlace } from "../check/checkers/code-events.ts";
 import type { Recording, WorldKind } from "../check/checkers/recording.ts";
 import type { Script } from "../check/checkers/reruns.ts";
 import { latestFormat, legacyOf } from "../compat/formats.ts";
-import type { Fault } from "../faults/fault.ts";
+import type { ContainerTraits, Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
 import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Observer } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
@@ -21,19 +21,7 @@ import type { Director } from "./stage.ts";
 /** See `OldVersion`. */
 export type VersionComparison = Partial<Pick<OldVersion, "services" | "migrated" | "notes">>;
 
-/** What faults and the planner must know about a node that runs containers. */
-export interface ContainerTraits {
-  /** The names of the containers that keep running. */
-  readonly names: readonly string[];
-  /** How long an orderly stop with its own grace period takes at most, in µs. */
-  readonly longestStopUs: number;
-  /** Whether it can write to a volume that outlives the fault `recreate`. */
-  readonly hasVolume: boolean;
-  /** Whether every orderly stop replaces it, as it does a pod. `persistence` then includes the fault `recreate`. */
-  readonly isReplacedAtStop: boolean;
-  /** If a controller rolls it out: its place in that order, from 0. The next one then stops as soon as this one is ready. */
-  readonly rolloutPlace?: number | undefined;
-}
+export type { ContainerTraits };
 
 export interface World {
   /** The key by which scenarios name its systems. */

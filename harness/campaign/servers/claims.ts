@@ -5,7 +5,8 @@ import type { Campaign } from "../campaign.ts";
 
 /** The faults that test each entry. `failover` needs more than the effect of a fault: see failover-claim.ts. */
 export const faultsOfClaims: Readonly<Record<string, readonly string[]>> = {
-  persistence: ["kill", "power-cut", "terminate", "crash", "crash-loop", "rolling-restart"],
+  persistence: ["kill", "power-cut", "terminate", "crash", "crash-loop", "rolling-restart", "recreate"],
+  recreation: ["recreate"],
   membership: ["add-server", "remove-server", "replace-server", "remove-others"],
   "overlapping-changes": ["remove-others"],
   "disk-errors": ["full-disk", "read-error", "sync-error"],

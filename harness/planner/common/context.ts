@@ -6,7 +6,7 @@
  * delays within the limits of the network. Faults at a given time or moment stay. Only the faults of `tolerated` may get other durations.
  */
 
-import type { Params, Traits } from "../../faults/fault.ts";
+import type { ContainerTraits, Params, Traits } from "../../faults/fault.ts";
 import type { NodeId, Order } from "../../protocol.ts";
 import type { Observer } from "../../sim/index.ts";
 import type { Costs } from "../../sim/model/servers.ts";
@@ -72,6 +72,8 @@ export interface PlanContext {
   readonly source: PlanSource;
   /** The servers at which no fault is aimed. */
   readonly unharmed?: readonly string[] | undefined;
+  /** The servers that run containers. */
+  readonly containers?: ReadonlyMap<NodeId, ContainerTraits> | undefined;
   /** The traits of the fault with this word. Strategies classify the scenario's faults by traits instead of by name. */
   traits(fault: string): Traits;
   /** By role: how many servers may stay away for good. */

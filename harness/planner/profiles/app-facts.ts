@@ -14,6 +14,7 @@ export const preconditions = {
   listed: "a scenario without `tolerated`",
   openLoad: "no `require: { answered }`",
   crashes: "`persistence`",
+  recreation: "`recreation`, or pods with `persistence`",
   writes: "a server that writes files",
   diskErrors: "`disk-errors`",
   damage: "`damaged-files`",
@@ -82,6 +83,7 @@ export function factsOf(context: PlanContext): AppFacts {
     // A required share of responses is about the load and the faults that the scenario states.
     openLoad: scenario.require.answeredPpm === 0,
     crashes: has(isCrash),
+    recreation: has(({ recreatesNode }) => recreatesNode),
     writes: writers.length > 0,
     diskErrors: has(({ failsCalls }) => failsCalls !== undefined),
     damage: has(({ destroysState }) => destroysState),

@@ -20,12 +20,17 @@ const minRecoveryUs = 60_000_000;
 const catchUpUs = 10_000_000;
 
 /** The disruptions that apply, by run. A single server has all of them in one. */
-export function disruptionRuns({ scenario }: PlanContext, app: AppFacts): DisruptionName[][] {
+export function disruptionRuns({ scenario, containers }: PlanContext, app: AppFacts): DisruptionName[][] {
   const isSingle = app.roles.flat().length === 1;
   const { stores = [], isReplicated = false } = app.replication ?? {};
   const has = { several: !isSingle, copies: stores.length > 0 ? stores.length > 1 : isReplicated };
-  const isTolerated = (word: string): boolean => (word === "gone" ? scenario.toleratesFailover === true : word in app.targets);
-  const runs: DisruptionName[][] = [[], [], []];
+  const stopsPods = app.targets["recreate"]?.nodes.some((node) => containers?.get(node)?.isReplacedAtStop) === true;
+  const otherNeeds: Record<string, boolean> = {
+    gone: scenario.toleratesFailover === true,
+    stop: stopsPods || "terminate" in app.targets,
+  };
+  const isTolerated = (word: string): boolean => otherNeeds[word] ?? word in app.targets;
+  const runs: DisruptionName[][] = [[], [], [], []];
   for (const name of disruptionNames) {
     const { run, needs, cluster } = standardDisruptions[name];
     if (needs.every(isTolerated) && (cluster === undefined || has[cluster])) runs[isSingle ? 0 : run]!.push(name);

@@ -97,7 +97,7 @@ export class Draft {
   quickCrash(nodes: readonly NodeId[], word?: string): Strike | undefined {
     const strike = this.aim(
       nodes[0]!,
-      this.items(isCrash).filter(({ fault }) => fault !== "terminate" && fault === (word ?? fault)),
+      this.items(isCrash).filter(({ fault }) => fault === (word ?? fault)),
     );
     if (strike === undefined) return undefined;
     const resets = strike.item.fault === "power-cut" && this.app.items.some(({ fault }) => fault === "disconnect");
@@ -108,7 +108,8 @@ export class Draft {
   add(strike: Strike | undefined, when: number | PlannedMoment, forUs?: number): void {
     if (strike === undefined || (typeof when === "number" && when >= this.plan.healAtUs)) return;
     const { item, params } = strike;
-    const maxUs = isOutage(this.context.traits(item.fault)) ? this.context.scenario.longestOutageUs : undefined;
+    const traits = this.context.traits(item.fault);
+    const maxUs = isOutage(traits) || traits.recreatesNode === true ? this.context.scenario.longestOutageUs : undefined;
     this.added.push({
       id: `${item.id}.${this.added.length + 1}`,
       fault: item.fault,

@@ -17,6 +17,7 @@ import { membership } from "./membership.ts";
 import { mixed } from "./mixed.ts";
 import { randomCrashes } from "./random-crashes.ts";
 import { reactive } from "./reactive.ts";
+import { recreations } from "./recreations.ts";
 import { roleCrashes } from "./role-crashes.ts";
 import { threadRaces } from "./thread-races.ts";
 
@@ -58,6 +59,12 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
     weight: 30,
     needs: ["crashes", "writes", "openLoad"],
     description: "many quick crashes at the steps on disk, the rare steps first, also during recovery",
+  },
+  recreations: {
+    build: recreations,
+    weight: 60,
+    needs: ["recreation", "openLoad"],
+    description: "new containers for one server or for all, often cut off for the first seconds of their start",
   },
   "thread-races": {
     build: threadRaces,

@@ -80,6 +80,7 @@ export function reactivePlanOf({ app, context, seed }: Draft): ReactivePlan {
       scenario.servers.filter(({ role, spare }) => role === scenario.membership && spare !== true).length - 1,
     ),
     items: app.targets,
+    ...(context.containers?.size && { containers: Object.fromEntries(context.containers) }),
     usesTcp: context.usesTcp === true,
     failoverUs,
     roundTripUs: Math.max(10_000, replication?.writeUs === undefined ? 0 : Math.min(replication.writeUs / 2, failoverUs / 10)),
@@ -111,5 +112,6 @@ function otherFaultsOf(draft: Draft): ReactivePlan["others"] {
 function repeatedMoveOf({ turn, app }: Draft): string {
   const name = repeatedMoves[Math.floor(turn / 3) % repeatedMoves.length]!;
   const applies = name === "reconfigure" ? app.meets.membership : name !== "stall" || "slow-sync" in app.targets;
-  return applies ? name : "interrupt";
+  if (applies && name !== "interrupt") return name;
+  return "recreate" in app.targets && turn % 2 === 0 ? "recreate" : "interrupt";
 }

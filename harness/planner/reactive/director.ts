@@ -74,9 +74,13 @@ function playMoves(scene: Scene): void {
   };
   const weights = new Map<Move, number>();
   for (const [name, move] of Object.entries<Move>(moves)) {
+    if (move.needs !== undefined && !scene.allows(move.needs)) continue;
     const factor = move === moves.failover || move === moves.interrupt ? 1 : chance.between(0, 2);
     const share = name === plan.repeatedMove ? repeatedWeight : factor;
-    weights.set(move, Math.ceil((100 * share * move.weight) / (move === moves.restart ? plan.restartCost : 1)));
+    weights.set(
+      move,
+      Math.ceil((100 * share * move.weight) / (move === moves.restart || move === moves.recreate ? plan.restartCost : 1)),
+    );
   }
   if (scene.members.length > 1) deposeLeader(scene, pickOutage);
   let move: Move = moves.failover;

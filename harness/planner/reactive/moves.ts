@@ -6,12 +6,15 @@
 import type { NodeId } from "../../protocol.ts";
 import { crash, crashesOf, linksBetween, type Outage, takeOut } from "./outages.ts";
 import type { Depth, Scene } from "./scene.ts";
+import { isPod, longestStopOf, orderlyStopOf, podAloneUs, startCutUs, stopWordOf } from "./stops.ts";
 
 export interface Move {
   readonly description: string;
   readonly weight: number;
   /** It only prepares the next move, and counts towards the length of a run only if it lasts longer than an ordinary move. */
   readonly isPrelude?: true;
+  /** A scenario that does not tolerate this fault has no such move, and generates no weight for it. */
+  readonly needs?: string;
   /** Default: always. */
   applies?(scene: Scene): boolean;
   /** `pickOutage`: one of the run's kinds of outage that these servers may get. */
@@ -23,6 +26,8 @@ type PickOutage = Parameters<Move["play"]>[1];
 const maxDepth = 5;
 const requestsInStall = 32;
 const writesInSplit = 3;
+const roundsAfterRecreation = 4;
+const exitPollUs = 50_000;
 
 export const moves = {
   failover: {
@@ -88,6 +93,12 @@ export const moves = {
     weight: 1,
     applies: (scene) => scene.allows("slow-sync"),
     play: stall,
+  },
+  recreate: {
+    description: "a container is recreated, and mostly cut off for the first seconds of its start; it then gets requests",
+    weight: 10,
+    needs: "recreate",
+    play: recreate,
   },
 } as const satisfies Readonly<Record<string, Move>>;
 
@@ -167,8 +178,32 @@ function restart(scene: Scene): void {
   // No message is lost to the restart, so the others do not notice it.
   scene.setOut(nodes);
   scene.untilEnd(scene.begin("hold", { links: linksBetween(members, members) }));
-  scene.awaitStart(nodes);
+  scene.awaitStart(nodes, nodes.some((node) => isPod(plan, node)) ? podAloneUs : undefined);
   if (chance.odds(50)) scene.ask(one, chance.odds(30) ? "read" : "write");
+}
+
+/** Start scripts and init containers choose a role from what the other servers respond. Requests then show a second primary. */
+function recreate(scene: Scene): void {
+  const { chance, plan, stage } = scene;
+  const candidates = scene.members.filter((node) => scene.allows("recreate", node) && stage.isUp(node));
+  if (candidates.length === 0) return;
+  const node = chance.pick(candidates);
+  const end = scene.begin("recreate", orderlyStopOf(plan, node));
+  // A fault that is ended before its process has exited would not be repeated by the plan.
+  const untilUs = stage.nowUs + 2 * (longestStopOf(plan, [node]) + exitPollUs);
+  while (!stage.isDown(node) && !stage.isUp(node) && stage.nowUs < untilUs) scene.wait(exitPollUs);
+  const isCutOff = scene.allows("partition") && chance.odds(75);
+  if (isCutOff) takeOut(scene, [node], { word: "partition", links: "both" });
+  end();
+  if (isCutOff) scene.wait(chance.between(startCutUs.min, startCutUs.max));
+  if (isCutOff && stage.isReady(node)) scene.askAndWait(node, "write");
+  scene.endOutage();
+  scene.awaitStart([node]);
+  for (let left = roundsAfterRecreation; left > 0; left--) {
+    scene.askAndWait(node, "write");
+    scene.askAndWait(scene.requests.leader ?? chance.pick(scene.members), "write");
+    scene.askAndWait(node, "read");
+  }
 }
 
 function compete(scene: Scene): void {
@@ -210,9 +245,10 @@ function catchUp(scene: Scene, pickOutage: PickOutage): void {
   scene.wait(scene.failoverUs, () => reached() !== undefined);
   scene.interrupted = reached();
   const victim = chance.odds(70) ? target : (scene.interrupted?.from ?? server);
-  if (!scene.allows("terminate", victim) || !stage.isUp(victim) || chance.odds(50)) return;
+  const word = scene.allows("recreate", victim) && chance.odds(50) ? "recreate" : stopWordOf(plan, victim);
+  if (!scene.allows(word, victim) || !stage.isUp(victim) || chance.odds(50)) return;
   scene.wait(chance.between(1, plan.roundTripUs));
-  scene.begin("terminate", { nodes: [victim], graceUs: 10_000_000 }, 1);
+  scene.begin(word, orderlyStopOf(plan, victim), 1);
 }
 
 /** A second outage begins during the first, when the others are in the middle of their reaction. Then only the first server returns. */

@@ -3,6 +3,7 @@
 import { formatLink } from "../../faults/links.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { Scene } from "./scene.ts";
+import { orderlyStopOf } from "./stops.ts";
 
 export interface Outage {
   /** The word of its fault. */
@@ -25,10 +26,11 @@ export const outages: readonly Outage[] = [
   { word: "kill", weight: 1 },
   { word: "power-cut", weight: 1 },
   { word: "crash", weight: 2 },
+  { word: "recreate", weight: 3 },
 ];
 
-/** The faults that end a process at once. A power cut loses more, so it comes twice. */
-const crashes = ["kill", "power-cut", "power-cut", "crash"];
+/** The faults that restart a process. A power cut and a new container lose more, so they come twice. */
+const crashes = ["kill", "power-cut", "power-cut", "crash", "recreate", "recreate"];
 
 /** Both directions between each of `some` and each of `others`, or only one of them. */
 export function linksBetween(some: readonly NodeId[], others: readonly NodeId[], way: Outage["links"] = "both"): string[] {
@@ -46,8 +48,12 @@ export function crashesOf(scene: Scene, node: NodeId): string[] {
 /** Stops a server, and returns the function that starts it again. Its clients then do not wait for their timeouts. */
 export function crash(scene: Scene, word: string, node: NodeId): () => void {
   if (!scene.stage.isUp(node)) return () => {};
+  // The platform starts the new container as soon as the old one has ended.
+  if (word === "recreate") return scene.begin(word, orderlyStopOf(scene.plan, node), 1);
+  const isOfSeveral = word === "kill" && (scene.plan.containers?.[node]?.names.length ?? 1) > 1;
+  const container = isOfSeveral && scene.chance.odds(40) && { container: "any" };
   const resets = word === "power-cut" && scene.allows("disconnect");
-  return scene.begin(word, { nodes: [node], disk: "keep", ...(resets && { resetsClients: true }) });
+  return scene.begin(word, { nodes: [node], disk: "keep", ...container, ...(resets && { resetsClients: true }) });
 }
 
 /** Keeps these servers from the others until the outage ends. Clients still reach them, so that they can be misled, and so do the proxies in `spared`. */

@@ -6,6 +6,7 @@ import type { ReactivePlan } from "../../worlds/scenario.ts";
 import type { Stage } from "../../worlds/stage.ts";
 import type { Chance } from "../common/chance.ts";
 import type { RequestKind, Requests } from "./requests.ts";
+import { longestStopOf } from "./stops.ts";
 import type { Round } from "./traffic.ts";
 
 /** Where a move interrupts the cluster: at the `nth` round of the first server that gets so far, or else of the second. */
@@ -126,10 +127,13 @@ export class Scene {
     if (leftUs < forUs && isOver?.() !== true) this.endOutage();
   }
 
-  awaitStart(nodes: readonly NodeId[]): void {
+  /** Waits until these servers are ready, for as long as that may take, or `maxUs`. A container may still be shutting down. */
+  awaitStart(nodes: readonly NodeId[], maxUs = Number.POSITIVE_INFINITY): void {
     const { stage, plan } = this;
     const fromUs = stage.nowUs;
-    while (!nodes.every((node) => stage.isReady(node)) && stage.nowUs - fromUs < plan.startUs + this.failoverUs)
+    const stopUs = plan.containers === undefined ? 0 : longestStopOf(plan, nodes);
+    const limitUs = Math.min(maxUs, stopUs + plan.startUs + this.failoverUs);
+    while (!nodes.every((node) => stage.isReady(node)) && stage.nowUs - fromUs < limitUs)
       this.wait(Math.max(plan.roundTripUs / 2, (stage.nowUs - fromUs) / 8));
   }
 

@@ -48,7 +48,15 @@ export function causesIn(trace: readonly TraceRecord[]): Causes {
   return { of: (n) => trace[n - 1], cameAgain: (n) => copies.has(n) };
 }
 
-const stopping: ReadonlySet<string | undefined> = new Set(["crash", "crash-loop", "power-cut", "kill", "terminate", "pause"]);
+const stopping: ReadonlySet<string | undefined> = new Set([
+  "crash",
+  "crash-loop",
+  "power-cut",
+  "kill",
+  "terminate",
+  "recreate",
+  "pause",
+]);
 
 /** Whether the fault only stops a node, which the node's own record tells as well. */
 export function stopsNode({ fault }: RecordOf<"fault">): boolean {

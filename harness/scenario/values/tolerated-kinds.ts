@@ -1,11 +1,13 @@
 /** The kinds of fault that `tolerated` can stand for, each with the declaration that it needs. */
 
 import type { Cluster } from "../../faults/fault.ts";
+import type { NodeId } from "../../protocol.ts";
 import { completeTolerance } from "../../sim/model/tolerance.ts";
 import { formatUs } from "../../text/units.ts";
 import type { System } from "../../worlds/world.ts";
 import { worldOf } from "../catalogue.ts";
 import type { ScenarioFile } from "../schema.ts";
+import { containersWhere } from "./recreation.ts";
 
 /** A fault item as a scenario would write it. The first key after `name` is the fault's word. */
 export type Item = Readonly<Record<string, unknown>> & { readonly name: string };
@@ -87,6 +89,10 @@ export function faultKinds(
     { name: `${word}-all`, [word]: allOwn, ...rarely, ...quickRestart },
   ];
 
+  const graceful = { grace: percent(5, 20), ...sometimes, ...restart };
+  const stops = stopsBesidePods(cluster, own, graceful) ?? onAnyOwn("terminate", "terminate", graceful);
+  const ofContainers = containerItems(cluster, supports, { ...sometimes, ...restart }, { ...rarely, ...quickRestart });
+
   const firstRole = system.roles[0]!.name;
   const damagedFiles = optIn(
     "damaged files",
@@ -117,8 +123,10 @@ export function faultKinds(
           ...crashes("power-cut"),
           ...onAnyOwn("kill", "kill", { ...sometimes, ...restart }),
           { name: "kill-all", kill: allOwn, ...rarely, ...quickRestart },
-          ...(runs === "app" ? onAnyOwn("terminate", "terminate", { grace: percent(5, 20), ...sometimes, ...restart }) : []),
+          ...(runs === "app" ? stops : []),
+          ...ofContainers.persistence,
         ),
+    optIn("recreated containers", supports.includes("recreation"), "supports: [recreation]", ...ofContainers.recreation),
     {
       items: [
         { name: "pause", pause: "any", ...outage },
@@ -197,17 +205,7 @@ export function faultKinds(
     ),
     ...(cluster.hasDamagedFiles === true ? [damagedFiles] : []),
     ...(runs === "app" && !hasCompleteServers && !cluster.membership ? [] : [membershipKind(system, cluster, percent)]),
-    ...ofProtocols(
-      optIn(
-        "Byzantine faults",
-        (system.bears ?? []).length > 0,
-        "bears",
-        // One server, because the protocol does not state how many may be faulty at once.
-        ...(system.bears?.length ? system.bears : ["equivocate", "replay", "corrupt"]).map(
-          (word): Item => ({ name: word, [word]: cluster.servers[0]!.id, ...outage }),
-        ),
-      ),
-    ),
+    ...ofProtocols(byzantineKind(system, cluster, outage)),
     when(
       goRoles.length > 0,
       ...onGo("delay", "any", outage),
@@ -240,6 +238,59 @@ export function faultKinds(
     // The note about what is not tested mentions it only to Linux servers whose members change.
     ...(cluster.membership && (hasCompleteServers || allowsOverlaps) ? [overlappingChanges] : []),
   ];
+}
+
+/** They strike one server, because the protocol does not state how many may be faulty at once. */
+function byzantineKind({ bears = [] }: System, { servers }: Cluster, times: object): FaultKind {
+  const words = bears.length > 0 ? bears : ["equivocate", "replay", "corrupt"];
+  return {
+    items: words.map((word): Item => ({ name: word, [word]: servers[0]!.id, ...times })),
+    ...(bears.length === 0 && { undeclared: { name: "Byzantine faults", declaration: "bears" } }),
+  };
+}
+
+/** Items that each strike one of these servers at a time, and together all of them. */
+function onOneOf({ servers, unharmed }: Cluster, nodes: readonly NodeId[], name: string, word: string, options: object): Item[] {
+  const targets = servers.filter(({ id }) => !unharmed?.includes(id));
+  if (nodes.length > 0 && nodes.length === targets.length) return [{ name, [word]: "any", ...options }];
+  const isWhole = (role: string): boolean => targets.every((server) => server.role !== role || nodes.includes(server.id));
+  const aims = targets.flatMap(({ id, role }) => (nodes.includes(id) ? [isWhole(role) ? role : id] : []));
+  return [...new Set(aims)].map((aim) => ({ name: `${name}-${aim.replaceAll(".", "-")}`, [word]: aim, ...options }));
+}
+
+/** For a pod, `terminate` would be the same as `recreate`, so only the others of these servers get it. Undefined without pods. */
+function stopsBesidePods(cluster: Cluster, servers: Cluster["servers"], options: object): Item[] | undefined {
+  const pods = containersWhere(cluster, ({ isReplacedAtStop }) => isReplacedAtStop);
+  const others = servers.flatMap(({ id }) => (pods.includes(id) ? [] : id));
+  return pods.length === 0 ? undefined : onOneOf(cluster, others, "terminate", "terminate", options);
+}
+
+/** What each of the two entries of `supports` adds for containers. `ofOne` and `ofAll`: the times of a fault of one server, and of all. */
+function containerItems(
+  cluster: Cluster,
+  supports: readonly Feature[],
+  ofOne: object,
+  ofAll: object,
+): { readonly persistence: Item[]; readonly recreation: Item[] } {
+  const recreating = (name: string, nodes: readonly NodeId[]): Item[] => [
+    ...onOneOf(cluster, nodes, name, "recreate", ofOne),
+    ...(nodes.length > 1 ? [{ name: `${name}-all`, recreate: nodes, ...ofAll }] : []),
+  ];
+  const pods = containersWhere(cluster, ({ isReplacedAtStop }) => isReplacedAtStop);
+  const withSeveral = containersWhere(cluster, ({ names }) => names.length > 1);
+  // Pods belong to `persistence`, unless the scenario claims only recreation.
+  const leavesPods = supports.includes("persistence") || !supports.includes("recreation");
+  const withVolume = containersWhere(
+    cluster,
+    ({ hasVolume, isReplacedAtStop }) => hasVolume && !(isReplacedAtStop && leavesPods),
+  );
+  return {
+    persistence: [
+      ...recreating("recreate-pod", pods),
+      ...onOneOf(cluster, withSeveral, "kill-container", "kill", { container: "any", ...ofOne }),
+    ],
+    recreation: recreating("recreate", withVolume),
+  };
 }
 
 /** Most removals leave all but one of the initial members, because a cluster that soon shrinks to one server would hide the bugs of replication. */

@@ -1,5 +1,6 @@
 /** Compiles the key `old`: finds the old system, and checks that it can run beside the new one. */
 
+import { controllerPace, hasController } from "../../faults/containers.ts";
 import type { Cluster } from "../../faults/fault.ts";
 import { notTested } from "../../text/notes.ts";
 import { didYouMean } from "../../text/suggest.ts";
@@ -82,13 +83,20 @@ export function readImpliedUpgrade(
   file: ScenarioFile,
   items: readonly ReadItem[],
   { faults }: Catalogue,
-  { servers }: Cluster,
+  cluster: Cluster,
   withinUs: number,
   report: Report,
 ): ReadItem[] {
   const has = (word: string): boolean => items.some(({ fault }) => fault.word === word);
   if (file.old === undefined || file.format !== undefined || has("upgrade")) return [];
-  const item = readItem(impliedUpgrade(withinUs, servers.length, has("downgrade")), ["old"], faults, report, () => undefined);
+  const implied = impliedUpgrade(withinUs, cluster.servers.length, has("downgrade"));
+  const item = readItem(
+    hasController(cluster) ? { ...implied, pace: controllerPace } : implied,
+    ["old"],
+    faults,
+    report,
+    () => undefined,
+  );
   return item === undefined ? [] : [item];
 }
 

@@ -24,12 +24,19 @@ export interface VersionChange {
   readonly stage: number;
 }
 
+/** What a rollout must know of the containers of a run. */
+export interface RolloutRules {
+  /** That of a step which states none, in µs. Default: each server's own. */
+  readonly graceUs?: number | undefined;
+  /** The servers whose start includes the delays of probes. They may take twice as long as the whole system did, beyond the usual time. */
+  readonly slowStarters?: readonly NodeId[];
+}
+
 interface Step extends Rollout {
   readonly id: FaultId;
 }
 
 const pollUs = 5_000;
-const defaultGraceUs = 10_000_000;
 const timeoutsS = { start: 30, migration: 120 } as const;
 
 export class Rollouts implements Versions {
@@ -38,6 +45,9 @@ export class Rollouts implements Versions {
   stage = 0;
   /** No step begins from this stage on. A script raises it when it has sent the requests of a stage. */
   maxStage = Number.POSITIVE_INFINITY;
+  /** How long the system took until it was ready, in µs. */
+  startUpUs = 0;
+  private readonly rules: RolloutRules;
   private readonly cluster: Cluster;
   private readonly old: OldVersion;
   private readonly deployment: Deployment | undefined;
@@ -47,7 +57,14 @@ export class Rollouts implements Versions {
   private state: "idle" | "busy" | "abandoned" = "idle";
 
   /** Without a `deployment`, nodes stop as in a crash. `hasOtherFaults`: whether another fault has had an effect so far. */
-  constructor(cluster: Cluster, old: OldVersion, deployment: Deployment | undefined, hasOtherFaults: () => boolean) {
+  constructor(
+    cluster: Cluster,
+    old: OldVersion,
+    deployment: Deployment | undefined,
+    hasOtherFaults: () => boolean,
+    rules: RolloutRules = {},
+  ) {
+    this.rules = rules;
     this.cluster = cluster;
     this.old = old;
     this.deployment = deployment;
@@ -133,12 +150,14 @@ export class Rollouts implements Versions {
   private restart(step: Step): void {
     const { cluster } = this;
     const { id, nodes, downUs, to } = step;
+    const isSlow = nodes.some((node) => this.rules.slowStarters?.includes(node));
+    const timeoutS = timeoutsS.start + (isSlow ? Math.ceil((2 * this.startUpUs) / 1_000_000) : 0);
     const stopped = new Map<NodeId, boolean>();
     const unready = (): NodeId | undefined => nodes.find((node) => !cluster.isGone(node) && !cluster.isReady(node));
     const conclude = (): void => {
       const node = unready();
       if (node === undefined) this.finish(step);
-      else this.fail(node, "starts", `${node} was not ready ${timeoutsS.start} s after it started with the ${to} version`, false);
+      else this.fail(node, "starts", `${node} was not ready ${timeoutS} s after it started with the ${to} version`, false);
     };
     const start = (): void => {
       for (const [node, isOwn] of stopped) {
@@ -146,7 +165,7 @@ export class Rollouts implements Versions {
         // A job that has finished runs again.
         else if (this.deployment !== undefined) cluster.operate(id, node, "deploy");
       }
-      cluster.later(1, () => this.waitFor(() => unready() === undefined, timeoutsS.start, conclude));
+      cluster.later(1, () => this.waitFor(() => unready() === undefined, timeoutS, conclude));
     };
     for (const node of nodes)
       this.stop(step, node, (isOwn) => {
@@ -160,7 +179,7 @@ export class Rollouts implements Versions {
     const { cluster } = this;
     if (this.deployment === undefined) then(cluster.crash(step.id, node));
     else if (cluster.isTerminating(node)) cluster.later(pollUs, () => this.stop(step, node, then));
-    else if (!cluster.terminate(step.id, node, step.graceUs ?? defaultGraceUs, then)) then(false);
+    else if (!cluster.terminate(step.id, node, step.graceUs ?? this.rules.graceUs, then)) then(false);
   }
 
   private change({ id, to }: Step, node: NodeId): void {

@@ -2,10 +2,12 @@
 
 import type { RecordedOperation, Recording } from "../../check/checkers/recording.ts";
 import type { RunDriver, Script } from "../../check/checkers/reruns.ts";
+import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { Cluster } from "../../sim/index.ts";
+import { usualGraceUs } from "../../sim/model/fault-target.ts";
 import { mixedGoal } from "../../sim/model/rollout.ts";
 import type { Plan, Scenario } from "../scenario.ts";
-import type { Setup } from "../world.ts";
+import type { Setup, System } from "../world.ts";
 import { mixturesOf, versionedServers } from "./mixtures.ts";
 import { type Deployment, Rollouts, type VersionChange } from "./rollouts.ts";
 
@@ -13,14 +15,19 @@ const stepUs = 1_000;
 
 /** Gives the cluster its versions. Undefined for a scenario without `old`. */
 export function attachRollouts(
-  { scenario, faults }: Setup,
+  { scenario, faults, protocol, format = latestFormat }: Setup,
   plan: Plan,
   cluster: Cluster,
   deployment?: Deployment,
 ): Rollouts | undefined {
   if (scenario.old === undefined) return undefined;
   const others = plan.faults.filter(({ fault }) => !faults.get(fault)?.ordinary && !faults.get(fault)?.traits?.changesVersion);
-  const rollouts = new Rollouts(cluster, scenario.old, deployment, () => others.some(({ id }) => cluster.firstEffectsUs.has(id)));
+  const hasOtherFaults = (): boolean => others.some(({ id }) => cluster.firstEffectsUs.has(id));
+  const containers = [...((protocol as System).world?.containers ?? [])];
+  const rollouts = new Rollouts(cluster, scenario.old, deployment, hasOtherFaults, {
+    graceUs: legacyOf(format).fixedGrace ? usualGraceUs : undefined,
+    slowStarters: containers.flatMap(([node, { isReplacedAtStop }]) => (isReplacedAtStop ? node : [])),
+  });
   cluster.versions = rollouts;
   return rollouts;
 }

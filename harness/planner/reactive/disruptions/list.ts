@@ -4,6 +4,7 @@ import type { DisruptionName } from "../../../check/disruptions.ts";
 import type { Params } from "../../../faults/fault.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { linksBetween } from "../outages.ts";
+import { isPod, longestStopOf, orderlyStopOf, podAloneUs, stopWordOf } from "../stops.ts";
 import type { Site } from "./site.ts";
 
 /** What a disruption has done. */
@@ -20,9 +21,9 @@ export interface Strike {
 }
 
 export interface StandardDisruption {
-  /** Which of the three runs has it, from 0. */
+  /** Which of the four runs has it, from 0. */
   readonly run: number;
-  /** It is listed only if the scenario tolerates all of these faults. "gone" stands for `supports: [failover]`. */
+  /** It is listed only if the scenario tolerates all of these faults. "gone" stands for `supports: [failover]`, and "stop" for any orderly restart. */
   readonly needs: readonly string[];
   /** "several": more than one server. "copies": a server that has a copy of another's data. */
   readonly cluster?: "several" | "copies";
@@ -35,23 +36,30 @@ export interface StandardDisruption {
   play(site: Site): Strike | string;
 }
 
-/** As long as Docker waits, in µs. */
-const graceUs = 10_000_000;
 /** How long a server stays down if it restarts at once, and if all are down, in µs. */
 const downUs = { one: 100_000, all: 1_000_000 } as const;
 /** A server that restarts while it is cut off stays so for this long, in µs. */
 const aloneUs = 5_000_000;
+/** A recreated replica gets so many pairs of a write and a read of its own, while it is cut off and again afterwards. */
+const ownRequests = { count: 5, everyUs: 1_000_000 } as const;
 /** Clients go on using the old primary for this long after another has taken over, in µs. */
 const overlapUs = 1_000_000;
 
 const noLeader = "no server that faults may strike is a primary";
+const noReplica = "no server that faults may strike is a replica";
 const cannotCut = "an exclusion keeps a server from being cut off";
 const isExcluded = (node: NodeId): string => `${node} is excluded from this fault`;
 
 export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisruption>> = {
   "cut-off": { run: 0, needs: ["partition"], cluster: "several", subject: "leader", predicate: "is cut off", play: cutOffLeader },
   pause: { run: 0, needs: ["pause"], cluster: "several", subject: "leader", predicate: "is paused", play: pauseLeader },
-  kill: { run: 0, needs: ["kill"], subject: "leader", predicate: "is killed and restarts", play: killLeader },
+  kill: {
+    run: 0,
+    needs: ["kill"],
+    subject: "leader",
+    predicate: "is killed and restarts",
+    play: (site) => restartLeader(site, "kill"),
+  },
   "replica-restart": {
     run: 1,
     needs: ["partition", "kill"],
@@ -62,7 +70,7 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
   },
   "rolling-restart": {
     run: 1,
-    needs: ["terminate"],
+    needs: ["stop"],
     cluster: "several",
     subject: "none",
     predicate: "rolling restart",
@@ -84,10 +92,34 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
     singular: "loses power",
     play: (site) => stopAll(site, "power-cut"),
   },
-  "stays-down": { run: 2, needs: ["gone"], subject: "leader", predicate: "stays down", play: loseLeader },
-  "second-restart": {
+  recreate: {
     run: 2,
-    needs: ["gone", "terminate"],
+    needs: ["recreate"],
+    cluster: "several",
+    subject: "leader",
+    predicate: "is recreated",
+    play: (site) => restartLeader(site, "recreate"),
+  },
+  "replica-recreate": {
+    run: 2,
+    needs: ["partition", "recreate"],
+    cluster: "copies",
+    subject: "replica",
+    predicate: "is recreated while cut off",
+    play: recreateReplica,
+  },
+  "recreate-all": {
+    run: 2,
+    needs: ["recreate"],
+    subject: "all",
+    predicate: "are recreated",
+    singular: "is recreated",
+    play: (site) => stopAll(site, "recreate"),
+  },
+  "stays-down": { run: 3, needs: ["gone"], subject: "leader", predicate: "stays down", play: loseLeader },
+  "second-restart": {
+    run: 3,
+    needs: ["gone", "stop"],
     cluster: "copies",
     subject: "none",
     predicate: "another restarts meanwhile",
@@ -95,8 +127,20 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
   },
 };
 
-const stopParams = (word: string, nodes: readonly NodeId[]): Params =>
-  word === "terminate" ? { nodes, graceUs } : { nodes, disk: "keep" };
+const isOrderly = (word: string): boolean => word === "terminate" || word === "recreate";
+
+/** An orderly stop is of one server. */
+const stopParams = ({ plan }: Site, word: string, nodes: readonly NodeId[]): Params =>
+  isOrderly(word) ? orderlyStopOf(plan, nodes[0]!) : { nodes, disk: "keep" };
+
+/** Why this server may not get this fault, if it may not. */
+function whySpared(site: Site, word: string, node: NodeId): string | undefined {
+  if (site.allows(word, node)) return undefined;
+  const isListed = site.plan.items[word]?.nodes.includes(node) === true;
+  return word === "recreate" && !isListed && site.plan.containers?.[node]?.hasVolume !== true
+    ? `${node} has no volume`
+    : isExcluded(node);
+}
 
 /** Clients and proxies still reach it, so that it can acknowledge writes which the others never get. */
 function linksOf({ members, plan }: Site, node: NodeId): Params {
@@ -152,42 +196,50 @@ function takeoverOf(site: Site, leader: NodeId): () => boolean {
   return () => site.primaries.some((node) => node !== leader && !primaries.includes(node));
 }
 
-function killLeader(site: Site): Strike | string {
+function restartLeader(site: Site, word: string): Strike | string {
   const { leader } = site;
   if (leader === undefined) return noLeader;
-  if (!site.allows("kill", leader)) return isExcluded(leader);
-  restart(site, "kill", leader);
+  const reason = whySpared(site, word, leader);
+  if (reason !== undefined) return reason;
+  restart(site, word, leader);
   return { servers: [leader] };
 }
 
-/** Returns when the server has been started again. */
-function restart(site: Site, word: string, node: NodeId): void {
-  const { load, stage } = site;
+/** Returns when the server has been started again. `onExit` is called when it is down. */
+function restart(site: Site, word: string, node: NodeId, onExit?: () => void): void {
+  const { load, stage, plan } = site;
   const stopAvoiding = load.avoid(node);
-  const end = site.begin(word, stopParams(word, [node]));
-  awaitExit(site, () => stage.isDown(node));
+  const end = site.begin(word, stopParams(site, word, [node]));
+  // A pod stays up when one of its containers is killed.
+  if (isOrderly(word) || !isPod(plan, node)) awaitExit(site, () => stage.isDown(node), exitDeadlineOf(site, [node]));
+  onExit?.();
   load.writeUntil(() => false, site.endOfOutage(downUs.one));
   end();
   stopAvoiding();
 }
 
+/** When these servers have surely ended if they are stopped now, in µs. A grace period may be 0. */
+function exitDeadlineOf({ stage, plan }: Site, nodes: readonly NodeId[]): number {
+  return stage.nowUs + Math.max(downUs.all, 2 * longestStopOf(plan, nodes));
+}
+
 /** A fault that is ended before its process has exited would not be repeated by the plan. */
-function awaitExit({ load, stage }: Site, hasExited: () => boolean, untilUs = stage.nowUs + 2 * graceUs): void {
+function awaitExit({ load, stage }: Site, hasExited: () => boolean, untilUs: number): void {
   load.writeUntil(hasExited, untilUs);
   // The workload may have no writes left.
   while (!hasExited() && stage.nowUs < untilUs) stage.wait(Math.min(downUs.one, untilUs - stage.nowUs));
 }
 
 /** A replica by its own word, or else another server of the leader's kind. */
-function replicaOf(site: Site): NodeId | undefined {
-  const { leader, list, plan, members } = site;
+function replicaOf(site: Site, members = site.members): NodeId | undefined {
+  const { leader, list, plan } = site;
   if (list.leaders === "asked") return site.replicasOf().find((node) => members.includes(node));
   return plan.groups.find((group) => group.includes(leader!))?.find((node) => node !== leader && members.includes(node));
 }
 
 function restartReplica(site: Site): Strike | string {
   const replica = replicaOf(site);
-  if (replica === undefined) return "no server that faults may strike is a replica";
+  if (replica === undefined) return noReplica;
   const links = linksOf(site, replica);
   if (!site.allows("kill", replica)) return isExcluded(replica);
   if (!mayCut(site, links)) return cannotCut;
@@ -195,29 +247,75 @@ function restartReplica(site: Site): Strike | string {
   const stopAvoiding = site.load.avoid(replica);
   const end = site.begin("partition", links);
   restart(site, "kill", replica);
-  site.load.writeUntil(() => site.stage.isReady(replica), Math.min(untilUs, site.stage.nowUs + aloneUs + site.plan.startUs));
+  awaitStartAlone(site, replica, untilUs);
   site.load.writeUntil(() => false, Math.min(untilUs, site.stage.nowUs + aloneUs));
   end();
   stopAvoiding();
   return { servers: [replica], outageEndUs: site.stage.nowUs };
 }
 
-/** As an operator would do it: the leader comes last, and each server is back before the next one stops. */
+function awaitStartAlone({ load, stage, plan }: Site, node: NodeId, untilUs: number): void {
+  const startUs = Math.min(aloneUs + plan.startUs, isPod(plan, node) ? podAloneUs : Number.POSITIVE_INFINITY);
+  load.writeUntil(() => stage.isReady(node), Math.min(untilUs, stage.nowUs + startUs));
+}
+
+/** Start scripts and init containers choose a role while they reach no other server. The old container still shuts down as usual. */
+function recreateReplica(site: Site): Strike | string {
+  const { load, stage, members } = site;
+  const replica =
+    replicaOf(
+      site,
+      members.filter((node) => site.allows("recreate", node)),
+    ) ?? replicaOf(site);
+  if (replica === undefined) return noReplica;
+  const links = linksOf(site, replica);
+  const reason = whySpared(site, "recreate", replica) ?? (mayCut(site, links) ? undefined : cannotCut);
+  if (reason !== undefined) return reason;
+  const stopAvoiding = load.avoid(replica);
+  let cut = { untilUs: 0, end: (): void => {} };
+  restart(site, "recreate", replica, () => {
+    cut = { untilUs: site.endOfOutage(Number.POSITIVE_INFINITY), end: site.begin("partition", links) };
+  });
+  awaitStartAlone(site, replica, cut.untilUs);
+  useDirectly(site, replica, cut.untilUs);
+  cut.end();
+  const outageEndUs = stage.nowUs;
+  const isReady = site.awaitReady(replica);
+  if (isReady) useDirectly(site, replica, Number.POSITIVE_INFINITY);
+  stopAvoiding();
+  return { servers: [replica], outageEndUs, isStuck: !isReady };
+}
+
+/** A second primary acknowledges these writes, and its reads lack the others. A replica may refuse them, so the row's figures leave them out. */
+function useDirectly({ load, stage, requests }: Site, node: NodeId, untilUs: number): void {
+  for (let left = ownRequests.count; left > 0 && stage.nowUs < untilUs; left--)
+    for (const kind of ["write", "read"] as const) {
+      if (stage.isReady(node) && requests.openAt(node) === 0) requests.send(node, kind);
+      load.writeUntil(() => false, Math.min(untilUs, stage.nowUs + ownRequests.everyUs / 2));
+    }
+}
+
+/**
+ * As an operator would do it: the leader comes last, and the cluster recovers before the next server stops. A controller has its own order,
+ * and waits only until the last one is ready.
+ */
 function restartInTurn(site: Site): Strike | string {
-  const left = site.running.filter((node) => site.members.includes(node) && site.allows("terminate", node));
+  const { plan } = site;
+  const placeOf = (node: NodeId): number => plan.containers?.[node]?.rolloutPlace ?? -1;
+  const left = site.running
+    .filter((node) => site.members.includes(node) && site.allows(stopWordOf(plan, node), node))
+    .sort((a, b) => placeOf(a) - placeOf(b));
   if (left.length === 0) return "every server is excluded from this fault";
   const servers: NodeId[] = [];
   while (left.length > 0) {
-    if (servers.length > 0 && !site.awaitRecovery()) return { servers, isStuck: true };
-    const [next] = left.splice(
-      Math.max(
-        0,
-        left.findIndex((node) => node !== site.leader),
-      ),
-      1,
-    ) as [NodeId];
+    const last = servers.at(-1);
+    const isBack = last === undefined || (placeOf(last) < 0 ? site.awaitRecovery() : site.awaitReady(last));
+    if (!isBack) return { servers, isStuck: true };
+    const uncontrolled = left.filter((node) => placeOf(node) < 0);
+    const next = uncontrolled.find((node) => node !== site.leader) ?? left[0]!;
+    left.splice(left.indexOf(next), 1);
     servers.push(next);
-    restart(site, "terminate", next);
+    restart(site, stopWordOf(plan, next), next);
   }
   return { servers };
 }
@@ -227,15 +325,15 @@ function stopAll(site: Site, word: string): Strike | string {
   const servers = members.filter((node) => site.allows(word, node));
   if (servers.length === 0) return "every server is excluded from this fault";
   // A power cut strikes all at one moment. A process that is told to stop is down from a time of its own.
-  const batches = word === "terminate" ? servers.map((node) => [node]) : [servers];
+  const batches = isOrderly(word) ? servers.map((node) => [node]) : [servers];
   const untilUs = site.endOfOutage(Number.POSITIVE_INFINITY);
   // A job that has finished has no process to stop, so its machine stays up.
   const hasEnded = (node: NodeId): boolean => stage.isDown(node) || stage.isUp(node);
   let open = batches.map((nodes) => ({
-    end: site.begin(word, stopParams(word, nodes)),
+    end: site.begin(word, stopParams(site, word, nodes)),
     isDown: () => nodes.every(hasEnded),
   }));
-  const exitedUs = stage.nowUs + 2 * graceUs;
+  const exitedUs = exitDeadlineOf(site, servers);
   awaitExit(site, () => open.every(({ isDown }) => isDown()), Math.min(untilUs, exitedUs));
   load.writeUntil(() => false, Math.min(untilUs, stage.nowUs + downUs.all));
   // With a short `longest-outage`, some start again while others are still shutting down.
@@ -272,7 +370,8 @@ function restartAnother(site: Site): Strike | string {
   if (site.stage.findings.hasLostLeader !== true) return "no server stayed down";
   const node = replicaOf(site) ?? site.leader;
   if (node === undefined) return noLeader;
-  if (!site.allows("terminate", node)) return isExcluded(node);
-  restart(site, "terminate", node);
+  const word = stopWordOf(site.plan, node);
+  if (!site.allows(word, node)) return isExcluded(node);
+  restart(site, word, node);
   return { servers: [node] };
 }

@@ -70,8 +70,8 @@ export class Load {
     return this.successesSince(fromUs) >= this.streak;
   }
 
-  /** Writes until `isDone` returns true, or until `untilUs`. Returns which it was. */
-  writeUntil(isDone: () => boolean, untilUs: number): boolean {
+  /** Writes until `isDone` returns true, or until `untilUs`. Returns which it was. `pollUs`: how often it asks, if not just once for each write. */
+  writeUntil(isDone: () => boolean, untilUs: number, pollUs = Number.POSITIVE_INFINITY): boolean {
     const { stage, requests, options } = this;
     const fromUs = stage.nowUs;
     while (!isDone() && stage.nowUs < untilUs && !this.isExhausted) {
@@ -82,8 +82,9 @@ export class Load {
       const isConfirming = successes > 0 && successes < this.streak;
       const paceUs = isConfirming ? 0 : (sentUs - fromUs) * pace.share;
       const waitFor = (us: number, isOver?: () => boolean): void => {
-        const leftUs = Math.min(sentUs + us, untilUs) - stage.nowUs;
-        if (leftUs > 0 && !isDone()) stage.wait(leftUs, isOver);
+        const endUs = Math.min(sentUs + us, untilUs);
+        for (let leftUs = endUs - stage.nowUs; leftUs > 0 && !isDone(); leftUs -= pollUs)
+          stage.wait(Math.min(pollUs, leftUs), isOver);
       };
       // Clients that wait for their timeouts are spread over that time, so that one is always about to try again.
       const open = requests.openCount;
