@@ -28,7 +28,9 @@ export interface StopOptions {
 export type Grace = { readonly graceUs?: number };
 
 /** What `terminate` and `recreate` share. */
-export function orderlyStop(recreates: boolean): Omit<NodeFaultKind<string, StopOptions, Grace>, "word" | "exact" | "generateFor" | "doc" | "effect" | "whose"> {
+export function orderlyStop(
+  recreates: boolean,
+): Omit<NodeFaultKind<string, StopOptions, Grace>, "word" | "exact" | "generateFor" | "doc" | "effect" | "whose"> {
   return {
     forFrom: "effect",
     lengthOption: "back-after",

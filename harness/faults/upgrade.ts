@@ -128,15 +128,15 @@ export const downgrade = versionFault(
 );
 
 function milder(params: Params): Params[] {
-      const { again: isRepeated, ...once } = params;
-      const { rollback: back, ...forward } = once;
-      return [
-        ...(back ? [forward] : []),
-        ...(isRepeated ? [once] : []),
-        ...shrinkAmount(params.downUs, minUs).map((downUs) => ({ ...params, downUs })),
-        ...shrinkAmount(params.paceUs, minUs).map((paceUs) => ({ ...params, paceUs })),
-      ];
-    }
+  const { again: isRepeated, ...once } = params;
+  const { rollback: back, ...forward } = once;
+  return [
+    ...(back ? [forward] : []),
+    ...(isRepeated ? [once] : []),
+    ...shrinkAmount(params.downUs, minUs).map((downUs) => ({ ...params, downUs })),
+    ...shrinkAmount(params.paceUs, minUs).map((paceUs) => ({ ...params, paceUs })),
+  ];
+}
 
 /** `servers`: how many the upgrade restarts. `isPartial`: it stops before the last one of its target. */
 function generateSequel({ rollback, again }: Options, servers: number, isPartial: boolean): fc.Arbitrary<Sequel> {

@@ -311,13 +311,13 @@ test("every key of a file", () => {
       3:62: claim.only-if: every case expects valid, so the claim has no condition; remove the key, or add a case for the other outcome.
     protocol
       1:11: protocol: unknown value "alll"; did you mean "all"?
-      1:1: protocol: missing; write "app" with the path of your app's file, or "protocol" with one of all, piped, commit, hosted, talking.
-      1:11: protocol: expected one of all, piped, commit, hosted, talking, found a list.
+      1:1: protocol: missing; write "app" with the path of your app's file, or "protocol" with one of all, piped, commit, hosted, talking, contained.
+      1:11: protocol: expected one of all, piped, commit, hosted, talking, contained, found a list.
     app
       3:1: app: a scenario has either a protocol or an app, found both; remove one of the two.
       1:1: app: all is a protocol; write protocol: all.
       1:1: protocol: hosted is an app; write app: hosted.
-      1:6: app: expected one of all, piped, commit, hosted, talking, found the text "./none.ts".
+      1:6: app: expected one of all, piped, commit, hosted, talking, contained, found the text "./none.ts".
     compose
       3:1: compose: a scenario has either "compose" or "protocol", found both; an app names its compose file in its own file.
       1:10: compose: expected the path of a compose file, a list of them, or a map with file, variables, profiles, services, unharmed, readable, install, ignore, found the number 3.
@@ -916,6 +916,10 @@ test("every fault", () => {
       3:24: faults[0].read-error: "nobody" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       3:24: faults[0].read-error: the node "n1" is listed twice; list it once.
       3:28: faults[0].record: unknown key; read-error has no such option; remove it.
+    recreate
+      3:22: faults[0].recreate: only a simulated container or pod can be recreated, and n1 is none; name one, or write another fault, such as terminate or crash.
+      3:22: faults[0].recreate: "nobody" is not a node, role or selector of this cluster; expected one of server1, server2, server3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:34: faults[0].grace: expected a duration such as 500ms, or a range such as 1s..3s, found the text "soon".
     remove-others
       4:27: faults[0].remove-others: c1 is a client, and only servers can be members; name a server.
       4:27: faults[0].remove-others: "n9" is not a node, role or selector of this cluster; expected one of server1, server2, server3, server4, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
@@ -1105,14 +1109,14 @@ test("every kind of user module", () => {
     "
     protocol
       1:11: protocol: unknown value "../my/protocl.ts"; did you mean "./my/protocol.ts"?
-      1:11: protocol: expected one of all, piped, commit, hosted, talking, ./my/protocol.ts, found the text "./my/workload.ts".
+      1:11: protocol: expected one of all, piped, commit, hosted, talking, contained, ./my/protocol.ts, found the text "./my/workload.ts".
       3:8: nodes: ./my/protocol.ts needs at least 3 nodes, found 2.
     workload
       2:13: workload[../my/workload.ts]: all does not support the workload ./my/workload.ts; expected one of key-value, log.
       2:13: workload[../my/fault.ts]: unknown key; it belongs to "faults", as an item of that list.
       2:34: workload[../my/workload.ts].wihtin: unknown key; did you mean "within"?
     fault
-      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of add-server, bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, delay-goroutine, delay-thread, disconnect, downgrade, duplicate, equivocate, fail-over, full-disk, gone, half-open, hold, jam, kill, loss, lost-sync, old-disk, operate, partition, pause, power-cut, read-error, remove-others, remove-server, reorder, replace-server, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, sync-error, terminate, torn-write, upgrade, ./my/fault.ts.
+      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of add-server, bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, delay-goroutine, delay-thread, disconnect, downgrade, duplicate, equivocate, fail-over, full-disk, gone, half-open, hold, jam, kill, loss, lost-sync, old-disk, operate, partition, pause, power-cut, read-error, recreate, remove-others, remove-server, reorder, replace-server, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, sync-error, terminate, torn-write, upgrade, ./my/fault.ts.
       3:28: faults[0][../my/fault.ts]: "n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, ./my/selector.ts, server, any, one, minority, majority, all, one client, zone.
       3:33: faults[0].exrta: unknown key; did you mean "extra"?
     selector
