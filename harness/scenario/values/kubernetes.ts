@@ -8,18 +8,28 @@ const paths = z.union([path, z.array(path).min(1)], { error: "expected the path 
 const names = z.array(z.string().min(1));
 
 const fieldsSchema = z.strictObject({
-  file: doc(paths, "Files of manifests, or folders of them.").optional(),
-  chart: doc(path, "A Helm chart, instead of `file`: a local folder or a .tgz file.").optional(),
+  file: doc(
+    paths,
+    "Files of manifests, or folders of them. Beside `chart`: what must exist already, such as a Secret.",
+  ).optional(),
+  chart: doc(path, "A Helm chart: a local folder or a .tgz file.").optional(),
   values: doc(
     z.array(path, { error: "expected a list of files, such as [./values.yaml]" }),
     "With `chart`: files of values, of which a later one overrides an earlier one.",
   ).optional(),
   release: doc(
-    z.string().regex(/^(?=.{1,53}$)[a-z\d](?:[a-z\d.-]*[a-z\d])?$/, "expected a name of at most 53 lowercase letters, digits and hyphens"),
+    z
+      .string()
+      .regex(
+        /^(?=.{1,53}$)[a-z\d](?:[a-z\d.-]*[a-z\d])?$/,
+        "expected a name of at most 53 lowercase letters, digits and hyphens",
+      ),
     "With `chart`: the name of the release (default: release).",
   ).optional(),
   namespace: doc(
-    z.string().regex(/^(?=.{1,63}$)[a-z\d](?:[a-z\d-]*[a-z\d])?$/, "expected a name of at most 63 lowercase letters, digits and hyphens"),
+    z
+      .string()
+      .regex(/^(?=.{1,63}$)[a-z\d](?:[a-z\d-]*[a-z\d])?$/, "expected a name of at most 63 lowercase letters, digits and hyphens"),
     "The namespace of the clients, and of objects that name none (default: the one that all workloads name, or else default).",
   ).optional(),
   unharmed: doc(names, "Workloads that only a fault with their name strikes, besides Jobs.").optional(),
@@ -34,8 +44,8 @@ const fieldsSchema = z.strictObject({
 });
 
 const settingsSchema = fieldsSchema.superRefine((settings, context) => {
-  if ((settings.file === undefined) === (settings.chart === undefined))
-    context.addIssue({ code: "custom", message: "expected either `file` or `chart`" });
+  if (settings.file === undefined && settings.chart === undefined)
+    context.addIssue({ code: "custom", message: "expected `file` or `chart`" });
   for (const key of ["values", "release"] as const) {
     if (settings.chart === undefined && settings[key] !== undefined)
       context.addIssue({ code: "custom", path: [key], message: `expected \`${key}\` only beside \`chart\`` });
@@ -50,7 +60,7 @@ export const kubernetesSchema = doc(
   "./manifests.yaml",
 );
 
-/** It has either `file` or `chart`. */
+/** It has `file`, `chart` or both. */
 export interface KubernetesSettings extends Omit<z.infer<typeof fieldsSchema>, "file" | "values"> {
   readonly file?: readonly string[];
   readonly values?: readonly string[];

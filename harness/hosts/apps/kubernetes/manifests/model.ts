@@ -35,6 +35,8 @@ export interface VolumeFile {
   readonly path: string;
   readonly contents: Buffer;
   readonly mode: number;
+  /** Replaces `contents` for a file of the downward API, which may differ in a pod's replacement. */
+  readonly contentsIn?: (pod: PodIdentity) => Buffer;
 }
 
 export type Volume =
@@ -48,6 +50,8 @@ export interface VolumeMount {
   readonly target: string;
   /** Relative to the volume, with `subPathExpr` expanded. Empty for the whole volume. */
   readonly subPath: string;
+  /** Replaces `subPath` for a `subPathExpr`, which may differ in a pod's replacement. */
+  readonly subPathIn?: (pod: PodIdentity) => string;
   readonly isReadOnly: boolean;
 }
 
@@ -95,6 +99,8 @@ export interface PodContainer {
 export interface PodSpec {
   /** The name of its first pod, if that is stable. The pods of a Deployment are numbered from 0, as those of a StatefulSet are. */
   readonly node: NodeId;
+  /** The name in Kubernetes, if it is stable. It differs from `node` if it has a dot, say, or occurs in two namespaces. */
+  readonly podName?: string | undefined;
   readonly namespace: string;
   /** Undefined if it is the pod's name, and that changes with each replacement. */
   readonly hostname: string | undefined;
@@ -115,6 +121,15 @@ export interface PodSpec {
   readonly resolverLines: readonly string[];
 }
 
+/** How the pods are replaced when their template changes. The limits are numbers of pods. */
+export interface Rollout {
+  readonly kind: "RollingUpdate" | "Recreate" | "OnDelete";
+  /** So many pods, from the lowest ordinal, keep the old template. */
+  readonly partition: number;
+  readonly maxUnavailable: number;
+  readonly maxSurge: number;
+}
+
 export interface Workload {
   readonly kind: "StatefulSet" | "Deployment" | "Pod" | "Job";
   /** Unique among the workloads, and usable as the name of a role. */
@@ -128,6 +143,10 @@ export interface Workload {
   readonly backoffLimit: number;
   /** The Jobs that must have completed before its pods are created, as Helm's hooks demand. */
   readonly after: readonly string[];
+  /** A hash of the pods' template. An upgrade replaces the pods only if it changes. */
+  readonly revision?: string;
+  /** Undefined for a Pod and a Job. */
+  readonly rollout?: Rollout | undefined;
 }
 
 export interface ServicePort {

@@ -1,0 +1,79 @@
+/** The contents of ConfigMaps and Secrets, with those that every cluster has. */
+
+import type { ObjectOf, Objects } from "./objects.ts";
+import { type Place, printable } from "./problems.ts";
+
+export type Contents = ReadonlyMap<string, Buffer>;
+
+/** Well-formed, so that a client of the API gets as far as its connection. Nobody has the key. */
+const rootCertificate = `-----BEGIN CERTIFICATE-----
+MIIBgTCCASegAwIBAgIULfpf+YipOKUJff1hvdC3+xkxoHMwCgYIKoZIzj0EAwIw
+FTETMBEGA1UEAwwKa3ViZXJuZXRlczAgFw0yNzAxMDEwNDI3NDJaGA8yMTI2MTIw
+ODA0Mjc0MlowFTETMBEGA1UEAwwKa3ViZXJuZXRlczBZMBMGByqGSM49AgEGCCqG
+SM49AwEHA0IABK7/BR6yiX1IGCox+aCvYdgAh9ZkmyWffucuEuAKWlr46Cjz1M9a
+p9h9BsCtsiicgTHg/abKaFKsJfoNw8T08I2jUzBRMB0GA1UdDgQWBBTDcsymrErS
+tQVRLWFIIoYrDHiZFTAfBgNVHSMEGDAWgBTDcsymrErStQVRLWFIIoYrDHiZFTAP
+BgNVHRMBAf8EBTADAQH/MAoGCCqGSM49BAMCA0gAMEUCIQD6r3n2Qut6W7x+8fAm
+DexFbePSrfm8tAQq0SMuJ+UzTwIgUly8+6ASJlRRUqlh2ppLht8mz5krTUTbUflq
+TVbI544=
+-----END CERTIFICATE-----
+`;
+
+export const rootCertificateMap = "kube-root-ca.crt";
+
+/** It has the form of a JSON Web Token, and no valid signature. */
+export function tokenOf(namespace: string, account: string): Buffer {
+  const parts = [
+    { alg: "RS256" },
+    { iss: "kubernetes/serviceaccount", sub: `system:serviceaccount:${namespace}:${account}` },
+    "none",
+  ];
+  return Buffer.from(parts.map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join("."));
+}
+
+const decoded = (values: Readonly<Record<string, string>>, encoding: "utf8" | "base64"): [string, Buffer][] =>
+  Object.entries(values).map(([key, value]) => [key, Buffer.from(value, encoding)]);
+
+export const secretContentsOf = ({ fields }: ObjectOf<"Secret">): Contents =>
+  new Map([...decoded(fields.data, "base64"), ...decoded(fields.stringData, "utf8")]);
+
+/** A use of a ConfigMap or a Secret by a pod. */
+export interface Reference {
+  readonly kind: "ConfigMap" | "Secret";
+  readonly namespace: string;
+  readonly name: string;
+  readonly optional: boolean;
+  /** Only volumes see the `binaryData` of a ConfigMap. */
+  readonly isVolume: boolean;
+  readonly place: Place;
+}
+
+function find(objects: Objects, { kind, namespace, name, isVolume }: Reference): Contents | undefined {
+  if (kind === "ConfigMap") {
+    const { data, binaryData } = objects.find(kind, namespace, name)?.fields ?? {};
+    if (data !== undefined) return new Map([...decoded(data, "utf8"), ...decoded(isVolume ? binaryData! : {}, "base64")]);
+    return name === rootCertificateMap ? new Map([["ca.crt", Buffer.from(rootCertificate)]]) : undefined;
+  }
+  const secret = objects.find(kind, namespace, name);
+  if (secret?.fields.type !== "kubernetes.io/service-account-token") return secret && secretContentsOf(secret);
+  const token = tokenOf(namespace, secret.fields.metadata.annotations["kubernetes.io/service-account.name"] ?? "default");
+  return new Map([...decoded({ "ca.crt": rootCertificate, namespace }, "utf8"), ["token", token], ...secretContentsOf(secret)]);
+}
+
+/** Empty if an optional one is missing. @throws ImageError */
+export function contentsOf(objects: Objects, reference: Reference): Contents {
+  const { kind, namespace, name, optional, place } = reference;
+  const contents = find(objects, reference);
+  if (contents !== undefined || optional) return contents ?? new Map();
+  throw place.error(
+    `there is no ${kind} ${printable(name)} in the namespace ${namespace}; add a manifest with it under \`file\``,
+  );
+}
+
+/** Undefined if an optional one is missing. @throws ImageError */
+export function valueOfKey(objects: Objects, reference: Reference, key: string): Buffer | undefined {
+  const contents = contentsOf(objects, reference);
+  if (contents.has(key) || reference.optional) return contents.get(key);
+  const keys = contents.size === 0 ? "none" : [...contents.keys()].slice(0, 10).join(", ");
+  throw reference.place.error(`expected the key ${key} in the ${reference.kind} ${reference.name}, found ${keys}`);
+}

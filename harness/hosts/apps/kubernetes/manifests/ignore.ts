@@ -1,0 +1,76 @@
+/** Applies the setting `ignore` to objects as they are written. */
+
+import { type Fields, freeMaps, isFields } from "./documents.ts";
+import { workloadKinds } from "./schema.ts";
+
+/** Calls `visit` for each field, outermost first. `names`: its path without indexes. */
+export function forEachField(
+  value: unknown,
+  visit: (owner: Fields, names: readonly string[]) => void,
+  above: readonly string[] = [],
+): void {
+  if (Array.isArray(value)) for (const item of value) forEachField(item, visit, above);
+  if (!isFields(value)) return;
+  for (const name of Object.keys(value)) {
+    visit(value, [...above, name]);
+    if (!freeMaps.includes(name) && name !== "metadata") forEachField(value[name], visit, [...above, name]);
+  }
+}
+
+const isWorkload = ({ kind }: Fields): boolean => [...workloadKinds, "DaemonSet"].some((one) => one === kind);
+const nameOf = ({ metadata }: Fields): unknown => Object(metadata).name;
+
+function containerListsOf({ kind, spec }: Fields): unknown[][] {
+  const { containers, initContainers } = Object(kind === "Pod" ? spec : Object(Object(spec).template).spec);
+  return [containers, initContainers].filter(Array.isArray);
+}
+
+export class IgnoreList {
+  /** The entries that have matched something. */
+  readonly used = new Set<string>();
+  private readonly entries: readonly string[];
+  private readonly fields: readonly string[];
+
+  constructor(entries: readonly string[], objects: readonly Fields[]) {
+    this.entries = entries;
+    const names = objects.filter(isWorkload).flatMap((one) => [
+      nameOf(one),
+      ...containerListsOf(one)
+        .flat()
+        .map((container) => Object(container).name),
+    ]);
+    this.fields = entries.filter((entry) => !names.includes(entry));
+  }
+
+  get unused(): string[] {
+    return this.entries.filter((entry) => !this.used.has(entry));
+  }
+
+  hasObject(object: Fields): boolean {
+    const [kind, name] = [object["kind"], nameOf(object)];
+    return this.match([kind, typeof name === "string" && `${kind}/${name}`, isWorkload(object) && name]);
+  }
+
+  hasContainer(name: unknown): boolean {
+    return typeof name === "string" && this.match([name, `Container/${name}`]);
+  }
+
+  /** Removes the ignored fields. An ignored container stays as an empty one, so that the others keep their paths. */
+  prune(object: Fields): void {
+    for (const containers of containerListsOf(object)) {
+      for (const [i, { name }] of containers.map(Object).entries()) {
+        if (this.hasContainer(name)) containers[i] = { name, image: "ignored" };
+      }
+    }
+    forEachField(object, (owner, names) => {
+      const matches = this.fields.filter((field) => `.${names.join(".")}`.endsWith(`.${field}`));
+      if (this.match(matches)) delete owner[names.at(-1)!];
+    });
+  }
+
+  private match(candidates: readonly unknown[]): boolean {
+    const found = this.entries.filter((entry) => candidates.includes(entry));
+    for (const entry of found) this.used.add(entry);
+    return found.length > 0;
+  }
+}

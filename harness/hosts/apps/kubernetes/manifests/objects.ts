@@ -1,0 +1,158 @@
+/** Decides which of the written objects an installation creates and the simulation supports, and checks their fields. */
+
+import { notTested, warning } from "../../../../text/notes.ts";
+import { ImageError } from "../../../images/error.ts";
+import type { Written } from "./documents.ts";
+import { forEachField, IgnoreList } from "./ignore.ts";
+import { errorOf, fieldRemedies, isUnset, Place, type Refusal, refusalOf, titleOf, valueAt } from "./problems.ts";
+import { apiVersionOf, inertKinds, type Kind, notedFields, type Parsed, schemas, workloadKinds } from "./schema.ts";
+
+/** When Helm creates an object. Those of "install" are no hooks. */
+export type Phase = "pre-install" | "install" | "post-install";
+
+export type ObjectOf<K extends Kind> = {
+  [One in K]: {
+    readonly kind: One;
+    readonly name: string;
+    readonly namespace: string;
+    readonly phase: Phase;
+    readonly fields: Parsed<One>;
+    readonly place: Place;
+  };
+}[K];
+
+const noEndpoints = "a Service leads only to the pods that its selector matches";
+const noOperators = "no API server or operator runs in the simulation, so describe the pods with a StatefulSet";
+
+/** The kinds that are known and refused. */
+export const kindRemedies: ReadonlyMap<string, string> = new Map([
+  ["DaemonSet", "each pod has a machine of its own, so use a StatefulSet or a sidecar"],
+  ["ReplicaSet", "use a Deployment"],
+  ["ReplicationController", "use a Deployment"],
+  ["Endpoints", noEndpoints],
+  ["EndpointSlice", noEndpoints],
+  ["CustomResourceDefinition", noOperators],
+  ["Kustomization", "name a file with the output of `kubectl kustomize` instead"],
+]);
+
+/** Undefined for a hook that an installation does not run. */
+function phaseOf({ data }: Written): Phase | undefined {
+  const hooks = valueAt(data, ["metadata", "annotations", "helm.sh/hook"]);
+  if (typeof hooks !== "string") return "install";
+  const names = hooks.split(",").map((one) => one.trim().toLowerCase());
+  return (["pre-install", "post-install"] as const).find((phase) => names.includes(phase));
+}
+
+/** @throws ImageError */
+function typeOf({ data: { kind, apiVersion }, placeOf }: Written): { kind: string; apiVersion: string; group: string } {
+  if (typeof kind === "string" && typeof apiVersion === "string")
+    return { kind, apiVersion, group: apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/"))) };
+  const missing = typeof kind === "string" ? "apiVersion" : "kind";
+  throw new ImageError(
+    `${placeOf([])}: expected a Kubernetes object, found a map without \`${missing}\`; name only manifests under \`file\`, and a Helm chart under \`chart\``,
+  );
+}
+
+export class Objects {
+  /** That of the release. */
+  readonly namespace: string;
+  readonly ignore: IgnoreList;
+  private readonly byKey = new Map<string, ObjectOf<Kind>>();
+  private readonly refusals: Refusal[] = [];
+  /** The kinds and fields without effect. */
+  private readonly inert = new Set<string>();
+  private readonly skippedHooks = new Set<string>();
+
+  /** It changes `written`. @throws ImageError */
+  constructor(written: readonly Written[], namespace: string | undefined, ignore: readonly string[]) {
+    this.ignore = new IgnoreList(
+      ignore,
+      written.map(({ data }) => data),
+    );
+    const supported = written.filter((one) => this.isSupported(one));
+    const workloads = supported.filter(({ data }) => workloadKinds.some((kind) => kind === data["kind"]));
+    const [named, ...others] = new Set(workloads.map(({ data }) => valueAt(data, ["metadata", "namespace"])));
+    this.namespace = namespace ?? (typeof named === "string" && named !== "" && others.length === 0 ? named : "default");
+    for (const one of supported) this.removeUnsupported(one);
+    if (this.refusals.length > 0) throw refusalOf(this.refusals);
+    for (const one of supported) this.add(one);
+  }
+
+  /** In the order in which they are written. */
+  all<K extends Kind>(...kinds: readonly K[]): ObjectOf<K>[] {
+    return [...this.byKey.values()].filter((one) => kinds.some((kind) => kind === one.kind)) as ObjectOf<K>[];
+  }
+
+  find<K extends Kind>(kind: K, namespace: string, name: string): ObjectOf<K> | undefined {
+    return this.byKey.get(`${kind}/${namespace}/${name}`) as ObjectOf<K> | undefined;
+  }
+
+  get notes(): string[] {
+    const { used, unused } = this.ignore;
+    const sentence = (names: Iterable<string>, why: string): string[] =>
+      [...names].length === 0 ? [] : [`${[...names].sort().join(", ")} (${why})`];
+    const left = [
+      ...sentence(used, "listed under `ignore`"),
+      ...sentence(this.skippedHooks, "Helm hooks that an installation does not run"),
+    ];
+    return [
+      ...sentence(this.inert, "without effect in the simulation").map(notTested),
+      ...(left.length === 0 ? [] : [notTested(left.join("; "))]),
+      ...(unused.length === 0 ? [] : [warning(`\`ignore\` lists ${unused.join(", ")}, which the manifests do not have`)]),
+    ];
+  }
+
+  private isSupported(written: Written): boolean {
+    const { kind, apiVersion, group } = typeOf(written);
+    if (this.ignore.hasObject(written.data)) return false;
+    const isKnown = Object.hasOwn(schemas, kind);
+    const isCustom = group.includes(".") && !group.endsWith(".k8s.io");
+    if (phaseOf(written) === undefined) {
+      if (kind === "Job" || kind === "Pod") this.skippedHooks.add(titleOf(written));
+    } else if (inertKinds.get(group)?.includes(kind)) {
+      if (kind !== "Namespace") this.inert.add(group.startsWith("rbac.") ? "RBAC" : kind);
+    } else if (isKnown && !isCustom) {
+      const expected = apiVersionOf(kind as Kind);
+      if (apiVersion === expected) return true;
+      throw new Place(written, ["apiVersion"]).error(`expected ${expected}, the only version that Kubernetes serves`);
+    } else {
+      const remedy =
+        kindRemedies.get(kind) ?? (isCustom ? "it is a custom resource, and no operator runs in the simulation" : undefined);
+      this.refusals.push({ place: new Place(written), entry: isKnown ? titleOf(written) : kind, remedy });
+    }
+    return false;
+  }
+
+  private removeUnsupported(written: Written): void {
+    const { data } = written;
+    this.ignore.prune(data);
+    const { metadata } = data as { metadata?: { name?: unknown; generateName?: unknown } };
+    if (typeof metadata?.generateName === "string") metadata.name ??= metadata.generateName.replace(/[-.]+$/, "");
+    for (const issue of schemas[data["kind"] as Kind].safeParse(data).error?.issues ?? []) {
+      if (issue.code !== "unrecognized_keys") continue;
+      const owner = Object(valueAt(data, issue.path));
+      for (const key of issue.keys) {
+        const place = new Place(written, [...issue.path, key]);
+        if (!isUnset(owner[key])) this.refusals.push({ place, entry: key, remedy: fieldRemedies.get(key) });
+        delete owner[key];
+      }
+    }
+  }
+
+  private add(written: Written): void {
+    const kind = written.data["kind"] as Kind;
+    const { data: fields, error } = schemas[kind].safeParse(written.data);
+    if (fields === undefined) throw errorOf(written, error.issues[0]!);
+    forEachField(written.data["spec"], (owner, names) => {
+      const name = names.at(-1)!;
+      if (notedFields.includes(name) && !isUnset(owner[name])) this.inert.add(name);
+    });
+    const { name, namespace = this.namespace } = fields.metadata;
+    const object = { kind, name, namespace, fields, phase: phaseOf(written)!, place: new Place(written) } as ObjectOf<Kind>;
+    const earlier = this.find(kind, namespace, name);
+    if (earlier?.phase === object.phase && JSON.stringify(earlier.fields) !== JSON.stringify(fields))
+      throw object.place.error(`${earlier.place.line} has another object of this name; remove or rename one`);
+    // A hook may have a copy of an object that the release creates later.
+    if (earlier?.phase !== "install") this.byKey.set(`${kind}/${namespace}/${name}`, object);
+  }
+}

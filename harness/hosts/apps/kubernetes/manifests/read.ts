@@ -1,0 +1,96 @@
+/** Reads Kubernetes manifests and Helm charts. Each thread builds the result itself, because it holds secrets and functions. */
+
+import { createHash } from "node:crypto";
+import { resolve } from "node:path";
+import { type KubernetesSettings, withKubernetesPaths } from "../../../../scenario/values/kubernetes.ts";
+import { defaultEpochMs } from "../../../../sim/node/clock.ts";
+import type { Variables } from "../../../../text/secrets.ts";
+import { threadData } from "../../../common/thread-data.ts";
+import { ImageError } from "../../../images/error.ts";
+import { renderChart } from "./chart.ts";
+import { parseSource, type Source } from "./documents.ts";
+import type { PodDraft } from "./draft.ts";
+import type { Surroundings } from "./environment.ts";
+import { shownPath, sourcesAt } from "./files.ts";
+import type { Manifests } from "./model.ts";
+import { Objects } from "./objects.ts";
+import { podOf } from "./pods.ts";
+import { type Kind, schemas } from "./schema.ts";
+import { secretsOf, variablesOf } from "./secrets.ts";
+import { servicesOf } from "./services.ts";
+import { checkClaims } from "./volumes.ts";
+import { workloadsOf } from "./workloads.ts";
+
+/** Plain data, which workers get from the main thread. */
+interface Loaded {
+  readonly sources: readonly Source[];
+  readonly notes: readonly string[];
+  readonly secrets: readonly Variables[];
+}
+
+function load(
+  { file = [], chart, values = [], release = "release", namespace = "default" }: KubernetesSettings,
+  epochMs: number,
+): Loaded {
+  const files = file.flatMap(sourcesAt);
+  if (chart === undefined) return { sources: files, notes: [], secrets: [] };
+  const { text, ...rest } = renderChart({ chart, values, release, namespace }, epochMs);
+  return { sources: [...files, { name: shownPath(chart), text, isRendered: true }], ...rest };
+}
+
+/** It leaves out the values of Secrets, and the annotations in which charts keep checksums of them. */
+function hashOf(objects: Objects): string {
+  const described = objects.all(...(Object.keys(schemas) as Kind[])).map(({ kind, namespace, fields }) => {
+    if (kind !== "Secret") return [namespace, fields];
+    return [namespace, fields.metadata.name, Object.keys({ ...fields.data, ...fields.stringData })];
+  });
+  const withoutChecksums = (key: string, value: unknown): unknown =>
+    key === "annotations" ? Object.entries(Object(value)).filter(([, one]) => !/^[\da-f]{32,}$/.test(String(one))) : value;
+  const text = JSON.stringify([objects.namespace, [...objects.ignore.used].sort(), described], withoutChecksums);
+  return createHash("sha256").update(text).digest("hex");
+}
+
+/** @throws ImageError */
+export function manifestsIn(
+  sources: readonly Source[],
+  { namespace, ignore = [] }: Pick<KubernetesSettings, "namespace" | "ignore"> = {},
+): Manifests {
+  const objects = new Objects(sources.flatMap(parseSource), namespace, ignore);
+  const workloads = workloadsOf(objects);
+  const drafts = workloads.flatMap(({ pods }) => pods);
+  if (drafts.length === 0)
+    throw new ImageError(
+      `expected a StatefulSet, Deployment, Pod or Job with a pod to run in ${sources.map(({ name }) => name).join(", ")}, found none; pods that an operator creates cannot be tested`,
+    );
+  checkClaims(objects, drafts);
+  const services = servicesOf(objects.all("Service"), drafts);
+  const early = services.filter((one) => objects.find("Service", one.namespace, one.name)!.phase === "pre-install");
+  const around = (draft: PodDraft): Surroundings => ({
+    objects,
+    draft,
+    services: draft.phase === "pre-install" ? early : services,
+  });
+  return {
+    namespace: objects.namespace,
+    workloads: workloads.map((workload) => ({ ...workload, pods: workload.pods.map(around).map(podOf) })),
+    services,
+    secrets: secretsOf(objects.all("Secret")),
+    variables: variablesOf(objects.all("Secret"), drafts.map(around)),
+    notes: objects.notes,
+    hash: hashOf(objects),
+  };
+}
+
+/**
+ * Paths count from the working directory. `epochMs`: when the runs begin. `isFresh`: reads the files even if this command has done so.
+ * @throws ImageError with a message that has the place, or NotInstalledError
+ */
+export function readManifests(settings: KubernetesSettings, epochMs: number = defaultEpochMs, isFresh = false): Manifests {
+  const absolute = withKubernetesPaths(settings, resolve);
+  const { file, chart, values, release, namespace } = absolute;
+  const key = `seedquake kubernetes ${JSON.stringify([file, chart, values, release, namespace, chart && epochMs])}`;
+  if (isFresh || !threadData.has(key)) threadData.set(key, load(absolute, epochMs));
+  const { sources, notes, secrets } = threadData.get(key) as Loaded;
+  const manifests = manifestsIn(sources, settings);
+  return { ...manifests, secrets: [...manifests.secrets, ...secrets], notes: [...notes, ...manifests.notes] };
+}
