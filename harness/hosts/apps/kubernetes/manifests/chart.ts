@@ -1,12 +1,21 @@
 /** Renders a chart so that the result is the same each time. */
 
-import { readFileSync, statSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { parseDocument } from "yaml";
+import { warning } from "../../../../text/notes.ts";
 import { Secrets, type Variables } from "../../../../text/secrets.ts";
+import { hashOfContents } from "../../../executables/files/hashes.ts";
 import { ImageError } from "../../../images/error.ts";
+import { readRange } from "../../../linux/tree/real-volume.ts";
+import { encodeFiles, makeImage, type StartFiles } from "../../../machine/disk/image.ts";
+import { cachedSetup } from "../../executables/setup-cache.ts";
 import { variableNameOf } from "./environment.ts";
 import { reading, shownPath } from "./files.ts";
-import { type ChartRequest, Helm } from "./helm.ts";
+import { type ChartRequest, Helm, valuesNameOf } from "./helm.ts";
+import { simulateHelm } from "./simulated-helm.ts";
 
 export interface Rendered {
   readonly text: string;
@@ -30,10 +39,64 @@ function valuesIn(file: Buffer): [string, string][] {
   }
 }
 
-/** @throws ImageError */
-export function renderChart(request: ChartRequest, _epochMs: number): Rendered {
+/** A chart at the top of a project has these beside it. */
+const foreignFolders = [".git", "node_modules"];
+/** Helm refuses a larger file in a folder, unless .helmignore lists it, as it might an archive of images. */
+const maxFileBytes = 5 * 2 ** 20;
+
+/** It follows symbolic links, as Helm does. `above`: the real paths of the folders that contain it. */
+function filesAt(real: string, path: string, above: readonly string[] = []): StartFiles {
+  const status = statSync(real, { throwIfNoEntry: false });
+  if (status?.isFile()) return above.length === 0 || status.size <= maxFileBytes ? [[path, readFileSync(real)]] : [];
+  if (!status?.isDirectory() || above.includes(realpathSync(real))) return [];
+  const names = readdirSync(real).filter((name) => !foreignFolders.includes(name));
+  return names.sort().flatMap((name) => filesAt(join(real, name), `${path}/${name}`, [...above, realpathSync(real)]));
+}
+
+/** Whether a template calls a function whose result is often the same twice in a row, although it varies. */
+function mayVary([path, bytes]: StartFiles[number]): boolean {
+  try {
+    const text = (path.endsWith(".tgz") ? gunzipSync(bytes) : bytes).toString("latin1");
+    return /\{\{[^{}]*(?<![\w.$])(?:now|rand[A-Z]\w+|shuffle)\b/.test(text);
+  } catch {
+    return false;
+  }
+}
+
+function hashOfProgram(executable: string): string {
+  const realPath = realpathSync(executable);
+  return hashOfContents({ realPath, size: statSync(realPath).size, readAt: (at, length) => readRange(realPath, at, length) });
+}
+
+interface Repeatable {
+  readonly text: string;
+  /** Otherwise, it is the same only while the cache has it. */
+  readonly isPortable: boolean;
+}
+
+/** `values`: the contents of those files. @throws ImageError */
+function renderRepeatably(helm: Helm, request: ChartRequest, values: readonly Buffer[], epochMs: number): Repeatable {
+  const first = helm.render();
+  const chart = statSync(request.chart).isDirectory() ? "chart" : "chart.tgz";
+  const files = [
+    ...reading(request.chart, () => filesAt(request.chart, chart)),
+    ...values.map((bytes, i) => [valuesNameOf(i), bytes] as const),
+  ];
+  if (!files.some(mayVary) && helm.render() === first) return { text: first, isPortable: true };
+  const args = helm.argumentsFor(`./${chart}`);
+  const render = (): Repeatable => {
+    const text = simulateHelm({ executable: helm.executable, args, files, epochMs });
+    return { text: text ?? first, isPortable: text !== undefined };
+  };
+  const key = JSON.stringify([args, epochMs, hashOfProgram(helm.executable)]);
+  const inputs = createHash("sha256").update(encodeFiles(files)).digest("hex");
+  return cachedSetup(key, [], () => [makeImage([]), render()], inputs)[1];
+}
+
+/** `epochMs`: when the runs begin. @throws ImageError */
+export function renderChart(request: ChartRequest, epochMs: number): Rendered {
   const { chart } = request;
-  if (statSync(chart, { throwIfNoEntry: false }) === undefined)
+  if (!existsSync(chart))
     throw new ImageError(
       `there is no chart ${shownPath(chart)}; seedquake downloads nothing, so get it with \`helm pull\` and name the folder or the .tgz file`,
     );
@@ -42,5 +105,7 @@ export function renderChart(request: ChartRequest, _epochMs: number): Rendered {
     values.map((file) => Object.fromEntries(valuesIn(file).filter(([name]) => pattern.test(name))));
   const helm = new Helm(request, (text) => new Secrets(named(/KEY|SECRET|PASS|TOKEN|AUTH|CREDENTIAL|COOKIE|UR[LI]/)).mask(text));
   const secrets = named(/(?:PASSWORD|TOKEN)$/);
-  return { text: helm.render(), notes: [], secrets };
+  const { text, isPortable } = renderRepeatably(helm, request, values, epochMs);
+  const note = `${shownPath(chart)} generates values such as passwords, and ${helm.executable} does not run in the simulation, so seeds and counterexamples may give other runs on another computer or without the cache; set those values, or put Helm's own executable on the PATH`;
+  return { text, notes: isPortable ? [] : [warning(note)], secrets };
 }

@@ -145,7 +145,8 @@ export class Objects {
     if (fields === undefined) throw errorOf(written, error.issues[0]!);
     forEachField(written.data["spec"], (owner, names) => {
       const name = names.at(-1)!;
-      if (notedFields.includes(name) && !isUnset(owner[name])) this.inert.add(name);
+      const isOfClaim = kind === "PersistentVolumeClaim" || names.some((one) => one.startsWith("volumeClaimTemplate"));
+      if (notedFields.includes(name) && !isOfClaim && !isUnset(owner[name])) this.inert.add(name);
     });
     const { name, namespace = this.namespace } = fields.metadata;
     const object = { kind, name, namespace, fields, phase: phaseOf(written)!, place: new Place(written) } as ObjectOf<Kind>;
