@@ -9,6 +9,7 @@ import { type AppFacts, factsOf } from "./profiles/app-facts.ts";
 import { disruptionRuns } from "./profiles/disruptions.ts";
 import { Draft } from "./profiles/draft.ts";
 import { profileNames, profiles } from "./profiles/index.ts";
+import { spreadOverRollout } from "./slow-rollouts.ts";
 import { avoidIdleSpares } from "./strategies/membership/idle-spares.ts";
 import { shutDownRemoved } from "./strategies/membership/shut-down.ts";
 
@@ -32,7 +33,7 @@ export function planByProfiles(context: PlanContext, generate: (seed: number) =>
     const { name, turn } = isStandard ? turnOf([standard], seed) : turnOf(rotation!, seed - standardRuns);
     const draft = new Draft(context, app, plan, { chance, seed, turn });
     profiles[name]!.build(draft);
-    const built = avoidIdleSpares(context, draft.finish(), chance);
+    const built = avoidIdleSpares(context, spreadOverRollout(context, draft.finish()), chance);
     // The strategy behind `listed` has already decided whether removed servers are shut down.
     return { ...(name === "listed" ? built : shutDownRemoved(built, chance)), profile: name };
   };

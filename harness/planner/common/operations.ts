@@ -66,3 +66,13 @@ export function dedicateClients(context: PlanContext, plan: Plan, chance: Chance
   const isKept = new Set(kept);
   return { ...plan, operations: operations.filter((one) => isKept.has(one)) };
 }
+
+/** The plan with a heal that is `extraUs` later. Its operations from `fromUs` on keep their order, and are spread until then. */
+export function stretched(plan: Plan, fromUs: number, extraUs: number): Plan {
+  const healAtUs = plan.healAtUs + extraUs;
+  const scale = (healAtUs - fromUs) / Math.max(1, plan.healAtUs - fromUs);
+  const operations = plan.operations.map((one) =>
+    one.atUs < fromUs ? one : { ...one, atUs: fromUs + Math.floor((one.atUs - fromUs) * scale) },
+  );
+  return { ...plan, operations, healAtUs };
+}

@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../../protocol.ts";
 import { usualGraceUs } from "../../sim/model/fault-target.ts";
+import { stretched } from "../common/operations.ts";
 import { startCutUs } from "../reactive/stops.ts";
 import { type Draft, isCut } from "./draft.ts";
 
@@ -10,20 +11,15 @@ const slowStartUs = 20_000_000;
 const maxDowntimeUs = 1_000_000;
 
 export function recreations(draft: Draft): void {
-  const { app, chance, context, plan, turn } = draft;
+  const { app, chance, context, turn } = draft;
   const { nodes } = app.targets["recreate"]!;
   const startUs = context.startUpUs();
   const rounds = startUs > slowStartUs ? 1 : chance.between(1, 3);
   const stopUs = Math.max(...nodes.map((node) => context.containers?.get(node)?.longestStopUs ?? usualGraceUs));
   const roundUs = stopUs + maxDowntimeUs + startCutUs.max + startUs;
   const fromUs = draft.share(20, 35);
-  const healAtUs = plan.healAtUs + rounds * roundUs;
-  const scale = (healAtUs - fromUs) / Math.max(1, plan.healAtUs - fromUs);
   draft.multiplyOperations(2);
-  const operations = draft.plan.operations.map((one) =>
-    one.atUs < fromUs ? one : { ...one, atUs: fromUs + Math.floor((one.atUs - fromUs) * scale) },
-  );
-  draft.plan = { ...draft.plan, operations, healAtUs };
+  draft.plan = stretched(draft.plan, fromUs, rounds * roundUs);
   // The first run has a server that does not lead, if there is one.
   const inTurn = nodes.toSorted((a, b) => Number(a === app.replication?.leader) - Number(b === app.replication?.leader));
   for (let round = 0; round < rounds; round++) {

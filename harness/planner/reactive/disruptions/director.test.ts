@@ -30,6 +30,8 @@ interface Model {
   job?: string;
   list?: Partial<DisruptionPlan>;
   longestOutageUs?: number;
+  /** With this, the servers are pods that take so long to get ready, and are unready while they are cut off. */
+  podStartUs?: number;
 }
 
 function createStage(model: Model) {
@@ -43,7 +45,10 @@ function createStage(model: Model) {
   } = model;
   let primary = { node: "b", atUs: 0 };
   const out = new Map<string, { word: string; sinceUs: number }>();
+  const cut = new Set<string>();
   const returned = new Set<string>();
+  const readyAtUs = new Map<string, number>();
+  const offers: { via: string | undefined; atUs: number }[] = [];
   const open: { id: string; client: string; dueUs: number; outcome: "ok" | "info" }[] = [];
   const faults: { fault: string; nodes: string[]; fromUs: number; toUs?: number }[] = [];
   const nodesOf = ({ params }: Parameters<Stage["permits"]>[0]) =>
@@ -71,10 +76,14 @@ function createStage(model: Model) {
     },
     isDown,
     isUp: (node: string) => ["pause", "partition", undefined].includes(out.get(node)?.word),
-    isReady: (node: string) => !isDown(node),
+    isReady: (node: string) =>
+      model.podStartUs === undefined
+        ? !isDown(node)
+        : !out.has(node) && !cut.has(node) && stage.nowUs >= (readyAtUs.get(node) ?? 0),
     standingOf: (node: string) => (out.get(node)?.word === "gone" ? "removed" : "member"),
     permits: (fault) => !nodesOf(fault).some((node) => excluded.includes(node)),
-    offer({ id, client }) {
+    offer({ id, client, via }) {
+      offers.push({ via, atUs: stage.nowUs });
       const isOk = !out.has(primary.node);
       open.push({ id, client, dueUs: stage.nowUs + (isOk ? stepUs : timeoutUs), outcome: isOk ? "ok" : "info" });
     },
@@ -82,9 +91,12 @@ function createStage(model: Model) {
       const nodes = nodesOf(fault).filter((node) => !out.has(node) && node !== model.job);
       const record: (typeof faults)[number] = { fault: fault.fault, nodes: nodesOf(fault), fromUs: stage.nowUs };
       faults.push(record);
+      if (fault.fault === "partition") cut.add(record.nodes[0]!);
       for (const node of nodes) out.set(node, { word: fault.fault, sinceUs: stage.nowUs });
       return () => {
         record.toUs = stage.nowUs;
+        if (fault.fault === "partition") cut.clear();
+        if (fault.fault === "recreate") readyAtUs.set(record.nodes[0]!, stage.nowUs + (model.podStartUs ?? 0));
         for (const node of nodes) if (out.delete(node)) returned.add(node);
       };
     },
@@ -102,11 +114,11 @@ function createStage(model: Model) {
       }
     },
   } satisfies Stage;
-  return { stage, faults };
+  return { stage, faults, offers };
 }
 
 function play(names: DisruptionName[], model: Model) {
-  const { stage, faults } = createStage(model);
+  const { stage, faults, offers } = createStage(model);
   const times = { timeoutUs, beginsAtUs: 0, takeoverUs: 10_000_000, recoveryUs: 20_000_000 };
   const list = {
     runs: [names],
@@ -119,7 +131,7 @@ function play(names: DisruptionName[], model: Model) {
     ...model.list,
   };
   const items = Object.fromEntries(
-    ["partition", "pause", "kill", "terminate", "power-cut"].map((id) => [id, { id, nodes: servers }]),
+    ["partition", "pause", "kill", "terminate", "power-cut", "recreate"].map((id) => [id, { id, nodes: servers }]),
   );
   const { longestOutageUs } = model;
   const plan = {
@@ -129,7 +141,12 @@ function play(names: DisruptionName[], model: Model) {
     proxies: [],
     groups: [servers],
     items,
-    startUs: 0,
+    startUs: model.podStartUs ?? 0,
+    containers:
+      model.podStartUs &&
+      Object.fromEntries(
+        servers.map((node, i) => [node, { longestStopUs: 32_000_000, isReplacedAtStop: true, rolloutPlace: 2 - i }]),
+      ),
     longestOutageUs,
     disruptions: list,
   };
@@ -142,7 +159,7 @@ function play(names: DisruptionName[], model: Model) {
   const facts = { clients, usesTcp: true, isRead: () => false, readsOfAll: () => [] };
   disruptionDirector(plan as unknown as ReactivePlan, facts)(stage, operations);
   const rows = stage.findings.disruptions!;
-  return { faults, rows, results: rows.map(({ resumption }) => resumption), findings: stage.findings };
+  return { faults, offers, rows, results: rows.map(({ resumption }) => resumption), findings: stage.findings };
 }
 
 describe("a cluster that fails over after 3 s", () => {
@@ -223,6 +240,34 @@ describe("a cluster that fails over after 3 s", () => {
     const { faults, results } = play(["pause", "kill"], { ...model, neverRejoins: true });
     expect(faults).toHaveLength(1);
     expect(results[1]).toEqual({ kind: "untested", reason: 'the cluster did not recover after "primary is paused"' });
+  });
+});
+
+describe("pods that take 70 s to get ready", () => {
+  const model = { takeoverUs: 3_000_000, podStartUs: 70_000_000, list: { recoveryUs: 280_000_000 } };
+
+  it("are rolled out in their controller's order, each as soon as the last is ready", () => {
+    const { faults } = play(["rolling-restart"], model);
+    expect(faults.map(({ fault, nodes }) => `${fault} ${nodes}`)).toEqual(["recreate c", "recreate b", "recreate a"]);
+    for (const i of [1, 2]) expect((faults[i]!.fromUs - faults[i - 1]!.toUs!) / 1_000_000).toBeCloseTo(70, 0);
+  });
+
+  it("get their whole grace period", () => {
+    const { faults, rows } = play(["recreate-all"], { ...model, shutdownUs: 30_000_000 });
+    expect(faults[0]!.toUs! - faults[0]!.fromUs).toBeGreaterThan(30_000_000);
+    expect(rows).toMatchObject([{ label: "all servers are recreated", resumption: { kind: "resumed" } }]);
+  });
+
+  it("start a replica while it is cut off, do not wait long for it, and then send it requests", () => {
+    const { faults, offers, results } = play(["replica-recreate", "recreate"], { ...model, shutdownUs: 30_000_000 });
+    const [recreation, cut, ofPrimary] = faults;
+    expect(faults.map(({ fault, nodes }) => `${fault} ${nodes}`)).toEqual(["recreate a", "partition a", "recreate b"]);
+    expect(cut!.fromUs).toBeGreaterThanOrEqual(recreation!.fromUs + 30_000_000);
+    expect(cut!.fromUs).toBeLessThan(recreation!.toUs!);
+    expect(Math.round((cut!.toUs! - recreation!.toUs!) / 1_000_000)).toBe(35);
+    const direct = offers.filter(({ via, atUs }) => via === "a" && atUs > cut!.toUs! && atUs < ofPrimary!.fromUs);
+    expect(direct.length).toBeGreaterThanOrEqual(10);
+    expect(results.map(({ kind }) => kind)).toEqual(["uninterrupted", "resumed"]);
   });
 });
 
