@@ -21,7 +21,6 @@ import type { AppFacts } from "./profiles/app-facts.ts";
 import { disruptionRuns } from "./profiles/disruptions.ts";
 
 const register = protocols.find(({ name }) => name === "abd-register")!;
-const defaults = Object.fromEntries(Object.entries(register.options!).map(([name, option]) => [name, option.default]));
 const longestStopUs = 700_000;
 const service: ContainerTraits = { names: ["db"], longestStopUs, hasVolume: true, isReplacedAtStop: false };
 const pod = (rolloutPlace: number, names = ["db"]) => ({
@@ -33,14 +32,18 @@ const pod = (rolloutPlace: number, names = ["db"]) => ({
 });
 
 function systemOf(name: string, ...traits: (ContainerTraits | undefined)[]): System {
-  const containers = new Map(traits.flatMap((one, i) => (one === undefined ? [] : [[`db${i + 1}`, one] as const])));
+  const containers = new Map<string, ContainerTraits>(
+    traits.flatMap((one, i) => (one === undefined ? [] : [[`db${i + 1}`, one] as const])),
+  );
+  // A single server has the name of its role.
+  if (traits[0] !== undefined) containers.set("db", traits[0]);
   return {
     ...register,
     name,
     roles: [{ name: "db", default: 3, min: 1 }],
     options: { VERSION: { default: 2, doc: "" } },
-    create: (ctx, _options, ...rest) =>
-      Object.assign(register.create(ctx, defaults, ...rest), {
+    create: (ctx) =>
+      Object.assign(register.create(ctx, { "ask-again": 50 }), {
         longestStopUs: containers.get(ctx.id)?.longestStopUs,
         isSupervised: containers.get(ctx.id)?.isReplacedAtStop,
         onOrder: (_order: string, meaning?: unknown) => ctx.log(`order ${JSON.stringify(meaning)}`),

@@ -207,11 +207,10 @@ function restartLeader(site: Site, word: string): Strike | string {
 
 /** Returns when the server has been started again. `onExit` is called when it is down. */
 function restart(site: Site, word: string, node: NodeId, onExit?: () => void): void {
-  const { load, stage, plan } = site;
+  const { load, stage } = site;
   const stopAvoiding = load.avoid(node);
   const end = site.begin(word, stopParams(site, word, [node]));
-  // A pod stays up when one of its containers is killed.
-  if (isOrderly(word) || !isPod(plan, node)) awaitExit(site, () => stage.isDown(node), exitDeadlineOf(site, [node]));
+  awaitExit(site, () => stage.isDown(node), exitDeadlineOf(site, [node]));
   onExit?.();
   load.writeUntil(() => false, site.endOfOutage(downUs.one));
   end();
