@@ -90,6 +90,18 @@ function settingsFor(schema: z.ZodType): string {
   return needed.length === 0 ? "{}" : `{ ${needed.map((key) => `${key}: ...`).join(", ")} }`;
 }
 
+/** The entries of `supports`. */
+const claims = z.enum([
+  "persistence",
+  "recreation",
+  "failover",
+  "membership",
+  "overlapping-changes",
+  "disk-errors",
+  "clock-jumps",
+  "damaged-files",
+]);
+
 function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
   const workloads = catalogue.workloads.map(({ name, schema, doc }) => [name, schema.describe(doc).optional()] as const);
   const names = catalogue.workloads.map(({ name }) => name).join(", ");
@@ -136,18 +148,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "sha256:3f9a1c5e77b04d21",
     ).optional(),
     supports: doc(
-      z.array(
-        z.enum([
-          "persistence",
-          "recreation",
-          "failover",
-          "membership",
-          "overlapping-changes",
-          "disk-errors",
-          "clock-jumps",
-          "damaged-files",
-        ]),
-      ),
+      z.array(claims),
       "What Maelstrom nodes or an app's servers can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts, and the deletion of pods. recreation: new containers for the services that have a volume. failover: one server stays away for good. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. overlapping-changes (with membership): any number of open changes, also at a leader that is cut off. For a protocol with a `membership` role, [] keeps the members fixed.",
       ["persistence"],
     ).optional(),

@@ -76,7 +76,7 @@ function createStage(model: Model) {
     },
     isDown,
     isUp: (node: string) => ["pause", "partition", undefined].includes(out.get(node)?.word),
-    isReady: (node: string) =>
+    isReady: (node: string): boolean =>
       model.podStartUs === undefined
         ? !isDown(node)
         : !out.has(node) && !cut.has(node) && stage.nowUs >= (readyAtUs.get(node) ?? 0),
