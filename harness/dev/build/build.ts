@@ -21,6 +21,7 @@ const copied = [
   "harness/cli/init/template",
   "harness/hosts/test-suites/agents/python",
   "harness/hosts/executables/stub/native",
+  "harness/hosts/machine/tls/native",
   "harness/hosts/go/native/runtime",
   "harness/hosts/go/delays/runtime",
 ];
@@ -70,7 +71,10 @@ if (!existsSync("schema.json") || !existsSync(builtFrom) || readFileSync(builtFr
   compile();
   const [program, page] = await Promise.all([bundleProgram(), bundlePage(), bundleDeclarations()]);
   writeEntries();
-  writeFileSync("dist/THIRD-PARTY-NOTICES.txt", notices([...program, ...page]));
+  writeFileSync(
+    "dist/THIRD-PARTY-NOTICES.txt",
+    notices([...program, ...page], [readFileSync("harness/hosts/machine/tls/native/NOTICES.txt", "utf8")]),
+  );
   for (const folder of copied) {
     rmSync(join("dist", folder), { recursive: true, force: true });
     cpSync(folder, join("dist", folder), { recursive: true });

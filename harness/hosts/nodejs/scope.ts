@@ -9,9 +9,9 @@ import { like } from "./builtins/like.ts";
 import { makePerformance } from "./builtins/performance.ts";
 import { makeProcess } from "./builtins/process.ts";
 import { makeTimers } from "./builtins/timers.ts";
-import { withoutRealTls } from "./builtins/tls.ts";
 import { makeWebSocket } from "./builtins/websocket.ts";
 import { publishing } from "./fetch/channels.ts";
+import { makeEncryption } from "./fetch/encryption.ts";
 import { makeFetch } from "./fetch/fetch.ts";
 import { publish } from "./globals.ts";
 import type { Rebind } from "./modules/code.ts";
@@ -91,8 +91,11 @@ export function makeScope(
     Reflect: like(Reflect, {}),
     performance,
     crypto: webCrypto(),
-    fetch: makeFetch(http, proc.host.isClient, (send) =>
-      publishing(withoutRealTls(proc, send), () => builtin("diagnostics_channel") as never),
+    fetch: makeFetch(
+      http,
+      proc.host.isClient,
+      (send) => publishing(send, () => builtin("diagnostics_channel") as never),
+      makeEncryption(proc, builtin),
     ),
     AbortSignal: signals,
     WeakRef: StrongRef,

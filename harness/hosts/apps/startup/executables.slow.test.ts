@@ -1,4 +1,4 @@
-/** A correct executable is not blamed for its app file, the simulated date, or the plain text of the simulated Node.js. */
+/** A correct executable is not blamed for its app file, or the simulated date. */
 
 import { describe, expect, it } from "vitest";
 import { unsupportedPlatform } from "../../go/native/target.ts";
@@ -57,8 +57,7 @@ const behindFront = (url: string, fields: string): string =>
   `roles: { front: { entry: "./front.js", env: { URL: "${url}" } }, ids: { go: ".", ${fields} } }, ${fetching("http://front:8080/")}`;
 
 function scenarioOf(fields: string, ...lines: string[]): string {
-  const imports = 'import net from "node:net"; import tls from "node:tls"; import https from "node:https";';
-  write("ids.app.ts", imports, 'import { defineApp } from "seedquake/app";', `export default defineApp({ ${fields} });`);
+  write("ids.app.ts", 'import { defineApp } from "seedquake/app";', `export default defineApp({ ${fields} });`);
   return write(
     "ids.yaml",
     "app: ./ids.app.ts",
@@ -123,17 +122,7 @@ describe.skipIf(unsupportedPlatform() !== undefined)("an executable", () => {
     expect(log).toContain("asked at 1999-12-31T23:59:00.");
   });
 
-  it.each([
-    ["fetch", fetching("https://ids:8080/")],
-    ["node:https", 'operate: () => new Promise((done) => https.get("https://ids:8080/", done))'],
-    ["STARTTLS", 'operate: () => new Promise((done) => tls.connect({ socket: net.connect(8080, "ids") }, done))'],
-    ["WebSocket", 'operate: () => new Promise((done) => new WebSocket("wss://ids:8080/").onopen = done)'],
-  ])("gets no plain text in place of TLS: %s", async (_, operate) => {
-    await expectRun(scenarioOf(`${usual}, ${operate}`), 3, /cannot connect to ids with TLS.*port 8080.*client in Go/);
-  });
-
-  it("gets none from a server either, unless it stands in for an outside service", async () => {
-    await expectRun(scenarioOf(behindFront("https://ids:8080/", "args: [8080]")), 3, "front cannot connect to ids with TLS");
+  it("gets plain text in place of TLS if it stands in for an outside service", async () => {
     await expectRun(
       scenarioOf(behindFront("https://ids.example.com/", 'args: [8080], hosts: ["ids.example.com"]')),
       0,

@@ -97,7 +97,7 @@ export interface NetModule {
 /** The process of a socket, an agent or a response. It is hidden, as programs print those. */
 export const owner = Symbol("process");
 
-class Socket extends Duplex {
+export class Socket extends Duplex {
   connecting = false;
   bytesRead = 0;
   timeout: number | undefined = undefined;
@@ -107,10 +107,12 @@ class Socket extends Duplex {
   localAddress: string | undefined = undefined;
   localPort: number | undefined = undefined;
   server: unknown = null;
+  /** The name that was given to `connect`. */
+  declare readonly hostName?: string;
   _server: ServerParts | null = null;
   private connection: Connection | undefined = undefined;
   private tap: Tap | undefined = undefined;
-  private written = 0;
+  protected written = 0;
   /** What waits for the connection. Each is called with an error if the socket is closed first. */
   private waiting: ((error?: Error) => void)[] = [];
   private full: Done | undefined = undefined;
@@ -141,6 +143,10 @@ class Socket extends Duplex {
     noteOpened(this);
   }
 
+  /** The node at the other end, from the call of `connect` on. */
+  get peerNode(): string | undefined {
+    return this.connection?.peer;
+  }
   get localFamily(): string | undefined {
     return this.remoteFamily;
   }
@@ -175,6 +181,7 @@ class Socket extends Duplex {
     if (this[owner].dead) return this;
     if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy();
     this.connecting = true;
+    Object.defineProperty(this, "hostName", { value: name, configurable: true });
     checkServer(this[owner], name, port);
     if (options.timeout) this.setTimeout(options.timeout);
     const peer = this[owner].host.resolve(name, port);
@@ -322,7 +329,7 @@ class Socket extends Duplex {
     );
   }
 
-  private send(chunks: Buffer[], done: Done): void {
+  protected send(chunks: Buffer[], done: Done): void {
     if (this.connecting) {
       this.waiting.push((error) => (error === undefined ? this.send(chunks, done) : done(error)));
       return;
@@ -391,7 +398,7 @@ class Socket extends Duplex {
     return this[owner].host.legacy?.earlySocketEvents === true;
   }
 
-  private touch(): void {
+  protected touch(): void {
     if (this.timeout !== undefined && this.timeout > 0) this.watch();
   }
 

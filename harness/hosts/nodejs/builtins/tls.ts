@@ -1,27 +1,31 @@
-/** node:tls and node:https without encryption: the bytes travel as they are, every peer counts as trusted, and certificates are not read. */
+/**
+ * node:tls and node:https. A connection to a Linux server is really encrypted, by ../tls/. Between simulated Node.js processes the bytes
+ * travel as they are, every peer counts as trusted, and certificates are not read.
+ */
 
 import { EventEmitter } from "node:events";
+import type fs from "node:fs";
 import type http from "node:http";
+import https from "node:https";
 import type { Duplex } from "node:stream";
 import tls from "node:tls";
 import type { AppProcess } from "../app-process.ts";
-import type { Send } from "../fetch/dispatcher.ts";
+import { type ConnectOptions, Connector } from "../tls/connector.ts";
+import { TlsSocket } from "../tls/socket.ts";
 import type { HttpModule } from "./http.ts";
 import { callable, like } from "./like.ts";
-import { type NetModule, readArguments } from "./net.ts";
+import { type NetModule, Socket as NetSocket, readArguments, socketError } from "./net.ts";
 import { endRun } from "./refused.ts";
 
 type Listener = (...args: unknown[]) => void;
-type Socket = Duplex & { readonly connecting?: boolean; readonly remoteAddress?: string; readonly remotePort?: number };
+type Socket = Duplex & { readonly connecting?: boolean };
 
-interface Options {
+interface Options extends ConnectOptions {
   /** A connection that is open already, as after STARTTLS. */
   readonly socket?: Socket;
-  readonly host?: string;
-  readonly port?: number | string;
   readonly isServer?: boolean;
-  readonly servername?: string;
-  readonly ALPNProtocols?: unknown;
+  /** In ms. */
+  readonly timeout?: number;
 }
 
 const nothing = (): undefined => undefined;
@@ -60,50 +64,58 @@ function serveSecurely(server: EventEmitter): void {
 export interface TlsModule {
   readonly module: Record<string, unknown>;
   connect(...args: unknown[]): Socket;
+  /** Whether a connection with these options is really encrypted. */
+  encrypts(options: Options): boolean;
 }
 
 /**
- * Ends the run without a verdict if the peer is an executable, which would get plain text where it expects a handshake. The exception is
- * a server that calls an outside service: the role with that name in its `hosts` stands in for it, and serves plain text.
+ * An executable expects a real handshake. The exception is a server that calls an outside service: the role with that name in its `hosts`
+ * stands in for it, and serves plain text.
  */
-function refuseRealTls(proc: AppProcess, address: string, port: number, name = address): void {
-  const { host } = proc;
-  const peer = host.resolve(address, port);
-  if (peer === undefined || host.hasRealTls?.(peer, host.isClient ? undefined : name) !== true) return;
-  const alternative = host.isClient ? ', or replace `operate` by a client in Go, as in client: { go: "./client" }' : "";
-  endRun(
-    proc,
-    `${host.id} cannot connect to ${peer} with TLS, because ${peer} is a real executable and the simulated Node.js does not encrypt; turn off TLS on port ${port}${alternative}, or run with --live`,
-  );
+export function encrypts({ host }: AppProcess, { socket, servername, host: name, port }: Options): boolean {
+  const hasRealTls = (peer: string | undefined, by: string | undefined): boolean =>
+    peer !== undefined && host.hasRealTls?.(peer, host.isClient ? undefined : by) === true;
+  if (socket == null) return hasRealTls(host.resolve(name || "localhost", Number(port)), name || "localhost");
+  if (!(socket instanceof NetSocket)) return false;
+  return hasRealTls(socket.peerNode, servername) && hasRealTls(socket.peerNode, socket.hostName);
 }
 
-/** For `fetch`, which sends https through node:http. */
-export function withoutRealTls(proc: AppProcess, send: Send): Send {
-  return (outgoing, receive) => {
-    const { protocol, hostname, port } = outgoing.url;
-    if (protocol === "https:") refuseRealTls(proc, hostname, Number(port || 443));
-    send(outgoing, receive);
-  };
+/** Keeps a connection that has begun as a plain one from sending plain text to an executable. */
+function checkPeerLater(proc: AppProcess, socket: Socket, options: Options = {}): void {
+  if (!(socket instanceof NetSocket) || !socket.pending) return;
+  const hadPeer = socket.peerNode !== undefined;
+  socket.prependOnceListener("connect", () => {
+    if (!encrypts(proc, { ...options, socket })) return;
+    // The executable had not started when the program called `connect`.
+    if (hadPeer) socket.destroy(socketError("ECONNREFUSED", "connect", socket.remoteAddress, socket.remotePort));
+    else
+      endRun(
+        proc,
+        `${proc.host.id} began TLS on a socket before it connected that to ${socket.peerNode}, which is not simulated; call \`connect\` first, or use \`tls.connect\` with a host and a port`,
+      );
+  });
 }
 
-export function makeTls(proc: AppProcess, net: NetModule): TlsModule {
+export function makeTls(proc: AppProcess, net: NetModule, files: () => unknown): TlsModule {
   const PlainSocket = net.module["Socket"] as new (options?: object) => Socket;
   const PlainServer = net.module["Server"] as new (options?: object) => EventEmitter;
+  const connector = new Connector(proc, files as () => typeof fs);
 
-  const checkPeer = ({ socket, servername, host = "localhost", port }: Options): void => {
-    if (socket === undefined) refuseRealTls(proc, host, Number(port));
-    else if (socket.connecting === true)
-      socket.prependOnceListener("connect", () => checkPeer({ socket, ...(servername && { servername }) }));
-    else if (socket.remoteAddress !== undefined) refuseRealTls(proc, socket.remoteAddress, socket.remotePort!, servername);
+  const connectEncrypted = (options: Options): Socket => {
+    const forPlain = { ...options, timeout: undefined, signal: undefined, onread: undefined };
+    const socket = connector.connect(options, () => (options.socket ?? net.connect(forPlain)) as NetSocket, true);
+    return options.timeout && options.socket == null ? socket.setTimeout(options.timeout) : socket;
   };
 
   const connect = (...args: unknown[]): Socket => {
     const [address, listener] = readArguments(args);
     const more = args.slice(1).find((one) => typeof one === "object") as Options | undefined;
     const options: Options = { ...address, ...more };
-    checkPeer(options);
-    const socket: Socket = secure(options.socket ?? net.connect(options), options);
+    const isEncrypted = encrypts(proc, options);
+    const socket: Socket = isEncrypted ? connectEncrypted(options) : secure(options.socket ?? net.connect(options), options);
     if (listener !== null) socket.once("secureConnect", listener);
+    if (isEncrypted) return socket;
+    checkPeerLater(proc, socket, options);
     const shake = (): void =>
       process.nextTick(() => {
         for (const event of ["secure", "secureConnect"]) if (!socket.destroyed) socket.emit(event);
@@ -113,17 +125,20 @@ export function makeTls(proc: AppProcess, net: NetModule): TlsModule {
     return socket;
   };
 
-  /** Given a connection, it returns that one. got gives it another stream when it is loaded, only to look at the handle. */
+  /** Given a connection that stays plain, it returns that one. got gives it another stream when it is loaded, only to look at the handle. */
   function TLSSocket(socket?: Socket, options?: Options): Socket {
     if (!(socket instanceof PlainSocket))
       return Object.assign(secure(new PlainSocket(), options), { _handle: { _parentWrap: {} } });
-    if (options?.isServer !== true) checkPeer({ ...options, socket });
+    if (options?.isServer !== true) {
+      if (encrypts(proc, { ...options, socket })) return connector.connect({ ...options }, () => socket as NetSocket, false);
+      checkPeerLater(proc, socket, options);
+    }
     process.nextTick(() => socket.emit("secure"));
     return secure(socket, options);
   }
   TLSSocket.prototype = PlainSocket.prototype;
   Object.defineProperty(TLSSocket, Symbol.hasInstance, {
-    value: (one: unknown) => one instanceof PlainSocket && "encrypted" in one,
+    value: (one: unknown) => one instanceof TlsSocket || (one instanceof PlainSocket && "encrypted" in one),
   });
 
   class Server extends PlainServer {
@@ -139,16 +154,20 @@ export function makeTls(proc: AppProcess, net: NetModule): TlsModule {
     TLSSocket,
     Server: callable(Server),
     createServer: (...args: unknown[]) => Reflect.construct(Server, args) as Server,
-    createSecureContext: () => ({ context: {} }),
-    checkServerIdentity: nothing,
+    createSecureContext: (options?: Options) => connector.createSecureContext(options),
+    // The peer of a plain connection has an empty certificate.
+    checkServerIdentity: (name: string, certificate?: tls.PeerCertificate) =>
+      certificate?.raw === undefined ? undefined : tls.checkServerIdentity(name, certificate),
     // The real ones read the machine's certificates, and change them for the whole thread.
     getCACertificates: () => [],
-    setDefaultCACertificates: nothing,
+    setDefaultCACertificates(certificates: Options["ca"]) {
+      connector.defaultAuthorities = certificates;
+    },
   });
-  return { module, connect };
+  return { module, connect, encrypts: (options) => encrypts(proc, options) };
 }
 
-export function makeHttps(plain: HttpModule, { connect }: TlsModule): Record<string, unknown> {
+export function makeHttps(plain: HttpModule, { connect, encrypts: isEncrypted }: TlsModule): Record<string, unknown> {
   const { Agent: PlainAgent, Server: PlainServer } = plain.module as unknown as typeof http;
 
   class Agent extends PlainAgent {
@@ -158,6 +177,10 @@ export function makeHttps(plain: HttpModule, { connect }: TlsModule): Record<str
     }
     override createConnection(options: object): Duplex {
       return connect(options);
+    }
+    /** An encrypted connection is reused only by requests with the same certificates and checks. */
+    override getName(options: http.ClientRequestArgs = {}): string {
+      return isEncrypted(options as Options) ? https.Agent.prototype.getName.call(this, options) : super.getName(options);
     }
   }
 

@@ -2,7 +2,7 @@
 
 import type { Flow, Outgoing, Receiver } from "./exchange.ts";
 
-const realFetch = globalThis.fetch;
+export const realFetch = globalThis.fetch;
 
 interface Request {
   readonly origin: string | URL;

@@ -1,6 +1,6 @@
 /** One request of `fetch` and its response, through the process's node:http. */
 
-import type { IncomingMessage } from "node:http";
+import type { Agent, IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import type { HttpModule } from "../builtins/http.ts";
 
@@ -45,12 +45,17 @@ function asInFetch(error: NodeJS.ErrnoException): Error {
   return error.code === "ECONNRESET" && error.syscall === undefined ? otherSideClosed() : error;
 }
 
-/** Sends the request. `receive` is called at once, and returns who gets the response. */
-export function exchange(http: HttpModule, { url, method, headers, body }: Outgoing, receive: (flow: Flow) => Receiver): void {
-  // No connection is encrypted, so https differs only in its port.
+/** Sends the request. `receive` is called at once, and returns who gets the response. `agent`: for an encrypted connection. */
+export function exchange(
+  http: HttpModule,
+  { url, method, headers, body }: Outgoing,
+  receive: (flow: Flow) => Receiver,
+  agent?: Agent,
+): void {
   const defaultPort = url.protocol === "https:" ? 443 : 80;
   const path = url.pathname + url.search;
-  const request = http.request({ host: url.hostname, port: url.port || defaultPort, defaultPort, path, method, headers });
+  const options = { host: url.hostname, port: url.port || defaultPort, defaultPort, path, method, headers };
+  const request = agent === undefined ? http.request(options) : http.requestWith(agent, [options]);
   let response: IncomingMessage | undefined;
   let receiver: Receiver | undefined;
   const over = (): Receiver | undefined => {

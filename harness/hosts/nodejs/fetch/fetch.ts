@@ -10,15 +10,22 @@ import { getDefaultHighWaterMark } from "node:stream";
 import type { HttpModule } from "../builtins/http.ts";
 import { noteRequest } from "../diagnostics/request-lines.ts";
 import { sendDirectly } from "./direct.ts";
-import { fetchInFull, type Send } from "./dispatcher.ts";
+import { fetchInFull, realFetch, type Send } from "./dispatcher.ts";
+import type { Encryption } from "./encryption.ts";
 import { exchange, type Flow, type Head, headerOf, type Receiver } from "./exchange.ts";
 import { type PlainRequest, plainRequest } from "./plain-request.ts";
 import { wholeResponse } from "./whole-response.ts";
 
-export function makeFetch(http: () => HttpModule, isClient: boolean, wrap = (send: Send) => send): typeof fetch {
-  const send = wrap((outgoing, receive) => exchange(http(), outgoing, receive));
+export function makeFetch(
+  http: () => HttpModule,
+  isClient: boolean,
+  wrap = (send: Send) => send,
+  encryption?: Encryption,
+): typeof fetch {
+  const send = wrap((outgoing, receive) => exchange(http(), outgoing, receive, encryption?.agentFor(outgoing.url)));
   return function simulated(input, init) {
     noteRequest();
+    if (encryption?.needsOwnDispatcher(input, init)) return realFetch(input, init);
     const plain = isClient ? plainRequest(input, init) : undefined;
     return plain === undefined ? fetchInFull(input, init, send) : fetchPlain(plain, http().agent, send);
   };

@@ -48,7 +48,7 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
   const crypto = once(() => makeCrypto(proc));
   const net = once(() => makeNet(proc));
   const http = once(() => makeHttp(proc, net()));
-  const tls = once(() => makeTls(proc, net()));
+  const tls = once(() => makeTls(proc, net(), () => fs().module()));
   const fs = once(() => makeFs(proc));
   const dns = once(() => makeDns(proc));
   const simulated: Loaders = {
