@@ -1,8 +1,9 @@
 /** Lists the images in an archive of `docker save` or in an OCI layout, which may be a folder or a tar file. */
 
 import { createHash } from "node:crypto";
-import { createReadStream, lstatSync, readdirSync, readlinkSync, statSync } from "node:fs";
-import { join, posix } from "node:path";
+import { createReadStream, existsSync, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
+import { join, posix, sep } from "node:path";
+import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { z } from "zod";
 import { ImageError, quoted } from "./error.ts";
@@ -71,6 +72,7 @@ interface Member {
 
 const maxDocumentBytes = 4 * 2 ** 20;
 const maxIndexDepth = 4;
+const maxLinks = 40;
 const memberName = (name: string): string => posix.resolve("/", name).slice(1);
 const blobOf = (one: { readonly digest: string }): string => `blobs/${one.digest.replace(":", "/")}`;
 const chunksOf = (path: string): Chunks => createReadStream(path, { highWaterMark: 2 ** 20 });
@@ -83,21 +85,31 @@ export async function visitMembers({ path, name: what }: Archive, visit: (member
       return visit({ name: memberName(name), size, open: () => body, ...(target && { target: memberName(target) }) });
     });
   }
-  for (const name of namesInFolder(path)) {
-    const file = join(path, name);
-    const status = lstatSync(file);
-    const member = { name, size: status.size, open: () => chunksOf(file) };
-    if (status.isFile()) await visit(member);
-    else if (status.isSymbolicLink())
-      await visit({ ...member, size: 0, target: memberName(posix.join(posix.dirname(name), readlinkSync(file))) });
+  const root = realpathSync(path);
+  for (const name of namesInFolder(root)) {
+    const file = realPathWithin(root, name);
+    const link = join(root, name);
+    if (file !== undefined && statSync(file).isFile())
+      await visit({ name, size: statSync(file).size, open: () => chunksOf(file) });
+    else if (lstatSync(link).isSymbolicLink()) {
+      const target = memberName(posix.join(posix.dirname(name), readlinkSync(link)));
+      await visit({ name, size: 0, target, open: () => Readable.from([]) });
+    }
   }
+}
+
+/** Where a name leads, through any links. Undefined unless that is in the folder `root`, whose own path has no links. */
+function realPathWithin(root: string, name: string): string | undefined {
+  if (!existsSync(join(root, name))) return undefined;
+  const real = realpathSync(join(root, name));
+  return real.startsWith(join(root, sep)) ? real : undefined;
 }
 
 /** An OCI layout has its index and its blobs. A classic archive has its files at the top, and in one folder for each layer. */
 function namesInFolder(path: string): string[] {
   function below(folder: string): string[] {
-    const isFolder = lstatSync(join(path, folder), { throwIfNoEntry: false })?.isDirectory() === true;
-    return isFolder ? readdirSync(join(path, folder)).map((name) => `${folder}/${name}`) : [];
+    const real = realPathWithin(path, folder);
+    return real !== undefined && statSync(real).isDirectory() ? readdirSync(real).map((name) => `${folder}/${name}`) : [];
   }
   const top = readdirSync(path);
   if (top.includes("index.json")) return ["index.json", ...below("blobs/sha256")];
@@ -107,7 +119,8 @@ function namesInFolder(path: string): string[] {
 /** The members of an archive, with the contents of those that may be JSON. */
 class Listing {
   private readonly name: string;
-  private readonly targets = new Map<string, string>();
+  /** All members. Only a link has a value. */
+  private readonly targets = new Map<string, string | undefined>();
   private readonly documents = new Map<string, Buffer>();
   private readonly budget = new Budget(2 ** 28, 10_000);
 
@@ -115,7 +128,7 @@ class Listing {
     this.name = name;
   }
 
-  async add({ name, size, target = name, open }: Member): Promise<void> {
+  async add({ name, size, target, open }: Member): Promise<void> {
     this.targets.set(name, target);
     if (size === 0 || size > maxDocumentBytes) return;
     const bytes = await buffer(open());
@@ -175,15 +188,26 @@ class Listing {
     };
   }
 
+  /** Follows links from one member to the next. @throws ImageError */
   private resolve(member: string): string {
-    return this.targets.get(memberName(member)) ?? member;
+    let name = memberName(member);
+    if (!this.targets.has(name)) return member;
+    for (let links = 0; links <= maxLinks && this.targets.has(name); links++) {
+      const target = this.targets.get(name);
+      if (target === undefined) return name;
+      name = target;
+    }
+    throw new ImageError(
+      `${this.name} is truncated: ${quoted(member)} is a link to no file within it, and links that lead outside are not followed; copy it with \`cp -rL\`, or save it again`,
+    );
   }
 
   private parse<T>(member: string, schema: z.ZodType<T>): T {
     this.budget.spend(`the list of images in ${this.name}`, 0, 1);
     if (!this.targets.has(memberName(member))) throw missingMember(this.name, member);
+    const document = this.documents.get(this.resolve(member));
     try {
-      return schema.parse(JSON.parse(String(this.documents.get(this.resolve(member)))));
+      return schema.parse(JSON.parse(String(document)));
     } catch (error) {
       const issue = error instanceof z.ZodError ? error.issues[0] : undefined;
       const problem = issue === undefined ? "it is no JSON" : [...issue.path, issue.message].join(": ");
