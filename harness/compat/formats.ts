@@ -118,6 +118,11 @@ const lastFormatWith = {
   /** A socket of Node.js reports a reset or a close before pending promises have run. */
   earlySocketEvents: 6,
 
+  /** There are no System V semaphores, ICMP sockets or routes, and /sys only counts the processors. */
+  sparseKernel: 7,
+  /** No other thread runs while a goroutine of an executable spins in `select`. */
+  unhookedSelect: 7,
+
   /** No server is asked for its role, and replication need not recover. */
   unaskedRoles: 7,
   /** A missing port or program is confirmed by one run with the same seed and all servers, and a port that a run has never seen is not required. */

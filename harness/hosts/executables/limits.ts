@@ -8,7 +8,7 @@ import { requiredFeatures } from "./processor/cpuid.ts";
 export const maxProcesses = 512;
 /** The real memory of all processes of a machine. */
 export const maxResidentBytes = 4 * 2 ** 30;
-/** How much CPU time a thread may use without a system call, a lock of a mutex, or a PAUSE. */
+/** How much CPU time a thread may use without a system call, a lock of a mutex, Go's `select`, or a PAUSE. */
 export const maxBusySeconds = 10;
 
 const live = "run the app with --live";

@@ -65,11 +65,11 @@ export class AddressSpace implements Memory {
   measuredAtTicks = 0;
   /** Called before its mappings or its code change, and before it is copied. A debugger then removes its breakpoints. */
   beforeChange: (() => void) | undefined;
-  private readonly kernel: Kernel;
+  readonly kernel: Kernel;
   private readonly usedSlots = new Set<number>();
   private nextAddress: number = layout.mappings.start;
   /** The functions that the hooks of the stub lead to. */
-  private hookTargets: { readonly address: number; readonly name: string }[] = [];
+  private hookTargets: { readonly address: number; readonly name: string | undefined }[] = [];
   private scansLeft = maxScans;
 
   constructor(kernel: Kernel, stub: Stub, regions = new Regions()) {
@@ -204,14 +204,19 @@ export class AddressSpace implements Memory {
       const at = region.start + symbol.offset - region.offset;
       if (at < region.start || at + 8 > region.end) continue;
       const base = at - symbol.address;
-      const target = base + symbol.value;
-      let index = this.hookTargets.findIndex(({ address }) => address === target);
-      if (index < 0) index = this.hookTargets.push({ address: target, name: symbol.name }) - 1;
-      if (index >= hooks.count) continue;
-      const { addresses } = this.stub;
-      this.stub.write(addresses.hookTargets + 8 * index, words(target));
-      this.overwrite([at], words(addresses.hooks + hooks.bytes * index - base));
+      const hook = this.hookOf(base + symbol.value, symbol.name);
+      if (hook !== undefined) this.overwrite([at], words(hook - base));
     }
+  }
+
+  /** The address of a hook that counts a spin and jumps to `target`. Undefined if none is left. `name`: that of a lock function. */
+  hookOf(target: number, name?: string): number | undefined {
+    let index = this.hookTargets.findIndex(({ address }) => address === target);
+    if (index < 0) index = this.hookTargets.push({ address: target, name }) - 1;
+    if (index >= hooks.count) return undefined;
+    const { addresses } = this.stub;
+    this.stub.write(addresses.hookTargets + 8 * index, words(target));
+    return addresses.hooks + hooks.bytes * index;
   }
 
   /** The name of the lock function that a thread is about to enter, if it has stopped in a hook. */

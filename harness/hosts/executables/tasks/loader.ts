@@ -12,6 +12,7 @@ import type { AddressSpace } from "../memory/address-space.ts";
 import { layout, pageEnd, pageStart } from "../memory/layout.ts";
 import type { Backing } from "../memory/regions.ts";
 import { basicFeatures } from "../processor/cpuid.ts";
+import { hookSelect } from "../processor/go-select.ts";
 import { registerBytes, registers } from "../stub/protocol.ts";
 import { initialFlags, initialFp } from "./signal-frame.ts";
 
@@ -140,6 +141,7 @@ export function loadProgram(space: AddressSpace, launch: Launch): void {
   const { program, interpreter } = launch;
   const { elf } = program;
   const bias = mapFile(space, program, layout.program);
+  if (!space.kernel.legacy.unhookedSelect) hookSelect(space, elf, bias);
   let entry = bias + elf.entry;
   let AT_BASE = 0;
   if (interpreter !== undefined) {
