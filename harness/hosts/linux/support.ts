@@ -11,7 +11,7 @@
  */
 
 import type { ErrorName } from "./failure.ts";
-import type { Handler, Task } from "./task.ts";
+import type { Arguments, Handler, Task } from "./task.ts";
 
 export type Degree = "full" | "partial" | "missing" | "absent";
 
@@ -52,6 +52,16 @@ export function absent(note: string, error: ErrorName = "ENOSYS"): SystemCall {
 /** The same entry for each of these calls, whose names are separated by spaces. */
 export function each<T extends Task = Task>(names: string, call: SystemCall<T>): CallTable<T> {
   return Object.fromEntries(names.split(" ").map((name) => [name, call]));
+}
+
+/** These calls, which are missing under `legacy.sparseKernel`. */
+export function recent<T extends Task>(calls: CallTable<T>): CallTable<T> {
+  const entries = Object.entries(calls).map(([name, call]) => {
+    const handler = (task: T, ...args: Arguments) =>
+      task.kernel.legacy.sparseKernel ? task.kernel.unsupported(`the system call ${name}`) : call.handler!(task, ...args);
+    return [name, { ...call, handler }];
+  });
+  return Object.fromEntries(entries);
 }
 
 /** Constants by their names in Linux. */

@@ -152,5 +152,5 @@ export const sharedMemoryCalls: CallTable<Thread> = {
   shmat: full(attach, attachFlags),
   shmdt: full(detach),
   shmctl: partial("The times and the id of the last user are 0.", control, controlCommands),
-  ...each("semget msgget mq_open", missing()),
+  ...each("msgget mq_open", missing()),
 };

@@ -6,6 +6,7 @@ import type { Thread } from "../tasks/tasks.ts";
 import { aioCalls } from "./aio-calls.ts";
 import { memoryCalls } from "./memory-calls.ts";
 import { processCalls } from "./process-calls.ts";
+import { semaphoreCalls } from "./semaphore-calls.ts";
 import { sharedMemoryCalls } from "./shared-memory-calls.ts";
 import { signalCalls } from "./signal-calls.ts";
 import { threadCalls } from "./thread-calls.ts";
@@ -13,7 +14,7 @@ import { timerCalls } from "./timer-calls.ts";
 
 /** By the heading that each group has in the reference. */
 export const executableCallGroups: Readonly<Record<string, CallTable<Thread>>> = {
-  Memory: { ...memoryCalls, ...sharedMemoryCalls },
+  Memory: { ...memoryCalls, ...sharedMemoryCalls, ...semaphoreCalls },
   "Processes and threads": { ...processCalls, ...threadCalls },
   "Asynchronous I/O": aioCalls,
   Signals: { ...signalCalls, ...timerCalls },

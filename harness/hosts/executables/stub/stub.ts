@@ -201,6 +201,7 @@ export class Stub {
   argument(index: number, kind: string | undefined): number {
     const at = reportLayout.args + 8 * index;
     if (kind === "i") return reportView.getInt32(at, true);
+    if (kind === "p") return reportView.getUint32(at, true) + reportView.getUint16(at + 4, true) * 2 ** 32;
     return kind === "u" ? reportView.getUint32(at, true) : reportWord(at);
   }
 

@@ -4,6 +4,7 @@ import { CLD_EXITED, CLD_KILLED, SA_NOCLDWAIT, SI_USER, SIG_IGN, SIGCHLD } from 
 import { Contexts } from "../aio/contexts.ts";
 import { PageCache } from "../memory/page-cache.ts";
 import { wakeAfterExit } from "./futex.ts";
+import { Semaphores } from "./semaphores.ts";
 import type { SignalInfo } from "./signal-state.ts";
 import { sendSignal } from "./signals.ts";
 import { initPid, type LinuxProcess, type Thread } from "./tasks.ts";
@@ -69,6 +70,7 @@ export function endProcess(thread: Thread, status: number): void {
   process.table.programChanges++;
   for (const one of [...process.threads]) removeThread(one);
   for (const { due } of process.timers.values()) kernel.clock.cancelTimer(due);
+  kernel.part(Semaphores).onExit(process);
   process.space.leave();
   process.descriptors.closeAll();
   abandonChildren(process);

@@ -1,6 +1,7 @@
 /**
  * Which arguments of a system call have 32 bits. Compilers leave anything in the upper half of such a register, and Linux ignores it.
  * A pattern has one letter for each argument: "i" for an int, "u" for an unsigned int, and "l" for 64 bits, which is the default.
+ * "p" is a union of an int and a pointer. Only its lower 48 bits count, so that rounding cannot change the int.
  */
 
 import type { Arguments } from "../task.ts";
@@ -13,7 +14,9 @@ const callsByPattern: Readonly<Record<string, string>> = {
       select pselect6 getgroups setgroups prctl arch_prctl signalfd fgetxattr flistxattr fsetxattr fremovexattr futimesat setuid setgid`,
   ii: `dup2 flock fcntl fchmod listen shutdown kill tkill setpgid fallocate clock_nanosleep timerfd_create timerfd_settime timer_settime
        prlimit64 getpriority sendfile sched_setscheduler sched_getaffinity sched_setaffinity shmctl rt_sigqueueinfo setreuid setregid`,
-  iii: "dup3 socket socketpair tgkill epoll_ctl fchown setpriority rt_tgsigqueueinfo setresuid setresgid membarrier",
+  iiip: "semctl",
+  ilu: "semop semtimedop",
+  iii: "dup3 semget socket socketpair tgkill epoll_ctl fchown setpriority rt_tgsigqueueinfo setresuid setresgid membarrier",
   iili: "waitid",
   iiili: "setsockopt",
   iiil: "getsockopt",
