@@ -72,6 +72,8 @@ export interface FeatureOptions {
   readonly notes?: Readonly<Record<string, string>>;
   readonly missing?: Constants;
   readonly absent?: Constants;
+  /** The names of the constants that are missing under `legacy.sparseKernel`. Only for Choices. */
+  readonly recent?: readonly string[];
   /** The error for what is not supported. Default: EINVAL. */
   readonly error?: ErrorName;
 }
@@ -131,13 +133,17 @@ export class Flags extends Features {
 /** An argument that selects one command or option. */
 export class Choices extends Features {
   private readonly supportedValues: ReadonlySet<number>;
+  private readonly recent: readonly Feature[];
 
   constructor(subject: string, supported: Constants, options: FeatureOptions = {}) {
     super(subject, supported, options);
     this.supportedValues = new Set(Object.values(supported));
+    this.recent = this.all.filter(({ name }) => options.recent?.includes(name));
   }
 
   check(task: Task, choice: number): void {
+    const recent = task.kernel.legacy.sparseKernel ? this.recent.find(({ value }) => value === choice) : undefined;
+    if (recent !== undefined) this.refuse(task, { ...recent, degree: "missing" }, "");
     if (this.supportedValues.has(choice)) return;
     const feature = this.all.find(({ value }) => value === choice);
     this.refuse(task, feature, `the value ${hex(choice)}`);

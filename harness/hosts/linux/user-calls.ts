@@ -12,6 +12,8 @@ type Kind = "uid" | "gid";
 const note = `Outside a container, every process has the user and the group ${userId}, and no privileges. The threads of a process share their ids.`;
 const fixedCapabilities = "Root has Docker's default capabilities, and other users have none.";
 const maxGroups = 65_536;
+/** The effective, permitted and inheritable sets of the first 32 capabilities. */
+const capabilitySetBytes = 12;
 const capabilityVersions = { first: 0x19980330, second: 0x20071026, latest: 0x20080522 };
 
 const isKept = (id: number): boolean => (id | 0) === -1;
@@ -75,7 +77,12 @@ export const userCalls: CallTable = {
     update(task, { groups: groups.sort((a, b) => a - b) });
   }),
   capget: partial(fixedCapabilities, getCapabilities),
-  capset: partial("It has no effect in a container, and fails elsewhere.", ({ kernel, tid }) => {
-    if (kernel.container === undefined) kernel.absent(tid, "capset", "EPERM");
-  }),
+  capset: partial(
+    "It has no effect. Outside a container, it can only drop all capabilities.",
+    ({ kernel, memory, tid }, _headerAt, at) => {
+      if (kernel.container !== undefined) return;
+      if (kernel.legacy.sparseKernel || memory.read(at, capabilitySetBytes).some((byte) => byte !== 0))
+        kernel.absent(tid, "capset", "EPERM");
+    },
+  ),
 };

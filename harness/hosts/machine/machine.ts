@@ -380,6 +380,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   onKernel(applied: number, arrival?: { readonly from: NodeId; readonly message: unknown }): void {
     leaveHandler();
     this.progress.stopAt(applied);
+    if (arrival !== undefined) this.udp.icmp.receiveInKernel(arrival.from, arrival.message as Segment);
     // A datagram needs no acknowledgement, so it just waits for the process.
     if (arrival !== undefined && (arrival.message as Segment).kind !== "datagram") {
       const segment = arrival.message as Segment;

@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { compiledPrograms } from "../testing/compiled.ts";
+import type { Options } from "../testing/hosted.ts";
 
 const programs = compiledPrograms();
 
@@ -27,10 +28,11 @@ it.each([
 
 it("leaves the program unchanged in format 7", () => {
   const binary = build("earlier");
-  function mappingsIn(format: number): string {
-    let mappings = "";
-    programs.run([binary], { format, forMs: 0, onCall: ({ process }) => void (mappings ||= process.describeMappings()) });
-    return mappings;
-  }
-  expect([7, 8].map((format) => mappingsIn(format).includes("[select]"))).toEqual([false, true]);
+  const isHooked: boolean[] = [];
+  const onCall: Options["onCall"] = ({ process }) => {
+    isHooked.push(process.describeMappings().includes("[select]"));
+    throw new Error("the run ends before its loop");
+  };
+  for (const format of [7, 8]) programs.run([binary], { format, onCall });
+  expect(isHooked).toEqual([false, true]);
 });

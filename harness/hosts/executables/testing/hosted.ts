@@ -5,6 +5,8 @@ import { join } from "node:path";
 import type { NodeId } from "../../../protocol.ts";
 import { Cluster } from "../../../sim/cluster.ts";
 import { roots } from "../../../sim/core/chance.ts";
+import { SIGTERM } from "../../linux/abi/signals.ts";
+import { type Container, credentialsFor } from "../../linux/container.ts";
 import { RealVolume } from "../../linux/tree/real-volume.ts";
 import { makeImage } from "../../machine/disk/image.ts";
 import { Machine, usualFolders } from "../../machine/machine.ts";
@@ -30,7 +32,19 @@ export function compile(name: string, folder: string, ...flags: string[]): strin
   return executable;
 }
 
-export interface Options extends Pick<ExecutableOptions, "onCall" | "cpus"> {
+/** With this, programs run as root in a container, but still see the real files. */
+export const rootContainer: Container = {
+  hostname: "box",
+  credentials: credentialsFor(0, 0, []),
+  hasInit: true,
+  stopSignal: SIGTERM,
+  hasInput: false,
+  mounts: [],
+  isMounted: () => false,
+  isReadOnly: () => false,
+};
+
+export interface Options extends Pick<ExecutableOptions, "onCall" | "cpus" | "container"> {
   readonly forMs?: number;
   readonly seed?: number;
   readonly format?: number;
@@ -66,8 +80,10 @@ export function simulate(commands: Readonly<Record<NodeId, readonly string[]>>, 
         isExternal: true,
         launch(host) {
           const onUnsupported = (what: string): void => void unsupported.push(what);
-          const { onCall, cpus } = options;
-          processes.push(new ExecutableProcess(host, { argv: commands[ctx.id]!, env, volumes, onUnsupported, onCall, cpus }));
+          const { onCall, cpus, container } = options;
+          processes.push(
+            new ExecutableProcess(host, { argv: commands[ctx.id]!, env, volumes, onUnsupported, onCall, cpus, container }),
+          );
           options.onProcess?.(processes.at(-1)!);
           return processes.at(-1)!;
         },

@@ -3,9 +3,11 @@
 import { POLLOUT } from "../abi/files.ts";
 import { Epoll } from "../polling/epoll.ts";
 import { EventCounter } from "../polling/eventfd.ts";
-import { NetlinkSocket } from "../sockets/netlink.ts";
+import type { NetworkInterface } from "../sockets/interfaces.ts";
+import { identifyAddress } from "../sockets/netlink-messages.ts";
 import { UnixSocket } from "../sockets/unix.ts";
 import { UnixNames } from "../sockets/unix-names.ts";
+import { RoutelessNetlinkSocket } from "./format-7.ts";
 
 /** The path of a socket is a regular file. */
 export class SimpleUnixNames extends UnixNames {
@@ -25,11 +27,13 @@ export class SimpleUnixSocket extends UnixSocket {
 }
 
 /** It takes every request, and gives an address neither a label nor a broadcast address. */
-export class SimpleNetlinkSocket extends NetlinkSocket {
-  protected override checkRequest(): void {}
+export class SimpleNetlinkSocket extends RoutelessNetlinkSocket {
+  protected override wantsList(): boolean {
+    return true;
+  }
 
-  protected override detailsOf(): Buffer[] {
-    return [];
+  protected override describeAddress(link: NetworkInterface): Buffer {
+    return identifyAddress(link);
   }
 }
 

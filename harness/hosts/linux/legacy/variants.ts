@@ -9,10 +9,12 @@ import { linuxCalls } from "../calls.ts";
 import { fail } from "../failure.ts";
 import type { Substitutes } from "../kernel.ts";
 import { socketOf } from "../sockets/arguments.ts";
+import { NetlinkSocket } from "../sockets/netlink.ts";
 import { TcpSocket } from "../sockets/tcp.ts";
 import { receiveMessages } from "../sockets/transfer-calls.ts";
 import { type CallTable, partial } from "../support.ts";
 import { LenientTcpSocket, SparseTree, UnheldFiles } from "./format-5.ts";
+import { RoutelessNetlinkSocket } from "./format-7.ts";
 import { SimpleTcpPorts, SimpleTcpSocket, SimpleUdpPorts, SimpleUdpSocket } from "./internet.ts";
 import { SimpleEpoll, SimpleEventCounter, SimpleNetlinkSocket, SimpleUnixNames, SimpleUnixSocket } from "./local.ts";
 import { SimpleOptions } from "./options.ts";
@@ -29,7 +31,9 @@ const current: Variant = { calls: linuxCalls };
 const byBaseClass = (subclasses: readonly object[]): Map<object, object> =>
   new Map(subclasses.map((subclass) => [Object.getPrototypeOf(subclass), subclass]));
 
-const lenientClasses = [UnheldFiles, LenientTcpSocket, SparseTree];
+const sparse: Variant = { calls: linuxCalls, substitutes: byBaseClass([RoutelessNetlinkSocket]) };
+
+const lenientClasses = [RoutelessNetlinkSocket, UnheldFiles, LenientTcpSocket, SparseTree];
 const lenient: Variant = { calls: linuxCalls, substitutes: byBaseClass(lenientClasses) };
 
 const simpleClasses = [
@@ -38,14 +42,15 @@ const simpleClasses = [
   SimpleUdpSocket,
   SimpleUnixNames,
   SimpleUnixSocket,
-  SimpleNetlinkSocket,
   SimpleOptions,
   SimpleEpoll,
   SimpleEventCounter,
 ];
 
 const simple: Variant = {
-  substitutes: byBaseClass([...lenientClasses, ...simpleClasses]).set(TcpSocket, SimpleTcpSocket),
+  substitutes: byBaseClass([...lenientClasses, ...simpleClasses])
+    .set(TcpSocket, SimpleTcpSocket)
+    .set(NetlinkSocket, SimpleNetlinkSocket),
   calls: {
     ...linuxCalls,
     listen: partial("The backlog has no limit.", (task, fd) => {
@@ -60,10 +65,11 @@ const simple: Variant = {
   },
 };
 
-export const variants: readonly Variant[] = [current, lenient, simple];
+export const variants: readonly Variant[] = [current, sparse, lenient, simple];
 
 /** The variant for the format that has these earlier behaviours. */
 export function variantOf(legacy: Legacy): Variant {
   if (legacy.simpleSockets) return simple;
-  return legacy.lenientKernel ? lenient : current;
+  if (legacy.lenientKernel) return lenient;
+  return legacy.sparseKernel ? sparse : current;
 }

@@ -35,11 +35,12 @@ import {
 } from "../abi/sockets.ts";
 import { integers } from "../abi/structures.ts";
 import { attempt, waitFor } from "../blocking.ts";
-import { identityOf } from "../container.ts";
+import { credentialsOf, identityOf, isPrivileged } from "../container.ts";
 import { errorNumber, Failure, fail } from "../failure.ts";
 import { type CallTable, Choices, Flags, full, partial } from "../support.ts";
 import type { Result, Task } from "../task.ts";
 import { addressAt, giveAddress, socketOf } from "./arguments.ts";
+import { PingSocket, RawIcmpSocket } from "./icmp.ts";
 import { NetlinkSocket, netlinkRequests } from "./netlink.ts";
 import { optionCalls } from "./options.ts";
 import type { Socket } from "./socket.ts";
@@ -56,7 +57,7 @@ const families = new Choices(
       AF_UNIX:
         "The capacity of a socket is only close to Linux's. Sockets that are passed to each other in a cycle are never closed.",
       AF_INET6: "The network has only IPv4. An IPv6 socket can use ::, ::1 and mapped addresses.",
-      AF_NETLINK: "It lists interfaces and addresses, and reports no changes.",
+      AF_NETLINK: "It lists interfaces, addresses and routes, and reports no changes.",
     },
     missing: { AF_PACKET },
     absent: { AF_UNSPEC, AF_ALG, AF_VSOCK },
@@ -65,15 +66,24 @@ const families = new Choices(
 );
 const internetTypes = new Choices(
   "an IP socket",
-  { SOCK_STREAM, SOCK_DGRAM },
-  { missing: { SOCK_RAW }, absent: { SOCK_SEQPACKET }, error: "ESOCKTNOSUPPORT" },
+  { SOCK_STREAM, SOCK_DGRAM, SOCK_RAW },
+  {
+    notes: { SOCK_RAW: "Only for ICMP, and for root in a container. Other protocols are missing." },
+    absent: { SOCK_SEQPACKET },
+    recent: ["SOCK_RAW"],
+    error: "ESOCKTNOSUPPORT",
+  },
 );
 const internetProtocols = new Choices(
   "an IP socket",
-  { IPPROTO_IP, IPPROTO_TCP, IPPROTO_UDP },
+  { IPPROTO_IP, IPPROTO_TCP, IPPROTO_UDP, IPPROTO_ICMP },
   {
-    missing: { IPPROTO_ICMP, IPPROTO_ICMPV6 },
-    absent: { IPPROTO_MPTCP, IPPROTO_SCTP, IPPROTO_UDPLITE },
+    notes: {
+      IPPROTO_ICMP:
+        "A machine responds only to echo requests, also while it is paused. No error is reported for a host that cannot be reached.",
+    },
+    absent: { IPPROTO_ICMPV6, IPPROTO_MPTCP, IPPROTO_SCTP, IPPROTO_UDPLITE },
+    recent: ["IPPROTO_ICMP", "IPPROTO_ICMPV6"],
     error: "EPROTONOSUPPORT",
   },
 );
@@ -87,6 +97,14 @@ const netlinkProtocols = new Choices(
   },
 );
 const descriptorFlags = new Flags("socket, socketpair or accept4", { SOCK_CLOEXEC: O_CLOEXEC, SOCK_NONBLOCK: O_NONBLOCK });
+
+function createIcmpSocket({ kernel, process, tid }: Task, family: number, type: number): Socket {
+  if (family !== AF_INET || type === SOCK_STREAM) fail("EPROTONOSUPPORT");
+  if (type === SOCK_DGRAM) return kernel.create(PingSocket);
+  return isPrivileged(credentialsOf(process))
+    ? kernel.create(RawIcmpSocket)
+    : kernel.absent(tid, "an IP socket with SOCK_RAW", "EPERM");
+}
 
 function createSocket(task: Task, family: number, typeAndFlags: number, protocol: number): Socket {
   const { kernel } = task;
@@ -104,7 +122,12 @@ function createSocket(task: Task, family: number, typeAndFlags: number, protocol
     return kernel.create(NetlinkSocket, task, type);
   }
   internetTypes.check(task, type);
+  // Only for this error does `ping` go on silently with IPv4.
+  if (protocol === IPPROTO_ICMPV6 && !kernel.legacy.sparseKernel)
+    kernel.absent(task.tid, "an IP socket with IPPROTO_ICMPV6", "EAFNOSUPPORT");
   internetProtocols.check(task, protocol);
+  if (protocol === IPPROTO_ICMP) return createIcmpSocket(task, family, type);
+  if (type === SOCK_RAW) kernel.unsupported("a raw socket for another protocol than ICMP", "EPROTONOSUPPORT");
   if (protocol === (type === SOCK_STREAM ? IPPROTO_UDP : IPPROTO_TCP)) fail("EPROTONOSUPPORT");
   return type === SOCK_STREAM ? kernel.create(TcpSocket, family) : kernel.create(UdpSocket, family);
 }

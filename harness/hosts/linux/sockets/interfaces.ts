@@ -19,6 +19,12 @@ export interface NetworkInterface {
 
 export const interfaceIndexes = { lo: 1, eth0: 2 } as const;
 
+/** In packets. */
+export const queueLength = 1_000;
+
+export const broadcastHardwareAddressOf = ({ broadcast }: NetworkInterface): Buffer =>
+  Buffer.alloc(6, broadcast === undefined ? 0 : 0xff);
+
 export const octetsOf = (address: string): Buffer => Buffer.from(address.split(".").map(Number));
 
 export function interfacesOf({ host }: Kernel): readonly NetworkInterface[] {

@@ -20,7 +20,8 @@ import { integers, wordIn } from "../abi/structures.ts";
 import { fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";
 import type { Memory } from "../memory.ts";
-import { interfacesOf, type NetworkInterface } from "./interfaces.ts";
+import { interfacesOf, type NetworkInterface, queueLength } from "./interfaces.ts";
+import { maskOf } from "./routes.ts";
 
 /** The size of struct ifreq, which is a name and a value. */
 const requestBytes = 40;
@@ -44,11 +45,11 @@ function propertyOf(link: NetworkInterface, request: number): Buffer {
     case SIOCGIFMETRIC:
       return integers(0);
     case SIOCGIFTXQLEN:
-      return integers(1_000);
+      return integers(queueLength);
     case SIOCGIFBRDADDR:
       return socketAddress(link.broadcast ?? Buffer.alloc(4));
     case SIOCGIFNETMASK:
-      return socketAddress(integers(-1 << (32 - link.prefixLength)).reverse());
+      return socketAddress(maskOf(link.prefixLength));
     case SIOCGIFHWADDR:
       return Buffer.concat([integers(link.hardwareType).subarray(0, 2), link.hardwareAddress]);
     default:

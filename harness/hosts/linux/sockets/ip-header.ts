@@ -1,4 +1,4 @@
-/** What a UDP socket can learn from the IP header of a datagram. See ip(7) and ipv6(7). */
+/** What a UDP or ICMP socket can learn about a datagram: its IP header and its time of arrival. See ip(7) and ipv6(7). */
 
 import {
   IP_PKTINFO,
@@ -15,8 +15,10 @@ import {
   IPV6_RECVTCLASS,
   IPV6_TCLASS,
   IPV6_UNICAST_HOPS,
+  SO_TIMESTAMP,
+  SOL_SOCKET,
 } from "../abi/sockets.ts";
-import { integers } from "../abi/structures.ts";
+import { integers, timeval } from "../abi/structures.ts";
 import { encodeIpv6, isIpv6, isOnLoopback } from "./addresses.ts";
 import { interfaceIndexes, octetsOf } from "./interfaces.ts";
 import type { ControlMessage, Envelope, Socket } from "./socket.ts";
@@ -46,6 +48,11 @@ export function describeDatagram(socket: Socket, to: string, { hopLimit, traffic
   const add = (level: number, option: number, type: number, data: () => Buffer): void => {
     if (socket.option(level, option) !== 0) messages.push({ level, type, data: data() });
   };
+  add(SOL_SOCKET, SO_TIMESTAMP, SO_TIMESTAMP, () => {
+    const { clock } = socket.kernel;
+    clock.update();
+    return timeval(clock.wallMs);
+  });
   add(IPPROTO_IPV6, IPV6_RECVPKTINFO, IPV6_PKTINFO, () => Buffer.concat([encodeIpv6(to), integers(index)]));
   if (isIpv6(to)) {
     add(IPPROTO_IPV6, IPV6_RECVHOPLIMIT, IPV6_HOPLIMIT, () => integers(hopLimit));

@@ -1,82 +1,53 @@
-/** A routing socket that lists the machine's network interfaces and their addresses. See rtnetlink(7). */
+/** A routing socket that reports the machine's network interfaces, addresses and routes. See netlink(7) and rtnetlink(7). */
 
-import {
-  AF_INET,
-  AF_INET6,
-  AF_NETLINK,
-  IFA_ADDRESS,
-  IFA_BROADCAST,
-  IFA_F_PERMANENT,
-  IFA_LABEL,
-  IFA_LOCAL,
-  IFLA_ADDRESS,
-  IFLA_IFNAME,
-  IFLA_MTU,
-  NLM_F_DUMP,
-  NLM_F_MULTI,
-  NLMSG_DONE,
-  RT_SCOPE_HOST,
-  RTM_GETADDR,
-  RTM_GETLINK,
-  RTM_GETROUTE,
-  RTM_NEWADDR,
-  RTM_NEWLINK,
-} from "../abi/sockets.ts";
+import * as abi from "../abi/sockets.ts";
 import { integers } from "../abi/structures.ts";
-import { fail } from "../failure.ts";
+import { credentialsOf } from "../container.ts";
+import { type ErrorName, errorNumber, fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";
 import { Choices } from "../support.ts";
 import type { Task } from "../task.ts";
-import { interfacesOf, type NetworkInterface } from "./interfaces.ts";
+import { interfacesOf } from "./interfaces.ts";
 import { MessageSocket } from "./message-socket.ts";
+import { describeAddress, describeLink, describeLookup, describeRoute, findAttribute } from "./netlink-messages.ts";
+import { routesOf, routeTo } from "./routes.ts";
+
+const { AF_INET6, AF_NETLINK, RTM_NEWLINK, RTM_GETLINK, RTM_GETADDR, RTM_GETROUTE } = abi;
 
 /** struct nlmsghdr. */
 const header = { type: 4, flags: 6, sequence: 8, bytes: 16 } as const;
+/** struct ifinfomsg and struct rtmsg. */
+const linkMessage = { index: 4, bytes: 16 } as const;
+const routeMessageBytes = 12;
 
 export const netlinkRequests = new Choices(
   "a netlink request",
-  { RTM_GETLINK, RTM_GETADDR, RTM_GETROUTE },
+  { RTM_GETLINK, RTM_GETADDR, RTM_GETROUTE, RTM_NEWLINK },
   {
     notes: {
-      RTM_GETLINK: "Only the whole list, without statistics.",
+      RTM_GETLINK: "Without statistics.",
       RTM_GETADDR: "Only the whole list.",
-      RTM_GETROUTE: "The list is empty.",
+      RTM_GETROUTE: "No machine has the address of the default gateway. A look-up considers only the destination.",
+      RTM_NEWLINK: "Only the empty request with which `ip link` begins. Any change is missing.",
     },
+    recent: ["RTM_NEWLINK"],
     error: "EOPNOTSUPP",
   },
 );
 
+/** The kind of the responses to each request. */
+const responseTypes: Readonly<Record<number, number>> = {
+  [RTM_GETLINK]: RTM_NEWLINK,
+  [RTM_GETADDR]: abi.RTM_NEWADDR,
+  [RTM_GETROUTE]: abi.RTM_NEWROUTE,
+};
+
 /** struct sockaddr_nl. The kernel has the port 0. */
 const addressOf = (port: number): Buffer => integers(AF_NETLINK, port, 0);
 
-/** struct rtattr, padded to a multiple of four bytes. */
-function attribute(type: number, value: Uint8Array): Buffer {
-  return Buffer.concat([integers((type << 16) | (4 + value.length)), value], 4 + 4 * Math.ceil(value.length / 4));
-}
-
-/** struct ifinfomsg, and its attributes. */
-function describeLink({ index, name, flags, hardwareType, hardwareAddress, mtu }: NetworkInterface): Buffer {
-  return Buffer.concat([
-    integers(hardwareType << 16, index, flags, 0),
-    attribute(IFLA_ADDRESS, hardwareAddress),
-    attribute(IFLA_IFNAME, Buffer.from(`${name}\0`)),
-    attribute(IFLA_MTU, integers(mtu)),
-  ]);
-}
-
-/** struct ifaddrmsg, and the attributes that hold the address. */
-function describeAddress({ index, address, broadcast, prefixLength }: NetworkInterface): Buffer[] {
-  return [
-    Buffer.of(AF_INET, prefixLength, IFA_F_PERMANENT, broadcast === undefined ? RT_SCOPE_HOST : 0),
-    integers(index),
-    attribute(IFA_ADDRESS, address),
-    attribute(IFA_LOCAL, address),
-  ];
-}
-
 export class NetlinkSocket extends MessageSocket {
   /** The thread that has created it. */
-  private readonly task: Task;
+  protected readonly task: Task;
   private port: number;
 
   constructor(kernel: Kernel, task: Task, type: number) {
@@ -97,32 +68,73 @@ export class NetlinkSocket extends MessageSocket {
   /** It can only talk to the kernel. */
   override connect(): void {}
 
-  protected checkRequest(type: number, flags: number): void {
-    netlinkRequests.check(this.task, type);
-    if ((flags & NLM_F_DUMP) === 0) this.kernel.unsupported("a netlink request for one entry", "EOPNOTSUPP");
-  }
-
-  /** The further attributes of an interface's address. */
-  protected detailsOf({ name, broadcast }: NetworkInterface): Buffer[] {
-    const label = attribute(IFA_LABEL, Buffer.from(`${name}\0`));
-    return broadcast === undefined ? [label] : [attribute(IFA_BROADCAST, broadcast), label];
-  }
-
   send(request: Buffer): number {
     if (request.length < header.bytes) fail("EINVAL");
-    const { kernel } = this;
     const type = request.readUInt16LE(header.type);
+    const flags = request.readUInt16LE(header.flags);
     const sequence = request.readInt32LE(header.sequence);
-    this.checkRequest(type, request.readUInt16LE(header.flags));
-    const message = (kind: number, body: Buffer): Buffer =>
-      Buffer.concat([integers(header.bytes + body.length, (NLM_F_MULTI << 16) | kind, sequence, this.port), body]);
-    const messages: Buffer[] = [];
-    for (const link of interfacesOf(kernel)) {
-      if (type === RTM_GETLINK) messages.push(message(RTM_NEWLINK, describeLink(link)));
-      if (type === RTM_GETADDR && request[header.bytes] !== AF_INET6)
-        messages.push(message(RTM_NEWADDR, Buffer.concat([...describeAddress(link), ...this.detailsOf(link)])));
+    const message = (kind: number, ownFlags: number, body: Buffer): Buffer =>
+      Buffer.concat([integers(header.bytes + body.length, (ownFlags << 16) | kind, sequence, this.port), body]);
+    const respond = (...messages: Buffer[]): void => this.arrive({ bytes: Buffer.concat(messages), from: addressOf(0) });
+    const acknowledge = (error: number): void =>
+      respond(message(abi.NLMSG_ERROR, 0, Buffer.concat([integers(-error), request.subarray(0, header.bytes)])));
+
+    if (this.wantsList(type, flags)) {
+      const entries = this.list(type, request[header.bytes]).map((body) => message(responseTypes[type]!, abi.NLM_F_MULTI, body));
+      respond(...entries, message(abi.NLMSG_DONE, abi.NLM_F_MULTI, integers(0)));
+      return request.length;
     }
-    this.arrive({ bytes: Buffer.concat([...messages, message(NLMSG_DONE, integers(0))]), from: addressOf(0) });
+    const found = this.find(type, request.subarray(header.bytes, request.readUInt32LE()));
+    if (typeof found === "string") acknowledge(errorNumber(found));
+    else {
+      respond(message(responseTypes[type]!, 0, found));
+      if ((flags & abi.NLM_F_ACK) !== 0) acknowledge(0);
+    }
     return request.length;
+  }
+
+  /** @throws Failure if the request is not supported */
+  protected wantsList(type: number, flags: number): boolean {
+    netlinkRequests.check(this.task, type);
+    return type !== RTM_NEWLINK && (flags & abi.NLM_F_DUMP) !== 0;
+  }
+
+  protected list(type: number, family: number | undefined): Buffer[] {
+    const { kernel } = this;
+    if (type === RTM_GETLINK) return interfacesOf(kernel).map(describeLink);
+    if (family === AF_INET6) return [];
+    return type === RTM_GETADDR ? interfacesOf(kernel).map(describeAddress) : routesOf(kernel).map(describeRoute);
+  }
+
+  /** The one entry that the body of a request asks for. */
+  protected find(type: number, body: Buffer): Buffer | ErrorName {
+    if (type === RTM_GETLINK) return this.findLink(body);
+    if (type === RTM_NEWLINK)
+      return body.every((byte) => byte === 0)
+        ? "ENODEV"
+        : this.kernel.unsupported("a change of a network interface", "EOPNOTSUPP");
+    return type === RTM_GETROUTE ? this.findRoute(body) : this.refuseOneEntry();
+  }
+
+  protected refuseOneEntry(): never {
+    return this.kernel.unsupported("a netlink request for one entry", "EOPNOTSUPP");
+  }
+
+  private findLink(body: Buffer): Buffer | ErrorName {
+    if (body.length < linkMessage.bytes) return "EINVAL";
+    const index = body.readInt32LE(linkMessage.index);
+    const name = findAttribute(body.subarray(linkMessage.bytes), abi.IFLA_IFNAME)?.toString("latin1").split("\0")[0];
+    const link = interfacesOf(this.kernel).find((one) => (index > 0 ? one.index === index : one.name === name));
+    return link === undefined ? "ENODEV" : describeLink(link);
+  }
+
+  private findRoute(body: Buffer): Buffer | ErrorName {
+    if (body.length < routeMessageBytes) return "EINVAL";
+    if (body[0] === AF_INET6) return "ENETUNREACH";
+    const wanted = findAttribute(body.subarray(routeMessageBytes), abi.RTA_DST) ?? Buffer.alloc(4);
+    if (wanted.length < 4) return "EINVAL";
+    // Without a destination, Linux takes loopback.
+    const destination = wanted.readUInt32BE() === 0 ? interfacesOf(this.kernel)[0]!.address : wanted.subarray(0, 4);
+    return describeLookup(routeTo(this.kernel, destination.join(".")), destination, credentialsOf(this.task.process).uid[0]);
   }
 }

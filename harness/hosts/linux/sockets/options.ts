@@ -30,7 +30,7 @@ const maxValueBytes = 256;
 
 const isInternet = ({ family }: Socket): boolean => family === abi.AF_INET || family === abi.AF_INET6;
 const isTcp = (socket: Socket): boolean => isInternet(socket) && socket.type === abi.SOCK_STREAM;
-const isUdp = (socket: Socket): boolean => isInternet(socket) && socket.type === abi.SOCK_DGRAM;
+const isUdp = (socket: Socket): boolean => isInternet(socket) && socket.type === abi.SOCK_DGRAM && socket.protocol === undefined;
 const integerIn = (value: Buffer): number => (value.length < 4 ? fail("EINVAL") : value.readInt32LE());
 
 function flag(note?: string, initial = 0): Option {
@@ -83,7 +83,7 @@ const linger: Option = {
 
 function protocolOf(socket: Socket): number {
   if (isTcp(socket)) return abi.IPPROTO_TCP;
-  return isUdp(socket) ? abi.IPPROTO_UDP : 0;
+  return isUdp(socket) ? abi.IPPROTO_UDP : (socket.protocol ?? 0);
 }
 
 function pendingError(socket: Socket): number {
@@ -96,6 +96,7 @@ interface LevelOptions {
   readonly supported: Partial<Record<Name, Option>>;
   readonly missing?: readonly Name[];
   readonly absent?: readonly Name[];
+  readonly recent?: readonly Name[];
 }
 
 /** The options of one protocol. */
@@ -104,7 +105,7 @@ class Level {
   readonly choices: Choices;
   private readonly options = new Map<number, Option>();
 
-  constructor(level: Name, { appliesTo, supported, missing = [], absent = [] }: LevelOptions) {
+  constructor(level: Name, { appliesTo, supported, missing = [], absent = [], recent = [] }: LevelOptions) {
     const constants = (names: readonly Name[]) => Object.fromEntries(names.map((name) => [name, numbers[name]]));
     const names = Object.keys(supported) as Name[];
     const notes: Record<string, string> = {};
@@ -114,7 +115,7 @@ class Level {
       if (option.note !== undefined) notes[name] = option.note;
     }
     this.appliesTo = appliesTo;
-    const others = { missing: constants(missing), absent: constants(absent) };
+    const others = { missing: constants(missing), absent: constants(absent), recent };
     this.choices = new Choices(`a socket option of ${level}`, constants(names), { notes, ...others, error: "ENOPROTOOPT" });
   }
 
@@ -158,8 +159,10 @@ const socketLevel = new Level("SOL_SOCKET", {
     SO_MARK: integer(noEffect, 0),
     SO_BUSY_POLL: integer(noEffect, 0),
     SO_INCOMING_CPU: integer(noEffect, -1, -1),
+    SO_TIMESTAMP: flag("Only UDP and ICMP sockets report it."),
   },
-  missing: ["SO_PASSCRED", "SO_BINDTODEVICE", "SO_ATTACH_FILTER", "SO_ATTACH_REUSEPORT_CBPF", "SO_TIMESTAMP", "SO_TIMESTAMPNS"],
+  recent: ["SO_TIMESTAMP"],
+  missing: ["SO_PASSCRED", "SO_BINDTODEVICE", "SO_ATTACH_FILTER", "SO_ATTACH_REUSEPORT_CBPF", "SO_TIMESTAMPNS"],
   absent: ["SO_PEERSEC", "SO_SNDBUFFORCE", "SO_RCVBUFFORCE", "SO_TIMESTAMPING", "SO_INCOMING_NAPI_ID", "SO_ZEROCOPY"],
 });
 
@@ -183,7 +186,9 @@ const ipLevel = new Level("IPPROTO_IP", {
     IP_MULTICAST_TTL: integer(noEffect, 1, -1, 255),
     IP_MULTICAST_LOOP: flag(noEffect, 1),
     IP_MULTICAST_ALL: flag(noEffect, 1),
+    IP_RETOPTS: flag(noEffect),
   },
+  recent: ["IP_RETOPTS"],
   missing: ["IP_MTU", "IP_TRANSPARENT", "IP_MULTICAST_IF", "IP_ADD_MEMBERSHIP", "MCAST_JOIN_GROUP"],
   absent: ["IP_LOCAL_PORT_RANGE", "SO_ORIGINAL_DST"],
 });
@@ -251,6 +256,11 @@ const udpLevel = new Level("IPPROTO_UDP", {
   absent: ["UDP_SEGMENT", "UDP_GRO"],
 });
 
+const rawLevel = new Level("SOL_RAW", {
+  appliesTo: (socket) => isInternet(socket) && socket.type === abi.SOCK_RAW,
+  supported: { ICMP_FILTER: { get: () => integers(0), parse: (value) => integers(integerIn(value)) } },
+});
+
 const netlinkLevel = new Level("SOL_NETLINK", {
   appliesTo: ({ family }) => family === abi.AF_NETLINK,
   supported: {},
@@ -263,6 +273,7 @@ const levels = new Map<number, Level>([
   [abi.IPPROTO_IPV6, ipv6Level],
   [abi.IPPROTO_TCP, tcpLevel],
   [abi.IPPROTO_UDP, udpLevel],
+  [abi.SOL_RAW, rawLevel],
   [abi.SOL_NETLINK, netlinkLevel],
 ]);
 

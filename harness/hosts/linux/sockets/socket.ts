@@ -85,6 +85,10 @@ export abstract class Socket extends OpenFile {
   /** Of `flags`, MSG_PEEK and MSG_DONTWAIT count. */
   abstract receive(length: number, flags: number): Received;
 
+  /** Undefined for the usual one of its family and type. */
+  get protocol(): number | undefined {
+    return undefined;
+  }
   /** Undefined if it has never had a peer. */
   get peerAddress(): Buffer | undefined {
     return undefined;

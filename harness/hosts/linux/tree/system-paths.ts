@@ -1,7 +1,8 @@
-/** The table of paths under /dev, /etc, /proc and /sys, each with its degree of support: see ../support.ts. PID stands for a process. */
+/** The table of paths under /dev, /etc, /proc and /sys, each with its degree of support: see ../support.ts. PID stands for a process, and the N of cpuN for a processor. */
 
 import { PAGE_SIZE } from "../abi/files.ts";
 import { RLIMIT_NOFILE, RLIMIT_STACK } from "../abi/process.ts";
+import { SEMMNI, SEMMSL, SEMOPM } from "../abi/semaphores.ts";
 import { AF_INET, AF_INET6 } from "../abi/sockets.ts";
 import { decodeText } from "../abi/text.ts";
 import { credentialsOf } from "../container.ts";
@@ -11,32 +12,12 @@ import type { Kernel } from "../kernel.ts";
 import { maxDescriptors, maxDeviceBytes, maxThreadNameBytes, memoryBytes, userId } from "../limits.ts";
 import { kernelRelease, limitOf } from "../process-calls.ts";
 import { nameServer } from "../sockets/dns.ts";
-import type { Support } from "../support.ts";
 import { type ProcessState, randomBytesOf, type Task, type ThreadState } from "../task.ts";
+import { networkPaths } from "./network-paths.ts";
+import { processorRange, processors, resourcePaths } from "./resource-paths.ts";
 import { tcpTable, udpTable, unixTable } from "./socket-tables.ts";
+import { absent, file, lines, link, noUsage, type PathTable, residentPages, type SystemPath, value } from "./system-path.ts";
 
-/** `process`: the one that the path names, or else the caller's. `thread`: the one that it names, or else the main thread. */
-type Make<T> = (task: Task, process: ProcessState, thread: ThreadState) => T;
-
-export interface SystemPath extends Support {
-  /** The contents of a file. */
-  readonly text?: Make<string>;
-  /** What a write to the file does. */
-  readonly write?: Make<(bytes: Buffer) => void>;
-  /** The target of a symbolic link. */
-  readonly target?: Make<string>;
-  readonly device?: Make<DeviceOptions>;
-  /** Elsewhere it is absent. */
-  readonly isOnlyInContainers?: true;
-  /** It is absent under `legacy.noCrashSettings`. */
-  readonly isCrashSetting?: true;
-}
-
-const file = (text: Make<string>, note?: string): SystemPath => ({ degree: note === undefined ? "full" : "partial", note, text });
-const lines = (make: Make<readonly string[]>, note?: string): SystemPath =>
-  file((task, process, thread) => `${make(task, process, thread).join("\n")}\n`, note);
-const value = (text: string | number): SystemPath => lines(() => [String(text)]);
-const link = (target: Make<string>): SystemPath => ({ degree: "full", target });
 const device = (options: DeviceOptions): SystemPath => ({ degree: "full", device: () => options });
 
 const limitedRead = `One call reads at most ${maxDeviceBytes / 2 ** 20} MiB.`;
@@ -59,18 +40,9 @@ function accounts(root: string, own: string, withoutRights: string): SystemPath 
   return lines(({ kernel }) => (kernel.legacy.fewSystemFiles ? [root, own] : [root, own, withoutRights]));
 }
 
-/** These paths, and all below them. */
-function absent(note: string, paths: string): Record<string, SystemPath> {
-  return Object.fromEntries(paths.split(/\s+/).map((path) => [path, { degree: "absent", note }]));
-}
-
-const noUsage = "The figures of usage are constant.";
 const onlyOpenSockets = "It lists only sockets that have a descriptor, and none of their timers.";
-const residentPages = 2_560;
 const virtualPages = 25_600;
 const kB = (bytes: number): string => `${bytes / 1_024} kB`;
-const processors = ({ cpus }: Kernel): number[] => Array.from({ length: cpus }, (_, i) => i);
-const processorRange = ({ cpus }: Kernel): string => (cpus === 1 ? "0" : `0-${cpus - 1}`);
 const stateNames = { R: "running", S: "sleeping", T: "stopped", Z: "zombie" } as const;
 const tickNs = 1e7;
 /** A zombie still counts its main thread. */
@@ -129,14 +101,17 @@ function adjustOomScore(process: ProcessState, bytes: Buffer): void {
   process.oomScoreAdjustment = adjustment;
 }
 
-const mounts = lines(() => [
+const hasControlGroup = ({ container, legacy }: Kernel): boolean => container !== undefined && !legacy.sparseKernel;
+
+const mounts = lines(({ kernel }) => [
   "/dev/vda / ext4 rw,relatime 0 0",
   "proc /proc proc rw 0 0",
   "sysfs /sys sysfs ro 0 0",
   "tmpfs /dev/shm tmpfs rw 0 0",
+  ...(hasControlGroup(kernel) ? ["cgroup /sys/fs/cgroup cgroup2 ro 0 0"] : []),
 ]);
 
-export const systemPaths: Readonly<Record<string, SystemPath>> = {
+export const systemPaths: PathTable = {
   "/dev/null": device(nullDevice),
   "/dev/zero": { ...device(zeroDevice), degree: "partial", note: limitedRead },
   "/dev/full": device({ ...zeroDevice, path: "/dev/full", minor: 7, isFull: true }),
@@ -229,10 +204,11 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
     "It has only the stack and the open files.",
   ),
   "/proc/PID/mounts": mounts,
-  "/proc/PID/mountinfo": lines(() => [
+  "/proc/PID/mountinfo": lines(({ kernel }) => [
     "1 1 0:1 / / rw,relatime - ext4 /dev/vda rw",
     "2 1 0:3 / /proc rw - proc proc rw",
     "3 1 0:4 / /dev/shm rw - tmpfs tmpfs rw",
+    ...(hasControlGroup(kernel) ? ["4 1 0:5 / /sys/fs/cgroup ro - cgroup2 cgroup rw"] : []),
   ]),
   "/proc/mounts": mounts,
   "/proc/net": link(() => "self/net"),
@@ -264,28 +240,28 @@ export const systemPaths: Readonly<Record<string, SystemPath>> = {
   "/proc/sys/kernel/osrelease": value(kernelRelease),
   "/proc/sys/kernel/cap_last_cap": value(40),
   "/proc/sys/kernel/core_pattern": { ...value("core"), isCrashSetting: true },
+  "/proc/sys/kernel/sem": { ...value([SEMMSL, SEMMSL * SEMMNI, SEMOPM, SEMMNI].join("\t")), isRecent: true },
   "/proc/sys/kernel/pid_max": value(2 ** 22),
   "/proc/sys/kernel/ngroups_max": value(65_536),
   "/proc/sys/kernel/random/uuid": lines((task) => [randomUuid(task)], "The bytes follow the seed."),
   "/proc/sys/net/core/somaxconn": value(4_096),
   "/proc/sys/vm/max_map_count": value(262_144),
   "/proc/sys/vm/overcommit_memory": lines(() => ["1"], "As this setting says, no allocation is refused for its size."),
-  ...Object.fromEntries(
-    ["online", "possible", "present"].map((name) => [
-      `/sys/devices/system/cpu/${name}`,
-      lines(({ kernel }) => [processorRange(kernel)]),
-    ]),
-  ),
+  ...resourcePaths,
+  ...networkPaths,
   "/proc/PID/cgroup": {
-    ...lines(() => ["0::/"], "Only a container has it, and no control group is mounted."),
+    ...lines(() => ["0::/"], "Only a container has it."),
     isOnlyInContainers: true,
   },
-  ...absent("As in a kernel without control groups.", "/proc/PID/cpuset /proc/cgroups /sys/fs/cgroup"),
+  ...absent("As in a kernel without version 1 of control groups, or other controllers.", "/proc/PID/cpuset /sys/fs/cgroup"),
   ...absent(
-    "As in a kernel without huge pages and NUMA.",
+    "As in a kernel without NUMA, or other settings of memory.",
     "/sys/kernel/mm /sys/devices/system/node /proc/PID/numa_maps /proc/sys/vm/zone_reclaim_mode",
   ),
-  ...absent("As in a kernel without IPv6.", "/proc/net/if_inet6 /proc/PID/net/if_inet6 /proc/sys/net/ipv6"),
+  ...absent(
+    "As in a kernel without IPv6.",
+    "/proc/net/if_inet6 /proc/PID/net/if_inet6 /proc/PID/net/ipv6_route /proc/sys/net/ipv6",
+  ),
   ...absent(
     "As in a kernel without these options.",
     "/sys/fs/selinux /proc/sys/crypto /proc/sys/fs/pipe-max-size /proc/pressure /proc/PID/attr /proc/PID/io /proc/PID/smaps /proc/PID/smaps_rollup /proc/PID/coredump_filter /proc/PID/loginuid /proc/version_signature",

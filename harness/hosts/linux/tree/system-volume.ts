@@ -10,7 +10,9 @@ import { DiskFile } from "../files/disk-file.ts";
 import { contentsOf, ReadOnlyFile } from "../files/read-only-file.ts";
 import { type Listed, type OpenFile, type Status, typeOf } from "../open-file.ts";
 import type { ProcessState, Task, ThreadState } from "../task.ts";
-import { type SystemPath, systemPaths } from "./system-paths.ts";
+import { processors } from "./resource-paths.ts";
+import type { SystemPath } from "./system-path.ts";
+import { systemPaths } from "./system-paths.ts";
 import { devices, inodeOfPath, type Node, type Volume } from "./volume.ts";
 
 const present = Object.keys(systemPaths).filter((path) => systemPaths[path]!.degree !== "absent");
@@ -24,10 +26,13 @@ const directories = new Map<string, Set<string>>([
   [descriptorFolder, new Set()],
   [threadFolder, new Set()],
 ]);
+/** The paths below each directory. */
+const leaves = new Map<string, string[]>();
 for (const leaf of [...present, descriptorFolder, threadFolder]) {
   for (let path = leaf; path !== "/"; path = dirname(path)) {
     const names = directories.get(dirname(path)) ?? new Set();
     directories.set(dirname(path), names.add(basename(path)));
+    leaves.set(dirname(path), [...(leaves.get(dirname(path)) ?? []), leaf]);
   }
 }
 
@@ -38,14 +43,17 @@ export const systemMountPoints = ["/dev", "/proc", "/sys", ...present.filter((pa
 const possiblePath = /^[\w/.:,+@-]+$/;
 
 const processPrefix = /^\/proc\/(\d+)(?:\/task\/(\d+))?(?=\/|$)/;
+const processorPrefix = /^(\/sys\/devices\/system\/cpu\/cpu)(0|[1-9]\d*)(?=\/|$)/;
+const processorFolder = "/sys/devices/system/cpu/cpuN";
 
 /** The key of a path in the table. The folder of a thread has the files of its process. */
-const keyOf = (path: string): string => path.replace(processPrefix, "/proc/PID");
+const keyOf = (path: string): string => path.replace(processPrefix, "/proc/PID").replace(processorPrefix, "$1N");
 
 /** Whom a path describes. */
 interface Subject {
   readonly process: ProcessState;
   readonly thread: ThreadState;
+  readonly cpu: number;
 }
 
 const threadsOf = ({ mainThread, threads }: ProcessState): ThreadState[] => [...new Set([mainThread, ...threads])];
@@ -56,7 +64,8 @@ function subjectOf(task: Task, path: string): Subject | undefined {
   const find = (process: ProcessState, id: string | number) => threadsOf(process).find((thread) => thread.tid === Number(id));
   const process = task.processes.get(Number(pid)) ?? [...task.processes.values()].find((one) => find(one, pid) !== undefined);
   const thread = process && find(process, tid);
-  return thread && { process: process!, thread };
+  const cpu = Number(processorPrefix.exec(path)?.[2] ?? 0);
+  return thread === undefined || cpu >= task.kernel.cpus ? undefined : { process: process!, thread, cpu };
 }
 
 /** A file that passes each write on to the kernel. */
@@ -97,33 +106,45 @@ function descriptorNode(path: string, file: OpenFile): Node {
 
 function nodeOf(
   task: Task,
-  { process, thread }: Subject,
+  { process, thread, cpu }: Subject,
   path: string,
   { text, target, device, write }: SystemPath,
 ): Node | undefined {
-  if (target !== undefined) return linkNode(path, target(task, process, thread));
+  if (target !== undefined) return linkNode(path, target(task, process, thread, cpu));
   if (device !== undefined) {
-    const options = device(task, process, thread);
+    const options = device(task, process, thread, cpu);
     return { type: S_IFCHR, status: () => new Device(options).status(), open: (_opener, flags) => new Device(options, flags) };
   }
   if (text === undefined) return undefined;
-  const load = () => contentsOf(encodeText(text(task, process, thread)));
+  const load = () => contentsOf(encodeText(text(task, process, thread, cpu)));
   const mode = write === undefined ? 0o444 : 0o644;
   // As on Linux, the files of the kernel report the size 0.
   const status = (): Status => ({ ...statusAt(path, S_IFREG | mode), size: path.startsWith("/etc/") ? load().size : 0 });
   if (write === undefined) return { type: S_IFREG, status, open: () => new ReadOnlyFile(path, status(), load) };
   const open = (_opener: Task, flags: number): OpenFile => {
     const file = new SettingFile(path, status(), load);
-    if ((flags & O_ACCMODE) !== O_RDONLY) file.onWrite = (bytes) => write(task, process, thread)(bytes);
+    if ((flags & O_ACCMODE) !== O_RDONLY) file.onWrite = (bytes) => write(task, process, thread, cpu)(bytes);
     return file;
   };
   return { type: S_IFREG, isWritable: true, status, open };
 }
 
 function isHidden({ kernel: { container, legacy } }: Task, key: string, entry: SystemPath): boolean {
+  if (entry.isRecent && legacy.sparseKernel) return true;
   if (entry.isOnlyInContainers) return container === undefined || legacy.plainContainers;
   if (entry.isCrashSetting) return legacy.noCrashSettings;
   return legacy.fewSystemFiles && !earlierSystemFiles.has(key);
+}
+
+function isHiddenDirectory(task: Task, key: string): boolean {
+  const isLeftOut = (leaf: string): boolean => systemPaths[leaf]?.isRecent === true && isHidden(task, leaf, systemPaths[leaf]);
+  return leaves.get(key)?.every(isLeftOut) === true;
+}
+
+/** The names that a name in the table stands for. */
+function namesOf(task: Task, name: string): string[] {
+  if (name === basename(processorFolder)) return processors(task.kernel).map((cpu) => `cpu${cpu}`);
+  return name === "PID" ? [...task.processes.keys()].map(String) : [name];
 }
 
 export const systemVolume: Volume = {
@@ -132,8 +153,8 @@ export const systemVolume: Volume = {
   lookup(task, path) {
     const key = keyOf(path);
     const subject = subjectOf(task, path);
-    if (subject === undefined || path.startsWith("/proc/PID")) return undefined;
-    if (directories.has(key)) return directoryNode(path);
+    if (subject === undefined || path.startsWith("/proc/PID") || path.startsWith(processorFolder)) return undefined;
+    if (directories.has(key)) return isHiddenDirectory(task, key) ? undefined : directoryNode(path);
     if (dirname(key) !== descriptorFolder) {
       const entry = Object.hasOwn(systemPaths, key) ? systemPaths[key] : undefined;
       return entry === undefined || isHidden(task, key, entry) ? undefined : nodeOf(task, subject, path, entry);
@@ -146,9 +167,7 @@ export const systemVolume: Volume = {
     const key = keyOf(path);
     const process = subjectOf(task, path)?.process;
     if (process === undefined) return [];
-    let names = [...(directories.get(key) ?? [])].flatMap((name) =>
-      name === "PID" ? [...task.processes.keys()].map(String) : name,
-    );
+    let names = [...(directories.get(key) ?? [])].flatMap((name) => namesOf(task, name));
     if (key === descriptorFolder) names = process.descriptors.numbers.map(String);
     if (key === threadFolder) names = threadsOf(process).map(({ tid }) => String(tid));
     return names.flatMap((name): Listed[] => {

@@ -2,7 +2,7 @@
 
 import type { NodeId, Selector } from "../../../protocol.ts";
 import { likelyLeader } from "../../../sim/membership/likely-leader.ts";
-import type { Segment } from "./segment.ts";
+import { icmpType, type Segment } from "./segment.ts";
 
 /** Looks only at what the programs of the first role send, since every kernel sends acknowledgements. */
 export const likelyLeaderOfServers: Selector = {
@@ -13,8 +13,9 @@ export const likelyLeaderOfServers: Selector = {
     let lastSender: NodeId | undefined;
     return {
       onSend(message, sending) {
-        const { kind } = message as Segment;
-        if ((kind !== "data" && kind !== "datagram") || !isOfFirstRole(sending.from)) return;
+        const { kind, type } = message as Segment;
+        const isFromProgram = kind === "data" || (kind === "datagram" && type !== icmpType);
+        if (!isFromProgram || !isOfFirstRole(sending.from)) return;
         lastSender = sending.from;
         broadcasts.onSend!(message, sending);
       },

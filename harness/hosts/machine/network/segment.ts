@@ -18,11 +18,12 @@ export type Segment = { readonly type: string; readonly c: number } & (
 );
 
 export const datagramType = "UDP";
+export const icmpType = "ICMP";
 
-/** A UDP datagram from the port `local` to `port`. It belongs to no connection, and `n` only identifies it in the trace. */
+/** A UDP datagram from the port `local` to `port`, or an ICMP message with the ports 0. It belongs to no connection, and `n` only identifies it in the trace. */
 export interface Datagram {
   readonly kind: "datagram";
-  readonly type: typeof datagramType;
+  readonly type: typeof datagramType | typeof icmpType;
   readonly c: 0;
   readonly n: number;
   readonly port: number;

@@ -3,7 +3,8 @@
 import type { NodeId } from "../../../protocol.ts";
 import type { MachineEvent } from "../../../sim/model/trace.ts";
 import { activity } from "../activity.ts";
-import { type Datagram, datagramType } from "./segment.ts";
+import { IcmpStack } from "./icmp.ts";
+import { type Datagram, datagramType, icmpType } from "./segment.ts";
 import { ephemeralPortCount } from "./tcp.ts";
 
 export const loopback = "127.0.0.1";
@@ -58,6 +59,8 @@ export interface UdpSocket extends BindOptions {
 
 /** A machine's UDP sockets. It has at most one on each port, and all of them belong to the running process. */
 export class UdpStack {
+  /** It gets the datagrams that are ICMP messages. */
+  readonly icmp: IcmpStack;
   private readonly network: UdpNetwork;
   private readonly sockets = new Map<number, UdpSocket>();
   /** The machines that have sent a datagram, by address. No name resolves to a client, but it can get a response. */
@@ -65,6 +68,7 @@ export class UdpStack {
 
   constructor(network: UdpNetwork) {
     this.network = network;
+    this.icmp = new IcmpStack(network);
   }
 
   /** How many sockets are bound. */
@@ -126,7 +130,8 @@ export class UdpStack {
     const { port, local, isLoopback = false } = datagram;
     const socket = this.sockets.get(port);
     const sender = { address: isLoopback ? loopback : network.address(from), port: local };
-    if (datagram.isRefusal === true) socket?.refused?.(sender);
+    if (datagram.type === icmpType) this.icmp.receive(from, datagram);
+    else if (datagram.isRefusal === true) socket?.refused?.(sender);
     else if (socket !== undefined && takes(socket, sender, isLoopback)) {
       this.senders.set(sender.address, from);
       socket.receive(Buffer.from(datagram.bytes, "latin1"), sender);
@@ -144,6 +149,7 @@ export class UdpStack {
   closeAll(): void {
     this.sockets.clear();
     this.senders.clear();
+    this.icmp.receivers.clear();
   }
 }
 

@@ -3,11 +3,11 @@
  * and in order, as a dissector needs it, and a comment says what the network did.
  */
 
-import type { Datagram, Segment } from "../../../../hosts/machine/network/segment.ts";
+import { type Datagram, icmpType, type Segment } from "../../../../hosts/machine/network/segment.ts";
 import type { NodeId } from "../../../../protocol.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { formatUs } from "../../../../text/units.ts";
-import { addressBytes, portUnreachablePacket, udpPacket } from "./ip.ts";
+import { addressBytes, icmpPacket, portUnreachablePacket, udpPacket } from "./ip.ts";
 import { encodePcapng, type Frame } from "./pcapng.ts";
 import { TcpFlows, type Transmission } from "./tcp-flows.ts";
 
@@ -102,7 +102,7 @@ export class Capture {
     const from = { address: this.addresses.get(node)!, port: datagram.local };
     const to = { address: this.addresses.get(receiver)!, port: datagram.port };
     if (datagram.isRefusal === true) return portUnreachablePacket(from, to);
-    return udpPacket(from, to, Buffer.from(datagram.bytes, "latin1"));
+    return (datagram.type === icmpType ? icmpPacket : udpPacket)(from, to, Buffer.from(datagram.bytes, "latin1"));
   }
 
   private commentsOn(send: Send): string[] {

@@ -1,5 +1,6 @@
 /** Encodes IPv4 packets with TCP (RFC 9293), UDP (RFC 768) and ICMP (RFC 792). */
 
+import { checksum, withChecksum } from "../../../../hosts/machine/network/icmp.ts";
 import type { Endpoint } from "../../../../hosts/machine/network/udp.ts";
 
 export const tcpFlag = { fin: 1, syn: 2, rst: 4, psh: 8, ack: 16 } as const;
@@ -24,14 +25,6 @@ export interface TcpHeader {
 
 export function addressBytes(address: string): Buffer {
   return Buffer.from(address.split(".").map(Number));
-}
-
-/** RFC 1071. */
-function checksum(bytes: Buffer): number {
-  let sum = 0;
-  for (let i = 0; i < bytes.length; i += 2) sum += bytes[i]! * 256 + (bytes[i + 1] ?? 0);
-  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
-  return 0xffff - sum;
 }
 
 function ipPacket(from: Endpoint, to: Endpoint, type: number, payload: Buffer): Buffer {
@@ -72,9 +65,12 @@ export function udpPacket(from: Endpoint, to: Endpoint, data: Buffer): Buffer {
   return ipPacket(from, to, protocol.udp, datagram);
 }
 
+export function icmpPacket(from: Endpoint, to: Endpoint, message: Buffer): Buffer {
+  return ipPacket(from, to, protocol.icmp, message);
+}
+
 /** `from` has no socket for a datagram that `to` has sent. */
 export function portUnreachablePacket(from: Endpoint, to: Endpoint): Buffer {
   const message = Buffer.concat([Buffer.of(3, 3, 0, 0, 0, 0, 0, 0), udpPacket(to, from, Buffer.alloc(0))]);
-  message.writeUInt16BE(checksum(message), 2);
-  return ipPacket(from, to, protocol.icmp, message);
+  return icmpPacket(from, to, withChecksum(message));
 }
