@@ -52,6 +52,15 @@ describe("a capture", () => {
     expect(conversations[0]!.request.length).toBeGreaterThan(150_000);
   });
 
+  it("has an echo request as an ICMP packet", () => {
+    const bytes = "\x08\0\xf7\xfd\0\x01\0\x01";
+    const message = { kind: "datagram", type: "ICMP", c: 0, n: 1, port: 0, local: 0, bytes };
+    const send = { kind: "send", channel: "message", n: 1, atUs: 0, node: "n1", to: "n2", message } as TraceRecord;
+    const capture = new Capture([send], (node) => `10.0.0.${node.slice(1)}`);
+    const { packet } = [...framesOf(Buffer.concat([...capture.blocks()]))].at(-1)!;
+    expect([packet[9], packet.toString("latin1", 20)]).toEqual([1, bytes]);
+  });
+
   it("begins at time zero, and has comments on faults and on the packets that they drop", () => {
     const frames = [...framesOf(captureTraffic(1).file)];
     const timeOf = (comment: RegExp): number | undefined => frames.find(({ options }) => comment.test(options))?.atUs;
