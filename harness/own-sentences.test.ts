@@ -84,7 +84,7 @@ it("finds each way of reading another file's sentence, and no pattern for foreig
 /** By file: phrases that it looks for in the text of other programs or of users, and that seedquake only happens to write too. */
 const foreign: Readonly<Record<string, readonly string[]>> = {
   "campaign/project/user-modules.ts": ["export default"],
-  "campaign/queue/connection.ts": ["DB index is out of range"],
+  "campaign/queue/connection.ts": ["DB index is out of range", "wrong version number", "before secure"],
   "cli/init/app-text.ts": ["export default"],
   "cli/init/init-app.ts": ["export default define"],
   "cli/init/start/find-start.ts": ["prisma generate", "Cannot find", "not installed"],
@@ -106,7 +106,7 @@ const foreign: Readonly<Record<string, readonly string[]>> = {
   "hosts/go/native/protocol.ts": ["system call"],
   "hosts/images/compose/command.ts": ["failed to"],
   "hosts/images/find.ts": ["no such", "failed to", "connect to"],
-  "hosts/learner/client.ts": ["is missing", "no key", "logged in"],
+  "hosts/learner/client.ts": ["is missing", "no key", "logged in", "access denied"],
   "hosts/learner/messages.ts": ["is missing", "must be", "cannot be", "not allowed", "not permitted", "at least", "longer than"],
   "hosts/linux/exits/missing.ts": [
     "function not implemented",

@@ -80,10 +80,7 @@ export class TlsClient {
     if (versions.length === 0) return refused("no protocols available", "the simulated client has only TLS 1.2 and 1.3");
     const loaded = identity === undefined ? 0 : this.engine.load(identity);
     if (identity !== undefined && loaded === 0)
-      return refused(
-        "unsupported key",
-        "the simulated client needs a key of RSA with 2048 to 4096 bits, P-256, P-384 or Ed25519",
-      );
+      return refused("unsupported key", "the simulated client needs a key of RSA, P-256, P-384 or Ed25519");
     const bits = (versions.includes("TLSv1.2") ? 1 : 0) + (versions.includes("TLSv1.3") ? 2 : 0);
     const names = [servername, ...protocols.filter(Boolean)].map((name) => Buffer.from(name, "latin1"));
     return stepOf(

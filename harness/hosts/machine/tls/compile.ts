@@ -1,7 +1,7 @@
 /** Compiles rustls to WebAssembly. The module is in the repository, so users need no compiler. */
 
 import { execFileSync } from "node:child_process";
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
@@ -50,7 +50,7 @@ export function compileTls(folder: string): void {
     AR_wasm32_unknown_unknown: "llvm-ar-14",
     CARGO_ENCODED_RUSTFLAGS: ["-Clink-arg=-zstack-size=131072", ...remapped].join("\x1f"),
   });
-  copyFileSync(join(output, target, "release/seedquake_tls.wasm"), join(folder, "client.wasm"));
+  writeFileSync(join(folder, "client.wasm"), readFileSync(join(output, target, "release/seedquake_tls.wasm")));
   const linked = cargo(["tree", "--edges=normal", "--prefix=none", "--target", target]);
   const crates = packages.filter(({ name, version, source }) => source !== null && linked.includes(`${name} v${version}`));
   writeFileSync(join(folder, "NOTICES.txt"), crates.map(noticeOf).join(`\n${"-".repeat(80)}\n\n`));

@@ -1,5 +1,6 @@
 /** Loads rustls, which is compiled to WebAssembly from native/client.rs, and calls it. */
 
+import { constants, createPrivateKey, type KeyObject, privateEncrypt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isSigned } from "./signatures.ts";
 
@@ -13,7 +14,7 @@ export interface EngineEvent {
 
 /** Connections and identities are addresses in the module's memory, and 0 is none. */
 export interface EngineCalls {
-  load_identity(): number;
+  load_identity(index: number, rsaBits: number): number;
   connect(versions: number, identity: number): number;
   receive(connection: number): void;
   send(connection: number): void;
@@ -31,6 +32,9 @@ const { Module, Instance } = Reflect.get(globalThis, "WebAssembly") as {
   readonly Instance: new (module: object, imports: object) => { readonly exports: Exports };
 };
 
+/** OpenSSL refuses shorter keys too. */
+const minRsaBits = 1_024;
+
 let compiled: object | undefined;
 
 /** A client's certificate and its key. */
@@ -41,6 +45,9 @@ export interface TlsIdentity {
   readonly certificates: readonly Buffer[];
 }
 
+/** Parsing a key costs as much as a handshake. */
+const parsedKeys = new WeakMap<TlsIdentity, KeyObject>();
+
 /** Joins byte strings, each behind its length. */
 export function joinFields(fields: readonly Buffer[]): Buffer {
   return Buffer.concat(fields.flatMap((field) => [Buffer.from(Uint32Array.of(field.length).buffer), field]));
@@ -50,6 +57,7 @@ export function joinFields(fields: readonly Buffer[]): Buffer {
 export class TlsEngine {
   private readonly exports: Exports;
   private readonly identities = new Map<TlsIdentity, number>();
+  private readonly keys: KeyObject[] = [];
   private events: EngineEvent[] = [];
 
   /** `draw` is the only source of randomness: uniform in 0..2^32-1. */
@@ -66,6 +74,8 @@ export class TlsEngine {
       },
       emit: (kind: number, at: number, length: number) =>
         this.events.push({ kind: kinds[kind]!, bytes: Buffer.from(view(at, length)) }),
+      apply_rsa_key: (index: number, at: number, length: number) =>
+        privateEncrypt({ key: this.keys[index]!, padding: constants.RSA_NO_PADDING }, view(at, length)).copy(view(at, length)),
       is_signed: (scheme: number, ...[a, b, c, d, e, f]: [number, number, number, number, number, number]) =>
         isSigned(scheme, view(a, b), view(c, d), view(e, f)),
     };
@@ -83,10 +93,15 @@ export class TlsEngine {
 
   /** Returns 0 if the library cannot sign with its key. */
   load(identity: TlsIdentity): number {
-    if (!this.identities.has(identity))
+    if (!this.identities.has(identity)) {
+      const key = parsedKeys.get(identity) ?? createPrivateKey({ key: identity.key, type: "pkcs8", format: "der" });
+      parsedKeys.set(identity, key);
+      const index = this.keys.push(key) - 1;
+      const rsaBits = key.asymmetricKeyType === "rsa" ? key.asymmetricKeyDetails!.modulusLength! : 0;
       this.call(joinFields([identity.key, ...identity.certificates]), (calls) =>
-        this.identities.set(identity, calls.load_identity()),
+        this.identities.set(identity, calls.load_identity(index, rsaBits >= minRsaBits ? rsaBits : 0)),
       );
+    }
     return this.identities.get(identity)!;
   }
 }

@@ -128,6 +128,10 @@ const user = (request: Request = {}): Pair => issue("user", { issuer: root, ...r
 
 const handshakes: Readonly<Record<string, readonly [string, () => Setup]>> = {
   "a client's RSA key as PKCS #1": ["ok", () => [mutual, as(user({ key: rsa }), "pkcs1")]],
+  "a client's RSA key of an odd size": [
+    "ok",
+    () => [mutual, user({ key: generateKeyPairSync("rsa", { modulusLength: 2049 }).privateKey })],
+  ],
   "a client's P-256 key as SEC 1": ["ok", () => [mutual, as(user(), "sec1")]],
   "a client's P-384 key with a passphrase": ["ok", () => [mutual, as(user({ key: ec("P-384") }), "pkcs8", "secret")]],
   "a client's Ed25519 key": ["ok", () => [mutual, user({ key: generateKeyPairSync("ed25519").privateKey })]],

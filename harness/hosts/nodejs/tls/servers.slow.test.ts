@@ -1,5 +1,6 @@
 /** The simulated Node.js speaks TLS to the installed Redis and HAProxy, inside the simulation. */
 
+import { generateKeyPairSync } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { unsupportedPlatform } from "../../go/native/target.ts";
 import { project } from "../../live/testing/project.ts";
@@ -9,7 +10,7 @@ const { write, start, run, read } = project();
 
 const root = issue("root", { extensions: authority });
 const server = issue("ids", { issuer: root, extensions: ["subjectAltName=DNS:ids"] });
-const user = issue("user", { issuer: root });
+const user = issue("user", { issuer: root, key: generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey });
 const tomorrow = `date: ${new Date(Date.now() + 86_400_000).toISOString().slice(0, 10)}`;
 
 write("ca.pem", root.cert);

@@ -1,5 +1,7 @@
 //! Exposes the client of rustls to ../engine.ts. Arguments are passed in one shared buffer, and results as calls of `emit`.
 
+mod rsa;
+
 use std::cell::RefCell;
 use std::io::{ErrorKind, Read, Write};
 use std::ptr::null_mut;
@@ -77,7 +79,10 @@ impl SecureRandom for Host {
 
 impl KeyProvider for Host {
     fn load_private_key(&self, key: PrivateKeyDer<'static>) -> Result<Arc<dyn SigningKey>, Error> {
-        ring::sign::any_supported_type(&key)
+        match &key {
+            PrivateKeyDer::Pkcs8(der) => ring::sign::any_ecdsa_type(&key).or_else(|_| ring::sign::any_eddsa_type(der)),
+            _ => ring::sign::any_ecdsa_type(&key),
+        }
     }
 }
 
@@ -128,11 +133,16 @@ impl ServerCertVerifier for Host {
     }
 }
 
-/// Input: a key as PKCS #8, then its certificates. Returns null if the key cannot be used.
+/// Input: a key as PKCS #8, then its certificates. `rsa_bits` is 0 for other keys than RSA. Returns null if the key cannot be used.
 #[unsafe(no_mangle)]
-extern "C" fn load_identity() -> *mut Arc<CertifiedKey> {
+extern "C" fn load_identity(index: u32, rsa_bits: usize) -> *mut Arc<CertifiedKey> {
     let mut parts = INPUT.with_borrow(|input| fields(input));
-    let Ok(key) = Host.load_private_key(PrivateKeyDer::Pkcs8(parts.remove(0).into())) else { return null_mut() };
+    let der = PrivateKeyDer::Pkcs8(parts.remove(0).into());
+    let key = match rsa_bits {
+        0 => Host.load_private_key(der),
+        bits => Ok(Arc::new(rsa::RsaKey { index, bits }) as _),
+    };
+    let Ok(key) = key else { return null_mut() };
     Box::into_raw(Box::new(Arc::new(CertifiedKey::new(parts.into_iter().map(Into::into).collect(), key))))
 }
 
@@ -142,7 +152,8 @@ fn configure(versions: u32, identity: Option<&Arc<CertifiedKey>>) -> Result<Clie
     cipher_suites.sort_by_key(|suite| !matches!(u16::from(suite.suite()), 0x1303 | 0xcca8 | 0xcca9));
     let provider = CryptoProvider {
         cipher_suites,
-        kx_groups: ring::DEFAULT_KX_GROUPS.to_vec(),
+        // The fastest comes first.
+        kx_groups: vec![ring::kx_group::X25519, ring::kx_group::SECP256R1, ring::kx_group::SECP384R1],
         signature_verification_algorithms: WebPkiSupportedAlgorithms { all: &[], mapping: &[] },
         secure_random: &Host,
         key_provider: &Host,
