@@ -47,7 +47,7 @@ const maxFileBytes = 5 * 2 ** 20;
 /** It follows symbolic links, as Helm does. `above`: the real paths of the folders that contain it. */
 function filesAt(real: string, path: string, above: readonly string[] = []): StartFiles {
   const status = statSync(real, { throwIfNoEntry: false });
-  if (status?.isFile()) return above.length === 0 || status.size <= maxFileBytes ? [[path, readFileSync(real)]] : [];
+  if (status?.isFile()) return path.endsWith(".tgz") || status.size <= maxFileBytes ? [[path, readFileSync(real)]] : [];
   if (!status?.isDirectory() || above.includes(realpathSync(real))) return [];
   const names = readdirSync(real).filter((name) => !foreignFolders.includes(name));
   return names.sort().flatMap((name) => filesAt(join(real, name), `${path}/${name}`, [...above, realpathSync(real)]));
@@ -74,26 +74,25 @@ interface Repeatable {
   readonly isPortable: boolean;
 }
 
-/** `values`: the contents of those files. @throws ImageError */
-function renderRepeatably(helm: Helm, request: ChartRequest, values: readonly Buffer[], epochMs: number): Repeatable {
+/** `files`: the chart under the name `chart`, and the values. @throws ImageError */
+function renderRepeatably(helm: Helm, chart: string, files: StartFiles, epochMs: number): Repeatable {
   const first = helm.render();
-  const chart = statSync(request.chart).isDirectory() ? "chart" : "chart.tgz";
-  const files = [
-    ...reading(request.chart, () => filesAt(request.chart, chart)),
-    ...values.map((bytes, i) => [valuesNameOf(i), bytes] as const),
-  ];
   if (!files.some(mayVary) && helm.render() === first) return { text: first, isPortable: true };
-  const args = helm.argumentsFor(`./${chart}`);
-  const render = (): Repeatable => {
-    const text = simulateHelm({ executable: helm.executable, args, files, epochMs });
-    return { text: text ?? first, isPortable: text !== undefined };
-  };
-  const key = JSON.stringify([args, epochMs, hashOfProgram(helm.executable)]);
-  const inputs = createHash("sha256").update(encodeFiles(files)).digest("hex");
-  return cachedSetup(key, [], () => [makeImage([]), render()], inputs)[1];
+  const text = simulateHelm({ executable: helm.executable, args: helm.argumentsFor(`./${chart}`), files, epochMs });
+  return { text: text ?? first, isPortable: text !== undefined };
 }
 
-/** `epochMs`: when the runs begin. @throws ImageError */
+/** The cache has the result encrypted with the files that it was made from. `values`: the contents of those files. @throws ImageError */
+function renderCached(helm: Helm, request: ChartRequest, values: readonly Buffer[], epochMs: number): Repeatable {
+  const chart = statSync(request.chart).isDirectory() ? "chart" : "chart.tgz";
+  const own = reading(request.chart, () => filesAt(request.chart, chart));
+  const files = [...own, ...values.map((bytes, i) => [valuesNameOf(i), bytes] as const)];
+  const key = JSON.stringify([helm.argumentsFor(chart), epochMs, hashOfProgram(helm.executable)]);
+  const inputs = createHash("sha256").update(encodeFiles(files)).digest("hex");
+  return cachedSetup(key, [], () => [makeImage([]), renderRepeatably(helm, chart, files, epochMs)], inputs)[1];
+}
+
+/** `epochMs`: that of the runs' machines. @throws ImageError */
 export function renderChart(request: ChartRequest, epochMs: number): Rendered {
   const { chart } = request;
   if (!existsSync(chart))
@@ -104,8 +103,8 @@ export function renderChart(request: ChartRequest, epochMs: number): Rendered {
   const named = (pattern: RegExp): Variables[] =>
     values.map((file) => Object.fromEntries(valuesIn(file).filter(([name]) => pattern.test(name))));
   const helm = new Helm(request, (text) => new Secrets(named(/KEY|SECRET|PASS|TOKEN|AUTH|CREDENTIAL|COOKIE|UR[LI]/)).mask(text));
-  const secrets = named(/(?:PASSWORD|TOKEN)$/);
-  const { text, isPortable } = renderRepeatably(helm, request, values, epochMs);
-  const note = `${shownPath(chart)} generates values such as passwords, and ${helm.executable} does not run in the simulation, so seeds and counterexamples may give other runs on another computer or without the cache; set those values, or put Helm's own executable on the PATH`;
+  const secrets = named(/(?:PASSWORD|TOKEN)$/).filter((one) => Object.keys(one).length > 0);
+  const { text, isPortable } = renderCached(helm, request, values, epochMs);
+  const note = `${shownPath(chart)} may generate values such as passwords, and ${helm.executable} does not run in the simulation, so seeds and counterexamples may give other runs on another computer or without the cache; set those values, or put Helm's own executable on the PATH`;
   return { text, notes: isPortable ? [] : [warning(note)], secrets };
 }

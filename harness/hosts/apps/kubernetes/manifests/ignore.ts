@@ -1,6 +1,6 @@
 /** Applies the setting `ignore` to objects as they are written. */
 
-import { type Fields, freeMaps, isFields } from "./documents.ts";
+import { type Fields, freeMaps, isFields, type Path } from "./documents.ts";
 import { workloadKinds } from "./schema.ts";
 
 /** Calls `visit` for each field, outermost first. `names`: its path without indexes. */
@@ -29,7 +29,10 @@ export class IgnoreList {
   /** The entries that have matched something. */
   readonly used = new Set<string>();
   private readonly entries: readonly string[];
+  /** Those that name no workload and no container. */
   private readonly fields: readonly string[];
+  /** Such an entry does not apply where the field is supported: `fsGroup` in a container's security context, but not in the pod's. */
+  private readonly unsupportedFields = new Set<string>();
 
   constructor(entries: readonly string[], objects: readonly Fields[]) {
     this.entries = entries;
@@ -55,17 +58,31 @@ export class IgnoreList {
     return typeof name === "string" && this.match([name, `Container/${name}`]);
   }
 
-  /** Removes the ignored fields. An ignored container stays as an empty one, so that the others keep their paths. */
-  prune(object: Fields): void {
+  /** An ignored container stays as an empty one, so that the others keep their paths. */
+  emptyContainers(object: Fields): void {
     for (const containers of containerListsOf(object)) {
       for (const [i, { name }] of containers.map(Object).entries()) {
         if (this.hasContainer(name)) containers[i] = { name, image: "ignored" };
       }
     }
+  }
+
+  /** For a field that would be refused. */
+  hasUnsupported(path: Path): boolean {
+    const matches = this.fieldsAt(path.filter((step) => typeof step === "string"));
+    for (const entry of matches) this.unsupportedFields.add(entry);
+    return this.match(matches);
+  }
+
+  /** Call it after `hasUnsupported` has seen the fields of all objects. */
+  removeSupported(object: Fields): void {
     forEachField(object, (owner, names) => {
-      const matches = this.fields.filter((field) => `.${names.join(".")}`.endsWith(`.${field}`));
-      if (this.match(matches)) delete owner[names.at(-1)!];
+      if (this.match(this.fieldsAt(names).filter((entry) => !this.unsupportedFields.has(entry)))) delete owner[names.at(-1)!];
     });
+  }
+
+  private fieldsAt(names: readonly string[]): string[] {
+    return this.fields.filter((field) => `.${names.join(".")}`.endsWith(`.${field}`));
   }
 
   private match(candidates: readonly unknown[]): boolean {

@@ -4,7 +4,7 @@ import { notTested, warning } from "../../../../text/notes.ts";
 import { ImageError } from "../../../images/error.ts";
 import type { Written } from "./documents.ts";
 import { forEachField, IgnoreList } from "./ignore.ts";
-import { errorOf, fieldRemedies, isUnset, Place, type Refusal, refusalOf, titleOf, valueAt } from "./problems.ts";
+import { errorOf, fieldRemedies, isUnset, Place, problemOf, type Refusal, refusalOf, titleOf, valueAt } from "./problems.ts";
 import { apiVersionOf, inertKinds, type Kind, notedFields, type Parsed, schemas, workloadKinds } from "./schema.ts";
 
 /** When Helm creates an object. Those of "install" are no hooks. */
@@ -53,6 +53,17 @@ function typeOf({ data: { kind, apiVersion }, placeOf }: Written): { kind: strin
   );
 }
 
+/** The unknown fields, and those with a value that is not among the supported ones. */
+function unsupportedIn(written: Written): Refusal[] {
+  const issues = schemas[written.data["kind"] as Kind].safeParse(written.data).error?.issues ?? [];
+  return issues.flatMap((issue): Refusal[] => {
+    const place = new Place(written, issue.path);
+    if (issue.code === "invalid_value") return [{ place, entry: String(issue.path.at(-1)), remedy: problemOf(written, issue) }];
+    if (issue.code !== "unrecognized_keys") return [];
+    return issue.keys.map((key) => ({ place: place.at(key), entry: key, remedy: fieldRemedies.get(key) }));
+  });
+}
+
 export class Objects {
   /** That of the release. */
   readonly namespace: string;
@@ -74,6 +85,8 @@ export class Objects {
     const [named, ...others] = new Set(workloads.map(({ data }) => valueAt(data, ["metadata", "namespace"])));
     this.namespace = namespace ?? (typeof named === "string" && named !== "" && others.length === 0 ? named : "default");
     for (const one of supported) this.removeUnsupported(one);
+    for (const { data } of supported) this.ignore.removeSupported(data);
+    this.refusals.push(...supported.flatMap(unsupportedIn));
     if (this.refusals.length > 0) throw refusalOf(this.refusals);
     for (const one of supported) this.add(one);
   }
@@ -125,17 +138,13 @@ export class Objects {
 
   private removeUnsupported(written: Written): void {
     const { data } = written;
-    this.ignore.prune(data);
+    this.ignore.emptyContainers(data);
     const { metadata } = data as { metadata?: { name?: unknown; generateName?: unknown } };
     if (typeof metadata?.generateName === "string") metadata.name ??= metadata.generateName.replace(/[-.]+$/, "");
-    for (const issue of schemas[data["kind"] as Kind].safeParse(data).error?.issues ?? []) {
-      if (issue.code !== "unrecognized_keys") continue;
-      const owner = Object(valueAt(data, issue.path));
-      for (const key of issue.keys) {
-        const place = new Place(written, [...issue.path, key]);
-        if (!isUnset(owner[key])) this.refusals.push({ place, entry: key, remedy: fieldRemedies.get(key) });
-        delete owner[key];
-      }
+    for (const { place } of unsupportedIn(written)) {
+      const { path } = place;
+      if (isUnset(valueAt(data, path)) || this.ignore.hasUnsupported(path))
+        delete Object(valueAt(data, path.slice(0, -1)))[path.at(-1)!];
     }
   }
 

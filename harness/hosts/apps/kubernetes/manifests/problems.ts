@@ -19,7 +19,7 @@ export function titleOf({ data: { kind, metadata } }: Written): string {
 /** A field of an object, for messages. */
 export class Place {
   readonly written: Written;
-  private readonly path: Path;
+  readonly path: Path;
 
   constructor(written: Written, path: Path = []) {
     this.written = written;
@@ -53,7 +53,7 @@ export interface Refusal {
   readonly remedy?: string | undefined;
 }
 
-const onItsOwn = "it is an emptyDir if it is ignored, so use a claim for data and a ConfigMap for files";
+const otherVolumes = "use a claim for data and a ConfigMap for files, since an ignored volume becomes an emptyDir";
 
 /** The fields that are known and refused. */
 export const fieldRemedies: ReadonlyMap<string, string> = new Map([
@@ -62,7 +62,7 @@ export const fieldRemedies: ReadonlyMap<string, string> = new Map([
   ["hostIPC", "pods share no memory"],
   ["shareProcessNamespace", "each container sees only its own processes, so also ignore those that signal others"],
   ["readinessGates", "no controller sets their conditions"],
-  ...["hostPath", "csi", "nfs", "image", "iscsi"].map((kind) => [kind, onItsOwn] as const),
+  ...["hostPath", "csi", "nfs", "image", "iscsi"].map((kind) => [kind, otherVolumes] as const),
 ]);
 
 const maxShown = 8;
@@ -75,7 +75,7 @@ export function refusalOf(refusals: readonly Refusal[]): ImageError {
   const entries = JSON.stringify(firsts.map(({ entry }) => entry));
   const advice = `If the test does not depend on ${firsts.length === 1 ? "it" : "them"}, add ignore: ${entries} to the settings under \`kubernetes\``;
   return new ImageError(
-    [...lines, ...(firsts.length > maxShown ? [`So are ${firsts.length - maxShown} more`] : []), advice].join(". "),
+    [...lines, ...(firsts.length > maxShown ? [`${firsts.length - maxShown} more are not supported`] : []), advice].join(". "),
   );
 }
 
@@ -109,17 +109,16 @@ function describe(value: unknown, isShown: boolean): string {
 }
 
 /** It quotes no value that could be a password, and no malformed key, which may have run together with its value. */
-export function errorOf(written: Written, issue: z.core.$ZodIssue): ImageError {
+export function problemOf({ data }: Written, issue: z.core.$ZodIssue): string {
   const { code, path } = issue;
   const expected = expectationOf(issue);
-  if (code === "invalid_key") return new Place(written, path.slice(0, -1)).error(`expected ${expected}, found another key`);
-  const value = valueAt(written.data, path);
+  if (code === "invalid_key") return `expected ${expected}, found another key`;
+  const value = valueAt(data, path);
   const needsQuotes = expected === "a string" && (typeof value === "number" || typeof value === "boolean");
-  const isShown = written.data["kind"] !== "Secret" && code !== "invalid_type" && !path.includes("env");
-  const name = String(path.at(-1));
-  const isOptional = code === "invalid_value" && name !== "type";
-  const advice = isOptional ? `; change it, or add ignore: ["${name}"] to the settings under \`kubernetes\`` : "";
-  return new Place(written, path).error(
-    `expected ${expected}, found ${describe(value, isShown)}${needsQuotes ? "; put it in quotes" : advice}`,
-  );
+  const isShown = data["kind"] !== "Secret" && code !== "invalid_type" && !path.includes("env");
+  return `expected ${expected}, found ${describe(value, isShown)}${needsQuotes ? "; put it in quotes" : ""}`;
+}
+
+export function errorOf(written: Written, issue: z.core.$ZodIssue): ImageError {
+  return new Place(written, issue.code === "invalid_key" ? issue.path.slice(0, -1) : issue.path).error(problemOf(written, issue));
 }

@@ -82,7 +82,7 @@ export function manifestsIn(
 }
 
 /**
- * Paths count from the working directory. `epochMs`: when the runs begin. `isFresh`: reads the files even if this command has done so.
+ * Paths count from the working directory. `epochMs`: that of the runs' machines. `isFresh`: reads the files even if this command has done so.
  * @throws ImageError with a message that has the place, or NotInstalledError
  */
 export function readManifests(settings: KubernetesSettings, epochMs: number = defaultEpochMs, isFresh = false): Manifests {

@@ -27,7 +27,7 @@ export interface HelmRun {
   readonly args: readonly string[];
   /** Relative to the working directory. */
   readonly files: StartFiles;
-  /** When the runs begin. */
+  /** That of the runs' machines. */
   readonly epochMs: number;
 }
 
