@@ -118,6 +118,15 @@ it("contacts neither the cluster of a kubeconfig nor the URL in a schema", async
   expect(connections).toBe(1);
 });
 
+it("does without a flag that an older Helm lacks, unless that would fetch a schema", () => {
+  const older = `#!/bin/sh\ncase "$*" in *--skip-schema*) echo "Error: unknown flag: --skip-schema-validation" >&2; exit 1;; esac\nexec "${findHelm()}" "$@"\n`;
+  vi.stubEnv("PATH", dirname(write("bin/helm", older)));
+  const chart = chartWith({ a: "1" });
+  expect(read({ chart }).variables).toEqual({ S_A: "1" });
+  write("--chart/values.schema.json", '{ "$ref": "https:" }');
+  expect(() => read({ chart })).toThrow("install Helm 3.16 or later");
+});
+
 it("gives Helm none of the user's variables", () => {
   vi.stubEnv("KUBERNETES_SERVICE_HOST", "decoy");
   vi.stubEnv("HELM_KUBETOKEN", "decoy");

@@ -53,14 +53,19 @@ function filesAt(real: string, path: string, above: readonly string[] = []): Sta
   return names.sort().flatMap((name) => filesAt(join(real, name), `${path}/${name}`, [...above, realpathSync(real)]));
 }
 
-/** Whether a template calls a function whose result is often the same twice in a row, although it varies. */
-function mayVary([path, bytes]: StartFiles[number]): boolean {
-  try {
-    const text = (path.endsWith(".tgz") ? gunzipSync(bytes) : bytes).toString("latin1");
-    return /\{\{[^{}]*(?<![\w.$])(?:now|rand[A-Z]\w+|shuffle)\b/.test(text);
-  } catch {
-    return false;
-  }
+/** The functions whose result is often the same twice in a row, although it varies. */
+const varyingCall = /\{\{[^{}]*(?<![\w.$])(?:now|rand[A-Z]\w+|shuffle)\b/;
+const remoteReference = /"\$ref"\s*:\s*"https?:/;
+
+/** Searches archives of charts too. */
+function hasMatch(files: StartFiles, pattern: RegExp): boolean {
+  return files.some(([path, bytes]) => {
+    try {
+      return pattern.test((path.endsWith(".tgz") ? gunzipSync(bytes) : bytes).toString("latin1"));
+    } catch {
+      return false;
+    }
+  });
 }
 
 function hashOfProgram(executable: string): string {
@@ -76,8 +81,9 @@ interface Repeatable {
 
 /** `files`: the chart under the name `chart`, and the values. @throws ImageError */
 function renderRepeatably(helm: Helm, chart: string, files: StartFiles, epochMs: number): Repeatable {
-  const first = helm.render();
-  if (!files.some(mayVary) && helm.render() === first) return { text: first, isPortable: true };
+  const hasRemoteSchema = hasMatch(files, remoteReference);
+  const first = helm.render(hasRemoteSchema);
+  if (!hasMatch(files, varyingCall) && helm.render(hasRemoteSchema) === first) return { text: first, isPortable: true };
   const text = simulateHelm({ executable: helm.executable, args: helm.argumentsFor(`./${chart}`), files, epochMs });
   return { text: text ?? first, isPortable: text !== undefined };
 }

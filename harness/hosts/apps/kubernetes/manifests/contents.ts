@@ -74,6 +74,8 @@ export function contentsOf(objects: Objects, reference: Reference): Contents {
 export function valueOfKey(objects: Objects, reference: Reference, key: string): Buffer | undefined {
   const contents = contentsOf(objects, reference);
   if (contents.has(key) || reference.optional) return contents.get(key);
-  const keys = contents.size === 0 ? "none" : [...contents.keys()].slice(0, 10).join(", ");
+  // A key of a Secret may have run together with its value.
+  const others = reference.kind === "Secret" ? "only others" : [...contents.keys()].slice(0, 10).join(", ");
+  const keys = contents.size === 0 ? "none" : others;
   throw reference.place.error(`expected the key ${key} in the ${reference.kind} ${reference.name}, found ${keys}`);
 }

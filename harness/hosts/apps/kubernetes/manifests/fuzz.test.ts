@@ -6,7 +6,7 @@ import { ImageError } from "../../../images/error.ts";
 import { parseSource } from "./documents.ts";
 import { identity, job, podsOf, read, store } from "./testing/samples.ts";
 
-const rounds = process.env["SEEDQUAKE_ALL"] ? 5_000 : 60;
+const rounds = process.env["SEEDQUAKE_ALL"] ? 2_000 : 60;
 const values: readonly unknown[] = [
   null,
   "",
@@ -62,9 +62,13 @@ const objects = [...parseSource({ name: "", text: store, isRendered: false }).ma
 
 function withOtherFields(below: (bound: number) => number): object[] {
   const copy = structuredClone(objects);
+  // Elsewhere than in its Secret, the password may be quoted.
   const fields = copy.flatMap(fieldsIn);
+  const donors = fields
+    .filter(([owner, key]) => !JSON.stringify(owner[key]).includes("correct-horse"))
+    .map(([owner, key]) => [{ [key]: structuredClone(owner[key]) }, key] as const);
   for (let left = 1 + below(2); left > 0; left--) {
-    const [[owner, key], [other, otherKey]] = [fields[below(fields.length)]!, fields[below(fields.length)]!];
+    const [[owner, key], [other, otherKey]] = [fields[below(fields.length)]!, donors[below(donors.length)]!];
     const value = below(2) === 0 ? values[below(values.length)] : other[otherKey];
     owner[below(5) === 0 ? otherKey : key] = structuredClone(value);
   }

@@ -22,7 +22,7 @@ export const kubernetesVersion = "1.34.0";
 
 /** Validation fetches the URLs that a chart's schema refers to. Helm has this flag since 3.16. */
 const noValidation = "--skip-schema-validation";
-/** No connection can be made to this port. It stops the validation of an older Helm. */
+/** No connection can be made to this port. It stands behind the other precautions. */
 const noProxy = "http://0.0.0.0:99999";
 const timeoutMs = 120_000;
 
@@ -77,13 +77,17 @@ export class Helm {
     ];
   }
 
-  /** @throws ImageError */
-  render(): string {
+  /** `hasRemoteSchema`: whether a schema of the chart refers to a URL. @throws ImageError */
+  render(hasRemoteSchema: boolean): string {
     const result = this.run();
     if (result.status === 0) return result.stdout;
     if (this.flags.length === 0 || !result.stderr?.includes(`unknown flag: ${noValidation}`)) throw this.rejection(result);
+    if (hasRemoteSchema)
+      throw new ImageError(
+        `this Helm would fetch a URL in the values.schema.json of ${shownPath(this.request.chart)}; install Helm 3.16 or later`,
+      );
     this.flags = [];
-    return this.render();
+    return this.render(false);
   }
 
   private run(): SpawnSyncReturns<string> {

@@ -129,6 +129,8 @@ export class Objects {
       if (apiVersion === expected) return true;
       throw new Place(written, ["apiVersion"]).error(`expected ${expected}, the only version that Kubernetes serves`);
     } else {
+      const meant = Object.keys(schemas).find((one) => one.toLowerCase() === kind.toLowerCase());
+      if (meant !== undefined && !isCustom) throw new Place(written, ["kind"]).error(`expected ${meant}, found ${kind}`);
       const remedy =
         kindRemedies.get(kind) ?? (isCustom ? "it is a custom resource, and no operator runs in the simulation" : undefined);
       this.refusals.push({ place: new Place(written), entry: isKnown ? titleOf(written) : kind, remedy });

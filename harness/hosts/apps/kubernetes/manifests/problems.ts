@@ -105,7 +105,7 @@ function describe(value: unknown, isShown: boolean): string {
   if (Array.isArray(value)) return value.length === 0 ? "an empty list" : "a list";
   if (isFields(value)) return "a map";
   if (isShown) return JSON.stringify(value).slice(0, 80);
-  return typeof value === "string" ? "another text" : `a ${typeof value}`;
+  return `a ${typeof value}`;
 }
 
 /** It quotes no value that could be a password, and no malformed key, which may have run together with its value. */
@@ -115,6 +115,8 @@ export function problemOf({ data }: Written, issue: z.core.$ZodIssue): string {
   if (code === "invalid_key") return `expected ${expected}, found another key`;
   const value = valueAt(data, path);
   const needsQuotes = expected === "a string" && (typeof value === "number" || typeof value === "boolean");
+  if (expected === "base64")
+    return "expected base64, found other text; put plain text under `stringData`, or `data` in a ConfigMap";
   const isShown = data["kind"] !== "Secret" && code !== "invalid_type" && !path.includes("env");
   return `expected ${expected}, found ${describe(value, isShown)}${needsQuotes ? "; put it in quotes" : ""}`;
 }

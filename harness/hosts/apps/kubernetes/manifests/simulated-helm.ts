@@ -1,5 +1,6 @@
 /** Runs Helm on a simulated machine, where its random numbers and its clock are the same each time. */
 
+import { createHash } from "node:crypto";
 import { realpathSync } from "node:fs";
 import { latestFormat } from "../../../../compat/formats.ts";
 import { leaveHandler } from "../../../../sim/contract/guards.ts";
@@ -33,6 +34,10 @@ export interface HelmRun {
 
 function attempt({ args, files, epochMs }: HelmRun, volumes: readonly RealVolume[]): string | undefined {
   const lines: string[] = [];
+  let count = 0;
+  // The kernel's own bytes depend on the time of each call, which any further file in the chart's folder would change.
+  const randomBytes = (outputLength: number): Buffer =>
+    createHash("shake128", { outputLength }).update(`helm ${count++}`).digest();
   let exit: Exit | undefined;
   let process: ExecutableProcess | undefined;
   const image = makeImage(
@@ -55,6 +60,9 @@ function attempt({ args, files, epochMs }: HelmRun, volumes: readonly RealVolume
           env,
           volumes,
           cpus: 1,
+          onCall(thread) {
+            thread.process.randomBytes = randomBytes;
+          },
           onLine: (line) => void lines.push(line),
         });
         return process;
