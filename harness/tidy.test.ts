@@ -115,7 +115,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/executors/this-thread.ts": "macrotasks",
   "harness/campaign/executors/threads.ts": "threads",
   "harness/campaign/executors/worker.ts": "threads",
-  "harness/campaign/project/compose-apps.ts": "files",
+  "harness/campaign/project/platform-apps.ts": "files",
   "harness/campaign/project/saved-passwords.ts": "files",
   "harness/campaign/project/documents.ts": "files",
   "harness/campaign/project/git-export.ts": "git",

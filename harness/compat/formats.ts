@@ -135,6 +135,8 @@ const lastFormatWith = {
   briefWatches: 7,
   /** A signal such as SIGABRT is a crash even if another process has sent it. */
   blamedSignals: 7,
+  /** The `pre_stop` hooks of a service never run. */
+  noStopHooks: 7,
   /** A final command that hangs is a violation even if a driver was killed before it. */
   blamedFinalCommands: 7,
   /** The Redis client does not wait for a replica that its primary lists without a state, as Kvrocks does. It takes the source of a replica for the primary. */

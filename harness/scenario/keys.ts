@@ -12,6 +12,7 @@ const keys = {
   protocol: "file",
   app: "case",
   compose: "case",
+  kubernetes: "case",
   images: "case",
   connect: "case",
   program: "case",

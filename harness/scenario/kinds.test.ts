@@ -12,10 +12,10 @@ import { ScenarioError } from "./problems/problems.ts";
 import { scenarioSchema } from "./schema.ts";
 import { catalogue as small } from "./testing/catalogue.ts";
 import { type OwnModules, withOwn } from "./user-modules.ts";
-import { composeKeysOf } from "./values/compose.ts";
+import { platformKeysOf } from "./values/platform.ts";
 import { whenWords } from "./words.ts";
 
-const composeKey = (connect?: string): string => JSON.stringify(composeKeysOf({ compose: "./c.yaml", connect }));
+const composeKey = (connect?: string): string => JSON.stringify(platformKeysOf({ compose: "./c.yaml", connect }));
 const [paxos] = small.protocols;
 const all: Protocol = { ...paxos!, name: "all", survivesWithout: () => ({ server: 1 }) };
 /** As paxos, on streams. */

@@ -43,7 +43,6 @@ import { type ScenarioFile, scenarioSchema } from "./schema.ts";
 import { readYaml, type Yaml } from "./text/yaml.ts";
 import { readTolerated, toleratedWord } from "./tolerated.ts";
 import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
-import { withComposeApp } from "./values/compose-app.ts";
 import { compileDate } from "./values/date.ts";
 import { diskModel, firstStart } from "./values/disk.ts";
 import { checkDisruptionLimits, limitsOwnLoad } from "./values/disruption-limits.ts";
@@ -55,6 +54,7 @@ import { compileNetwork, streamTimeout } from "./values/network.ts";
 import { checkNamedFaults, compileObservation, type ObserveContext } from "./values/observe.ts";
 import { compileOptions, openOptions } from "./values/options.ts";
 import { longestOutage } from "./values/outage.ts";
+import { withPlatformApp } from "./values/platform-app.ts";
 import { compileArguments, readProgramKeys } from "./values/program.ts";
 import { checkRecreation } from "./values/recreation.ts";
 import { compileOld, readImpliedUpgrade } from "./values/versions.ts";
@@ -118,7 +118,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   // A case looks for its faults without success when their key is misspelt.
   if (data !== undefined && problems.length > 0) reportMisspeltKeys(data, report);
   stop();
-  const withApps = all.flatMap((written) => withComposeApp(written, names, report) ?? []);
+  const withApps = all.flatMap((written) => withPlatformApp(written, names, report) ?? []);
   stop();
   const forms = withApps.map((written) => {
     const variant = withClientDefaults(withProtocol(written, report), catalogue);

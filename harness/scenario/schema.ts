@@ -13,6 +13,7 @@ import { caseKeys, type Key } from "./keys.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
 import { composeSchema, connectSchema, imagesSchema } from "./values/compose.ts";
 import { invariants, invariantsAlias } from "./values/invariants.ts";
+import { kubernetesSchema } from "./values/kubernetes.ts";
 import { limits } from "./values/limits.ts";
 import { everyMoment, moment } from "./values/moments.ts";
 import { alerts, observe } from "./values/observe.ts";
@@ -135,6 +136,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "./counter.app.ts",
     ).optional(),
     compose: composeSchema.optional(),
+    kubernetes: kubernetesSchema.optional(),
     images: imagesSchema.optional(),
     connect: connectSchema.optional(),
     program: doc(

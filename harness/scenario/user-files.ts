@@ -1,7 +1,7 @@
 /** The user's own files that scenarios name by path, such as "./x.ts". */
 
 import { readYaml } from "./text/yaml.ts";
-import type { ComposeApp } from "./values/compose.ts";
+import type { PlatformApp } from "./values/platform.ts";
 
 /** All of them in one bundle. Plain data, as it is sent to every worker. */
 export interface OwnFiles {
@@ -12,7 +12,7 @@ export interface OwnFiles {
   /** For each scenario file, the module behind each path that it writes. Modules are named by their path from the working directory. */
   readonly names: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** The modules that stand for the keys `compose` and `images`. `names` has each under the JSON of those keys. */
-  readonly composeApps?: Readonly<Record<string, ComposeApp>>;
+  readonly platformApps?: Readonly<Record<string, PlatformApp>>;
   /** The old versions that come from git, by `exportKey`. */
   readonly exported?: Readonly<Record<string, ExportedModule>>;
 }

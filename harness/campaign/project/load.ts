@@ -46,12 +46,13 @@ function readBeside(scenarioFile: string, written: string): { readonly name: str
   }
 }
 
-/** Compose files, rule files, the configuration of Alertmanager and OpenAPI documents lie beside the scenarios that name them. */
+/** Compose files, manifests, rule files, the configuration of Alertmanager and OpenAPI documents lie beside the scenarios that name them. */
 function isSupportingFile(file: string): boolean {
   try {
     const text = readText(file);
     return (
-      /^"?(?:groups|services|route|openapi|swagger)"?:|^kind: *"?(?:PrometheusRule|List)/m.test(text) && !/^workload:/m.test(text)
+      /^"?(?:groups|services|route|apiVersion|openapi|swagger)"?:|^kind: *"?(?:PrometheusRule|List)/m.test(text) &&
+      !/^workload:/m.test(text)
     );
   } catch {
     return false;

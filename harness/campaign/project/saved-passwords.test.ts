@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { explicitCompose } from "../../scenario/values/compose.ts";
+import { explicitPlatform } from "../../scenario/values/platform.ts";
 import { readConnect } from "./saved-passwords.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-passwords-"));
@@ -11,7 +11,7 @@ const scenario = join(folder, "s.yaml");
 
 function saved(text: string, file = scenario): string {
   const connect = readConnect(text, file, "");
-  return String(explicitCompose({ compose: { file: ["c.yaml"] }, images: [], connect }, (path) => path)["connect"]);
+  return String(explicitPlatform({ compose: { file: ["c.yaml"] }, images: [], connect }, (path) => path)["connect"]);
 }
 const loaded = (text: string): string => readConnect(text, join(folder, "found.yaml"), "found.yaml:3").written;
 

@@ -9,7 +9,7 @@ import { CodedError } from "../../codes.ts";
 import { splitCredentials } from "../../hosts/clients/credentials.ts";
 import { variants } from "../../scenario/cases.ts";
 import { readYaml } from "../../scenario/text/yaml.ts";
-import type { WrittenConnect } from "../../scenario/values/compose.ts";
+import type { WrittenConnect } from "../../scenario/values/platform.ts";
 import { canonical, placesOf } from "./places.ts";
 
 /** The message begins with the place. */

@@ -18,11 +18,10 @@ import type { ProgramMode } from "../../hosts/maelstrom/prepare.ts";
 import type { Invariant, Selector } from "../../protocol.ts";
 import { type Catalogue, type OwnFiles, ownPath, textsOf, withOwn } from "../../scenario/index.ts";
 import { type ExportedModule, exportKey, programPaths, statedFormat } from "../../scenario/user-files.ts";
-import type { ComposeApp } from "../../scenario/values/compose.ts";
+import type { PlatformApp } from "../../scenario/values/platform.ts";
 import { importing } from "../../sim/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { System } from "../../worlds/world.ts";
-import { ComposeApps } from "./compose-apps.ts";
 import { DocumentError, documentPaths, readDocument } from "./documents.ts";
 import { filePlaces, preludeFor } from "./file-places.ts";
 import { finishedImport } from "./foreign-code.ts";
@@ -30,6 +29,7 @@ import { ExportError } from "./git-export.ts";
 import { importModule } from "./import-module.ts";
 import { buildAdvice, exportOldFile, oldVersionsIn } from "./old-versions.ts";
 import { canonical, hasCode, placesOf } from "./places.ts";
+import { PlatformApps } from "./platform-apps.ts";
 import { PasswordError } from "./saved-passwords.ts";
 import { findShapeError } from "./shapes.ts";
 import { writeStacks } from "./written-stacks.ts";
@@ -59,7 +59,7 @@ export async function bundleUserModules(
   const documents = new Map<string, string>();
   const olds: OldModules = { exported: {}, byName: new Map() };
   const goBuilds = { covered: false, plain: false };
-  const composed = new ComposeApps();
+  const composed = new PlatformApps();
   for (const file of files) {
     const text = existsSync(file) ? readFileSync(file, "utf8") : "";
     const texts = textsOf(text);
@@ -106,14 +106,14 @@ export async function bundleUserModules(
       names[file] = { ...names[file], [written]: name };
     }
     addOldVersions(file, text, names[file] ?? {}, found, olds);
-    for (const [key, name] of Object.entries(composeAppsIn(file, text, composed))) names[file] = { ...names[file], [key]: name };
+    for (const [key, name] of Object.entries(platformAppsIn(file, text, composed))) names[file] = { ...names[file], [key]: name };
   }
   for (const name of Object.keys(composed.apps)) found.set(name, `${asProgram}${resolve(name)}`);
   Object.assign(olds.exported, composed.exported);
   if (found.size === 0) return undefined;
   const apps = await prepareApps(
     new Map([...found].filter(([, path]) => !existsSync(path) || !documents.has(realpathSync(path)))),
-    { isLive, compiles, goBuilds, composeApps: composed.apps },
+    { isLive, compiles, goBuilds, platformApps: composed.apps },
     olds,
   );
   const bundled = await bundle(
@@ -130,12 +130,12 @@ export async function bundleUserModules(
     sha256: createHash("sha256").update(code).digest("hex"),
     names,
     exported: olds.exported,
-    composeApps: composed.apps,
+    platformApps: composed.apps,
   };
 }
 
 /** @throws UserModuleError */
-function composeAppsIn(file: string, text: string, composed: ComposeApps): Record<string, string> {
+function platformAppsIn(file: string, text: string, composed: PlatformApps): Record<string, string> {
   try {
     return composed.addScenario(file, text);
   } catch (error) {
@@ -232,11 +232,11 @@ type Apps = ReadonlyMap<string, PreparedApp>;
 /** The apps among these files, by their paths. */
 async function prepareApps(
   files: ReadonlyMap<string, string>,
-  mode: ProgramMode & { readonly goBuilds: GoBuilds; readonly composeApps: Readonly<Record<string, ComposeApp>> },
+  mode: ProgramMode & { readonly goBuilds: GoBuilds; readonly platformApps: Readonly<Record<string, PlatformApp>> },
   olds: OldModules,
 ): Promise<Apps> {
   // Loaded here, as they bring Node's HTTP, DNS and sockets with them, which the included protocols never need.
-  const { definesApp, prepareApp, prepareComposeApp } = await import("../../hosts/apps/prepare.ts");
+  const { definesApp, prepareApp, preparePlatformApp } = await import("../../hosts/apps/prepare.ts");
   const { BundleError } = await import("../../hosts/nodejs/modules/bundle.ts");
   const { MigrationError } = await import("../../hosts/databases/postgres/sql-script.ts");
   const apps = new Map<string, PreparedApp>();
@@ -250,9 +250,9 @@ async function prepareApps(
     if (!isProgram && !definesApp(path)) continue;
     const live = async (app?: App) => (await import("../../hosts/live/prepare.ts")).prepareLive(name, path, app, mode.compiles);
     try {
-      const keys = mode.composeApps[name];
+      const keys = mode.platformApps[name];
       if (keys !== undefined) {
-        apps.set(path, await prepareComposeApp(keys, mode.isLive, mode.compiles));
+        apps.set(path, await preparePlatformApp(keys, mode.isLive, mode.compiles));
         continue;
       }
       if (isProgram) {

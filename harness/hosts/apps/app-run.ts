@@ -6,7 +6,6 @@ import type { ClientContext, ClientPolicy, Context, NodeId, Options } from "../.
 import type { MachineContext } from "../../sim/contract/machine.ts";
 import { type Cluster, defaultEpochMs } from "../../sim/index.ts";
 import type { CommandSettings } from "../../workloads/servers/commands.ts";
-import { startOf } from "../../worlds/first-start.ts";
 import type { Setup } from "../../worlds/world.ts";
 import { clientOf } from "../clients/index.ts";
 import type { RunInfo } from "../common/define.ts";
@@ -14,7 +13,6 @@ import type { Clients } from "../common/maelstrom/client.ts";
 import { runInfoOf } from "../common/run-info.ts";
 import type { Server } from "../databases/service.ts";
 import { ServiceMachine } from "../databases/service-machine.ts";
-import { activity } from "../machine/activity.ts";
 import { Machine, type MachineOptions } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
 import type { ProbeHooks } from "../nodejs/app-process.ts";
@@ -23,13 +21,15 @@ import type { BundledApp, Environment } from "./bundled-app.ts";
 import { ClientMachine, type ForApi } from "./client.ts";
 import { CommandClient } from "./commands/client.ts";
 import { CommandRun } from "./commands/command-run.ts";
+import { ComposeRun } from "./compose/compose-run.ts";
 import { onClientExit } from "./containers/client-problems.ts";
-import { ContainerRun } from "./containers/container-run.ts";
+import type { ContainerRun } from "./containers/platform.ts";
 import { visibleFilesOf } from "./executables/visible.ts";
 import { NativeClientMachine } from "./native/client.ts";
 import type { NativeLaunch } from "./native/node.ts";
 import { ProgramEnds } from "./program-ends.ts";
 import type { Roles } from "./roles/index.ts";
+import { runViewOf } from "./run-view.ts";
 import { SpareMachine } from "./spare-machine.ts";
 import { executableOptions } from "./startup/executables.ts";
 import { isAwaited, Readiness } from "./startup/readiness.ts";
@@ -43,13 +43,6 @@ export interface AppRunOptions {
   readonly seed: number;
   readonly onBoot: (node: NodeId) => void;
   readonly probe: ProbeHooks | undefined;
-}
-
-function testsDisks({ scenario, faults }: Setup): boolean {
-  return [...scenario.faults, ...(scenario.explicit?.plan.faults ?? [])].some(({ fault }) => {
-    const { failsCalls, destroysState, stallsSyncs } = faults.get(fault)?.traits ?? {};
-    return fault === "power-cut" || (failsCalls ?? destroysState ?? stallsSyncs) !== undefined;
-  });
 }
 
 export class AppRun {
@@ -68,6 +61,8 @@ export class AppRun {
   private readonly clients: Clients;
   readonly containers: ContainerRun;
   private readonly info: RunInfo;
+  /** The options that all its machines have. */
+  private readonly machineOptions: BundledApp["machineOptions"];
 
   constructor(app: BundledApp, roles: Roles, options: AppRunOptions) {
     const { setup, cluster, probe } = options;
@@ -77,15 +72,9 @@ export class AppRun {
     this.options = options;
     this.info = runInfoOf(setup, cluster);
     this.ends = new ProgramEnds(setup, cluster);
-    this.containers = new ContainerRun({
-      testsDisks: testsDisks(setup),
-      isFirstStart: startOf(setup, options.seed) === "first",
-      nowUs: () => cluster.nowUs,
-      hasPower: (node) => cluster.isUp(node),
-      signalsReadiness: (node) =>
-        activity?.assertions.isSetupComplete === true ||
-        (app.definition.ready !== undefined && app.composition?.auxiliary.includes(node) === true),
-    });
+    const view = runViewOf(app, options, (node) => this.readiness.machines.get(node));
+    this.containers = app.platform?.createRun(view) ?? new ComposeRun(view);
+    this.machineOptions = { ...app.machineOptions, ...(app.hasContainers && { addressing: this.containers.addressing }) };
     this.readiness = new Readiness(scenario.clients, app.hasContainers ? this.containers : undefined);
     const needsStart = isAwaited(app.definition) || app.nativePrograms.length > 0;
     this.waits = needsStart && (probe?.directedStarts.size ?? 0) === 0 && workload.runsToEnd !== true;
@@ -152,7 +141,7 @@ export class AppRun {
     const { app } = this;
     const legacy = legacyOf(this.options.setup.format ?? latestFormat);
     return {
-      ...app.machineOptions,
+      ...this.machineOptions,
       program: app.programOf(app.hosted.client),
       // `operate` gets the scenario's variables, as in a live run. Other apps were released without them.
       env: () => ({ ...(app.hasExecutables && (env as Environment)), ...app.clientVariables(legacy) }),
@@ -184,7 +173,7 @@ export class AppRun {
   private createService(ctx: Context, server: Server): Machine {
     const { app, deployment } = this;
     return new ServiceMachine(ctx, server, {
-      ...app.machineOptions,
+      ...this.machineOptions,
       onBoot: this.options.onBoot,
       probe: this.options.probe,
       onStatement: deployment && ((statement) => deployment.observe(ctx.id, statement)),
@@ -200,6 +189,7 @@ export class AppRun {
       probe: this.options.probe,
       facts: this.app.definition.facts,
       discovery: this.app.discovery,
+      addressing: this.machineOptions.addressing,
       onProcess: (node, process) => {
         this.readiness.restarts.started(node, process);
         this.commands?.onProcess(node, process);
@@ -222,7 +212,7 @@ export class AppRun {
   }
 
   private createNativeClient(ctx: ClientContext, fromScenario: Environment, policy: ClientPolicy): NativeClientMachine {
-    const { definition, hosted, machineOptions } = this.app;
+    const { definition, hosted } = this.app;
     const program = this.roles.nativeClient!;
     const fields = definition.client!;
     const { directory } = hosted.nativeClient!;
@@ -230,7 +220,7 @@ export class AppRun {
     const machineCtx = ctx as unknown as MachineContext;
     const image = program.image(machineCtx, fields, { ...launch, onLine() {} });
     return new NativeClientMachine(ctx, {
-      machine: { ...machineOptions, ...executableOptions(machineCtx, {}, image), facts: definition.facts },
+      machine: { ...this.machineOptions, ...executableOptions(machineCtx, {}, image), facts: definition.facts },
       launch,
       start: (host, onLine) => program.launch(host, fields, { ...launch, onLine }),
       policy,

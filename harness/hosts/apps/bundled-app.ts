@@ -17,8 +17,9 @@ import type { NodeMachineOptions } from "../nodejs/node-process.ts";
 import { type BundledProgram, loadProgram } from "../nodejs/program.ts";
 import { Discovery } from "../nodejs/scraper/discovery.ts";
 import { connectionOf } from "./connect/connection.ts";
-import { Composition } from "./containers/composition.ts";
+import type { Platform } from "./containers/platform.ts";
 import type { HostedApp, HostedNative, HostedRole } from "./hosted-app.ts";
+import { platformOf } from "./platforms.ts";
 import { cacheOfApp } from "./results/inputs.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -34,7 +35,7 @@ export class BundledApp {
   readonly nativePrograms: readonly HostedNative[];
   readonly hasExecutables: boolean;
   readonly hasContainers: boolean;
-  readonly composition: Composition | undefined;
+  readonly platform: Platform | undefined;
   /** The variables of each .env file. */
   readonly secrets: readonly Variables[];
   private readonly target: PlainTarget | undefined;
@@ -56,12 +57,12 @@ export class BundledApp {
     this.hasExecutables = this.nativePrograms.some(({ go }) => go === undefined);
     const secretFiles = roles.flatMap((role) => ("secretFiles" in role ? role.secretFiles : []));
     this.hasContainers = roles.some((role) => "isContainer" in role);
-    this.composition = hosted.compose && new Composition(hosted.compose.settings, hosted.compose.images);
+    this.platform = hosted.platform && platformOf(hosted.platform);
     const connection = hosted.connect && connectionOf(hosted.connect.written, hosted.connect.settings);
     this.target = connection && { ...hosted.connect!.target, password: connection.password };
     this.secrets = [
       ...secretFiles.map((file) => readEnvFile(resolve(this.root, file))),
-      ...(this.composition?.secrets ?? []),
+      ...(this.platform?.secrets ?? []),
       ...(connection?.secrets ?? []),
     ];
     this.machineOptions = {
@@ -69,7 +70,7 @@ export class BundledApp {
       hosts,
       roles: roles.map(({ name }) => name),
       mask: maskOf(this.secrets),
-      addressing: this.composition?.addressing,
+      addressing: this.platform?.addressing,
     };
   }
 
@@ -119,7 +120,7 @@ export class BundledApp {
     const { hosted, programs, programOf } = this;
     if (this.secrets.length > 0) return undefined;
     // Bind mounts are not part of the description.
-    if (this.composition !== undefined) return undefined;
+    if (this.platform !== undefined) return undefined;
     // Executables and `readable` files are not part of the description, so two projects with the same one may differ.
     const description = JSON.stringify(this.nativePrograms.length > 0 ? [hosted, this.root] : hosted);
     this.results ??= { cache: cacheOfApp({ ownBundle: this.folder, description, programs, programOf }) };

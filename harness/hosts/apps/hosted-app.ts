@@ -1,6 +1,6 @@
 /** The description of a bundled app, which `prepare.ts` writes and `host.ts` reads. */
 
-import type { ComposeSettings } from "../../scenario/values/compose.ts";
+import type { PlatformSettings } from "../../scenario/values/platform.ts";
 import type { PlainTarget } from "../clients/attach.ts";
 import type { HostName } from "../common/hosts.ts";
 import type { BuiltMigrations } from "../databases/service.ts";
@@ -22,14 +22,14 @@ export interface HostedApp {
   /** The bundle of the app's definition file. It is in the same folder as the module that contains this data. */
   readonly client: string;
   readonly nativeClient?: HostedNative;
-  /** Its paths count from the working directory. `images`: by service. `hash` makes the bundle change with the file. */
-  readonly compose?:
-    | { readonly settings: ComposeSettings; readonly images: Readonly<Record<string, ListedImage>>; readonly hash: string }
+  /** Its paths count from the working directory. `images`: by service, or by their names. `hash` makes the bundle change with the file. */
+  readonly platform?:
+    | { readonly settings: PlatformSettings; readonly images: Readonly<Record<string, ListedImage>>; readonly hash: string }
     | undefined;
-  /** If a string in `connect` selects a built-in client. `settings`: the compose file that has the values of its variables. */
+  /** If a string in `connect` selects a built-in client. `settings`: the platform that has the values of its variables. */
   readonly connect?: {
     readonly written: string;
-    readonly settings: ComposeSettings | undefined;
+    readonly settings: PlatformSettings | undefined;
     readonly target: Omit<PlainTarget, "password">;
   };
   readonly roles: readonly (HostedRole | HostedNativeRole | HostedService)[];
@@ -75,7 +75,7 @@ export interface HostedNative {
 }
 
 export interface HostedNativeRole extends HostedNative, Pick<HostedRole, "name" | "nodes" | "envFile" | "secretFiles"> {
-  /** A role of containers has no `files`. It has `image`, or the `names` of the nodes of a compose file. */
+  /** A role of containers has no `files`. It has `image`, or the `names` of the nodes of a platform. */
   readonly isContainer?: true;
   readonly image?: ListedImage;
   readonly names?: readonly string[];

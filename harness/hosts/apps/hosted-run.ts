@@ -143,6 +143,7 @@ export class HostedRun {
   private runPlan(run: Simulation, afterHeal: () => void): void {
     const { cluster } = run;
     if (this.readyAtUs !== undefined || this.app?.waits === false) this.beginPolling(cluster);
+    this.app?.containers?.onReady?.();
     run.start();
     this.mark("begun", cluster);
     run.runPlan({ instruments: this.probe, listens: (node) => this.listens(node), roles: this.status?.roles });

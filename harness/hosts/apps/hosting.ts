@@ -6,7 +6,7 @@ import type { CreateMonitor } from "../../worlds/monitored.ts";
 import type { Setup } from "../../worlds/world.ts";
 import type { Mask } from "../common/env-files.ts";
 import type { CommandRun } from "./commands/command-run.ts";
-import type { ContainerRun } from "./containers/container-run.ts";
+import type { ContainerRun } from "./containers/platform.ts";
 import type { Probe } from "./probe/probe.ts";
 import type { ProgramEnds } from "./program-ends.ts";
 import type { Readiness } from "./startup/readiness.ts";

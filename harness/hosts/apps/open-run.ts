@@ -3,7 +3,7 @@
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { Machine } from "../machine/machine.ts";
-import type { ContainerRun } from "./containers/container-run.ts";
+import type { ContainerRun } from "./containers/platform.ts";
 
 /** A run in progress. */
 export interface OpenRun {

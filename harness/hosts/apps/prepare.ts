@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix, relative, resolve } from "node:path";
-import type { ComposeApp } from "../../scenario/values/compose.ts";
+import { installCommandOf, mainFileOf, type PlatformApp } from "../../scenario/values/platform.ts";
 import { warning } from "../../text/notes.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { System } from "../../worlds/world.ts";
@@ -47,7 +47,7 @@ import {
 import { listRoleFiles } from "../nodejs/modules/role-files.ts";
 import { loadProgram } from "../nodejs/program.ts";
 import type { AppSite } from "./connect/prepare.ts";
-import type { PreparedContainers } from "./containers/prepare.ts";
+import type { PreparedContainers } from "./containers/images.ts";
 import { findMissing } from "./executables/availability.ts";
 import { type GoBuilds, prepareGoRole } from "./go/prepare.ts";
 import { defaultClientMs, type HostedApp, type HostedNative, type HostedRole } from "./hosted-app.ts";
@@ -175,7 +175,7 @@ export async function prepareApp(
     ...functionsOf(definition),
     ...(definition.client && { nativeClient: await prepareNative("the client", { ...definition.client, cover: false }) }),
     client: client.name,
-    compose: containers.compose,
+    platform: containers.platform,
     roles,
     facts: Object.keys(definition.facts ?? {}),
     maintenance: maintenanceOf(name, definition),
@@ -211,7 +211,7 @@ interface DescribedApp {
 }
 
 /** Adds the built-in client that a connection string selects. @throws BundleError */
-async function withClient(app: DescribedApp, connect: ComposeApp["connect"], site: AppSite): Promise<DescribedApp> {
+async function withClient(app: DescribedApp, connect: PlatformApp["connect"], site: AppSite): Promise<DescribedApp> {
   if (connect === undefined) return app;
   const { hosted, system, programs } = app;
   const { prepareClient } = await import("./connect/prepare.ts");
@@ -229,7 +229,7 @@ async function withClient(app: DescribedApp, connect: ComposeApp["connect"], sit
 }
 
 /** The connection string of an app's file, with its line. */
-function connectOf(name: string, path: string, { connect }: App): ComposeApp["connect"] {
+function connectOf(name: string, path: string, { connect }: App): PlatformApp["connect"] {
   if (typeof connect !== "string") return undefined;
   const lines = readFileSync(path, "utf8").split("\n");
   const index = lines.findIndex((line) => /\bconnect["']?\s*:/.test(line));
@@ -263,24 +263,24 @@ function moduleOf({ hosted, system, programs }: DescribedApp): PreparedApp {
 /** Only an app with containers loads the code that reads archives. @throws BundleError */
 async function containersOf(name: string, app: App, from: string, willRun: boolean): Promise<PreparedContainers> {
   if (!hasContainers(app)) return { roles: [], notes: [] };
-  return (await import("./containers/prepare.ts")).prepareContainers(name, app, from, willRun);
+  return (await import("./prepare-containers.ts")).prepareContainers(name, app, from, willRun);
 }
 
 /**
- * The app that the keys `compose`, `images` and `connect` of a scenario stand for. Without `connect`, its clients do nothing.
+ * The app that the keys `compose` or `kubernetes`, `images` and `connect` of a scenario stand for. Without `connect`, its clients do nothing.
  * @throws BundleError
  */
-export async function prepareComposeApp(
-  { connect, ...keys }: ComposeApp,
+export async function preparePlatformApp(
+  { connect, ...keys }: PlatformApp,
   isLive: boolean,
   compiles: boolean,
 ): Promise<PreparedApp> {
-  const name = keys.compose.file[0]!;
+  const name = mainFileOf(keys);
   // With `install`, the scenario is optional, and must not keep the others of its folder from running.
-  if (isLive && keys.compose.install === undefined) throw new BundleError(`${name}: ${containersAreNotLive}`);
+  if (isLive && installCommandOf(keys) === undefined) throw new BundleError(`${name}: ${containersAreNotLive}`);
   const reason = isLive ? containersAreNotLive : unsupportedPlatform();
   const {
-    compose,
+    platform,
     roles,
     notes,
     settings,
@@ -293,7 +293,7 @@ export async function prepareComposeApp(
     writeFileSync(path, "export default { roles: {} };");
     const client = await bundleProgram(path, { root: folder, from: folder });
     const empty = { description: "", operates: false, facts: [], maintenance: [], doesNotTolerate: [], hosts: [] };
-    const hosted = { ...empty, name, timeoutMs: defaultClientMs, client: client.name, compose, roles, root: dirname(name) };
+    const hosted = { ...empty, name, timeoutMs: defaultClientMs, client: client.name, platform, roles, root: dirname(name) };
     const unavailable = reason === undefined ? missing : { reason, isError: false };
     const prepared = { hosted, system: { notes, unavailable }, programs: [client] };
     return moduleOf(await withClient(prepared, connect, { app: { roles: {} }, path, root: folder, settings }));
@@ -423,6 +423,7 @@ const appFields = [
   "description",
   "roles",
   "compose",
+  "kubernetes",
   "images",
   "client",
   "ready",

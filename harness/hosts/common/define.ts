@@ -233,6 +233,24 @@ export interface ComposeOptions {
   readonly ignore?: readonly string[] | undefined;
 }
 
+/** Manifests or a Helm chart, with their settings. Paths count from the file that defines the app. */
+export interface KubernetesOptions {
+  /** Manifests, or folders of them. Give this or `chart`. */
+  readonly file?: string | readonly string[] | undefined;
+  /** The folder or archive of a chart, which `helm template` renders. */
+  readonly chart?: string | undefined;
+  /** Files with its values. A later one overrides an earlier one. */
+  readonly values?: string | readonly string[] | undefined;
+  readonly release?: string | undefined;
+  readonly namespace?: string | undefined;
+  /** Workloads that only a fault with their name strikes, besides Jobs. */
+  readonly unharmed?: readonly string[] | undefined;
+  /** The command that gets the images. It is never run. With it, the scenario is skipped if they or Helm are missing. */
+  readonly install?: string | undefined;
+  /** Unsupported fields, kinds and objects that the test does without. */
+  readonly ignore?: readonly string[] | undefined;
+}
+
 /**
  * A program in any language that prepares a real database, such as `alembic upgrade head`. It gets the `cwd` and `env` of the first role with
  * `command`, and DATABASE_URL unless that role sets it. It runs once, and every run starts from a copy of the result.
@@ -321,7 +339,7 @@ export interface App<Op = Operation, Session = unknown, Connection = unknown> ex
   readonly roles: NonNullable<AppOptions["roles"]>;
 }
 
-/** An app as its file writes it. It needs `roles`, `compose`, or both. */
+/** An app as its file writes it. It needs `roles`, `compose` or `kubernetes`. */
 export interface AppOptions<Op = Operation, Session = unknown, Connection = unknown> {
   /** One sentence, for lists and reports. */
   readonly description?: string;
@@ -330,7 +348,9 @@ export interface AppOptions<Op = Operation, Session = unknown, Connection = unkn
     Record<string, AppRole | GoRole | ExecutableRole | TesterRole | ImageRole | ComposeRole | ServiceRole | CommandRole>
   >;
   /** A compose file. Each service is a node, and those that `roles` does not list form further roles, the largest first. */
-  readonly compose?: ComposeOptions["file"] | ComposeOptions;
+  readonly compose?: ComposeOptions["file"] | ComposeOptions | undefined;
+  /** Manifests or a Helm chart, instead of `compose`. Each pod is a node, and each workload a role, the largest first. */
+  readonly kubernetes?: string | readonly string[] | KubernetesOptions | undefined;
   /** Archives of `docker save` and OCI layouts that hold its images. Default: the local Docker or Podman. */
   readonly images?: readonly string[];
   /** A Go program or an executable that performs the operations, instead of `operate`, `ready` and `setup`. Each client is a process of it. */
@@ -416,11 +436,11 @@ export class NotDone extends Error {
   override readonly name = "NotDone";
 }
 
-/** Provides the types, and checks nothing. It returns its argument, with empty `roles` if only `compose` is given. */
+/** Provides the types, and checks nothing. It returns its argument, with empty `roles` if only `compose` or `kubernetes` is given. */
 export function defineApp<Op = Operation, Session = unknown, Connection = unknown>(
   app: AppOptions<Op, Session, Connection>,
 ): App<Op, Session, Connection> {
-  return (app?.compose === undefined ? app : { roles: {}, ...app }) as App<Op, Session, Connection>;
+  return ((app?.compose ?? app?.kubernetes) === undefined ? app : { roles: {}, ...app }) as App<Op, Session, Connection>;
 }
 
 /**

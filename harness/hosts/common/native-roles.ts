@@ -65,14 +65,16 @@ export const isContainer = (role: object): role is ImageRole | ComposeRole =>
 
 export const hasContainers = ({
   compose,
+  kubernetes,
   roles = {},
 }: {
   readonly compose?: unknown;
+  readonly kubernetes?: unknown;
   readonly roles?: object | undefined;
-}): boolean => compose !== undefined || Object.values(roles).some((role) => isContainer(Object(role)));
+}): boolean => (compose ?? kubernetes) !== undefined || Object.values(roles).some((role) => isContainer(Object(role)));
 
 export const containersAreNotLive =
-  "images and compose files run only in the simulation; remove --live, and any role with `command`";
+  "images, compose files and charts run only in the simulation; remove --live, and any role with `command`";
 
 function findContainerProblem(whose: string, role: ImageRole | ComposeRole, { compose }: App): string | undefined {
   const isList = (value: unknown): boolean => Array.isArray(value) && value.every((one) => typeof one === "string");

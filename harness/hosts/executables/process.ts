@@ -6,7 +6,7 @@ import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { CallStack } from "../../sim/model/servers.ts";
 import { reasonAmong } from "../../text/log-lines.ts";
 import { RLIMIT_NOFILE } from "../linux/abi/process.ts";
-import { SI_USER, SIGTERM } from "../linux/abi/signals.ts";
+import { SI_USER, SIGKILL, SIGTERM } from "../linux/abi/signals.ts";
 import { mountAssertionSink } from "../linux/assertions/sink.ts";
 import { Descriptors } from "../linux/descriptors.ts";
 import { FailedCalls } from "../linux/exits/failed-calls.ts";
@@ -210,6 +210,17 @@ export class ExecutableProcess implements Process {
     for (const { stub } of this.kernel.part(AddressSpaces).all) stub.close();
     this.kernel.part(PageCache).close();
     releaseProcessor();
+  }
+
+  /** Ends the first process as SIGKILL does, so that the machine hears of its exit. Call it inside a handler. */
+  forceExit(): void {
+    this.first!.fatalSignal ??= { number: SIGKILL, code: SI_USER, pid: supervisorPid };
+  }
+
+  /** After `kill`, on a machine whose other containers go on: closes the files and sockets of its processes. Call it inside a handler. */
+  closeFiles(): void {
+    for (const { callFiles } of this.table.threads) callFiles.release();
+    for (const { descriptors } of this.table.processes.values()) descriptors.closeAll();
   }
 
   callStack(which: "current" | "waiting"): CallStack | undefined {

@@ -19,6 +19,8 @@ export interface TreeNode {
   readonly stored?: readonly [layer: number, file: number];
   readonly source?: { readonly path: string; readonly version: FileVersion; readonly isSecret: boolean };
   readonly text?: string;
+  /** Set if `text` stands for other bytes than its own. */
+  readonly encoding?: "base64";
   /** Overrides `stored` with the real path of a file from another image. */
   readonly borrowed?: string | undefined;
 }

@@ -42,8 +42,35 @@ export const capabilities = 0xa80425fb;
 export interface ContainerMount {
   readonly target: string;
   readonly files: Files;
-  /** Names the disk of a shared volume, in all containers alike. A tmpfs has none. */
+  /** The path in `files` that is mounted. Default: `target`. */
+  readonly source?: string;
+  /** Names the disk of a shared volume, in all containers alike. A tmpfs that only this one has needs none. */
   readonly diskName?: string;
+  readonly isTmpfs?: boolean;
+}
+
+export type NameRecord =
+  | { readonly type: "A"; readonly address: string }
+  | { readonly type: "PTR"; readonly name: string }
+  | { readonly type: "SRV"; readonly name: string; readonly port: number };
+
+/** The name server of a platform, as one container sees it. Names are in lower case. */
+export interface NameDirectory {
+  readonly address: string;
+  /** In seconds. */
+  readonly ttl: number;
+  /** The records of all types. Undefined for a name that is resolved as on any machine. */
+  lookUp(name: string): readonly NameRecord[] | undefined;
+  /** One of the nodes of a name that does not resolve only because all of them are away. */
+  absentNodeOf(name: string): NodeId | undefined;
+}
+
+/** What the containers of a pod have in common, besides their machine. */
+export interface Sandbox {
+  /** The parts of their kernels that have `isShared`. */
+  readonly parts: Map<object, unknown>;
+  /** The files of /dev/shm. */
+  readonly sharedMemory: Files;
 }
 
 export interface Container {
@@ -57,11 +84,14 @@ export interface Container {
   readonly hasInput: boolean;
   /** RLIMIT_NOFILE at the start. Default: that of a plain executable. */
   readonly openFiles?: readonly [soft: number, hard: number] | undefined;
-  /** The nodes of each name in lower case. Names that it lacks are resolved as on any machine. */
-  readonly names?: ReadonlyMap<string, readonly NodeId[]> | undefined;
-  /** Whether another container has stopped, so that its names do not resolve. */
-  readonly isStopped?: ((node: NodeId) => boolean) | undefined;
-  /** The folders that are not on the machine's disk. */
+  /** The working directory of the first process, and of processes that are started from outside. It has no links. */
+  readonly directory: string;
+  /** Undefined in earlier formats. */
+  readonly names?: NameDirectory | undefined;
+  readonly sandbox?: Sandbox | undefined;
+  /** The folder of the machine's disk that is its root. Default: the whole disk. */
+  readonly root?: string | undefined;
+  /** The folders and files that are not below its root. */
   readonly mounts: readonly ContainerMount[];
   /** The file locks of the other running containers. Undefined if it shares no volume. */
   readonly otherLocks?: (() => readonly Locks[]) | undefined;

@@ -19,7 +19,8 @@ export interface KernelOptions extends MissingOptions {
 /** Subclasses that a kernel creates in place of their base classes, by base class. See legacy/variants.ts. */
 export type Substitutes = ReadonlyMap<object, object>;
 
-type Part<T> = new (kernel: Kernel) => T;
+/** With `isShared`, the containers of a pod have one instance, which keeps the kernel of the first. It may use only that kernel's machine. */
+type Part<T> = (new (kernel: Kernel) => T) & { readonly isShared?: boolean };
 
 export class Kernel {
   readonly host: ProcessHost;
@@ -68,7 +69,9 @@ export class Kernel {
   part<T>(kind: Part<T>): T {
     let part = this.parts.get(kind) as T | undefined;
     if (part === undefined) {
-      part = this.create(kind);
+      const shared = kind.isShared === true ? this.container?.sandbox?.parts : undefined;
+      part = (shared?.get(kind) as T | undefined) ?? this.create(kind);
+      shared?.set(kind, part);
       this.parts.set(kind, part);
     }
     return part;

@@ -55,8 +55,11 @@ export function outlineText(app: Partial<App> | undefined): string {
     maintenance,
     doesNotTolerate,
   };
-  return JSON.stringify({ ...fields, needs: needsOf(app ?? {}), compose: app?.compose }, (_key, value: unknown) => {
-    if (value instanceof RegExp) return { source: value.source, flags: value.flags };
-    return typeof value === "function" ? true : value;
-  });
+  return JSON.stringify(
+    { ...fields, needs: needsOf(app ?? {}), compose: app?.compose ?? app?.kubernetes },
+    (_key, value: unknown) => {
+      if (value instanceof RegExp) return { source: value.source, flags: value.flags };
+      return typeof value === "function" ? true : value;
+    },
+  );
 }

@@ -7,20 +7,24 @@ import type { Context, NodeId } from "../../protocol.ts";
 import { leaveHandler } from "../../sim/contract/guards.ts";
 import type {
   BreakOrder,
+  ContainerKill,
   CrashWitness,
   DamageOrder,
   MachineContext,
   MachineNode,
   MachineOrder,
+  StopOrder,
 } from "../../sim/contract/machine.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { DiskModelName } from "../../sim/contract/write-order.ts";
+import type { ContainerOutput } from "../../sim/model/trace.ts";
 import type { ExpectedExit, Facts } from "../common/define.ts";
 import type { Mask } from "../common/env-files.ts";
 import { findFacts } from "../common/facts.ts";
-import { forwardedPorts, type HostName, isLoopback, roleOfHost } from "../common/hosts.ts";
+import { forwardedPorts } from "../common/hosts.ts";
 import { activity } from "./activity.ts";
 import { stackRecorder } from "./call-stacks.ts";
+import type { ContainerControl } from "./containers.ts";
 import { damageFile } from "./disk/damage.ts";
 import { Files } from "./disk/files.ts";
 import type { Image } from "./disk/image.ts";
@@ -29,6 +33,8 @@ import { createDiskModel } from "./disk/models.ts";
 import type { Overlay } from "./disk/overlay.ts";
 import { StepNames } from "./disk/steps.ts";
 import { EventLoop, running } from "./loop.ts";
+import type { Destination } from "./network/addressing.ts";
+import { type NameOptions, Resolver } from "./network/resolver.ts";
 import { StallWatcher } from "./network/stalls.ts";
 import { type Segment, TcpStack } from "./network/tcp.ts";
 import { UdpStack } from "./network/udp.ts";
@@ -48,35 +54,9 @@ const restartMs = { min: 500, max: 1_000 };
 const wakeTimer = "";
 /** How often a start that `startWhen` has put off is tried again. */
 const startPollMs = 10;
+const plainStop: StopOrder = { recreates: false, usesOwnGrace: false };
 
-/** What a compose file says about names and addresses. */
-export interface Addressing {
-  /** The nodes that do not have their usual address. */
-  readonly addresses: ReadonlyMap<NodeId, string>;
-  /** Further names of single nodes, in lower case. */
-  readonly aliases: ReadonlyMap<string, NodeId>;
-}
-
-/** A node's IPv4 address. */
-export function addressOf(ctx: MachineContext, id: NodeId, addressing?: Addressing): string {
-  const given = addressing?.addresses.get(id);
-  if (given !== undefined) return given;
-  const at = ctx.servers.indexOf(id);
-  const usual = at >= 0 ? `10.0.0.${at + 1}` : `10.0.1.${Number(/\d+$/.exec(id)?.[0] ?? 0) % 256}`;
-  const isTaken = addressing !== undefined && [...addressing.addresses.values()].includes(usual);
-  return isTaken ? usual.replace("10.0.", "10.254.") : usual;
-}
-
-/** How a run's monitor finds the machines, and they find it. */
-export interface ServiceDiscovery {
-  readonly stacks: Map<NodeId, TcpStack>;
-  /** The nodes that run executables. */
-  readonly executables: Set<NodeId>;
-  /** The node that gets all connections to this port, whatever their host. */
-  collectorAt(port: number | undefined): NodeId | undefined;
-}
-
-export interface MachineOptions<P extends Process = Process> {
+export interface MachineOptions<P extends Process = Process> extends NameOptions {
   readonly launch: Launcher<P>;
   /** The initial contents of the disk. */
   readonly image: Image;
@@ -86,6 +66,8 @@ export interface MachineOptions<P extends Process = Process> {
   readonly diskModel?: DiskModelName;
   /** Set if the process is a real executable. `port`: the first that its role declares. */
   readonly executable?: { readonly port: number | undefined; readonly expectedExits?: readonly ExpectedExit[] | undefined };
+  /** Set if the process is a container, or stands for several. */
+  readonly control?: ContainerControl;
   /** A client's process is restarted even if it has never listened. */
   readonly isClient?: boolean;
   /** See `isExternal` of MachineNode. Every kind of process but Node.js needs it. */
@@ -94,12 +76,6 @@ export interface MachineOptions<P extends Process = Process> {
   readonly facts?: Facts | undefined;
   /** Hides the values of `envFile`. */
   readonly mask?: Mask | undefined;
-  /** The roles of the cluster, for `names`. */
-  readonly roles?: readonly string[];
-  /** The further names of all roles. */
-  readonly hosts?: readonly HostName[];
-  readonly addressing?: Addressing | undefined;
-  readonly discovery?: ServiceDiscovery;
   /** For a job that must run only once: whether it has done its work, perhaps before a power cut. */
   readonly isDone?: () => boolean;
   /** Whether a process that has done its work is started again all the same. */
@@ -162,6 +138,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   /** The tasks of TCP and of the supervisor, which go on while the process stands still. */
   protected readonly kernel: EventLoop;
   private readonly supervisor: Supervisor;
+  private readonly resolver = new Resolver(this, () => this.options);
   private current: P | undefined;
   private startedMs = 0;
   /** When the wake timer is due. */
@@ -253,12 +230,13 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   log(message: string): void {
     this.ctx.log(message);
   }
-  print(line: string, masked = this.mask?.(line) ?? line): void {
+  print(line: string, masked = this.mask?.(line) ?? line, source?: ContainerOutput): void {
     printing.onLine(masked, this.id);
     this.onLine?.(masked);
     const { facts = {} } = this.options;
     if (activity?.onLine(masked) === true && [...findFacts(facts, line)].length === 0) this.ctx.logInFlood(masked);
-    else this.ctx.log(masked);
+    else if (source === undefined) this.ctx.log(masked);
+    else this.ctx.logEvent(masked, source);
     this.options.onPrint?.(masked, line);
     if (this.life !== undefined) this.life.lastLine = masked;
     this.match(() => line);
@@ -277,31 +255,22 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   }
 
   resolve(host: string, port?: number): NodeId | undefined {
-    const collector = this.options.discovery?.collectorAt(port);
-    if (collector !== undefined) return collector;
-    const role = roleOfHost(this.options.hosts ?? [], host, port);
-    if (isLoopback(host) && (role === undefined || role === this.ctx.role || port === undefined || this.tcp.listens(port)))
-      return this.id;
-    const all = this.ctx.servers;
-    if (all.includes(host) || host === this.id) return host;
-    const aliased = this.options.addressing?.aliases.get(host.toLowerCase().replace(/\.$/, ""));
-    if (aliased !== undefined) return aliased;
-    return all.find((id) => this.address(id) === host) ?? this.ctx.nodes(host)[0] ?? (role && this.ctx.nodes(role)[0]);
+    return this.resolver.resolve(host, port);
   }
-
+  lookUp(name: string): string | undefined {
+    return this.resolver.lookUp(name);
+  }
+  route(host: string, port: number): Destination | undefined {
+    return this.resolver.route(host, port);
+  }
   address(id: NodeId): string {
-    return addressOf(this.ctx, id, this.options.addressing);
+    return this.resolver.address(id);
   }
-
   names(): string[] {
-    const { ctx, options } = this;
-    const further = (options.hosts ?? []).map(({ name }) => name).filter((name) => !name.startsWith("*") && !isLoopback(name));
-    return [...new Set([...ctx.servers, ...(options.roles ?? []), ...further, ...(options.addressing?.aliases.keys() ?? [])])];
+    return this.resolver.names();
   }
-
   hasRealTls(id: NodeId, name?: string): boolean {
-    if (name !== undefined && roleOfHost(this.options.hosts ?? [], name) !== undefined) return false;
-    return this.options.discovery?.executables.has(id) === true;
+    return this.resolver.hasRealTls(id, name);
   }
 
   exited(process: Process, given: Exit): void {
@@ -415,6 +384,22 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     return !this.ctx.legacy.effectLimitIsViolation;
   }
 
+  get isSupervised(): boolean {
+    return this.options.control?.isSupervised === true;
+  }
+
+  get longestStopUs(): number | undefined {
+    return this.options.control?.longestStopUs;
+  }
+
+  mayKill(order: ContainerKill): boolean {
+    return this.current?.containers?.mayKill(order) === true;
+  }
+
+  onPowerCut(): void {
+    this.options.control?.onPowerCut?.();
+  }
+
   get isExternal(): boolean {
     return this.options.isExternal === true;
   }
@@ -456,9 +441,13 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     if (what === "start") {
       this.attend(() => {
         this.isKilled = false;
+        this.current?.containers?.release();
         if (this.current === undefined && !this.staysDown) this.boot();
       });
-    } else if (typeof what === "string" || "recreates" in what || "container" in what) this.attend(() => this.terminate());
+    } else if (what === "terminate") this.attend(() => this.terminate(plainStop));
+    else if (typeof what === "string") this.attend(() => this.current?.containers?.setPaused(what === "pause"));
+    else if ("recreates" in what) this.attend(() => this.terminate(what));
+    else if ("container" in what) this.attend(() => this.current?.containers?.killContainer(what));
     else if ("killAfter" in what) this.kill(what.killAfter);
     else if ("damage" in what) this.attend(() => what.perform(() => this.damage(what)));
     else this.attend(() => this.deliver(() => this.breakConnections(what)));
@@ -491,13 +480,19 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     });
   }
 
-  private terminate(): void {
+  private terminate(order: StopOrder): void {
+    const { control } = this.options;
+    const end = (): void => {
+      this.stop();
+      this.reportTerminated();
+    };
+    // A paused container gets the order only after the end of its grace period, and must be replaced all the same.
+    const isEnding = control?.stop(order, this.current, end);
     if (this.isKilled) return;
     this.isTerminating = true;
     if (this.current === undefined) this.cancelRestart();
-    else if (this.current.terminate()) return;
-    this.stop();
-    this.reportTerminated();
+    else if (isEnding ?? this.current.terminate()) return;
+    end();
   }
 
   /** The fault that sent SIGTERM starts the next process. */
@@ -599,6 +594,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
       return;
     }
     this.starts++;
+    this.options.control?.beforeStart?.(this);
     // An upgrade may change the language of a role.
     if (this.executable === undefined) discovery?.executables.delete(this.id);
     else discovery?.executables.add(this.id);
@@ -626,6 +622,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
       this.udp.closeAll();
       this.files.evict();
     }
+    this.options.control?.afterStop(this);
     this.options.onStop?.();
   }
 }

@@ -1,11 +1,13 @@
 /** The interface between a simulated machine and its process. Each language implements `Process`, and uses a `ProcessHost`. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { MachineContext } from "../../sim/contract/machine.ts";
+import type { ContainerKill, MachineContext } from "../../sim/contract/machine.ts";
 import type { CallStack } from "../../sim/model/servers.ts";
+import type { ContainerOutput } from "../../sim/model/trace.ts";
 import { describeEnd, type ProcessEnd } from "../../text/exits.ts";
 import type { Crash } from "./crash.ts";
 import type { Files } from "./disk/files.ts";
+import type { Destination } from "./network/addressing.ts";
 import type { Segment } from "./network/segment.ts";
 import type { TcpStack } from "./network/tcp.ts";
 import type { UdpStack } from "./network/udp.ts";
@@ -33,6 +35,10 @@ export interface Process {
   readonly isDead: boolean;
   /** When it next needs to run, in ms of the host's `elapsed`, and less than 10^9 ms ahead. Undefined if it only waits for events. */
   readonly nextMs: number | undefined;
+  /** Set if it stands for several containers. */
+  readonly containers?: ContainerGroup;
+  /** Whether it only passes connections on to servers, on behalf of a platform. */
+  readonly isProxy?: boolean;
   /** Begins to run the program. Called once, when the process has become that of its machine. */
   start(): void;
   /** Calls `work` at once, which may call the callbacks of its sockets. `cause`: the packet that has arrived, if any. */
@@ -55,6 +61,28 @@ export interface Process {
    * only if the host has `recordsStacks`, and must change nothing in the run. The same object may be returned again.
    */
   callStack?(which: "current" | "waiting"): CallStack | undefined;
+}
+
+/** The containers of a process that stands for several, and supervises them. */
+export interface ContainerGroup {
+  /** Whether a platform would send it traffic. */
+  readonly isReady: boolean;
+  /** Why it is not ready, in the platform's words. It continues "it is". */
+  readonly problem: string | undefined;
+  /** Whether it only waits for another node. */
+  readonly isPending: boolean;
+  /** When the last back-off of its containers ends or has ended, in µs of the run. */
+  readonly restartsAtUs: number;
+  /** The containers that run now, by name. The main one comes first. */
+  readonly running: ReadonlyMap<string, Process>;
+  /** It is dead once any of the containers that run now has ended. */
+  readonly present: Pick<Process, "isDead">;
+  mayKill(order: ContainerKill): boolean;
+  /** The container is not restarted before `release`. */
+  killContainer(order: ContainerKill): void;
+  release(): void;
+  /** Freezes the containers that run now, or lets them continue. */
+  setPaused(isPaused: boolean): void;
 }
 
 /** One of the running processes of a server. */
@@ -93,6 +121,17 @@ export interface Exit {
   readonly peerError?: PeerError | undefined;
 }
 
+/** How one of several containers has ended. */
+export interface ContainerExit extends Exit {
+  readonly container: string;
+  readonly hasListened: boolean;
+  readonly uptimeMs: number;
+  /** Whether it had got its stop signal. */
+  readonly wasTerminating: boolean;
+  /** Set if its supervisor stopped it for a failure: "its liveness probe failed". */
+  readonly stopReason?: string | undefined;
+}
+
 /** A call that has failed on a connection to another server. */
 export interface PeerError {
   readonly peer: NodeId;
@@ -105,7 +144,7 @@ export interface PeerError {
 /** What a process may use of the code that follows the life of its node. */
 export interface LifeOfProcess {
   /** The running process of any server. */
-  processOf(node: NodeId): Process | undefined;
+  processOf(node: NodeId): Pick<Process, "isDead"> | undefined;
   /** Whether another server is down, paused, cut off from this one, or has only just been restarted. */
   isUnavailable(peer: NodeId): boolean;
   /** Ends the faults on all nodes, and lets none begin for so many seconds. */
@@ -114,6 +153,10 @@ export interface LifeOfProcess {
   onPeerContact(): void;
   /** A process other than the first has crashed. `name`: that of its executable. */
   onChildCrash(name: string, exit: Exit): void;
+  /** A container of a `ContainerGroup` starts again. */
+  onContainerRestart(): void;
+  /** One has ended, unless a fault has killed it or it has done its work. */
+  onContainerExit(exit: ContainerExit): void;
 }
 
 /** What a process may use of its machine, during a call from that machine. */
@@ -143,6 +186,10 @@ export interface ProcessHost {
   draw(): number;
   /** Resolves a host name or an IP address to a node; undefined if there is no such host. */
   resolve(host: string, port?: number): NodeId | undefined;
+  /** The address that a host name has now. */
+  lookUp(name: string): string | undefined;
+  /** Where a connection to a host name or an IP address leads; undefined if there is no such host. */
+  route(host: string, port: number): Destination | undefined;
   /** A node's IPv4 address. */
   address(id: NodeId): string;
   /** The host names of all servers: those of nodes, of roles, and the `hosts` of roles without a wildcard. */
@@ -153,8 +200,11 @@ export interface ProcessHost {
   readonly mask?: ((text: string) => string) | undefined;
   /** Adds a line to the run's log. */
   log(message: string): void;
-  /** Logs a line that the program has printed, and records the facts in it. `masked`: the line after `mask`, if the caller has it. */
-  print(line: string, masked?: string): void;
+  /**
+   * Logs a line that the program has printed, and records the facts in it. `masked`: the line after `mask`, if the caller has it.
+   * `source`: the container, if the machine has several.
+   */
+  print(line: string, masked?: string, source?: ContainerOutput): void;
   /** Records the facts in a line without logging it. */
   match(line: () => string): void;
   /** Ends the run with this error when the current event has been handled. A CannotHostError leaves the run without a verdict. */

@@ -8,6 +8,7 @@ import type { MachineEvent, Statement } from "../../sim/model/trace.ts";
 import type { Store } from "../common/store.ts";
 import type { Files } from "../machine/disk/files.ts";
 import type { EventLoop, Task } from "../machine/loop.ts";
+import type { Destination } from "../machine/network/addressing.ts";
 import type { Connection, TcpStack } from "../machine/network/tcp.ts";
 import type { UdpStack } from "../machine/network/udp.ts";
 import { StandardInput } from "./builtins/standard-input.ts";
@@ -61,6 +62,10 @@ export interface Host {
   continues?(record: number): void;
   /** Resolves a host name to a node; undefined if there is no such host. */
   resolve(host: string, port?: number): string | undefined;
+  /** The address that a host name has now. */
+  lookUp(name: string): string | undefined;
+  /** Where a connection leads; undefined if there is no such host. */
+  route(host: string, port: number): Destination | undefined;
   /** A machine's IP address, as programs see it. */
   address(id: string): string;
   /** See `ProcessHost`. */

@@ -51,6 +51,8 @@ export function nowhere(): Host {
     id: "nowhere",
     isClient: true,
     resolve: () => undefined,
+    lookUp: () => undefined,
+    route: () => undefined,
     address: () => "10.0.0.0",
     elapsed: () => 0,
     now: () => 0,

@@ -7,6 +7,7 @@ import type { MachineEvent, Statement } from "../../sim/model/trace.ts";
 import type { Files } from "../machine/disk/files.ts";
 import { EventLoop } from "../machine/loop.ts";
 import { home, type MachineOptions } from "../machine/machine.ts";
+import type { Destination } from "../machine/network/addressing.ts";
 import type { Segment, TcpStack } from "../machine/network/tcp.ts";
 import type { UdpStack } from "../machine/network/udp.ts";
 import { describeExit, type Process, type ProcessHost } from "../machine/process.ts";
@@ -184,6 +185,12 @@ export class NodeProcess implements Process, Host {
   }
   resolve(host: string, port?: number): NodeId | undefined {
     return this.machine.resolve(host, port);
+  }
+  lookUp(name: string): string | undefined {
+    return this.machine.lookUp(name);
+  }
+  route(host: string, port: number): Destination | undefined {
+    return this.machine.route(host, port);
   }
   address(id: NodeId): string {
     return this.machine.address(id);

@@ -40,9 +40,15 @@ export function jsonSchema(catalogue: Catalogue): Json {
     title: "seedquake scenario",
     required: (schema["required"] as readonly string[]).filter((key) => key !== "protocol" && key !== "workload"),
     // A built-in client has a default workload, and an app's file may select one.
-    anyOf: [["protocol", "workload"], ["app"], ["compose", "workload"], ["compose", "connect"], ["program", "workload"]].map(
-      (required) => ({ required }),
-    ),
+    anyOf: [
+      ["protocol", "workload"],
+      ["app"],
+      ["compose", "workload"],
+      ["compose", "connect"],
+      ["kubernetes", "workload"],
+      ["kubernetes", "connect"],
+      ["program", "workload"],
+    ].map((required) => ({ required })),
     properties: { ...properties, protocol, cases: { ...cases, additionalProperties: one } },
     allOf: catalogue.protocols.map((one) => protocolSchema(one, catalogue)),
   };

@@ -9,12 +9,12 @@ import { type Catalogue, clusterOf, faultOf, protocolOf, worldOf } from "../cata
 import { isHidden } from "../explicit.ts";
 import { formatOf } from "../format.ts";
 import { replacePathsWithNames } from "../user-modules.ts";
-import { explicitCompose } from "../values/compose.ts";
 import { isBound } from "../values/limits.ts";
 import { explicitMoment } from "../values/moments.ts";
 import { explicitNetwork } from "../values/network.ts";
 import { explicitOld } from "../values/old.ts";
 import { explicitOptions } from "../values/options.ts";
+import { explicitPlatform } from "../values/platform.ts";
 
 /**
  * Text that `loadScenario` reads back as the same scenario. `comment`: lines for the top of the file, such as what was violated.
@@ -45,11 +45,11 @@ export function writeExplicit(
   const { runs, programHash } = worldOf(protocol);
   add("format", formatOf(scenario, catalogue));
   add("description", scenario.description);
-  const composeOf = (app: string): object | undefined => {
-    const keys = catalogue.own?.composeApps?.[app];
-    return keys && explicitCompose(keys, pathOf);
+  const platformOf = (app: string): object | undefined => {
+    const keys = catalogue.own?.platformApps?.[app];
+    return keys && explicitPlatform(keys, pathOf);
   };
-  for (const [key, value] of Object.entries(composeOf(scenario.protocol) ?? { [runs]: scenario.protocol })) add(key, value);
+  for (const [key, value] of Object.entries(platformOf(scenario.protocol) ?? { [runs]: scenario.protocol })) add(key, value);
   add("program-hash", programHash);
   const supports = supportsOf(scenario);
   if (supports.length > 0) add("supports", supports);
@@ -59,7 +59,7 @@ export function writeExplicit(
   if (Object.keys(scenario.options).length > 0)
     add(runs === "protocol" ? "options" : "env", explicitOptions(scenario.options, protocol));
   const { old } = scenario;
-  add("old", old && explicitOld(old, protocol, explicitOptions(old.options, protocolOf(old, catalogue)), composeOf(old.file)));
+  add("old", old && explicitOld(old, protocol, explicitOptions(old.options, protocolOf(old, catalogue)), platformOf(old.file)));
   add("nodes", explicitNodes(scenario, protocol));
   add("spare", explicitSpares(scenario, protocol.roles.length === 1));
   add("clients", explicitClients(scenario));

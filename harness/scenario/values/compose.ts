@@ -37,39 +37,19 @@ export const composeSchema = doc(
 
 export const imagesSchema = doc(
   z.array(path, { error: "expected a list of paths, such as [./images.tar]" }),
-  "With compose: archives of `docker save` and OCI layouts that hold its images (default: the local Docker or Podman).",
+  "With compose or kubernetes: archives of `docker save` and OCI layouts that hold its images (default: the local Docker or Podman).",
   ["./images.tar"],
 );
 
 export const connectSchema = doc(
   z.string({ error: "expected a connection string, such as redis://cache:6379" }),
-  "With compose: a connection string that selects a built-in client. Its host is a service, a list of services or a role. See docs/reference/clients.md.",
+  "With compose or kubernetes: a connection string that selects a built-in client. Its host is a service, a pod, a list of them, or a role. See docs/reference/clients.md.",
   "postgres://app:$PASSWORD@db:5432/shop",
 );
 
 export interface ComposeSettings extends Omit<z.infer<typeof settingsSchema>, "file" | "variables"> {
   readonly file: readonly string[];
   readonly variables?: Readonly<Record<string, string>>;
-}
-
-/** The keys of a scenario that stand for an app without a file. */
-export interface ComposeKeys {
-  readonly compose: ComposeSettings;
-  readonly images: readonly string[];
-  readonly connect?: string | undefined;
-}
-
-/** A connection string as it is written, and its place for messages: "scenarios/db.yaml:2". */
-export interface WrittenConnect {
-  readonly written: string;
-  readonly place: string;
-  /** If the string has the password itself: the text around that, and the scenario file from which a counterexample takes it. */
-  readonly password?: { readonly before: string; readonly after: string; readonly file: string };
-}
-
-/** The app that those keys stand for. */
-export interface ComposeApp extends Omit<ComposeKeys, "connect"> {
-  readonly connect?: WrittenConnect | undefined;
 }
 
 export function settingsOf(written: z.infer<typeof composeSchema>): ComposeSettings {
@@ -83,31 +63,4 @@ export function settingsOf(written: z.infer<typeof composeSchema>): ComposeSetti
 export function withPaths(settings: ComposeSettings, move: (path: string) => string): ComposeSettings {
   const { file, readable } = settings;
   return { ...settings, file: file.map(move), ...(readable && { readable: readable.map(move) }) };
-}
-
-const keysSchema = z.object({ compose: composeSchema, images: imagesSchema.default([]), connect: connectSchema.optional() });
-
-/** The keys of one case, with those of `old` in their place if that is given. Undefined without `compose`, or if one is malformed. */
-export function composeKeysOf(keys: object, old?: unknown): ComposeKeys | undefined {
-  const { data } = keysSchema.safeParse({ ...keys, ...Object(old) });
-  return data && { compose: settingsOf(data.compose), images: data.images, connect: data.connect };
-}
-
-/** The keys as a counterexample writes them. `pathOf`: see `writeExplicit`. */
-export function explicitCompose(
-  { compose, images, connect }: ComposeApp,
-  pathOf: (path: string) => string,
-): Record<string, unknown> {
-  const move = (one: string): string => (one.startsWith("/") ? one : pathOf(one));
-  const { file: files, ...rest } = withPaths(compose, move);
-  const file = files.length === 1 ? files[0] : files;
-  return {
-    compose: Object.keys(rest).length === 0 ? file : { file, ...rest },
-    images: images.map(move),
-    ...(connect && { connect: withoutPassword(connect, move) }),
-  };
-}
-
-function withoutPassword({ written, password }: WrittenConnect, move: (path: string) => string): string {
-  return password === undefined ? written : `${password.before}{{secret:${move(password.file)}}}${password.after}`;
 }

@@ -7,6 +7,7 @@ import type { System } from "../../worlds/world.ts";
 import { type Catalogue, protocolOf, worldOf } from "../catalogue.ts";
 import { argumentList, doc } from "../fields.ts";
 import { composeSchema, imagesSchema } from "./compose.ts";
+import { kubernetesSchema } from "./kubernetes.ts";
 
 const settings = z.record(z.string(), z.union([z.boolean(), z.number(), z.string()]));
 
@@ -25,6 +26,7 @@ export const old = doc(
     protocol: doc(z.string(), "Another protocol.", "./log-v1.ts").optional(),
     app: doc(z.string(), "Another app file.", "./shop-v1.app.ts").optional(),
     compose: composeSchema.describe("Another compose file, or other settings.").optional(),
+    kubernetes: kubernetesSchema.describe("Other manifests, another chart, or other values.").optional(),
     images: imagesSchema.describe("Other archives of images.").optional(),
     program: doc(z.string(), "Another program.", "./node-v1.mjs").optional(),
     options: doc(settings, "The options that differ.").optional(),
@@ -56,11 +58,11 @@ export function oldSystemOf({ old }: Pick<Scenario, "old">, catalogue: Catalogue
 }
 
 /** The key as a counterexample writes it. `options`: the old version's, as a scenario writes them. */
-export function explicitOld({ file, git, args }: OldVersion, system: System, options: object, compose?: object): object {
+export function explicitOld({ file, git, args }: OldVersion, system: System, options: object, platform?: object): object {
   const { runs } = worldOf(system);
   return {
     ...(git && { git: git.commit, build: git.build }),
-    ...(compose ?? { [runs]: file }),
+    ...(platform ?? { [runs]: file }),
     args,
     ...(Object.keys(options).length > 0 && { [runs === "protocol" ? "options" : "env"]: options }),
   };

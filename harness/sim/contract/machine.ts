@@ -104,6 +104,8 @@ export interface MachineNode extends Node {
    * two handlers, since one handler has the effects of several containers.
    */
   readonly isSupervised?: boolean;
+  /** With `isSupervised`: whether that container runs. */
+  mayKill?(order: ContainerKill): boolean;
   /** For a container: how long an orderly stop with its own grace period takes at most, in µs. */
   readonly longestStopUs?: number | undefined;
   /** Called when the machine loses power. It is no handler, so it may have no effects. */

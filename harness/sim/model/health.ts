@@ -7,8 +7,8 @@ import type { HealthyStatuses } from "./roles.ts";
 
 /** Something that the processes of a server do for good. */
 export interface Ability {
-  /** "running": it does not keep failing. "working": it has not finished as a job. */
-  readonly kind: "running" | "working" | "port" | "program";
+  /** "running": it does not keep failing. "working": it has not finished as a job. "ready": its platform's probes succeed. */
+  readonly kind: "running" | "working" | "ready" | "port" | "program";
   /** Identifies it, and continues "it does not". Baselines store it, so it is never reworded. */
   readonly name: string;
   /** The number of a port, where that is known. */

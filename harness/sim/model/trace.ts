@@ -113,7 +113,17 @@ export type MachineEvent =
   /** A thread has crashed. The following lines have its stack. */
   | { readonly kind: "thread-crash" }
   /** The platform has done or noticed something. `container`: the one that it concerns, if the node has several. */
-  | { readonly kind: "platform"; readonly change: PlatformChange; readonly container?: string | undefined };
+  | { readonly kind: "platform"; readonly change: PlatformChange; readonly container?: string | undefined }
+  /** The node has a new address from here on. */
+  | { readonly kind: "address"; readonly address: string; readonly previous: string }
+  | ContainerOutput;
+
+/** The line is no event, but was printed by this container, which is one of several on its node. */
+export interface ContainerOutput {
+  readonly kind: "output";
+  readonly container: string;
+  readonly isInit: boolean;
+}
 
 /** "pending": a pod waits for its controller. "hook": one has ended. "stopped": a container, by its supervisor or by a fault. */
 export type PlatformChange =

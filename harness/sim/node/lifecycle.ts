@@ -141,9 +141,9 @@ export class Lifecycle {
     return true;
   }
 
-  /** Ends one container of a machine with `isSupervised`. False when a fault has already stopped the node. */
+  /** Ends one container of a machine with `isSupervised`. False when it does not run, or a fault has already stopped the node. */
   killContainer(id: FaultId, node: SimNode, meaning: ContainerKill): boolean {
-    if (!this.hasProcess(node) || node.terminating !== undefined) return false;
+    if (!this.hasProcess(node) || node.terminating !== undefined || !node.code!.mayKill!(meaning)) return false;
     const { crashes, faultEffects } = this.deps;
     this.queueOrder(node, { order: "kill", meaning, by: undefined, cause: crashes.recordEnd(node, "kill", { by: id }) });
     faultEffects.count(id);

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { variablesOfServices } from "../../../hosts/apps/connect/connection.ts";
+import { variablesOfServices } from "../../../hosts/apps/compose/connectable.ts";
 import { findDrivers } from "../../../hosts/apps/connect/drivers.ts";
 import { builtInClients } from "../../../hosts/clients/index.ts";
 import type { ImageSettings } from "../../../hosts/images/archive.ts";

@@ -28,7 +28,7 @@ export function saveDisksTool(path: string): Tool {
       const nodes = new Map<NodeId, SavedNode>();
       for (const [id, { files }] of machines) {
         const { contents, unsynced, hasPower } = cluster.diskOf(id);
-        const changes = new DiskChanges(files, contents, hasPower, containers?.foreignMountsOf(id));
+        const changes = new DiskChanges(files, contents, hasPower, containers?.foreignMountsOf?.(id));
         nodes.set(id, { hasPower, changes, unsynced, written: folder.writeTree(id, changes.root) });
       }
       const manifest = manifestName([...nodes.keys()]);

@@ -1,43 +1,32 @@
 /** An app's connection string with the values of its variables. Each thread builds this itself, because it holds the password. */
 
-import { dirname, resolve } from "node:path";
-import type { ComposeSettings } from "../../../scenario/values/compose.ts";
+import type { PlatformSettings } from "../../../scenario/values/platform.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import { ConnectError, type ConnectionString, parseConnectionString } from "../../clients/connection-string.ts";
 import { splitCredentials } from "../../clients/credentials.ts";
 import { threadData } from "../../common/thread-data.ts";
-import type { Project } from "../../images/compose/model.ts";
 import { namesIn } from "../../images/compose/sources.ts";
-import { pick, valuesOf } from "../../images/compose/values.ts";
+import { pick } from "../../images/compose/values.ts";
 import { ImageError } from "../../images/error.ts";
-import { composeFileOf } from "../containers/composition.ts";
+import { connectableOf } from "../platforms.ts";
 
 export interface Connection extends ConnectionString {
   /** The password, by the name under which reports show it. */
   readonly secrets: readonly Variables[];
 }
 
-/** The variables that have one value in all services that set them. They include those of `env_file`. */
-export function variablesOfServices({ services }: Project): Variables {
-  const all = Object.values(services).map(({ environment }) => environment);
-  const isUnique = (name: string): boolean => new Set(all.flatMap((environment) => environment[name] ?? [])).size === 1;
-  return pick(Object.assign({}, ...all.map((environment) => pick(environment, isUnique))), (name) => /^[A-Za-z_]\w*$/.test(name));
-}
-
-/** Without a compose file, the values come from the environment alone. @throws ConnectError */
-function readVariables(names: readonly string[], settings: ComposeSettings | undefined): Variables {
+/** Without a platform, the values come from the environment alone. @throws ConnectError */
+function readVariables(names: readonly string[], settings: PlatformSettings | undefined): Variables {
   if (settings === undefined) return pick(process.env, (name) => names.includes(name));
   try {
-    const scope = { folder: dirname(resolve(settings.file[0]!)), envFiles: [] };
-    const ofServices = pick(variablesOfServices(composeFileOf(settings).project), (name) => names.includes(name));
-    return { ...ofServices, ...valuesOf(scope, names, settings.variables) };
+    return connectableOf(settings).valuesOf(names);
   } catch (error) {
     throw error instanceof ImageError ? new ConnectError(error.message) : error;
   }
 }
 
 /** Workers get the values from the main thread. `isFresh`: reads them in any case. @throws ConnectError */
-export function connectionOf(written: string, settings: ComposeSettings | undefined, isFresh = false): Connection {
+export function connectionOf(written: string, settings: PlatformSettings | undefined, isFresh = false): Connection {
   const names = namesIn(written);
   const key = `seedquake connect ${JSON.stringify([names, settings])}`;
   if (isFresh || !threadData.has(key)) threadData.set(key, readVariables(names, settings));

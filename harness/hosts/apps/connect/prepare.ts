@@ -2,15 +2,15 @@
 
 import { basename, dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { ComposeSettings, WrittenConnect } from "../../../scenario/values/compose.ts";
+import { mainFileOf, type PlatformSettings, type WrittenConnect } from "../../../scenario/values/platform.ts";
 import { Secrets } from "../../../text/secrets.ts";
 import type { System } from "../../../worlds/world.ts";
 import { targetOf } from "../../clients/attach.ts";
 import { ConnectError } from "../../clients/connection-string.ts";
 import type { App } from "../../common/define.ts";
 import { BundleError, bundleProgram, type ProgramBundle } from "../../nodejs/modules/bundle.ts";
-import { composeFileOf } from "../containers/composition.ts";
 import type { HostedApp } from "../hosted-app.ts";
+import { connectableOf } from "../platforms.ts";
 import { type Connection, connectionOf } from "./connection.ts";
 import { findDrivers } from "./drivers.ts";
 import { findServers, type Servers } from "./servers.ts";
@@ -20,7 +20,7 @@ export interface AppSite {
   /** The app's file, and the folder that it sees as /app. */
   readonly path: string;
   readonly root: string;
-  readonly settings: ComposeSettings | undefined;
+  readonly settings: PlatformSettings | undefined;
 }
 
 interface ConnectRequest extends AppSite, WrittenConnect {
@@ -41,7 +41,7 @@ const attachFile = fileURLToPath(
 
 /** The file of an app that a scenario describes is in a temporary folder. */
 function projectFoldersOf({ path, settings }: AppSite): string[] {
-  return settings === undefined ? [dirname(path)] : [dirname(path), dirname(resolve(settings.file[0]!)), process.cwd()];
+  return settings === undefined ? [dirname(path)] : [dirname(path), dirname(resolve(mainFileOf(settings))), process.cwd()];
 }
 
 /** The entry names its imports by aliases, so that its text is the same on every machine. */
@@ -67,9 +67,9 @@ function readRequest({ written, place, app, roles, settings }: ConnectRequest): 
     if (app.operate === undefined && (app.maintenance?.length ?? 0) > 0)
       throw new ConnectError("a built-in client performs no `maintenance`; write `operate`, which gets the driver's connection");
     const connection = connectionOf(written, settings, true);
-    const project = settings && composeFileOf(settings).project;
+    const platform = settings && connectableOf(settings);
     const defaultPort = connection.client.schemes[connection.scheme]!;
-    return [connection, findServers(connection.hosts, defaultPort, { roles, declared: Object.keys(app.roles), project })];
+    return [connection, findServers(connection.hosts, defaultPort, { roles, declared: Object.keys(app.roles), platform })];
   } catch (error) {
     throw error instanceof ConnectError ? new BundleError(`${place}: connect: ${error.message}`) : error;
   }

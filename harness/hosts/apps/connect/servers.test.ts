@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { redis } from "../../clients/redis.ts";
 import { parseProject } from "../../images/compose/model.ts";
+import { hostsOfProject } from "../compose/connectable.ts";
 import { findDrivers } from "./drivers.ts";
 import { findServers } from "./servers.ts";
 
@@ -19,7 +20,7 @@ const roles = Object.entries({ db: ["db1", "db2", "db3"], web: ["web-1", "web-2"
 
 function find(list: string, declared: readonly string[] = []) {
   const hosts = list.split(",").map((host) => ({ name: host.split(":")[0]!, port: Number(host.split(":")[1]) || undefined }));
-  const servers = findServers(hosts, 5432, { roles, declared, project });
+  const servers = findServers(hosts, 5432, { roles, declared, platform: hostsOfProject(project) });
   return { ...servers, roles: servers.roles.map((role) => `${role.name}: ${Object(role).names}`) };
 }
 

@@ -2,11 +2,12 @@
 
 import { didYouMean } from "../../../text/suggest.ts";
 import { ConnectError, type Host } from "../../clients/connection-string.ts";
-import type { Project } from "../../images/compose/model.ts";
-import { namesByContainer } from "../../images/compose/names.ts";
+import { containerRole } from "../containers/images.ts";
+import type { Connectable } from "../containers/platform.ts";
 import type { HostedApp, HostedNativeRole } from "../hosted-app.ts";
 
 type Role = HostedApp["roles"][number];
+type Hosts = Omit<Connectable, "valuesOf">;
 
 export interface Servers {
   /** All roles of the app, with that of the servers first. */
@@ -18,7 +19,7 @@ export interface Servers {
   readonly notes: readonly string[];
 }
 
-/** Only the roles of a compose file have fixed nodes. */
+/** Only the roles of a platform have fixed nodes. */
 const nodesOf = (role: Role): readonly string[] => ("names" in role && role.names) || [];
 
 const withNodes = (role: Role, name: string, names: readonly string[]): HostedNativeRole => ({
@@ -28,28 +29,13 @@ const withNodes = (role: Role, name: string, names: readonly string[]): HostedNa
   nodes: names.length,
 });
 
-/** The nodes that a name leads to, from any network. */
-function nodesNamed(name: string, project: Project): string[] {
-  return [...new Set([...namesByContainer(project).values()].flatMap((names) => names.get(name.toLowerCase()) ?? []))];
-}
-
-/** "db:5432" for the service that publishes this port of the real computer. */
-function publisherOf(port: number, { services }: Project): string | undefined {
-  for (const [name, service] of Object.entries(services)) {
-    const { ports = [] } = service as { readonly ports?: readonly { target: number; published?: string }[] };
-    const found = ports.find(({ published }) => Number(published) === port);
-    if (found !== undefined) return `${name}:${found.target}`;
-  }
-  return undefined;
-}
-
-function unknownHost(name: string, port: number, roles: readonly Role[], project: Project | undefined): ConnectError {
-  const known = [...new Set([...Object.keys(project?.services ?? {}), ...roles.map((role) => role.name)])];
+function unknownHost(name: string, port: number, roles: readonly Role[], platform: Hosts | undefined): ConnectError {
+  const known = [...new Set([...(platform?.names ?? []), ...roles.map((role) => role.name)])];
   const isLocal = /^(?:localhost|127\.[\d.]+|0\.0\.0\.0|host\.docker\.internal)$/i.test(name);
-  const publisher = isLocal && project !== undefined ? publisherOf(port, project) : undefined;
+  const publisher = isLocal ? platform?.publisherOf?.(port) : undefined;
   const advice = publisher === undefined ? didYouMean(name, known) : `write ${publisher}, which publishes the port ${port}`;
   const list = known.every((one) => advice.includes(one)) ? "" : ` (${known.join(", ")})`;
-  const kinds = project === undefined ? "a role" : "a service or a role";
+  const kinds = platform?.kinds ?? "a role";
   return new ConnectError(
     `a built-in client reaches only the servers that seedquake starts, and "${name}" is not ${kinds}${list}; ${advice}`,
   );
@@ -91,9 +77,9 @@ function regroup(
 export function findServers(
   hosts: readonly Host[],
   defaultPort: number,
-  app: { readonly roles: readonly Role[]; readonly declared: readonly string[]; readonly project: Project | undefined },
+  app: { readonly roles: readonly Role[]; readonly declared: readonly string[]; readonly platform: Hosts | undefined },
 ): Servers {
-  const { roles, declared, project } = app;
+  const { roles, declared, platform } = app;
   const ports = new Map<string, number>();
   for (const { name, port = defaultPort } of hosts) {
     const role = roles.find((one) => one.name === name);
@@ -102,14 +88,16 @@ export function findServers(
       return { roles: [role, ...roles.filter((one) => one !== role)], ports: {}, port, notes: [] };
     }
     // A role such as db (db, db2) can have the name of one of its services.
-    const isRole = role !== undefined && !Object.hasOwn(project?.services ?? {}, name);
-    const nodes = isRole ? nodesOf(role) : (project && nodesNamed(name, project)) || [];
-    if (nodes.length === 0) throw unknownHost(name, port, roles, project);
+    const isRole = role !== undefined && platform?.names.includes(name) !== true;
+    const nodes = isRole ? nodesOf(role) : (platform?.nodesNamed(name) ?? []);
+    if (nodes.length === 0) throw unknownHost(name, port, roles, platform);
     for (const node of nodes) {
       if (ports.has(node)) throw new ConnectError(`${node} is among the hosts twice; name it once`);
       ports.set(node, port);
     }
   }
   const [port, otherPort] = new Set(ports.values());
-  return { ...regroup([...ports.keys()], roles, declared), ports: Object.fromEntries(ports), port: otherPort ? undefined : port };
+  const further = [...ports.keys()].filter((node) => !roles.some((role) => nodesOf(role).includes(node)));
+  const all = [...roles, ...further.map((name) => ({ ...containerRole, name, names: [name], nodes: 1 }))];
+  return { ...regroup([...ports.keys()], all, declared), ports: Object.fromEntries(ports), port: otherPort ? undefined : port };
 }

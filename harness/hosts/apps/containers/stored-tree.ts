@@ -111,7 +111,7 @@ export class StoredTree implements StoredFiles, SetupSource {
 
   private open(node: TreeNode): StoredFile {
     const path = realFileOf(this.image, node);
-    if (path === undefined) return { ...contentsOf(Buffer.from(node.text ?? "")), ms: node.ms };
+    if (path === undefined) return { ...contentsOf(Buffer.from(node.text ?? "", node.encoding)), ms: node.ms };
     const key = `${JSON.stringify(node.source?.version)} ${node.size} ${path}`;
     if (!realFiles.has(key)) realFiles.set(key, realFile(path, node));
     return realFiles.get(key)!;

@@ -82,8 +82,8 @@ export function launchExecutable(host: ProcessHost, launch: ExecutableLaunch): E
   return startExecutable(host, { ...commands, argv: commands.main, onLine: launch.onLine });
 }
 
-/** Creates the process of a node, which ends with the run. */
-export function startExecutable(host: ProcessHost, options: ExecutableOptions): ExecutableProcess {
+/** Creates the process of a node, which ends with the run. `container`: see `register`. */
+export function startExecutable(host: ProcessHost, options: ExecutableOptions, container?: string): ExecutableProcess {
   const strace = straceObserver();
   const process = new ExecutableProcess(host, {
     ...options,
@@ -97,7 +97,7 @@ export function startExecutable(host: ProcessHost, options: ExecutableOptions): 
     onChildCrash: (path, { message }) =>
       notice(`${basename(path)}, a child process in the role ${host.ctx.role}, has died of ${message}`),
   });
-  return register(host.id, process);
+  return register(host.id, process, container);
 }
 
 /** Call it when the app is ready after a boot that several seeds share. */

@@ -11,6 +11,8 @@ export interface PresentAbility extends Ability {
 
 export const running: Ability = { kind: "running", name: "keep running" };
 
+export const ready: Ability = { kind: "ready", name: "become ready" };
+
 /** Not having finished as a job. It names the role, so that one job cannot stand in for another. */
 export function working(role: string): Ability {
   return { kind: "working", name: `go on working as ${role}` };

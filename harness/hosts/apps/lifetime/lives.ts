@@ -38,8 +38,9 @@ export class Lives implements LifeContext {
     machine.life = life;
   }
 
-  processOf(node: NodeId): Process | undefined {
-    return this.byNode.get(node)?.machine.process;
+  processOf(node: NodeId): Pick<Process, "isDead"> | undefined {
+    const process = this.byNode.get(node)?.machine.process;
+    return process?.containers?.present ?? process;
   }
 
   isUnavailable(node: NodeId, peer: NodeId): boolean {

@@ -80,11 +80,10 @@ export class Recovery {
   private awaitMatch(awaited: "port" | "all", onLook?: (lacks: readonly Lack[]) => void): void {
     const { cluster } = this;
     const fromUs = cluster.nowUs;
-    const limitUs = recoveryLimitUs(this.setup.scenario.settleUs, this.setup.healthy);
     // Servers that replace their processes need not all be up at the same moment.
     const seen = new Map<WatchedServer, Set<string>>();
-    const lacks = (): Lack[] => this.findLacks(seen).filter(({ ability }) => awaited === "all" || ability.kind === awaited);
-    cluster.runWhile(fromUs + limitUs, () => {
+    const lacks = (): Lack[] => this.findLacks(seen).filter(({ ability }) => isAwaited(ability, awaited));
+    const limitUs = this.awaitUntilLimit(() => {
       const found = lacks();
       onLook?.(found);
       return found.length > 0;
@@ -99,6 +98,29 @@ export class Recovery {
       if (first === undefined) return;
       this.blame(first, fromUs, limitUs);
     }
+  }
+
+  /**
+   * Runs while `isLacking` holds, and returns the time that this has allowed for, in µs. The limit begins after the back-offs that the
+   * faults have caused. A container that is in a back-off at the limit gets one more start.
+   */
+  private awaitUntilLimit(isLacking: () => boolean): number {
+    const { cluster } = this;
+    const { scenario, healthy } = this.setup;
+    const fromUs = cluster.nowUs;
+    const limitUs = this.backoffUs + recoveryLimitUs(scenario.settleUs, healthy);
+    cluster.runWhile(fromUs + limitUs, isLacking);
+    const lastUs = cluster.nowUs < fromUs + limitUs ? 0 : this.backoffUs;
+    if (lastUs === 0) return limitUs;
+    const extendedUs = limitUs + lastUs + Math.max(scenario.settleUs, healthy?.startUs ?? 0);
+    cluster.runWhile(fromUs + extendedUs, isLacking);
+    return extendedUs;
+  }
+
+  /** How long it is until every container that waits in a back-off has been restarted, in µs and in whole seconds. */
+  private get backoffUs(): number {
+    const times = this.servers().flatMap(({ id, containers }) => (this.mustRecover(id) && containers?.restartsAtUs) || []);
+    return Math.ceil(Math.max(0, ...times.map((atUs) => atUs - this.cluster.nowUs)) / 1_000_000) * 1_000_000;
   }
 
   private findLacks(seen: Map<WatchedServer, Set<string>>): Lack[] {
@@ -117,7 +139,7 @@ export class Recovery {
   /** Whether this part of the description applies to this run. */
   private applies({ ability, members }: Shortfall): boolean {
     const { scenario, format = latestFormat } = this.setup;
-    if (members.some((server) => isEssential(server, ability))) return true;
+    if (ability.kind === "ready" || members.some((server) => isEssential(server, ability))) return true;
     // Another version may have other ports and programs.
     if (scenario.old !== undefined) return false;
     const isUnseenPort = ability.kind === "port" && !members.some(({ openedPorts }) => openedPorts.has(ability.name));
@@ -144,7 +166,9 @@ export class Recovery {
     }
     const last = failures.at(-1);
     const isFailing = last !== undefined && (!stability.isStable(this.cluster.nowUs) || last.atUs > fromUs + waitedUs / 2);
-    const isDoubtful = !isFailing && !isEssential(server, ability);
+    // A pod may be unready because a peer stays away, which a control run shows.
+    const isCertain = isEssential(server, ability) || (ability.kind === "ready" && this.result.away.length === 0);
+    const isDoubtful = !isFailing && !isCertain;
     this.blamed = { id, ability, group, isFailing, isDoubtful, hasOtherPort: this.hasOtherPort(lack) };
     const failure = isFailing ? failedRecovery(last.exit, last.times, failures.length > 1) : missing(server, ability, waitedUs);
     this.cluster.stateFact(id, cannotRecover, failure);
@@ -155,6 +179,11 @@ export class Recovery {
     const described = this.setup.healthy?.groups[group]?.counts ?? {};
     return ability.kind === "port" && Object.entries(counts).some(([name, count]) => count > (described[name] ?? 0));
   }
+}
+
+/** Clients find a pod only when it is ready, so that is awaited together with the ports. */
+function isAwaited({ kind }: Ability, awaited: "port" | "all"): boolean {
+  return awaited === "all" || kind === "port" || kind === "ready";
 }
 
 /** Its open ports, except those that the kernel has chosen. */
@@ -169,13 +198,14 @@ function isExempt({ isFinished, hasQuit, stability }: WatchedServer, { kind }: A
 }
 
 /**
- * How likely a lack is the cause of the others. In descending order: the server keeps failing by itself, is down, lacks a port or does not
- * last, fails because of a peer, lacks a program, or lacks what it never had.
+ * How likely a lack is the cause of the others. In descending order: the server keeps failing by itself, is down or unready, lacks a port or
+ * does not last, fails because of a peer, lacks a program or waits for another pod, or lacks what it never had.
  */
 function suspicionOf({ server, ability: { kind, name } }: Lack, fromUs: number): number {
   const last = server.stability.failures.at(-1);
   if (last !== undefined && last.atUs >= fromUs) return last.exit.peerError === undefined ? 8 : 3;
-  if (!server.hasProcess && !server.stability.isStandingBy) return 7;
+  if (server.containers?.isPending === true) return Number(kind === "ready");
+  if ((!server.hasProcess && !server.stability.isStandingBy) || kind === "ready") return 7;
   const hasRestarted = server.stability.starts > 1;
   if (kind === "program") return server.startedPrograms?.has(name) === true ? 1 + Number(hasRestarted) : 0;
   if (kind === "port" && !server.openedPorts.has(name)) return 0;
@@ -190,7 +220,8 @@ function missing(server: WatchedServer, ability: Ability, waitedUs: number): Rec
   const isSilent = ability.kind === "port" && clientPort === undefined && ports.length === 0;
   const error = `does not ${(isSilent ? anyPort : ability).name}`;
   const quote = lastLine === undefined ? "" : `, and last printed: ${lastLine}`;
-  const state = `its process ${hasProcess ? running : "has ended"}${quote}`;
+  const { problem } = server.containers ?? {};
+  const state = problem === undefined ? `its process ${hasProcess ? running : "has ended"}${quote}` : `its pod is ${problem}`;
   const mayServe = hasProcess && ability.name !== clientPort?.name && ports.length > 0;
   const headline = mayServe ? "has not recovered" : "does not serve again";
   return recoveryFailure(error, {

@@ -117,7 +117,7 @@ export class RunRecovery {
       outagesExtendSettle: hasServers && !legacy.periodicSeeds,
       mayRecoverSlowly: this.mayRecoverSlowly(),
     });
-    app?.containers?.finishHooks(cluster, this.setup.scenario.settleUs, isExcused);
+    app?.containers?.finishHooks?.(cluster, this.setup.scenario.settleUs, isExcused);
     const lateRequests = hasResponded && !isExcused ? this.awaitServers() : undefined;
     const result = { ...(recovery?.result ?? noRecovery), lateRequests };
     this.setup.onRecovery?.(result);

@@ -3,10 +3,11 @@
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Ability } from "../../../sim/model/health.ts";
-import { causeOf } from "../../machine/crash.ts";
+import { remark } from "../../machine/activity.ts";
+import { causeOf, withoutValues } from "../../machine/crash.ts";
 import { type Circumstances, countExit, type ExitVerdict, judgeExit } from "../../machine/exit-rule.ts";
 import type { Machine } from "../../machine/machine.ts";
-import { type Exit, endOf, type Process } from "../../machine/process.ts";
+import { type ContainerExit, type ContainerGroup, type Exit, endOf, type Process } from "../../machine/process.ts";
 import { cannotRecover, failedRecovery } from "../../machine/restart-invariant.ts";
 import {
   type AfterExit,
@@ -34,7 +35,7 @@ export interface LifeContext {
   readonly checksStarts: boolean;
   /** Whether servers that may need each other are restarted without a growing wait after the heal. */
   readonly restartsPeersPromptly: boolean;
-  processOf(node: NodeId): Process | undefined;
+  processOf(node: NodeId): Pick<Process, "isDead"> | undefined;
   isUnavailable(node: NodeId, peer: NodeId): boolean;
   readonly onListening: ((life: ServerLife) => void) | undefined;
 }
@@ -81,6 +82,10 @@ export class ServerLife implements Life, WatchedServer {
 
   get hasProcess(): boolean {
     return this.machine.process !== undefined;
+  }
+
+  get containers(): ContainerGroup | undefined {
+    return this.machine.process?.containers;
   }
 
   get clientPort(): Ability | undefined {
@@ -130,7 +135,7 @@ export class ServerLife implements Life, WatchedServer {
 
   get isRunning(): boolean {
     if (this.machine.process === undefined) return this.machine.isFinished;
-    return this.stability.starts === 1 || this.hasPassedProbation;
+    return this.containers?.isReady !== false && (this.stability.starts === 1 || this.hasPassedProbation);
   }
 
   private get hasPassedProbation(): boolean {
@@ -156,7 +161,7 @@ export class ServerLife implements Life, WatchedServer {
     return this.run.all.some((other) => other !== this && other.failures !== undefined);
   }
 
-  processOf(node: NodeId): Process | undefined {
+  processOf(node: NodeId): Pick<Process, "isDead"> | undefined {
     return this.run.processOf(node);
   }
 
@@ -204,6 +209,28 @@ export class ServerLife implements Life, WatchedServer {
     );
     if (verdict.kind === "violation") reportCrash(ctx, exit.crash!, `${name}, a child process on ${this.id},`);
     else countExit(`${name}, a child process of ${ctx.role},`, exit, verdict);
+  }
+
+  onContainerRestart(): void {
+    this.stability.onStart(this.run.cluster.nowUs);
+    this.startedUs = this.run.cluster.nowUs;
+  }
+
+  /** A container that its pod has stopped for a failure counts as failing, whatever its exit code. */
+  onContainerExit(exit: ContainerExit): void {
+    const { ctx } = this.machine;
+    const { container, stopReason, wasTerminating, crash } = exit;
+    const node = this.circumstances(exit);
+    const verdict = exit.code === 0 && crash === undefined ? undefined : judgeExit(exit, node);
+    ctx.exited(endOf(exit), { container });
+    if (verdict?.kind === "violation") this.report(exit, node);
+    else if (stopReason !== undefined)
+      remark("exit", `the container ${container} of ${ctx.role} was stopped because ${withoutValues(stopReason)}`);
+    else if (!wasTerminating || crash !== undefined) countExit(`the container ${container} of ${ctx.role}`, exit, verdict);
+    if (wasTerminating && stopReason === undefined) return;
+    const { nowUs, healed } = this.run.cluster;
+    const failure = stopReason === undefined ? exit : { ...exit, lastLine: stopReason, lastMessage: undefined };
+    this.stability.onExit(nowUs, failure, verdict === undefined && stopReason === undefined ? "orderly" : "failure", healed);
   }
 
   onExit(ended: EndedProcess): AfterExit | undefined {

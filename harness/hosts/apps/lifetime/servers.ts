@@ -3,7 +3,8 @@
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Ability } from "../../../sim/model/health.ts";
-import { type PresentAbility, running, working } from "./abilities.ts";
+import type { ContainerGroup } from "../../machine/process.ts";
+import { type PresentAbility, ready, running, working } from "./abilities.ts";
 import type { Stability } from "./stability.ts";
 
 export interface WatchedServer {
@@ -15,6 +16,8 @@ export interface WatchedServer {
   /** Whether it has finished under faults, although none had stopped it. It may be a worker that has taken a lost connection for the end of its work. */
   readonly hasQuit?: boolean;
   readonly hasProcess: boolean;
+  /** Set while it is a pod. */
+  readonly containers?: Pick<ContainerGroup, "isReady" | "problem" | "isPending" | "restartsAtUs"> | undefined;
   /** What it has printed last. */
   readonly lastLine: string | undefined;
   /** The ability to listen on the port for clients, if its role declares one. */
@@ -39,9 +42,9 @@ export type WatchedCluster = Pick<
  * The abilities that say whether a server is up. Unlike ports and programs, they count only while it has them. A job that has finished
  * counts as running, both without faults and after them, so that it cannot stand in for a server that fails.
  */
-export function vitalsOf({ isFinished, stability, role }: WatchedServer, nowUs: number): Ability[] {
+export function vitalsOf({ isFinished, stability, role, containers }: WatchedServer, nowUs: number): Ability[] {
   if (isFinished) return [running];
-  return stability.isStable(nowUs) ? [running, working(role)] : [working(role)];
+  return [...(stability.isStable(nowUs) ? [running] : []), working(role), ...(containers?.isReady ? [ready] : [])];
 }
 
 /** Whether a server need not recover, because it is gone, damaged or no member. */

@@ -22,8 +22,9 @@ export function nativeCapabilities(app: BundledApp): Partial<World> {
     inspectableRoles: roles.flatMap(({ go, isTester, name }) => (go || isTester ? [] : name)),
     policy: { ...policy, hasGoroutines: roles.some(({ go }) => go), sharesBoots: !app.nativePrograms.some(({ go }) => go) },
     nodeNames: new Map(roles.flatMap(({ name, names }) => (names ? [[name, names]] : []))),
-    unharmed: app.composition?.unharmed,
-    allowedFaults: app.composition?.allowedFaults,
+    containers: app.platform?.traits,
+    unharmed: app.platform?.unharmed,
+    allowedFaults: app.platform?.allowedFaults,
     testerRoles: testerRoles.length < app.hosted.roles.length ? testerRoles : [],
     ...goCapabilities(app, roles),
   };

@@ -5,7 +5,7 @@ import { didYouMean } from "../../../text/suggest.ts";
 import type { App, CommandNode, NativeProgram, NativeRole } from "../../common/define.ts";
 import { indexOfNode } from "../../common/hosts.ts";
 import { type ClusterView, peersOf } from "../../common/peers.ts";
-import type { Addressing } from "../../machine/machine.ts";
+import type { Addressing } from "../../machine/network/addressing.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 
 type Environment = CommandNode["env"];

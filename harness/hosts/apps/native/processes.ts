@@ -6,28 +6,29 @@ import type { Process } from "../../machine/process.ts";
 import { notice } from "../../nodejs/diagnostics/notices.ts";
 import { afterRun } from "../../nodejs/leftovers.ts";
 
-/** The latest process of each node in the current run. */
-const processes = new Map<NodeId, Process>();
+/** The latest process of each node in the current run, or of each of its containers. */
+const processes = new Map<string, readonly [NodeId, Process]>();
 /** The missing features that the program of each node has done without in the current run. */
 const survived = new Map<NodeId, Set<string>>();
 
 /** Those that are running now, by their nodes. */
 export function runningProcesses(): readonly (readonly [NodeId, Process])[] {
-  return [...processes].filter(([, process]) => !process.isDead);
+  return [...processes.values()].filter(([, process]) => !process.isDead);
 }
 
 function endAll(): void {
-  for (const process of processes.values()) process.kill();
+  for (const [, process] of processes.values()) process.kill();
   processes.clear();
   survived.clear();
 }
 
-/** Makes sure that a new process ends with the run. */
-export function register<P extends Process>(node: NodeId, process: P): P {
+/** Makes sure that a new process ends with the run. `container`: its name, if the node has several. */
+export function register<P extends Process>(node: NodeId, process: P, container = ""): P {
+  const key = `${node} ${container}`;
   if (processes.size === 0) afterRun(endAll);
   // A power cut discards a machine without telling its process.
-  processes.get(node)?.kill();
-  processes.set(node, process);
+  processes.get(key)?.[1].kill();
+  processes.set(key, [node, process]);
   return process;
 }
 

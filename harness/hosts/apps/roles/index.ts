@@ -50,9 +50,9 @@ export class Roles implements Release {
   }
 
   get images(): ReadonlyMap<string, string> {
-    const { compose, roles } = this.app.hosted;
+    const { platform, roles } = this.app.hosted;
     const ofRoles = roles.flatMap((role) => ("image" in role ? [[role.name, role.image!] as const] : []));
-    return new Map([...Object.entries(compose?.images ?? {}), ...ofRoles].map(([name, { digest }]) => [name, digest]));
+    return new Map([...Object.entries(platform?.images ?? {}), ...ofRoles].map(([name, { digest }]) => [name, digest]));
   }
 
   define(): void {

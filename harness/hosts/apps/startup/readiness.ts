@@ -12,7 +12,7 @@ import type { Machine } from "../../machine/machine.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { recordLimit } from "../../nodejs/diagnostics/limits.ts";
 import { classified } from "../../nodejs/diagnostics/observations.ts";
-import { type ContainerRun, longestStartOfContainersMs } from "../containers/container-run.ts";
+import type { ContainerRun } from "../containers/platform.ts";
 import { sleep, withTimeout } from "../timers.ts";
 import { Diagnosis } from "./diagnosis.ts";
 import { Restarts } from "./restarts.ts";
@@ -50,7 +50,7 @@ export class Readiness {
 
   constructor(clients: readonly NodeId[], containers?: ContainerRun) {
     this.containers = containers;
-    this.longestStartMs = containers === undefined ? longestStartMs : longestStartOfContainersMs;
+    this.longestStartMs = containers?.longestStartMs ?? longestStartMs;
     this.clients = clients;
   }
 

@@ -42,6 +42,8 @@ export class Restarts {
     const all = this.processes.get(node) ?? [];
     const proc = all.at(-1);
     if (proc === undefined || proc.isDead) return false;
+    // A controller knows only what the probes say.
+    if (proc.containers !== undefined) return proc.containers.isReady;
     if (!proc.hasListened) return !all.some(({ hasListened }) => hasListened);
     if (!server.isAsked) return true;
     if (wakeClient === undefined) return server.isUp();

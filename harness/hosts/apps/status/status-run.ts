@@ -125,7 +125,10 @@ export class StatusRun {
   }
 
   private askerOf(client: ClientProcess): AskStatus {
-    return statusAsker(client, this.machine!, this.askedServers, this.options.setup.scenario.policy.timeoutMs);
+    const { setup, readiness } = this.options;
+    const ask = statusAsker(client, this.machine!, this.askedServers, setup.scenario.policy.timeoutMs);
+    // Each request through a Service would reach another pod.
+    return async (request) => (readiness.machines.get(request.server)?.process?.isProxy ? { role: "proxy" } : ask(request));
   }
 
   private createPoller(healthy: HealthyStatuses, { proc }: ClientProcess): RolePoller {

@@ -10,10 +10,11 @@ import type { Image } from "../../machine/disk/image.ts";
 import type { MachineOptions } from "../../machine/machine.ts";
 import type { Launcher } from "../../machine/process.ts";
 import type { NodeMachineOptions } from "../../nodejs/node-process.ts";
-import type { ContainerRun } from "../containers/container-run.ts";
+import type { ContainerRun } from "../containers/platform.ts";
 
 /** What a run adds to the machines of all roles. */
-export interface RunOptions extends Pick<NodeMachineOptions, "onBoot" | "onProcess" | "probe" | "facts" | "discovery"> {
+export interface RunOptions
+  extends Pick<NodeMachineOptions, "onBoot" | "onProcess" | "probe" | "facts" | "discovery" | "addressing"> {
   /** Whether the run is still waiting for its clients to be ready. */
   readonly awaitsClients: () => boolean;
   readonly containers: ContainerRun;

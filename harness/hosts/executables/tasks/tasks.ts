@@ -246,7 +246,7 @@ export class LinuxProcess implements ProcessState {
     this.randomBytes = parent?.randomBytes;
     this.groupId = parent?.groupId ?? leader;
     this.sessionId = parent?.sessionId ?? leader;
-    this.directory = parent?.directory ?? table.kernel.host.files.home;
+    this.directory = parent?.directory ?? container?.directory ?? table.kernel.host.files.home;
     table.processes.set(this.pid, this);
     table.forkCount++;
   }

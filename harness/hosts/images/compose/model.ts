@@ -22,10 +22,10 @@ const limits = `mem_limit mem_reservation memswap_limit mem_swappiness cpus cpu_
 
 /** These keys set up a real kernel and engine. A program that needs one of their privileges gets an error that reports name. A note lists them. */
 const kernelSettings = `cap_add cap_drop privileged security_opt sysctls userns_mode cgroup cgroup_parent device_cgroup_rules runtime isolation
-  mac_address dns_opt pre_stop`;
+  mac_address dns_opt`;
 
 /** Earlier versions refused these keys, so `ignore` may list them, and still removes them. */
-const ignorable = [...kernelSettings.split(/\s+/), "post_start", "dns", "dns_search"];
+const ignorable = [...kernelSettings.split(/\s+/), "post_start", "pre_stop", "dns", "dns_search"];
 
 const sharesNamespace = "each container is a machine of its own; run the programs that need each other in one service";
 
@@ -99,6 +99,8 @@ const service = keys(
     pid: z.literal("host").optional(),
     ulimits: z.record(z.string(), ulimit).optional(),
     post_start: z.array(hook).optional(),
+    pre_stop: z.array(hook).optional(),
+    stop_grace_period: text,
     volumes: z.array(mount).default([]),
     tmpfs: texts,
     secrets: z.array(grant).default([]),
@@ -112,7 +114,7 @@ const service = keys(
       "mode placement labels restart_policy update_config rollback_config",
     ).optional(),
   },
-  `ports expose logging stop_grace_period profiles pull_policy env_file label_file annotations attach develop ${limits} ${kernelSettings}`,
+  `ports expose logging profiles pull_policy env_file label_file annotations attach develop ${limits} ${kernelSettings}`,
 );
 
 const ipam = keys({ config: z.array(keys({ subnet: text }, "gateway ip_range aux_addresses")).optional() }, "driver");

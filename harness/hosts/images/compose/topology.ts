@@ -2,7 +2,7 @@
 
 import { isIPv4 } from "node:net";
 import type { NodeId } from "../../../protocol.ts";
-import type { Addressing } from "../../machine/machine.ts";
+import type { Addressing } from "../../machine/network/addressing.ts";
 import { ImageError } from "../error.ts";
 import type { Project, Service } from "./model.ts";
 

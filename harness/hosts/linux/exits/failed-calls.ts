@@ -132,9 +132,11 @@ export class FailedCalls {
       if (this.loss?.peer === remote?.node) this.loss = undefined;
       return;
     }
-    const { host } = this.kernel;
+    const { host, container } = this.kernel;
     // A server must survive whatever happens to its clients.
-    if (remote === undefined || remote.node === host.id || !host.ctx.servers.includes(remote.node)) return;
+    if (remote === undefined || !host.ctx.servers.includes(remote.node)) return;
+    // Only in a pod can a fault strike another process of the same machine.
+    if (remote.node === host.id && container?.sandbox === undefined) return;
     const hasWaited = name === "poll" || (!socket.isNonBlocking && socket.timeoutMs("read") !== undefined);
     // An idle connection times out too, so the peer must owe a response or be unavailable.
     const isOverdue = this.awaitingResponse.has(socket) || host.life?.isUnavailable(remote.node) === true;

@@ -34,6 +34,10 @@ import { keptFlags } from "./open-flags.ts";
 export interface Disk {
   readonly fileSystem: FileSystem;
   deviceAt(path: string): number;
+  /** Translates a path of the machine's tree into one of `fileSystem`. */
+  onDisk(path: string): string;
+  /** The reverse. Undefined for a path that is not mounted here. */
+  inTree(pathOnDisk: string): string | undefined;
   /** The same for all machines that share it, and for no others. */
   readonly name: string;
   readonly isVolatile: boolean;
@@ -100,15 +104,16 @@ export class DiskFile extends OpenFile implements Inode {
   }
 
   override get path(): string | undefined {
-    if (this.lastPath !== undefined && !this.isAt(this.lastPath)) [this.lastPath] = this.files.pathsOf(this.entry);
+    if (this.lastPath !== undefined && !this.isAt(this.lastPath))
+      [this.lastPath] = this.files.pathsOf(this.entry).flatMap((path) => this.disk.inTree(path) ?? []);
     return this.lastPath;
   }
 
   /** Gives it a further name, or its first. @throws Failure ENOENT if it was removed */
   link(to: string): void {
-    const { path } = this;
-    if (path !== undefined) this.disk.fileSystem.link(path, to);
-    else if (this.isLinkable) this.files.link({ ...this.entry, mode: this.modeWithoutName }, to);
+    const { path, disk } = this;
+    if (path !== undefined) disk.fileSystem.link(disk.onDisk(path), disk.onDisk(to));
+    else if (this.isLinkable) this.files.link({ ...this.entry, mode: this.modeWithoutName }, disk.onDisk(to));
     else fail("ENOENT");
     this.isLinkable = false;
     this.lastPath = path ?? to;
@@ -121,7 +126,7 @@ export class DiskFile extends OpenFile implements Inode {
 
   private isAt(path: string): boolean {
     try {
-      const { id, kind } = this.files.must(path, false);
+      const { id, kind } = this.files.must(this.disk.onDisk(path), false);
       return id === this.entry.id && kind === this.entry.kind;
     } catch (error) {
       if (error instanceof FileError) return false;
@@ -210,6 +215,6 @@ export class DiskFile extends OpenFile implements Inode {
         links: 0,
       });
     // The mode is kept with the name.
-    return statusOnDisk(disk, path, disk.fileSystem.statusOf(this.files.must(path, false)));
+    return statusOnDisk(disk, path, disk.fileSystem.statusOf(this.files.must(disk.onDisk(path), false)));
   }
 }

@@ -22,6 +22,7 @@ const overlap = (a: FileLock, b: FileLock): boolean => areRelated(a, b) && a.sta
 const touch = (a: FileLock, b: FileLock): boolean => areRelated(a, b) && a.start <= b.end && b.start <= a.end;
 
 export class Locks {
+  static readonly isShared = true;
   private held: readonly FileLock[] = [];
 
   /** A lock of another owner that is in the way of this one. */

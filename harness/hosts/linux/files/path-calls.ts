@@ -143,8 +143,8 @@ function volumeOfRemoval(task: Task, resolved: Resolved): DiskVolume {
 
 function makeDirectory(task: Task, directory: number, at: number, mode: number): void {
   const resolved = unusedPath(task, directory, withoutLastSlash(pathAt(task, at)));
-  const { fileSystem } = treeOf(task).writable(resolved);
-  fileSystem.createDirectory(resolved.path, modeOfNew(task, mode & (ACCESSPERMS | S_ISVTX)));
+  const volume = treeOf(task).writable(resolved);
+  volume.fileSystem.createDirectory(volume.onDisk(resolved.path), modeOfNew(task, mode & (ACCESSPERMS | S_ISVTX)));
 }
 
 /** Only root may create a device. */
@@ -165,12 +165,14 @@ function unlinkAt(task: Task, directory: number, at: number, flags: number): voi
   if (flags === 0) {
     if (found.node.type === S_IFDIR) fail("EISDIR");
     if (name.endsWith("/")) fail("ENOTDIR");
-    volumeOfRemoval(task, found).fileSystem.unlink(found.path);
+    const volume = volumeOfRemoval(task, found);
+    volume.fileSystem.unlink(volume.onDisk(found.path));
     return;
   }
   if (lastNameOf(name) === ".") fail("EINVAL");
   if (lastNameOf(name) === "..") fail("ENOTEMPTY");
-  volumeOfRemoval(task, found).fileSystem.removeDirectory(found.path);
+  const volume = volumeOfRemoval(task, found);
+  volume.fileSystem.removeDirectory(volume.onDisk(found.path));
 }
 
 function renameAt(task: Task, fromDirectory: number, fromAt: number, toDirectory: number, toAt: number, flags: number): void {
@@ -186,7 +188,8 @@ function renameAt(task: Task, fromDirectory: number, fromAt: number, toDirectory
   if (flags === RENAME_NOREPLACE && to.node !== undefined) fail("EEXIST");
   if ((fromName.endsWith("/") || toName.endsWith("/")) && from.node.type !== S_IFDIR) fail("ENOTDIR");
   volumeOfRemoval(task, from);
-  volumeOfRemoval(task, to).fileSystem.rename(from.path, to.path);
+  const volume = volumeOfRemoval(task, to);
+  volume.fileSystem.rename(volume.onDisk(from.path), volume.onDisk(to.path));
 }
 
 function linkAt(task: Task, fromDirectory: number, fromAt: number, toDirectory: number, toAt: number, flags: number): void {
@@ -199,7 +202,7 @@ function linkAt(task: Task, fromDirectory: number, fromAt: number, toDirectory: 
   const to = unusedPath(task, toDirectory, pathAt(task, toAt));
   const volume = tree.writable(to);
   if (file instanceof DiskFile && file.disk === volume) file.link(to.path);
-  else if (from?.volume === volume) volume.fileSystem.link(from.path, to.path);
+  else if (from?.volume === volume) volume.fileSystem.link(volume.onDisk(from.path), volume.onDisk(to.path));
   else fail("EXDEV");
 }
 
@@ -207,7 +210,8 @@ function symlinkAt(task: Task, targetAt: number, directory: number, at: number):
   const target = pathAt(task, targetAt);
   if (target === "") fail("ENOENT");
   const resolved = unusedPath(task, directory, pathAt(task, at));
-  treeOf(task).writable(resolved).fileSystem.symlink(target, resolved.path);
+  const volume = treeOf(task).writable(resolved);
+  volume.fileSystem.symlink(target, volume.onDisk(resolved.path));
 }
 
 function readLinkAt(task: Task, directory: number, at: number, bufferAt: number, length: number): number {

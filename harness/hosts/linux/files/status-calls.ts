@@ -143,10 +143,11 @@ function changeMode(task: Task, found: Existing | undefined, mode: number): void
   if (found.node.type === S_IFLNK) fail("EOPNOTSUPP");
   const volume = task.kernel.part(Tree).writable(found);
   const { files } = volume.fileSystem;
-  const entry = files.must(found.path);
+  const own = volume.onDisk(found.path);
+  const entry = files.must(own);
   if ((entry.mode & ALLPERMS) === (mode & ALLPERMS)) return;
   volume.changedModes.set(entry.id, mode & ALLPERMS);
-  for (const path of files.linksOf(entry) > 1 ? files.pathsOf(entry) : [found.path]) files.chmod(path, mode);
+  for (const path of files.linksOf(entry) > 1 ? files.pathsOf(entry) : [own]) files.chmod(path, mode);
 }
 
 /** -1 keeps the user or the group. Like the mode, they are kept with each name. */
@@ -158,15 +159,18 @@ function changeOwner(task: Task, found: Existing | undefined, user: number, grou
   const isToOwnGroup = owner.uid === uid && uid === own.uid[1] && [own.gid[1], ...own.groups].includes(owner.gid);
   if (!isToOwnGroup && !isPrivileged(own)) fail("EPERM");
   if (!(found?.volume instanceof DiskVolume)) return;
-  const { files } = task.kernel.part(Tree).writable(found).fileSystem;
-  const entry = files.must(found.path, false);
-  for (const path of files.linksOf(entry) > 1 ? files.pathsOf(entry) : [found.path]) files.chmod(path, entry.mode, owner);
+  const volume = task.kernel.part(Tree).writable(found);
+  const { files } = volume.fileSystem;
+  const pathOnDisk = volume.onDisk(found.path);
+  const entry = files.must(pathOnDisk, false);
+  for (const path of files.linksOf(entry) > 1 ? files.pathsOf(entry) : [pathOnDisk]) files.chmod(path, entry.mode, owner);
 }
 
 function setTime(task: Task, found: Existing | undefined, ms: number | undefined): void {
   if (found === undefined || ms === undefined) return;
-  const { files } = task.kernel.part(Tree).writable(found).fileSystem;
-  files.setChangedMs(files.must(found.path, false), ms);
+  const volume = task.kernel.part(Tree).writable(found);
+  const { files } = volume.fileSystem;
+  files.setChangedMs(files.must(volume.onDisk(found.path), false), ms);
 }
 
 function setTimesAt(task: Task, directory: number, at: number, timesAt: number, flags: number): void {

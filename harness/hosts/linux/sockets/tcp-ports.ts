@@ -22,6 +22,7 @@ export interface PortUser extends InternetSocket {
 
 /** A part of the kernel. */
 export class TcpPorts {
+  static readonly isShared = true;
   protected readonly kernel: Kernel;
   /** The sockets that were bound or accepted. A port that `connect` has chosen keeps nobody from binding it. */
   private readonly users = new Map<number, Set<PortUser>>();

@@ -31,7 +31,7 @@ import {
 } from "../abi/sockets.ts";
 import { type ErrorName, fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";
-import { decodeLocal, decodeRemote, encodeEndpoint, isIpv6, sourceFor, unboundEndpoint } from "./addresses.ts";
+import { decodeLocal, decodeRemote, encodeEndpoint, isIpv6, isOnLoopback, sourceFor, unboundEndpoint } from "./addresses.ts";
 import { optionKey, type Received, Socket } from "./socket.ts";
 import { TcpInput } from "./tcp-input.ts";
 import { type PortUser, type Route, TcpPorts } from "./tcp-ports.ts";
@@ -62,7 +62,7 @@ class PolledSockets {
 export class TcpSocket extends Socket implements SocketEnd, PortUser {
   local: Endpoint;
   /** The node at the other end of its latest connection, and the process that ran there when that began. */
-  remote: { readonly node: NodeId; readonly process?: Process | undefined } | undefined;
+  remote: { readonly node: NodeId; readonly process?: Pick<Process, "isDead"> | undefined } | undefined;
   private readonly ports: TcpPorts;
   private readonly polled: Set<TcpSocket>;
   private readonly input: TcpInput;
@@ -246,7 +246,8 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     if (this.state !== "new") fail("EISCONN");
     const { host } = this.kernel;
     const peer = decodeRemote(this, encoded);
-    const node = host.resolve(isIpv6(peer.address) ? loopback : peer.address, peer.port) ?? fail("EHOSTUNREACH");
+    const destination = host.route(isIpv6(peer.address) ? loopback : peer.address, peer.port) ?? fail("EHOSTUNREACH");
+    const { node } = destination;
     const address = sourceFor(this.kernel, local.address, peer.address);
     if (local.port === 0) this.ports.remove(this);
     this.local = { address, port: local.port || this.ports.freePort() };
@@ -255,8 +256,12 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     this.state = "connecting";
     this.error = undefined;
     this.isConnectPending = true;
-    if (node === host.id) this.ports.addRoute(this.local.port, { from: address, to: peer.address });
-    this.connection = host.tcp.connect(node, peer.port, this, this.local.port);
+    if (node === host.id)
+      this.ports.addRoute(this.local.port, {
+        from: address,
+        to: isOnLoopback(peer.address) ? peer.address : destination.address,
+      });
+    this.connection = host.tcp.connect(node, destination.port, this, this.local.port, destination.isLost);
     this.applyTimeouts();
     return fail("EINPROGRESS");
   }

@@ -38,6 +38,7 @@ interface Port {
 
 /** Which UDP sockets have which ports. A part of the kernel. */
 export class UdpPorts {
+  static readonly isShared = true;
   protected readonly kernel: Kernel;
   protected readonly ports = new Map<number, Port>();
 

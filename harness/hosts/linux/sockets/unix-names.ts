@@ -24,8 +24,9 @@ const isAbstract = (name: Buffer): boolean => name[0] === 0;
 /** Each type of socket has abstract names of its own. */
 function keyOf(task: Task, name: Buffer, type: number): string {
   if (isAbstract(name)) return `${type}${name.toString("latin1")}`;
-  const { device, inode } = task.kernel.part(Tree).find(task, AT_FDCWD, decodeText(name), true).node.status();
-  return `${device} ${inode}`;
+  const { node } = task.kernel.part(Tree).find(task, AT_FDCWD, decodeText(name), true);
+  const { device, inode } = node.status();
+  return node.key ?? `${device} ${inode}`;
 }
 
 function createFile(task: Task, name: Buffer, type: number): void {
@@ -38,6 +39,7 @@ function createFile(task: Task, name: Buffer, type: number): void {
 
 /** A part of the kernel. */
 export class UnixNames {
+  static readonly isShared = true;
   protected readonly fileType: number = S_IFSOCK;
   private readonly sockets = new Map<string, Socket>();
   private readonly keys = new Map<Socket, string>();

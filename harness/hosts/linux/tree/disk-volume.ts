@@ -1,5 +1,6 @@
 /** The volumes that programs can change: the simulated disk, and /dev/shm. */
 
+import { isWithin } from "../../common/paths.ts";
 import { FileSystem } from "../../machine/disk/file-system.ts";
 import { Files } from "../../machine/disk/files.ts";
 import { type Entry, makeImage } from "../../machine/disk/image.ts";
@@ -23,29 +24,51 @@ export class DiskVolume implements Volume, Disk {
   readonly device: number;
   readonly name: string;
   private readonly kernel: Kernel;
+  private readonly binding: { readonly source: string; readonly target: string } | undefined;
 
-  /** One without a `name` is only in memory. */
-  private constructor(kernel: Kernel, files: Files, device: number, name?: string) {
+  /** One without a `diskName` is only in memory. */
+  private constructor(kernel: Kernel, { files, target, source, diskName, isTmpfs }: ContainerMount, device: number) {
     this.kernel = kernel;
     this.fileSystem = new FileSystem(files);
-    this.isVolatile = name === undefined;
+    this.isVolatile = diskName === undefined || isTmpfs === true;
     this.device = device;
-    this.name = name ?? `${kernel.host.id} ${device}`;
+    this.name = diskName ?? `${kernel.host.id} ${device}`;
+    this.binding = source === undefined ? undefined : { source, target: target === "/" ? "" : target };
   }
 
   /** `index`: its place among the mounts of the container. */
-  static ofMount(kernel: Kernel, { files, diskName }: ContainerMount, index: number): DiskVolume {
-    return new DiskVolume(kernel, files, devices.firstMount + index, diskName);
+  static ofMount(kernel: Kernel, mount: ContainerMount, index: number): DiskVolume {
+    return new DiskVolume(kernel, mount, devices.firstMount + index);
   }
 
   static ofMachine(kernel: Kernel): DiskVolume {
-    return new DiskVolume(kernel, kernel.host.files, devices.disk, kernel.host.id);
+    const { host, container } = kernel;
+    const root = { files: host.files, target: "/", diskName: host.id, ...(container?.root && { source: container.root }) };
+    return new DiskVolume(kernel, root, devices.disk);
   }
 
-  /** An empty volume at `sharedMemoryFolder`, which ends with the kernel. */
+  /** The volume at `sharedMemoryFolder`, which ends with the kernel or its pod. */
   static inMemory(kernel: Kernel): DiskVolume {
-    const files = new Files(memoryDisk(), "/", () => kernel.clock.wallMs, makeImage([sharedMemoryFolder]));
-    return new DiskVolume(kernel, files, devices.memory);
+    const files =
+      kernel.container?.sandbox?.sharedMemory ??
+      new Files(memoryDisk(), "/", () => kernel.clock.wallMs, makeImage([sharedMemoryFolder]));
+    return new DiskVolume(kernel, { files, target: sharedMemoryFolder }, devices.memory);
+  }
+
+  /** Whether it shows a folder of its files under another path. */
+  get isBound(): boolean {
+    return this.binding !== undefined;
+  }
+
+  onDisk(path: string): string {
+    const { binding } = this;
+    return binding === undefined ? path : binding.source + path.slice(binding.target.length);
+  }
+
+  inTree(pathOnDisk: string): string | undefined {
+    const { binding } = this;
+    if (binding === undefined) return pathOnDisk;
+    return isWithin(pathOnDisk, binding.source) ? binding.target + pathOnDisk.slice(binding.source.length) || "/" : undefined;
   }
 
   get magic(): number {
@@ -58,7 +81,7 @@ export class DiskVolume implements Volume, Disk {
 
   lookup(_task: Task, path: string): Node | undefined {
     const { files } = this.fileSystem;
-    const entry = files.find(files.split(path), false);
+    const entry = files.find(files.split(this.onDisk(path)), false);
     return entry && this.nodeOf(entry, path, path === "/");
   }
 
@@ -74,6 +97,7 @@ export class DiskVolume implements Volume, Disk {
     return {
       type,
       target: entry.to,
+      key: type === S_IFSOCK ? `${this.name} ${entry.id}` : undefined,
       child: isSafePath && files.isImageDirectory(entry) ? child : undefined,
       status,
       open: (_opener, flags) => {
@@ -87,22 +111,29 @@ export class DiskVolume implements Volume, Disk {
 
   /** Creates a file under a name that is not in use. `flags`: those of open(2). */
   create(path: string, flags: number, mode: number): DiskFile {
-    return new DiskFile(this.kernel, this, this.fileSystem.files.create(path, "file", mode), path, flags);
+    return new DiskFile(this.kernel, this, this.fileSystem.files.create(this.onDisk(path), "file", mode), path, flags);
   }
 
   /** Creates a file without a name in a directory, as O_TMPFILE does. */
   createUnnamed(directory: string, flags: number, mode: number): DiskFile {
-    const file = new DiskFile(this.kernel, this, this.fileSystem.files.createUnnamed(directory, mode), directory, flags);
+    const file = new DiskFile(
+      this.kernel,
+      this,
+      this.fileSystem.files.createUnnamed(this.onDisk(directory), mode),
+      directory,
+      flags,
+    );
     file.isLinkable = (flags & O_EXCL) === 0;
     return file;
   }
 
   list(_task: Task, path: string): readonly Listed[] {
     const { files } = this.fileSystem;
-    const directory = files.find(files.split(path));
+    const pathOnDisk = this.onDisk(path);
+    const directory = files.find(files.split(pathOnDisk));
     if (directory === undefined) return [];
     const names = files.names(directory);
-    const entries = this.fileSystem.list({ entry: directory, path }).slice(2);
+    const entries = this.fileSystem.list({ entry: directory, path: pathOnDisk }).slice(2);
     return entries.map(({ name, inode }) => ({ name, inode, type: typeOfEntry(names[name]!) }));
   }
 

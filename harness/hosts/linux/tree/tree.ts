@@ -125,7 +125,7 @@ export class Tree {
   writable({ path, volume }: Resolved): DiskVolume {
     if (!(volume instanceof DiskVolume) || this.kernel.container?.isReadOnly(path) === true) return fail("EROFS");
     volume.fileSystem.files.creator = this.caller && { uid: this.caller.uid[1], gid: this.caller.gid[1] };
-    if (volume === this.disk) this.materialize(dirname(path));
+    if (volume === this.disk || (volume.isBound && !this.mounts.has(path))) this.materialize(volume, dirname(path));
     return volume;
   }
 
@@ -192,11 +192,11 @@ export class Tree {
   }
 
   /** Creates a directory on the disk that so far only a mount point has implied. */
-  private materialize(path: string): void {
-    const { files } = this.disk.fileSystem;
-    if (!this.implied.has(path) || files.find(files.split(path)) !== undefined) return;
-    this.materialize(dirname(path));
-    this.disk.fileSystem.createDirectory(path);
+  private materialize(volume: DiskVolume, path: string): void {
+    const { files } = volume.fileSystem;
+    if (!this.implied.has(path) || files.find(files.split(volume.onDisk(path))) !== undefined) return;
+    this.materialize(volume, dirname(path));
+    volume.fileSystem.createDirectory(volume.onDisk(path));
   }
 }
 

@@ -14,6 +14,8 @@ export interface Node {
   readonly followed?: Node | undefined;
   /** The open file that such a link leads to. */
   readonly file?: OpenFile;
+  /** Identifies a socket on a disk, in all containers alike. */
+  readonly key?: string | undefined;
   /** Set for a file that takes writes, although it is on no disk. */
   readonly isWritable?: boolean;
   /** For a directory of this volume: finds a name in it faster than `lookup` of the volume, with the same effects. */

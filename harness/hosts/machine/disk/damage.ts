@@ -42,7 +42,8 @@ export function damageFile(files: Files, { how, record = "" }: FileDamage, draw:
 function writtenFiles(files: Files, directory: Entry, prefix: string): Candidate[] {
   return Object.entries(files.names(directory)).flatMap(([name, entry]) => {
     const path = `${prefix}/${name}`;
-    if (entry.kind === "directory") return path === "/tmp" || files.isUntouched(entry) ? [] : writtenFiles(files, entry, path);
+    const isTemporary = path === "/tmp" || (name === "tmp" && files.image.stored?.attached?.[prefix.slice(1)] !== undefined);
+    if (entry.kind === "directory") return isTemporary || files.isUntouched(entry) ? [] : writtenFiles(files, entry, path);
     return entry.kind === "file" && entry.ms !== undefined && files.writtenSize(entry) > 0 ? [{ path, entry }] : [];
   });
 }

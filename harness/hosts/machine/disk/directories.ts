@@ -49,14 +49,15 @@ export class Directories {
 
   /** The next change of the directory may change the result. */
   names({ id }: Entry): Names {
-    return overlaid(this.resolve(id, this.stored(id)), this.overlay?.names.get(id), this.image.divergence);
+    const own = overlaid(this.resolve(id, this.stored(id)), this.overlay?.names.get(id), this.image.divergence);
+    return withAttached(id, own, this.image);
   }
 
   /** Those that were there before a setup or a container's first start, and those that it has left. */
   initialNames({ id }: Entry): Names {
     const { stored, beforeSetup, names, divergence } = this.image;
     const all = { ...stored?.names(id), ...beforeSetup?.names.get(id), ...names.get(id) };
-    return overlaid(all, this.overlay?.names.get(id), divergence);
+    return withAttached(id, overlaid(all, this.overlay?.names.get(id), divergence), this.image);
   }
 
   /** The record after these changes, which the caller must write. */
@@ -94,6 +95,11 @@ export class Directories {
     this.revised.set(id, { revision: record, names });
     return names;
   }
+}
+
+/** The names of a directory, with the attached folders if it is the root. */
+export function withAttached(id: string, names: Names, { stored }: Image): Names {
+  return id === "/" && stored?.attached !== undefined ? { ...names, ...stored.attached } : names;
 }
 
 /** The names in the value of a directory's record. */

@@ -25,6 +25,8 @@ export interface StoredFiles {
   isInVolume(id: string): boolean;
   names(id: string): Readonly<Record<string, Entry>> | undefined;
   file(id: string): StoredFile | undefined;
+  /** Further folders in the root directory, which a platform replaces without writing to the disk. */
+  readonly attached?: Readonly<Record<string, Entry>> | undefined;
 }
 
 /** A path that ends in a slash is a folder. The default mode of a file is 644. */

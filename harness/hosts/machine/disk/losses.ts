@@ -5,7 +5,7 @@ import type { DiskWrite } from "../../../sim/contract/write-order.ts";
 import type { PathLoss } from "../../../sim/model/servers.ts";
 import { type Change, endOf, isAppend, isWrite, originOf } from "./changes.ts";
 import { changeOf } from "./dependencies.ts";
-import { type Names, namesIn, recordOf } from "./directories.ts";
+import { type Names, namesIn, recordOf, withAttached } from "./directories.ts";
 import type { Image } from "./image.ts";
 
 type FileLoss = Omit<PathLoss, "path" | "record">;
@@ -17,7 +17,10 @@ export function findLosses(before: DiskContents, after: DiskContents, image: Ima
     const record = recordOf({ id });
     if (image.divergence?.hasDirectory(id) === false) return [];
     const first = image.names.get(id) ?? image.stored?.names(id) ?? {};
-    const [old, now] = [before, after].map((disk) => namesIn(disk.read(record) ?? first)) as [Names, Names];
+    const [old, now] = [before, after].map((disk) => withAttached(id, namesIn(disk.read(record) ?? first), image)) as [
+      Names,
+      Names,
+    ];
     return [...new Set([...Object.keys(old), ...Object.keys(now)])].flatMap((name): PathLoss[] => {
       const [was, is] = [old, now].map((names) => (Object.hasOwn(names, name) ? names[name] : undefined));
       const path = `${prefix}${name}${(was ?? is)!.kind === "directory" ? "/" : ""}`;

@@ -51,6 +51,7 @@ export class TcpStack implements Stack {
   private readonly network: Network;
   private readonly listeners = new Map<number | string, Acceptor>();
   private readonly connections = new Map<string, Connection>();
+  private readonly lost = new Set<string>();
   /** Connections that the kernel has accepted, and the process not yet. */
   private readonly unaccepted = new Set<Connection>();
   /** Connections with pending events for a process that stands still. */
@@ -120,8 +121,10 @@ export class TcpStack implements Stack {
     for (const connection of this.unaccepted) if (connection.localPort === port) connection.reset();
   }
 
-  connect(peer: NodeId, port: number, end: SocketEnd, localPort = this.freePort()): Connection {
+  /** `isLost`: see Destination. */
+  connect(peer: NodeId, port: number, end: SocketEnd, localPort = this.freePort(), isLost = false): Connection {
     const connection = new Connection(this, peer, port, localPort, this.network.draw());
+    if (isLost) this.lost.add(keyOf(peer, connection.number));
     this.outgoing.set(localPort, connection);
     connection.end = end;
     this.connections.set(keyOf(peer, connection.number), connection);
@@ -129,7 +132,13 @@ export class TcpStack implements Stack {
     return connection;
   }
 
+  /** From now on nothing arrives that the chosen connections send, because one of their addresses is gone. */
+  loseConnections(isChosen: (connection: Connection) => boolean): void {
+    for (const [key, connection] of this.connections) if (isChosen(connection)) this.lost.add(key);
+  }
+
   send(to: NodeId, segment: Segment): void {
+    if (this.lost.size > 0 && this.lost.has(keyOf(to, segment.c))) return;
     if (segment.kind === "reset" && !this.progress.isStopped) {
       const mark = this.progress.mark();
       if (this.resets[0]?.mark.handler !== mark.handler) this.resets = [];

@@ -117,12 +117,18 @@ export class UdpStack {
     const { network } = this;
     if (bytes.length > maxDatagramBytes) return "EMSGSIZE";
     const isLoopback = isLoopbackAddress(address) || address === anyAddress;
-    const to = isLoopback ? network.id : (this.senders.get(address) ?? network.resolve(address));
+    const to = isLoopback ? network.id : this.nodeAt(address);
     if (to === undefined) return isBroadcastOrMulticast(address) ? "unsupported" : undefined;
     if (activity !== undefined && to !== network.id) activity.usesUdp = true;
     const ends = { port, local: socket.local.port, ...(isLoopback && { isLoopback }), ...(wantsRefusal && { wantsRefusal }) };
     network.send(to, { kind: "datagram", type: datagramType, c: 0, n: network.draw(), ...ends, bytes: bytes.toString("latin1") });
     return undefined;
+  }
+
+  /** A sender may have got another address since. */
+  private nodeAt(address: string): NodeId | undefined {
+    const sender = this.senders.get(address);
+    return sender !== undefined && this.network.address(sender) === address ? sender : this.network.resolve(address);
   }
 
   receive(from: NodeId, datagram: Datagram): void {

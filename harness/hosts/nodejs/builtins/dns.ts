@@ -20,9 +20,9 @@ export function makeDns(proc: AppProcess): {
   const { host } = proc;
   const find = (name: string): string => {
     if (/^[\d.]+$/.test(name)) return name;
-    const id = host.resolve(name);
-    if (id === undefined) throw unknownHost(name);
-    return name === "localhost" ? "127.0.0.1" : host.address(id);
+    const address = host.lookUp(name);
+    if (address === undefined) throw unknownHost(name);
+    return name === "localhost" ? "127.0.0.1" : address;
   };
   const lookup = (name: string, given: Options | number | Done, last?: Done): void => {
     const done = last ?? (given as Done);

@@ -7,6 +7,7 @@ import net from "node:net";
 import { Duplex } from "node:stream";
 import { getSystemErrorMap } from "node:util";
 import { isLoopback, isOfService, roleFor } from "../../common/hosts.ts";
+import type { SocketEnd } from "../../machine/network/connection.ts";
 import type { Connection } from "../../machine/network/tcp.ts";
 import { isMutated } from "../acts.ts";
 import { checkServer } from "../add-ons/servers.ts";
@@ -184,11 +185,12 @@ export class Socket extends Duplex {
     Object.defineProperty(this, "hostName", { value: name, configurable: true });
     checkServer(this[owner], name, port);
     if (options.timeout) this.setTimeout(options.timeout);
-    const peer = this[owner].host.resolve(name, port);
-    if (peer === undefined) {
-      notice(
-        `there is no host "${name}" in the simulated network; use the name of a node, or add a role such as ${roleFor(name, port)}`,
-      );
+    const destination = this[owner].host.route(name, port);
+    if (destination === undefined) {
+      if (this[owner].host.resolve(name) === undefined)
+        notice(
+          `there is no host "${name}" in the simulated network; use the name of a node, or add a role such as ${roleFor(name, port)}`,
+        );
       this[owner].soon(() => {
         const error = unknownHost(name);
         this.emit("lookup", error, undefined, undefined, name);
@@ -197,13 +199,14 @@ export class Socket extends Duplex {
       });
       return this;
     }
+    const peer = destination.node;
     if (peer === this[owner].host.id && isOfService(port) && !this[owner].host.tcp.listens(port) && isLoopback(name))
       notice(
         `nothing listens at ${name}:${port}, because each role runs on its own machine; use the name of a node, or add a role such as ${roleFor(name, port)}`,
       );
-    const address = name === "localhost" ? loopback : name.startsWith("127.") ? name : this[owner].host.address(peer);
+    const address = name === "localhost" ? loopback : name.startsWith("127.") ? name : destination.address;
     this.remotePort = port;
-    const connection = this[owner].host.tcp.connect(peer, port, {
+    const end: SocketEnd = {
       connected: this[owner].inContext(() => {
         if (this.destroyed) return;
         this.connecting = false;
@@ -217,7 +220,8 @@ export class Socket extends Duplex {
         for (const go of this.waiting.splice(0)) go();
       }),
       ...this.receiver(address, port),
-    });
+    };
+    const connection = this[owner].host.tcp.connect(peer, destination.port, end, undefined, destination.isLost);
     this.connection = connection;
     this.tap = this[owner].host.probe?.tap(this[owner], connection);
     this[owner].handles.add(this.keepsAlive);

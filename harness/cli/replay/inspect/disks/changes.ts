@@ -1,6 +1,6 @@
 /** Finds what a node has changed on its disk. Its data folder and its volumes count as a whole, since a server's tools need all of their files. */
 
-import type { ForeignMount } from "../../../../hosts/apps/containers/container-run.ts";
+import type { ForeignMount } from "../../../../hosts/apps/containers/platform.ts";
 import { dataFolder } from "../../../../hosts/apps/native/node.ts";
 import { S_IFDIR, S_IFIFO, S_IFLNK, S_IFREG, S_IFSOCK } from "../../../../hosts/linux/abi/files.ts";
 import { typeOfEntry } from "../../../../hosts/linux/files/disk-file.ts";

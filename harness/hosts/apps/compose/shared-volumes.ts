@@ -6,19 +6,20 @@
 import type { NodeId } from "../../../protocol.ts";
 import { isWithin } from "../../common/paths.ts";
 import { realFileOf } from "../../images/store.ts";
-import type { ContainerSpec, Mount } from "./spec.ts";
+import type { Mount } from "../containers/spec.ts";
+import type { ServiceSpec } from "./spec.ts";
 
 interface Use {
-  readonly spec: ContainerSpec;
+  readonly spec: ServiceSpec;
   readonly mount: Mount;
 }
 
-function usesOf(specs: readonly ContainerSpec[]): Use[] {
+function usesOf(specs: readonly ServiceSpec[]): Use[] {
   return specs.flatMap((spec) => spec.mounts.flatMap((mount) => (mount.source === undefined ? [] : { spec, mount })));
 }
 
 /** A container that mounts ./data also sees what another writes to ./data/db. */
-function addNestedMounts(specs: readonly ContainerSpec[]): void {
+function addNestedMounts(specs: readonly ServiceSpec[]): void {
   const uses = usesOf(specs);
   for (const { spec, mount: outer } of uses) {
     for (const { spec: other, mount: inner } of uses) {
@@ -38,7 +39,7 @@ function copyContents(from: Use, to: Use, path = ""): void {
 }
 
 /** Sets `home` of the mounts that are shared. */
-export function placeSharedVolumes(specs: readonly ContainerSpec[], unharmed: readonly NodeId[]): void {
+export function placeSharedVolumes(specs: readonly ServiceSpec[], unharmed: readonly NodeId[]): void {
   addNestedMounts(specs);
   const all = usesOf(specs);
   for (const source of new Set(all.map(({ mount }) => mount.source))) {

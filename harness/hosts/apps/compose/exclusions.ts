@@ -1,7 +1,7 @@
 /** The services that faults spare, entirely or by kind. */
 
-import type { NodeId } from "../../../protocol.ts";
-import type { ContainerSpec } from "./spec.ts";
+import type { Platform } from "../containers/platform.ts";
+import type { ServiceSpec } from "./spec.ts";
 
 const label = "com.antithesis.exclude_from_faults";
 
@@ -12,19 +12,14 @@ const faultsByKind: Readonly<Record<string, readonly string[]>> = {
       " ",
     ),
   kill: ["crash", "crash-loop", "kill", "power-cut"],
-  stop: ["rolling-restart", "terminate"],
+  stop: ["recreate", "rolling-restart", "terminate"],
   pause: ["pause"],
   throttle: [],
   clock: [],
   disk: [],
 };
 
-export interface Exclusions {
-  /** The nodes that only a fault with their name strikes. */
-  readonly unharmed: readonly NodeId[];
-  /** The same holds for these nodes, except for the faults that are listed here. */
-  readonly allowedFaults: ReadonlyMap<NodeId, readonly string[]>;
-}
+type Exclusions = Pick<Platform, "unharmed" | "allowedFaults">;
 
 /** Any other value than a list of kinds, such as "true", excludes every fault. */
 function allowedBy(value: string): string[] {
@@ -42,12 +37,12 @@ export function kindsOf(allowed: readonly string[]): string[] {
 }
 
 /** `listed`: the services that the user adds to those with test commands or the label. An empty list spares only jobs. */
-export function exclusionsAmong(specs: readonly ContainerSpec[], listed: readonly string[] | undefined): Exclusions {
+export function exclusionsAmong(specs: readonly ServiceSpec[], listed: readonly string[] | undefined): Exclusions {
   const hasDefaults = listed?.length !== 0;
-  const isExempt = ({ awaitedAs, name }: ContainerSpec): boolean =>
+  const isExempt = ({ awaitedAs, name }: ServiceSpec): boolean =>
     awaitedAs.includes("service_completed_successfully") || listed?.includes(name) === true;
-  const labelOf = ({ service }: ContainerSpec): string => (hasDefaults ? (service.labels[label] ?? "") : "");
-  const isTarget = (spec: ContainerSpec): boolean =>
+  const labelOf = ({ service }: ServiceSpec): string => (hasDefaults ? (service.labels[label] ?? "") : "");
+  const isTarget = (spec: ServiceSpec): boolean =>
     !isExempt(spec) && (labelOf(spec) === "" || allowedBy(labelOf(spec)).length > 0);
   const sparesTesters = hasDefaults && specs.some((spec) => isTarget(spec) && !spec.hasCommands);
   const unharmed = specs.filter((spec) => !isTarget(spec) || (sparesTesters && spec.hasCommands));

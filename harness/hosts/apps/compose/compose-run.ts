@@ -1,4 +1,4 @@
-/** The containers of one run: the order of their starts, when they are ready, and the volumes that they share. */
+/** The services of one run: the order of their starts, when they are ready, and the volumes that they share. */
 
 import type { Disk, NodeId } from "../../../protocol.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
@@ -8,17 +8,25 @@ import type { Condition } from "../../images/compose/model.ts";
 import type { ContainerMount } from "../../linux/container.ts";
 import type { Locks } from "../../linux/files/locks.ts";
 import { remark } from "../../machine/activity.ts";
-import type { Image } from "../../machine/disk/image.ts";
+import type { ContainerControl } from "../../machine/containers.ts";
+import type { Image, StoredFiles } from "../../machine/disk/image.ts";
 import { memoryDisk } from "../../machine/disk/memory-disk.ts";
 import { MountedFiles } from "../../machine/disk/mounted-files.ts";
 import { Divergence } from "../../machine/disk/stored.ts";
+import type { Addressing } from "../../machine/network/addressing.ts";
 import type { Exit, ProcessHost } from "../../machine/process.ts";
-import { type Health, watchHealth } from "./health.ts";
-import { type HookProgress, runHooks } from "./post-start.ts";
-import { type ContainerSpec, isRepeated, type Mount } from "./spec.ts";
+import { AddressTable } from "../containers/address-table.ts";
+import type { Placement } from "../containers/launch.ts";
+import { NodeDisk } from "../containers/node-disk.ts";
+import type { ContainerRun, ForeignMount, RunView } from "../containers/platform.ts";
+import type { Mount } from "../containers/spec.ts";
+import { type Health, HealthWatch } from "./health.ts";
+import { type HookProgress, longestStopUsOf, runHooks, stopAfterHooks } from "./hooks.ts";
+import { Replacement } from "./replacement.ts";
+import { isRepeated, type ServiceSpec } from "./spec.ts";
 
 /** Health checks and entry scripts wait for tens of seconds, one service after the other. */
-export const longestStartOfContainersMs = 300_000;
+const longestStartMs = 300_000;
 /** A container that is busy without listening may be a job that forms the cluster. The start waits this long for it, in µs. */
 const graceUs = 60_000_000;
 /** A process that sleeps for longer only keeps its container alive. */
@@ -29,22 +37,17 @@ interface Store {
   readonly image: Image;
 }
 
-export interface ForeignMount {
-  readonly target: string;
-  /** The folder of another disk that is mounted there. Absent for a tmpfs. */
-  readonly source?: Store & { readonly path: string };
-}
-
 /** It outlives the node's power cuts. */
 interface NodeState extends Store {
-  readonly spec: ContainerSpec;
+  readonly spec: ServiceSpec;
   readonly health: Health;
+  readonly replacement: Replacement;
   /** Hears of each read of its files. */
   readonly onRead: (id: string) => void;
   /** When it could first start, and when it did. */
   releasedUs?: number;
   startedUs?: number;
-  latest?: { readonly process: ExecutableProcess; readonly host: ProcessHost };
+  latest?: { readonly process: ExecutableProcess; readonly host: ProcessHost; readonly checks: HealthWatch | undefined };
   hasListened?: boolean;
   /** The versions of its job that have succeeded. */
   readonly done: Set<string>;
@@ -52,40 +55,84 @@ interface NodeState extends Store {
   hooks?: HookProgress & { readonly version: string; readonly count: number };
 }
 
-export interface RunView {
-  /** Whether the run tests a first start, of which nothing may then be skipped. */
-  readonly isFirstStart: boolean;
-  /** Whether the scenario has a fault that concerns disks. */
-  readonly testsDisks: boolean;
-  nowUs(): number;
-  hasPower(node: NodeId): boolean;
-  /** Whether the app says by itself when it is ready, so that the start need not wait for this node to listen or end. */
-  signalsReadiness(node: NodeId): boolean;
-}
-
-const versionOf = ({ image, startup }: ContainerSpec): string => JSON.stringify([image.digest, startup.argv]);
+const versionOf = ({ image, startup }: ServiceSpec): string => JSON.stringify([image.digest, startup.argv]);
 const awaitsHooks = ({ spec, hooks, done }: NodeState): boolean =>
-  done.size === 0 && (hooks === undefined ? spec.startup.postStart.length > 0 : hooks.succeeded < hooks.count);
+  done.size === 0 && (hooks === undefined ? spec.postStart.length > 0 : hooks.succeeded < hooks.count);
 const isOwnFolder = ({ home, target }: Mount, node: NodeId): boolean =>
   home?.isOnDisk === true && home.node === node && home.path === target;
 const forOneDisk = (image: Image): Image => ({ ...image, divergence: new Divergence(image.names.keys()) });
 
-export class ContainerRun {
+export class ComposeRun implements ContainerRun {
   readonly view: RunView;
+  readonly addressing: AddressTable;
+  readonly longestStartMs = longestStartMs;
   private readonly nodes = new Map<NodeId, NodeState>();
   private readonly ready = new Set<NodeId>();
   /** The shared volumes that are on no node's disk. */
   private readonly separate = new Map<string, Store>();
 
-  constructor(view: RunView) {
+  /** Whether the start is over, and health checks go on. */
+  private checksHealth = false;
+
+  constructor(view: RunView, addressing?: Addressing) {
     this.view = view;
+    this.addressing = new AddressTable(addressing, view);
   }
 
   /** Called before each machine of a node is created. Returns the image for its disk. */
-  add(spec: ContainerSpec, disk: Disk, image: Image, onRead: NodeState["onRead"]): Image {
-    if (!this.nodes.has(spec.node))
-      this.nodes.set(spec.node, { spec, disk, image: forOneDisk(image), onRead, health: { state: "starting" }, done: new Set() });
+  add(spec: ServiceSpec, disk: Disk, image: Image, onRead: NodeState["onRead"]): Image {
+    if (!this.nodes.has(spec.node)) {
+      const own = new NodeDisk(image);
+      const replacement = new Replacement(own, this.addressing);
+      this.nodes.set(spec.node, {
+        spec,
+        disk,
+        image: own.image,
+        onRead,
+        replacement,
+        health: { state: "starting" },
+        done: new Set(),
+      });
+    }
     return this.nodes.get(spec.node)!.image;
+  }
+
+  /** `contents`: the files of this version of the service. */
+  controlOf(spec: ServiceSpec, contents: StoredFiles): ContainerControl {
+    const stateOf = (): NodeState => this.nodes.get(spec.node)!;
+    return {
+      isSupervised: false,
+      longestStopUs: longestStopUsOf(spec),
+      beforeStart(host) {
+        if (stateOf().replacement.beforeStart(spec, contents, host)) delete stateOf().hooks;
+      },
+      stop: (order, running) => {
+        const { replacement, latest } = stateOf();
+        replacement.isDue ||= order.recreates;
+        // The process of a machine that has lost power is not dead yet.
+        if (latest === undefined || latest.process !== running) return false;
+        if (spec.preStop.length === 0 || latest.host.ctx.legacy.noStopHooks) return latest.process.terminate();
+        stopAfterHooks(latest.process, latest.host, spec, order);
+        return true;
+      },
+      afterStop: (host) => stateOf().replacement.afterStop(spec, host),
+    };
+  }
+
+  placementOf(spec: ServiceSpec, host: ProcessHost, isHarmed: boolean): Placement {
+    const shared = spec.mounts.flatMap((mount) => this.sharedMountOf(host, mount, isHarmed) ?? []);
+    const sharesVolumes = spec.mounts.some(({ home }) => home !== undefined);
+    return {
+      ...this.nodes.get(spec.node)!.replacement.placementOf(spec, host, shared),
+      otherLocks: sharesVolumes ? () => this.locksBeside(spec.node) : undefined,
+    };
+  }
+
+  onReady(): void {
+    this.checksHealth = this.view.checksHealthThroughout;
+    if (!this.checksHealth) return;
+    for (const [node, state] of this.nodes)
+      if (state.spec.health !== undefined) this.view.enqueue(node, () => state.latest?.checks?.watch(true));
   }
 
   /** Whether the node is a container that has yet to start for the first time. */
@@ -94,13 +141,11 @@ export class ContainerRun {
   }
 
   /** `delayMs`: how long the part of its first start takes that is skipped. @throws CannotHostError if it can never start */
-  mayStart({ node, dependsOn, mounts }: ContainerSpec, delayMs: number): boolean {
+  mayStart({ node, dependsOn, mounts }: ServiceSpec, delayMs: number): boolean {
     const state = this.nodes.get(node)!;
     if (state.startedUs !== undefined) return true;
-    if (this.view.nowUs() > longestStartOfContainersMs * 1_000)
-      throw new CannotHostError(
-        `${node} has not started after ${longestStartOfContainersMs / 1_000} s: ${this.pending()[0]![1]}`,
-      );
+    if (this.view.nowUs() > longestStartMs * 1_000)
+      throw new CannotHostError(`${node} has not started after ${longestStartMs / 1_000} s: ${this.pending()[0]![1]}`);
     if (dependsOn.filter((dependency) => this.blocks(node, dependency)).length > 0) return false;
     if (mounts.some(({ home }) => home !== undefined && !this.nodes.has(home.node))) return false;
     state.releasedUs ??= this.view.nowUs();
@@ -113,22 +158,22 @@ export class ContainerRun {
     return latest !== undefined && (latest.process.isDead || !this.view.hasPower(node));
   }
 
-  onLaunch(spec: ContainerSpec, process: ExecutableProcess, host: ProcessHost): void {
-    const { node, startup, awaitedAs } = spec;
+  onLaunch(spec: ServiceSpec, process: ExecutableProcess, host: ProcessHost): void {
+    const { node, postStart, awaitedAs } = spec;
     const state = this.nodes.get(node)!;
     state.hasListened ||= state.latest?.process.hasListened === true;
-    state.latest = { process, host };
+    const checks = spec.health && new HealthWatch(process, host, spec.health);
+    state.latest = { process, host, checks };
     state.startedUs ??= this.view.nowUs();
     state.releasedUs ??= state.startedUs;
     const version = versionOf(spec);
-    if (state.hooks?.version !== version)
-      state.hooks = { version, count: startup.postStart.length, succeeded: 0, mayRetry: true };
-    runHooks(process, host, startup.postStart, state.hooks);
-    if (startup.health !== undefined && state.health.state === "starting")
-      watchHealth(process, host, startup.health, awaitedAs.includes("service_healthy"), state.health);
+    if (state.hooks?.version !== version) state.hooks = { version, count: postStart.length, succeeded: 0, mayRetry: true };
+    runHooks(process, host, postStart, state.hooks);
+    if (state.health.state === "starting") checks?.awaitResult(state.health, awaitedAs.includes("service_healthy"));
+    else if (!host.ctx.legacy.healthOnlyAtStart) checks?.watch(this.checksHealth);
   }
 
-  onExit(spec: ContainerSpec, { code }: Exit, isTerminating: boolean): void {
+  onExit(spec: ServiceSpec, { code }: Exit, isTerminating: boolean): void {
     const { hasListened, latest, done } = this.nodes.get(spec.node)!;
     const isJob = spec.awaitedAs.includes("service_completed_successfully") || !(hasListened || latest?.process.hasListened);
     if (code === 0 && !isTerminating && isJob) done.add(versionOf(spec));
@@ -151,7 +196,7 @@ export class ContainerRun {
   }
 
   /** A job may delete the data that it has prepared, so it runs again only with another image or command. */
-  isDone(spec: ContainerSpec): boolean {
+  isDone(spec: ServiceSpec): boolean {
     return !isRepeated(spec) && this.nodes.get(spec.node)!.done.has(versionOf(spec));
   }
 
@@ -167,7 +212,7 @@ export class ContainerRun {
   }
 
   /** Undefined for a mount that is simply a folder of the node's own disk. */
-  sharedMountOf(host: ProcessHost, mount: Mount, isHarmed: boolean): ContainerMount | undefined {
+  private sharedMountOf(host: ProcessHost, mount: Mount, isHarmed: boolean): ContainerMount | undefined {
     const { target, home } = mount;
     if (home === undefined || isOwnFolder(mount, host.id)) return undefined;
     const owner = this.nodes.get(home.node)!;
@@ -197,13 +242,13 @@ export class ContainerRun {
     });
   }
 
-  locksBeside(node: NodeId): Locks[] {
+  private locksBeside(node: NodeId): Locks[] {
     const others = [...this.nodes].filter(([other]) => other !== node && this.view.hasPower(other));
     return others.flatMap(([, { latest }]) => (latest?.process.isDead === false ? latest.process.locks : []));
   }
 
   /** @throws CannotHostError if it always will */
-  private blocks(node: NodeId, [other, condition, isRequired]: ContainerSpec["dependsOn"][number]): boolean {
+  private blocks(node: NodeId, [other, condition, isRequired]: ServiceSpec["dependsOn"][number]): boolean {
     const health = this.nodes.get(other)?.health;
     if (condition !== "service_healthy" || health?.state !== "unhealthy") return !this.hasReached(other, condition);
     if (!isRequired) return false;
@@ -242,7 +287,7 @@ export class ContainerRun {
     if (process.isDead) return "keeps exiting";
     if (awaitsHooks(state)) return "has not finished its post_start hooks";
     if (spec.awaitedAs.includes("service_completed_successfully")) return "has not completed";
-    if (spec.startup.health !== undefined && health.state === "starting")
+    if (spec.health !== undefined && health.state === "starting")
       return `is not healthy: its health check ${health.problem ?? "has not ended"}`;
     const isListening = host.tcp.ports.length > 0;
     const nowMs = this.view.nowUs() / 1_000;

@@ -1,43 +1,22 @@
-/** Checks an app's compose file and its roles with `image`, unpacks their images, and describes their roles. */
+/** Checks an app's compose file, unpacks its images, and describes its roles. */
 
 import { createHash } from "node:crypto";
-import { dirname, relative, resolve } from "node:path";
-import { z } from "zod";
-import { type ComposeSettings, composeSchema, imagesSchema, settingsOf, withPaths } from "../../../scenario/values/compose.ts";
+import { dirname, resolve } from "node:path";
+import type { ComposeSettings } from "../../../scenario/values/compose.ts";
 import { notTested, warning } from "../../../text/notes.ts";
 import { Secrets } from "../../../text/secrets.ts";
 import { didYouMean } from "../../../text/suggest.ts";
-import type { System } from "../../../worlds/world.ts";
 import type { App } from "../../common/define.ts";
 import { isContainer } from "../../common/native-roles.ts";
-import type { ListedImage } from "../../images/archive.ts";
 import { limitsOf, type Project, settingsWithoutEffect } from "../../images/compose/model.ts";
 import type { ComposeFile } from "../../images/compose/read.ts";
 import { groupIntoRoles, imageNameOf, instancesOf } from "../../images/compose/topology.ts";
 import { ImageError, NotInstalledError } from "../../images/error.ts";
-import { findImages, isUnverified, type WantedImage } from "../../images/find.ts";
-import { BundleError } from "../../nodejs/modules/bundle.ts";
-import type { HostedApp, HostedNativeRole } from "../hosted-app.ts";
+import type { WantedImage } from "../../images/find.ts";
+import { containerRole, type PreparedContainers, portableImages } from "../containers/images.ts";
+import type { HostedNativeRole } from "../hosted-app.ts";
 import { Composition, composeFileOf } from "./composition.ts";
 import { kindsOf } from "./exclusions.ts";
-
-export interface PreparedContainers {
-  readonly compose?: HostedApp["compose"];
-  /** Those of the compose file, also if the app will not run. */
-  readonly settings?: ComposeSettings;
-  readonly roles: readonly HostedNativeRole[];
-  readonly notes: readonly string[];
-  /** Set if the settings have `install`, and Compose or an image is missing. */
-  readonly unavailable?: System["unavailable"];
-}
-
-const appSchema = z.object({ compose: composeSchema.optional(), images: imagesSchema.optional() });
-const common = { isContainer: true, directory: "/", files: "", secretFiles: [] } as const;
-
-/** Without what depends on the archive that it came from. */
-function portable(image: ListedImage): ListedImage {
-  return { ...image, names: [], layers: image.layers.map(({ digest }) => ({ digest, member: "" })) };
-}
 
 function checkServices(where: string, names: readonly string[], { services }: Project): void {
   const unknown = names.find((name) => !Object.hasOwn(services, name));
@@ -74,7 +53,7 @@ function rolesOf(project: Project, declared: App["roles"], unharmed: readonly st
     throw new ImageError(`${clash} is both a role and a service; rename the role, or give it services: ["${clash}"]`);
   const rankOf = ([, nodes]: [string, string[]]): number => Number(unharmed.includes(nodes[0]!));
   groups.push(...groupIntoRoles(kinds, Object.keys(declared)).sort((a, b) => rankOf(a) - rankOf(b)));
-  return groups.map(([name, names]) => ({ ...common, name, names, nodes: names.length }));
+  return groups.map(([name, names]) => ({ ...containerRole, name, names, nodes: names.length }));
 }
 
 function notesOf({ project, unset }: ComposeFile, { ignore = [] }: ComposeSettings): string[] {
@@ -94,15 +73,19 @@ function notesOf({ project, unset }: ComposeFile, { ignore = [] }: ComposeSettin
 }
 
 function checkComposition({ specs, unharmed }: Composition, { roles }: App): void {
-  for (const { name, awaitedAs, startup } of specs.values())
-    if (awaitedAs.includes("service_healthy") && startup.health === undefined)
+  for (const { name, awaitedAs, health } of specs.values())
+    if (awaitedAs.includes("service_healthy") && health === undefined)
       throw new ImageError(`another service waits for ${name} to be healthy, and neither it nor its image has a \`healthcheck\``);
   if (unharmed.length === specs.size && Object.values(roles).every((role) => "services" in role))
     throw new ImageError("every service is a job or is unharmed, so no fault would have a target");
 }
 
-/** `archives`: undefined if the app will not run. */
-async function prepareCompose(app: App, settings: ComposeSettings, archives: string[] | undefined): Promise<PreparedContainers> {
+/** `archives`: undefined if the app will not run. @throws ImageError */
+export async function prepareCompose(
+  app: App,
+  settings: ComposeSettings,
+  archives: string[] | undefined,
+): Promise<PreparedContainers> {
   const file = composeFileOf(settings, true);
   const { project } = file;
   const { mask } = new Secrets(file.secrets);
@@ -115,12 +98,8 @@ async function prepareCompose(app: App, settings: ComposeSettings, archives: str
     if (file.missing !== undefined) return skipped(`${settings.file[0]}: ${file.missing}`);
     checkServices("`unharmed`", settings.unharmed ?? [], project);
     if (archives === undefined) return { roles: rolesOf(project, app.roles, []), notes: [] };
-    const wanted = wantedImagesOf(project);
-    const found = await findImages(wanted, archives);
-    const unverified = new Set(
-      wanted.flatMap(({ name }, i) => (archives.length > 0 && isUnverified(found[i]!, name) ? name : [])),
-    );
-    const images = Object.fromEntries(Object.keys(project.services).map((name, i) => [name, portable(found[i]!)]));
+    const found = await portableImages(wantedImagesOf(project), archives);
+    const images = Object.fromEntries(Object.keys(project.services).map((name, i) => [name, found.images[i]!]));
     const composition = new Composition(settings, images);
     checkComposition(composition, app);
     const roles = rolesOf(project, app.roles, composition.auxiliary);
@@ -131,42 +110,17 @@ async function prepareCompose(app: App, settings: ComposeSettings, archives: str
       `the roles of the compose file are ${described.join(", ")}${spared}`,
       ...(limited === "" ? [] : [`because of their label, these services get only some kinds of faults: ${limited}`]),
       ...composition.notes,
-      ...[...unverified].map((name) =>
-        warning(`the image ${name} was found by its tag and may be another image, since \`images\` does not record that digest`),
-      ),
+      ...found.notes,
       ...notesOf(file, settings),
     ];
     const text = mask(JSON.stringify(project.services).replaceAll(dirname(resolve(settings.file[0]!)), ""));
     const hash = createHash("sha256").update(text).digest("hex");
-    return { compose: { settings, images, hash }, roles, notes: notes.map(mask) };
+    return { platform: { settings: { compose: settings }, images, hash }, roles, notes: notes.map(mask) };
   } catch (error) {
     if (error instanceof NotInstalledError && settings.install !== undefined)
       return skipped(
         `an image of ${settings.file[0]} is missing; in its folder, run: ${settings.install} (${mask(error.message)})`,
       );
     throw error instanceof ImageError ? new ImageError(mask(error.message)) : error;
-  }
-}
-
-async function prepareImageRoles({ roles }: App, archives: string[] | undefined): Promise<HostedNativeRole[]> {
-  const own = Object.entries(roles).flatMap(([name, role]) => (isContainer(role) && "image" in role ? { ...role, name } : []));
-  const wanted = own.map(({ name, image }) => ({ name: image, whose: `the role ${name}`, remedy: `docker pull ${image}` }));
-  const images = archives === undefined || own.length === 0 ? [] : await findImages(wanted, archives);
-  return own.map(({ name, nodes = 1 }, i) => ({ ...common, name, nodes, ...(images[i] && { image: portable(images[i]) }) }));
-}
-
-/** `from`: the folder that its paths count from. Without `willRun`, no image is needed. @throws BundleError */
-export async function prepareContainers(name: string, app: App, from: string, willRun: boolean): Promise<PreparedContainers> {
-  const { data, error } = appSchema.safeParse(JSON.parse(JSON.stringify({ compose: app.compose, images: app.images })));
-  if (data === undefined) throw new BundleError(`${name}: \`${error.issues[0]!.path.join(".")}\`: ${error.issues[0]!.message}`);
-  const archives = willRun ? (data.images ?? []).map((path) => resolve(from, path)) : undefined;
-  try {
-    const roles = await prepareImageRoles(app, archives);
-    if (data.compose === undefined) return { roles, notes: [] };
-    const settings = withPaths(settingsOf(data.compose), (path) => relative(process.cwd(), resolve(from, path)) || ".");
-    const composed = await prepareCompose(app, settings, archives);
-    return { ...composed, settings, roles: [...roles, ...composed.roles] };
-  } catch (thrown) {
-    throw thrown instanceof ImageError ? new BundleError(`${name}: ${thrown.message}`, { cause: thrown }) : thrown;
   }
 }

@@ -8,7 +8,7 @@ import type { Service } from "../../images/compose/model.ts";
 import { plainDirectory, textFile } from "../../images/file-tree.ts";
 import { treeOf } from "../../images/store.ts";
 import { dataFolder } from "../native/node.ts";
-import { type ContainerSpec, startupOf } from "./spec.ts";
+import { processOf, type ServiceSpec } from "./spec.ts";
 
 /** Plain data. */
 export interface ImageNode {
@@ -38,18 +38,19 @@ export function imageNodeOf(role: ImageRole, node: CommandNode, fromFile: Comman
 }
 
 /** @throws ImageError */
-export function specOfImageNode({ config, ...rest }: ImageNode, image: ListedImage): ContainerSpec {
+export function specOfImageNode({ config, ...rest }: ImageNode, image: ListedImage): ServiceSpec {
   const instance = { ...rest, number: 1 };
   const tree = treeOf(image);
-  const startup = startupOf(instance, image, tree, true);
-  const owner = { uid: startup.credentials.uid[0], gid: startup.credentials.gid[0] };
+  const process = processOf(instance, image, tree, true);
+  const { uid, gid } = process.startup.credentials;
+  const owner = { uid: uid[0], gid: gid[0] };
   tree.ensureDirectory(dataFolder, { ...plainDirectory, ...owner });
   for (const [path, text] of Object.entries(config)) tree.put(join(dataFolder, path), { ...textFile(text), ...owner });
   return {
     ...instance,
     image,
     tree,
-    startup,
+    ...process,
     mounts: Object.keys(image.settings.Volumes ?? {}).map((path) => ({
       target: tree.resolve(path),
       isReadOnly: false,

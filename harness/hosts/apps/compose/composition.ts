@@ -6,25 +6,28 @@ import type { NodeId } from "../../../protocol.ts";
 import type { ComposeSettings } from "../../../scenario/values/compose.ts";
 import { warning } from "../../../text/notes.ts";
 import type { Variables } from "../../../text/secrets.ts";
+import type { ContainerTraits } from "../../../worlds/world.ts";
 import { threadData } from "../../common/thread-data.ts";
 import { parseVariables } from "../../common/variables.ts";
 import type { ListedImage } from "../../images/archive.ts";
 import { BindMounts, type Listings, type Owner, stampOf } from "../../images/compose/bind-mounts.ts";
 import type { Service } from "../../images/compose/model.ts";
-
 import { namesByContainer } from "../../images/compose/names.ts";
 import { outlineOf } from "../../images/compose/outline.ts";
 import { type ComposeFile, type ComposeRequest, readCompose } from "../../images/compose/read.ts";
-
 import { addressingOf, type Instance, instancesOf } from "../../images/compose/topology.ts";
 import { ImageError, NotInstalledError } from "../../images/error.ts";
 import { type FileTree, plainDirectory, textFile } from "../../images/file-tree.ts";
 import { treeOf } from "../../images/store.ts";
-import type { Addressing } from "../../machine/machine.ts";
+import type { Addressing } from "../../machine/network/addressing.ts";
 import { templatesFolder } from "../commands/catalog.ts";
-import { type Exclusions, exclusionsAmong } from "./exclusions.ts";
+import type { Platform, RunView } from "../containers/platform.ts";
+import type { Mount } from "../containers/spec.ts";
+import { ComposeRun } from "./compose-run.ts";
+import { exclusionsAmong } from "./exclusions.ts";
+import { longestStopUsOf } from "./hooks.ts";
 import { placeSharedVolumes } from "./shared-volumes.ts";
-import { type ContainerSpec, type Mount, startupOf } from "./spec.ts";
+import { processOf, type ServiceSpec } from "./spec.ts";
 
 /** `missing`: set if Compose is not installed, so that `project` is only an outline. */
 type ReadFile = ComposeFile & { readonly missing?: string };
@@ -47,12 +50,11 @@ export function composeFileOf(settings: ComposeSettings, isFresh = false): Share
   return threadData.get(key) as SharedFile;
 }
 
-export class Composition implements Exclusions {
-  readonly specs: ReadonlyMap<NodeId, ContainerSpec>;
+export class Composition implements Platform {
+  readonly specs: ReadonlyMap<NodeId, ServiceSpec>;
   readonly addressing: Addressing;
-  readonly unharmed: Exclusions["unharmed"];
-  readonly allowedFaults: Exclusions["allowedFaults"];
-  /** The nodes of both, which count as parts of the test: clients do not use them first, and they own no shared volume. */
+  readonly unharmed: Platform["unharmed"];
+  readonly allowedFaults: Platform["allowedFaults"];
   readonly auxiliary: readonly NodeId[];
   readonly secrets: Variables[];
   readonly notes = new Set<string>();
@@ -80,11 +82,28 @@ export class Composition implements Exclusions {
     placeSharedVolumes(specs, this.auxiliary);
   }
 
-  private specOf(instance: Instance, image: ListedImage): ContainerSpec {
+  get traits(): ReadonlyMap<NodeId, ContainerTraits> {
+    const traitsOf = (spec: ServiceSpec): ContainerTraits => ({
+      names: [spec.name],
+      longestStopUs: longestStopUsOf(spec),
+      hasVolume: spec.mounts.some(
+        ({ isReadOnly, isVolume, source }) => !isReadOnly && (isVolume === true || source !== undefined),
+      ),
+      isReplacedAtStop: false,
+    });
+    return new Map([...this.specs].map(([node, spec]) => [node, traitsOf(spec)]));
+  }
+
+  createRun(view: RunView): ComposeRun {
+    return new ComposeRun(view, this.addressing);
+  }
+
+  private specOf(instance: Instance, image: ListedImage): ServiceSpec {
     const { name, service } = instance;
     const tree = treeOf(image);
-    const startup = startupOf(instance, image, tree);
-    const owner = { uid: startup.credentials.uid[0], gid: startup.credentials.gid[0] };
+    const process = processOf(instance, image, tree);
+    const { uid, gid } = process.startup.credentials;
+    const owner = { uid: uid[0], gid: gid[0] };
     const temporary = (service.tmpfs ?? []).map((one) => ({ type: "tmpfs" as const, target: one.split(":")[0]! }));
     const listed = [...service.volumes, ...temporary];
     const inherited = Object.keys(image.settings.Volumes ?? {})
@@ -101,7 +120,7 @@ export class Composition implements Exclusions {
       ...instance,
       image,
       tree,
-      startup,
+      ...process,
       mounts: [...mounts, ...granted],
       dependsOn,
       awaitedAs: this.instances.flatMap((other) => other.service.depends_on[name]?.condition ?? []),

@@ -1,0 +1,70 @@
+/** The addresses of one run on Kubernetes: those of pods, and the ClusterIPs, which kube-proxy leads to a pod for each connection. */
+
+import { hashOfName } from "../../../linux/tree/volume.ts";
+import { remark } from "../../../machine/activity.ts";
+import { type Addressing, type Caller, type Destination, refusingPort } from "../../../machine/network/addressing.ts";
+import { recordLimit } from "../../../nodejs/diagnostics/limits.ts";
+import { AddressTable } from "../../containers/address-table.ts";
+import type { RunView } from "../../containers/platform.ts";
+import { apiAddress, type Manifests, type Service } from "../manifests/model.ts";
+import { ClusterDns, qualifiedNamesOf } from "./cluster-dns.ts";
+import { type Endpoint, Endpoints } from "./endpoints.ts";
+
+export class ClusterNetwork extends AddressTable {
+  readonly endpoints: Endpoints;
+  readonly dns: ClusterDns;
+  private readonly manifests: Pick<Manifests, "services" | "workloads" | "namespace">;
+
+  constructor(
+    manifests: ClusterNetwork["manifests"],
+    first: Addressing,
+    view: Pick<RunView, "nowUs" | "draw" | "isCalm" | "stacks">,
+  ) {
+    super(first, view);
+    this.manifests = manifests;
+    this.endpoints = new Endpoints(view);
+    this.dns = new ClusterDns(manifests, this.endpoints, view);
+  }
+
+  /** Clients look names up as a pod in the namespace of the release does. */
+  lookUp(name: string): readonly string[] | undefined {
+    const known = qualifiedNamesOf(name.toLowerCase(), this.manifests.namespace).find(
+      (one) => this.dns.nodesOf(one) !== undefined,
+    );
+    return known === undefined ? undefined : this.dns.lookUp(known).flatMap((one) => (one.type === "A" ? one.address : []));
+  }
+
+  override route(from: Caller, address: string, port: number): Destination | "unreachable" | undefined {
+    const refusal = { node: from.id, port: refusingPort, address };
+    if (address === apiAddress) {
+      this.onApiContact(from);
+      return refusal;
+    }
+    const service = this.manifests.services.find((one) => one.address === address);
+    if (service === undefined) return super.route(from, address, port);
+    // No rule matches another port, so its packets leave the cluster.
+    if (!service.ports.some((one) => one.port === port && one.protocol === "TCP")) return { ...refusal, isLost: true };
+    const targets = this.targetsOf(service, port);
+    if (targets.length === 0) return refusal;
+    const [endpoint, target] = targets[(service.isSticky ? hashOfName(from.id) : from.draw()) % targets.length]!;
+    const node = [...this.addresses].find(([, one]) => one === endpoint.address)?.[0] ?? endpoint.node;
+    return super.route(from, endpoint.address, target) ?? { node, port: target, address: endpoint.address };
+  }
+
+  /** The pods that get connections to this port of a Service, each with its own port. */
+  targetsOf(service: Service, port: number): (readonly [Endpoint, number])[] {
+    const targets = service.ports.find((one) => one.port === port && one.protocol === "TCP")?.targets;
+    return this.endpoints
+      .usableOf(service)
+      .flatMap((one) => (targets?.has(one.node) ? [[one, targets.get(one.node)!] as const] : []));
+  }
+
+  private onApiContact({ id }: Caller): void {
+    const problem = "has connected to the Kubernetes API, which is not simulated";
+    remark("warning", `a pod ${problem}; the connection was refused`);
+    recordLimit("the Kubernetes API", {
+      matters: () => true,
+      sentence: () => `${id} ${problem}; configure it to do without, for example with a static list of peers`,
+    });
+  }
+}

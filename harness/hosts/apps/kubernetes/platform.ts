@@ -1,0 +1,99 @@
+/** The pods and Services of one version of an app. */
+
+import type { NodeId } from "../../../protocol.ts";
+import type { KubernetesSettings } from "../../../scenario/values/kubernetes.ts";
+import type { Variables } from "../../../text/secrets.ts";
+import type { ContainerTraits } from "../../../worlds/world.ts";
+import type { ListedImage } from "../../images/archive.ts";
+import type { Addressing } from "../../machine/network/addressing.ts";
+import type { Platform, RunView } from "../containers/platform.ts";
+import { ControlPlane } from "./control-plane.ts";
+import type { Manifests, PodSpec, Service, Workload } from "./manifests/model.ts";
+import { readManifests } from "./manifests/read.ts";
+import { domainOf, labelOf } from "./network/cluster-dns.ts";
+import { PodImages } from "./pod-images.ts";
+
+/** What a container gets after its stop signal at least, and a sidecar after that. In ms. */
+const stopMarginMs = 5_000;
+
+/** The node that stands for a ClusterIP, if `connect` names it. */
+export function proxyNodeOf({ name, namespace }: Service, manifests: Pick<Manifests, "namespace">): NodeId {
+  return namespace === manifests.namespace ? `service-${name}` : `service-${name}-${namespace}`;
+}
+
+/** A name, and its forms with fewer labels of the cluster's domain. */
+function formsOf(domain: string): string[] {
+  const labels = domain.split(".");
+  return [0, 2, 3, 4].map((count) => labels.slice(0, labels.length - count).join("."));
+}
+
+/** The aliases say which pod a server means by a name or an address. Connections follow the state of the cluster instead. */
+function addressingOf({ workloads, services }: Manifests): Addressing {
+  const pods = workloads.flatMap(({ pods }) => pods);
+  const aliases = new Map<string, NodeId>();
+  for (const service of services) {
+    const [only, second] = service.pods;
+    const names = [...formsOf(domainOf(service)), ...(service.address === undefined ? [] : [service.address])];
+    if (only !== undefined && second === undefined) for (const name of names) aliases.set(name, only);
+    for (const pod of pods.filter(({ node }) => service.pods.includes(node))) {
+      const label = labelOf(pod, service);
+      if (label !== undefined) for (const name of formsOf(`${label}.${domainOf(service)}`)) aliases.set(name, pod.node);
+    }
+  }
+  // The replacements of each pod get the addresses that follow its first.
+  return { aliases, addresses: new Map(pods.map(({ node }, i) => [node, `10.${244 + (i >> 8)}.${i % 256}.2`])) };
+}
+
+function traitsOf({ containers, graceMs, volumes }: PodSpec, place: number | undefined): ContainerTraits {
+  return {
+    names: containers.flatMap(({ kind, name }) => (kind === "init" ? [] : name)),
+    longestStopUs: 1_000 * (graceMs + stopMarginMs),
+    hasVolume: [...volumes.values()].some(({ kind }) => kind === "claim"),
+    isReplacedAtStop: true,
+    rolloutPlace: place,
+  };
+}
+
+export class PodPlatform implements Platform {
+  readonly manifests: Manifests;
+  readonly images: PodImages;
+  readonly addressing: Addressing;
+  readonly secrets: readonly Variables[];
+  readonly unharmed: readonly NodeId[];
+  readonly auxiliary: readonly NodeId[];
+  readonly allowedFaults = new Map<NodeId, readonly string[]>();
+  readonly traits: ReadonlyMap<NodeId, ContainerTraits>;
+
+  /** `images`: by name. @throws ImageError */
+  constructor(settings: KubernetesSettings, images: Readonly<Record<string, ListedImage>>) {
+    const manifests = readManifests(settings);
+    const { workloads, services } = manifests;
+    this.manifests = manifests;
+    this.images = new PodImages(images);
+    this.addressing = addressingOf(manifests);
+    this.secrets = manifests.secrets;
+    const spared = workloads.filter((workload) => isSpared(workload, settings));
+    this.auxiliary = spared.flatMap(({ pods }) => pods.map(({ node }) => node));
+    this.unharmed = [...this.auxiliary, ...services.map((service) => proxyNodeOf(service, manifests))];
+    // A StatefulSet rolls out from its highest ordinal down.
+    const inOrder = workloads.flatMap(({ pods }) => pods.toReversed());
+    this.traits = new Map(inOrder.map((pod, place) => [pod.node, traitsOf(pod, place)]));
+  }
+
+  createRun(view: RunView): ControlPlane {
+    return new ControlPlane(this.manifests, this.addressing, view);
+  }
+
+  podOf(node: NodeId): PodSpec | undefined {
+    return this.manifests.workloads.flatMap(({ pods }) => pods).find((pod) => pod.node === node);
+  }
+
+  serviceOf(node: NodeId): Service | undefined {
+    return this.manifests.services.find((service) => proxyNodeOf(service, this.manifests) === node);
+  }
+}
+
+/** Whether only a fault with their name strikes its pods. */
+export function isSpared({ kind, name }: Workload, { unharmed = [] }: KubernetesSettings): boolean {
+  return kind === "Job" || unharmed.includes(name);
+}

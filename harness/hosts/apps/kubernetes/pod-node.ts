@@ -1,0 +1,145 @@
+/** The nodes of a role that are the pods of one workload, or the node that stands for a Service. */
+
+import type { MachineContext } from "../../../sim/contract/machine.ts";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
+import type { Version } from "../../../sim/model/rollout.ts";
+import type { ContainerControl } from "../../machine/containers.ts";
+import type { MachineOptions } from "../../machine/machine.ts";
+import type { ProcessHost } from "../../machine/process.ts";
+import type { BundledApp, Environment } from "../bundled-app.ts";
+import { describeResult } from "../containers/commands.ts";
+import { noteInput } from "../executables/inputs.ts";
+import { startExecutable } from "../executables/launch.ts";
+import type { RoleHost } from "../roles/role-host.ts";
+import { executableOptions } from "../startup/executables.ts";
+import type { RoleRelease, RunOptions } from "../upgrades/release.ts";
+import type { ControlPlane } from "./control-plane.ts";
+import { containerHost } from "./kubelet/container-host.ts";
+import { Pod, type PodSite } from "./kubelet/pod.ts";
+import type { PodSpec, Service } from "./manifests/model.ts";
+import { ServiceProxy } from "./network/service-proxy.ts";
+import type { PodPlatform } from "./platform.ts";
+import { emptyPodDisk, type PodSlot } from "./pod-slot.ts";
+
+/** One version of one pod. */
+interface PodRelease {
+  readonly platform: PodPlatform;
+  readonly spec: PodSpec;
+  readonly env: Environment;
+  readonly version: Version;
+}
+
+const planeOf = ({ containers }: RunOptions): ControlPlane => containers as ControlPlane;
+
+/** The container with the store, if it declares the port on which that responds. */
+function mainContainerOf({ containers, defaultContainer }: PodSpec, storePort: number | undefined): string {
+  return containers.find(({ kind, ports }) => kind !== "init" && ports.includes(storePort ?? 0))?.name ?? defaultContainer;
+}
+
+function processCreatorOf(
+  host: ProcessHost,
+  slot: PodSlot,
+  { platform, spec, env, version }: PodRelease,
+): ReturnType<PodSite["create"]> {
+  const sandbox = slot.createSandbox(host, { spec, images: platform.images, env });
+  const suffix = version === "old" ? " (old)" : "";
+  noteInput(`the manifests${suffix}`, platform.manifests.hash);
+  return (container, onExit) => {
+    const { name, kind, image } = container;
+    const source =
+      spec.containers.length > 1 ? ({ kind: "output", container: name, isInit: kind === "init" } as const) : undefined;
+    const own = containerHost(host, source, onExit);
+    noteInput(`the image ${image}${suffix}`, platform.images.digestOf(image));
+    return startExecutable(own, sandbox.optionsOf(container, own), name);
+  };
+}
+
+function launchPod(host: ProcessHost, plane: ControlPlane, release: PodRelease): Pod {
+  const { spec } = release;
+  const slot = plane.slotOf(spec.node);
+  const { kind, name, backoffLimit } = slot.workload;
+  const pod: Pod = new Pod(host, {
+    spec,
+    mainContainer: mainContainerOf(spec, plane.view.storePortOf(spec.node)),
+    nowUs: plane.view.nowUs,
+    obstacle: () => plane.obstacleOf(slot),
+    create: () => processCreatorOf(host, slot, release),
+    publish: (state) => slot.publish(host.address(host.id), state),
+    onFailure(container, exit) {
+      if (kind !== "Job" || ++slot.failures <= backoffLimit || !host.ctx.isCalm) return;
+      const sentence = `the Job ${name} has reached its backoffLimit: its container ${container.name} ${describeResult(exit)}`;
+      host.escaped(new CannotHostError(sentence));
+    },
+    onCompleted() {
+      slot.hasCompleted = true;
+      host.exited(pod, { code: 0 });
+    },
+  });
+  slot.problem = () => pod.problem;
+  return pod;
+}
+
+function controlOf(slot: PodSlot, longestStopUs: number): ContainerControl {
+  return {
+    isSupervised: true,
+    longestStopUs,
+    stop(order, running, onStopped) {
+      slot.isTerminating = running !== undefined;
+      return running instanceof Pod && running.delete(order, onStopped);
+    },
+    afterStop: (host) => slot.remove(host),
+    onPowerCut: () => slot.onPowerCut(),
+  };
+}
+
+function podRelease(app: BundledApp, ctx: MachineContext, release: PodRelease): RoleRelease {
+  const { longestStopUs } = release.platform.traits.get(ctx.id)!;
+  return {
+    image: emptyPodDisk,
+    setup: undefined,
+    firstDisk: (run) => planeOf(run).slotOf(ctx.id).disk.image,
+    machineOptions(run): MachineOptions {
+      const slot = planeOf(run).slotOf(ctx.id);
+      return {
+        ...app.machineOptions,
+        ...run,
+        ...executableOptions(ctx, {}, emptyPodDisk),
+        diskModel: "ext4",
+        isExternal: true,
+        isAppStarting: run.awaitsClients,
+        control: controlOf(slot, longestStopUs),
+        launch: (host) => launchPod(host, planeOf(run), release),
+        isDone: () => slot.hasCompleted,
+      };
+    },
+  };
+}
+
+function serviceRelease(app: BundledApp, service: Service): RoleRelease {
+  return {
+    image: app.emptyDisk,
+    setup: undefined,
+    firstDisk: () => app.emptyDisk,
+    machineOptions: (run) => ({
+      ...app.machineOptions,
+      ...run,
+      image: app.emptyDisk,
+      // Its peers use TLS only if the pods behind it do.
+      executable: { port: undefined },
+      isExternal: true,
+      launch: (host) => new ServiceProxy(host, service, planeOf(run).addressing),
+    }),
+  };
+}
+
+export function loadPodRole(app: BundledApp, platform: PodPlatform): RoleHost {
+  return {
+    releaseOn(ctx, env, version) {
+      const spec = platform.podOf(ctx.id);
+      if (spec !== undefined) return podRelease(app, ctx, { platform, spec, env, version });
+      const service = platform.serviceOf(ctx.id);
+      if (service !== undefined) return serviceRelease(app, service);
+      throw new CannotHostError(`${app.hosted.name} has no pod ${ctx.id}; give both versions the same number of replicas`);
+    },
+  };
+}

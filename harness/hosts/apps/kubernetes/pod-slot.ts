@@ -1,0 +1,110 @@
+/** The place of one pod in its workload, through one run. Its pods follow each other on one machine, whose disk holds their claims. */
+
+import { createHash } from "node:crypto";
+import type { NodeId } from "../../../protocol.ts";
+import type { Image } from "../../machine/disk/image.ts";
+import type { ProcessHost } from "../../machine/process.ts";
+import { describeWrittenFiles } from "../containers/lost-files.ts";
+import { NodeDisk, noFiles } from "../containers/node-disk.ts";
+import type { RunView } from "../containers/platform.ts";
+import type { PodIdentity, PodSpec, Workload } from "./manifests/model.ts";
+import type { ClusterNetwork } from "./network/cluster-network.ts";
+import { folderOf, PodSandbox, type SandboxOptions } from "./sandbox.ts";
+
+/** Everything on a pod's disk is attached to this. */
+export const emptyPodDisk: Image = { names: new Map(), contents: new Map(), stored: noFiles };
+
+/** A node that reboots gives its pod the same address in one of so many cases. */
+const keptAddressOdds = 4;
+
+/** The `count`th pod of a slot, from 1. A Deployment or a Job adds a suffix to the name of each. */
+export function identityOf(spec: PodSpec, workload: Workload, count: number, address: string): PodIdentity {
+  const hash = createHash("sha256").update(`${spec.node} ${count}`).digest("hex");
+  const uid = hash.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-8$4-$5");
+  const name = spec.podName ?? `${workload.name}-${hash.slice(-10, -5)}-${hash.slice(-5)}`;
+  return { name, uid, address, hostAddress: `192.168.0.${2 + (createHash("sha256").update(spec.node).digest()[0]! % 250)}` };
+}
+
+export class PodSlot {
+  readonly node: NodeId;
+  readonly workload: Workload;
+  readonly disk = new NodeDisk(emptyPodDisk);
+  /** Whether a pod exists, even on a node without power. */
+  hasPod = false;
+  isTerminating = false;
+  hasCompleted = false;
+  /** Since when its pod is ready, in µs. */
+  readySinceUs: number | undefined;
+  /** Why its pod is not ready. */
+  problem: () => string | undefined = () => "pending";
+  /** How many of its containers have failed. */
+  failures = 0;
+  private readonly network: ClusterNetwork;
+  private readonly view: RunView;
+  private pods = 0;
+  private sandboxes = 0;
+  private spec: PodSpec | undefined;
+
+  constructor(node: NodeId, workload: Workload, network: ClusterNetwork, view: RunView) {
+    this.node = node;
+    this.workload = workload;
+    this.network = network;
+    this.view = view;
+  }
+
+  get hasBegun(): boolean {
+    return this.sandboxes > 0;
+  }
+
+  /** Creates a pod, or after a reboot starts the same one again. */
+  createSandbox(host: ProcessHost, options: Pick<SandboxOptions, "spec" | "images" | "env">): PodSandbox {
+    const { network, view, node } = this;
+    const isNewPod = !this.hasPod;
+    if (isNewPod && this.spec !== undefined) this.logReplacement(host, this.spec);
+    const keepsAddress = !isNewPod && view.draw(`address of ${node} after start ${this.sandboxes}`) % keptAddressOdds === 0;
+    if (this.sandboxes++ > 0 && !keepsAddress) network.renew(host);
+    this.pods += Number(isNewPod);
+    this.hasPod = true;
+    this.spec = options.spec;
+    const identity = identityOf(options.spec, this.workload, this.pods, host.address(node));
+    return new PodSandbox(host, { ...options, identity, disk: this.disk, names: network.dns }, isNewPod);
+  }
+
+  publish(address: string, { isServing, isTerminating }: { readonly isServing: boolean; readonly isTerminating: boolean }): void {
+    const { node } = this;
+    this.readySinceUs = isServing && !isTerminating ? (this.readySinceUs ?? this.view.nowUs()) : undefined;
+    this.network.endpoints.publish(node, { node, address, isServing, isTerminating });
+  }
+
+  /** Its pod has been deleted, or has completed. */
+  remove(host: ProcessHost): void {
+    if (this.hasPod) this.network.release(host);
+    this.forget();
+  }
+
+  onPowerCut(): void {
+    this.readySinceUs = undefined;
+    if (this.isTerminating) this.forget();
+    else this.network.endpoints.onPowerCut(this.node);
+  }
+
+  private forget(): void {
+    this.hasPod = false;
+    this.isTerminating = false;
+    this.readySinceUs = undefined;
+    this.network.endpoints.publish(this.node, undefined);
+  }
+
+  private logReplacement(host: ProcessHost, { volumes, containers }: PodSpec): void {
+    const places = [
+      ...[...volumes].flatMap(([name, one]) => (one.kind === "emptyDir" ? [[folderOf(name, one), `the emptyDir ${name}`]] : [])),
+      ...containers.map(({ name }) => [`container:${name}`, `the container ${name}, outside its volumes`]),
+    ];
+    const losses = places.flatMap(([folder, place]) => {
+      const files = this.disk.isAttached(folder!) ? describeWrittenFiles(host, `/${folder}`) : undefined;
+      return files === undefined ? [] : `in ${place} (${files})`;
+    });
+    const loss = losses.length === 0 ? "" : `, without what the old one wrote ${losses.join(" and ")}`;
+    host.ctx.logEvent(`gets a new pod${loss}`, { kind: "platform", change: "recreated" });
+  }
+}

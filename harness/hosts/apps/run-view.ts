@@ -1,0 +1,45 @@
+/** Shows one run to the platform of its containers. */
+
+import type { NodeId } from "../../protocol.ts";
+import type { Cluster } from "../../sim/index.ts";
+import { startOf } from "../../worlds/first-start.ts";
+import { checksHealthThroughout } from "../../worlds/health-checks.ts";
+import type { Setup } from "../../worlds/world.ts";
+import { activity } from "../machine/activity.ts";
+import type { Machine } from "../machine/machine.ts";
+import type { BundledApp } from "./bundled-app.ts";
+import type { RunView } from "./containers/platform.ts";
+import { staysAway } from "./lifetime/servers.ts";
+
+function testsDisks({ scenario, faults }: Setup): boolean {
+  return [...scenario.faults, ...(scenario.explicit?.plan.faults ?? [])].some(({ fault }) => {
+    const { failsCalls, destroysState, stallsSyncs } = faults.get(fault)?.traits ?? {};
+    return fault === "power-cut" || (failsCalls ?? destroysState ?? stallsSyncs) !== undefined;
+  });
+}
+
+export function runViewOf(
+  app: BundledApp,
+  { setup, cluster, seed }: { readonly setup: Setup; readonly cluster: Cluster; readonly seed: number },
+  machineOf: (node: NodeId) => Machine | undefined,
+): RunView {
+  return {
+    testsDisks: testsDisks(setup),
+    isFirstStart: startOf(setup, seed) === "first",
+    checksHealthThroughout: checksHealthThroughout(setup, seed),
+    stacks: app.discovery.stacks,
+    nowUs: () => cluster.nowUs,
+    isCalm: () => cluster.firstEffectsUs.size === 0,
+    enqueue(node, work) {
+      machineOf(node)?.deferred.push(work);
+      cluster.wake(node);
+    },
+    hasPower: (node) => cluster.isUp(node),
+    staysAway: (node) => staysAway(cluster, node),
+    signalsReadiness: (node) =>
+      activity?.assertions.isSetupComplete === true ||
+      (app.definition.ready !== undefined && app.platform?.auxiliary.includes(node) === true),
+    storePortOf: (node) => setup.healthy?.statuses?.[node]?.port,
+    draw: (purpose) => cluster.draw("platform", purpose),
+  };
+}

@@ -1,0 +1,28 @@
+/** What a machine leaves to the platform whose containers it runs. */
+
+import type { StopOrder } from "../../sim/contract/machine.ts";
+import type { Process, ProcessHost } from "./process.ts";
+
+/** It lasts for a run, across the power cuts of its machine. */
+export interface ContainerControl {
+  /** See MachineNode. */
+  readonly longestStopUs: number;
+  /** Whether each process of the machine has `containers`. */
+  readonly isSupervised: boolean;
+  /** Called before each process is created. */
+  beforeStart?(host: ProcessHost): void;
+  /**
+   * Begins an orderly stop of the running process, if there is one. Returns false if that has to be killed now. Otherwise it exits by
+   * itself, or this calls `onStopped`.
+   */
+  stop(order: StopOrder, running: Process | undefined, onStopped: () => void): boolean;
+  /** Called when a process has ended in any way, after its sockets were closed. */
+  afterStop(host: ProcessHost): void;
+  onPowerCut?(): void;
+}
+
+/** The processes that run the programs of a machine: its own, or else its containers with the main one first. */
+export function containersOf(process: Process | undefined): Process[] {
+  if (process === undefined) return [];
+  return process.containers === undefined ? [process] : [...process.containers.running.values()];
+}
