@@ -88,6 +88,8 @@ export interface Container {
   readonly directory: string;
   /** Undefined in earlier formats. */
   readonly names?: NameDirectory | undefined;
+  /** Whether another container has stopped, although it keeps its address. It then responds to no ping. */
+  readonly isStopped?: ((node: NodeId) => boolean) | undefined;
   readonly sandbox?: Sandbox | undefined;
   /** The folder of the machine's disk that is its root. Default: the whole disk. */
   readonly root?: string | undefined;

@@ -122,7 +122,13 @@ class ServiceNode {
     const { spec } = this;
     const { argv, env } = spec.startup;
     const names = host.ctx.legacy.plainContainers ? undefined : dockerDirectory(spec.names, host, isStopped);
-    return { argv, env, volumes: [], cpus: this.fields.cpus, container: containerOf(spec, host, { ...placement, names }) };
+    return {
+      argv,
+      env,
+      volumes: [],
+      cpus: this.fields.cpus,
+      container: containerOf(spec, host, { ...placement, names, isStopped }),
+    };
   }
 
   private rehearse(ctx: MachineContext, format: number): FirstStart {
