@@ -32,7 +32,17 @@ const catalogue: Catalogue = {
   protocols: [all, piped, small.protocols[1]!, hosted, talking, contained],
   workloads: small.workloads,
   faults,
-  own: { url: "", sha256: "", names: { "x.yaml": { [composeKey()]: "hosted", [composeKey("redis://cache")]: "hosted" } } },
+  own: {
+    url: "",
+    sha256: "",
+    names: {
+      "x.yaml": {
+        [composeKey()]: "hosted",
+        [composeKey("redis://cache")]: "hosted",
+        [JSON.stringify(platformKeysOf({ kubernetes: "./k.yaml" }))]: "hosted",
+      },
+    },
+  },
 };
 
 const work = "workload: { key-value: { operations: 9, within: 8s } }";
@@ -95,6 +105,12 @@ const keys: Readonly<Record<string, Kind>> = {
     lines("compose: ./c.yaml"),
     `compose: 3\n${work}\n`,
     `compose: { file: ./c.yaml, profile: [a] }\n${work}\n`,
+  ],
+  kubernetes: [
+    `kubernetes: ./k.yaml\n${work}\n`,
+    composed("kubernetes: ./k.yaml"),
+    composed("old: { kubernetes: ./k.yaml }"),
+    `kubernetes: { chart: ./c, value: [a] }\n${work}\n`,
   ],
   images: [composed("images: []"), ofApp("images: [./i.tar]"), composed("images: ./i.tar"), composed("old: { images: [1] }")],
   connect: [
@@ -319,15 +335,19 @@ test("every key of a file", () => {
       1:1: protocol: hosted is an app; write app: hosted.
       1:6: app: expected one of all, piped, commit, hosted, talking, contained, found the text "./none.ts".
     compose
-      3:1: compose: a scenario has either "compose" or "protocol", found both; an app names its compose file in its own file.
+      3:1: compose: a scenario has either "compose" or "protocol", found both; an app has "compose" in its own file.
       1:10: compose: expected the path of a compose file, a list of them, or a map with file, variables, profiles, services, unharmed, readable, install, ignore, found the number 3.
       1:28: compose.profile: unknown key; did you mean "profiles"?
+    kubernetes
+      1:1: compose: a scenario has either "compose" or "kubernetes", found both; an app has "compose" in its own file.
+      3:1: old: expected both versions to have "compose", found "kubernetes" in the old one.
+      1:27: kubernetes.value: unknown key; did you mean "values"?
     images
-      3:1: images: this needs "compose" in the scenario; an app names its images in its own file.
+      3:1: images: this needs "compose" or "kubernetes" in the scenario; an app names its images in its own file.
       3:9: images: expected a list of paths, such as [./images.tar], found the text "./i.tar".
       3:17: old.images[0]: expected text, found the number 1.
     connect
-      3:1: connect: this needs "compose" in the scenario; an app has "connect" in its own file.
+      3:1: connect: this needs "compose" or "kubernetes" in the scenario; an app has "connect" in its own file.
       3:10: connect: expected a connection string, such as redis://cache:6379, found a list.
       3:1: conect: unknown key; did you mean "connect"?
     program
@@ -478,7 +498,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, images, connect, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, known-assertions, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, known-assertions, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.

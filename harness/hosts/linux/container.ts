@@ -85,7 +85,7 @@ export interface Container {
   /** RLIMIT_NOFILE at the start. Default: that of a plain executable. */
   readonly openFiles?: readonly [soft: number, hard: number] | undefined;
   /** The working directory of the first process, and of processes that are started from outside. It has no links. */
-  readonly directory: string;
+  readonly directory?: string;
   /** Undefined in earlier formats. */
   readonly names?: NameDirectory | undefined;
   /** Whether another container has stopped, although it keeps its address. It then responds to no ping. */

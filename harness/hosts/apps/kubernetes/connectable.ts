@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import type { KubernetesSettings } from "../../../scenario/values/kubernetes.ts";
+import { NotInstalledError } from "../../images/error.ts";
 import type { Connectable } from "../containers/platform.ts";
 import type { Manifests } from "./manifests/model.ts";
 import { readManifests } from "./manifests/read.ts";
@@ -21,9 +22,28 @@ function nodesNamed(name: string, manifests: Manifests): readonly NodeId[] {
   return own === undefined ? [] : [own.node];
 }
 
+/** With `install`, a chart is optional, and without Helm the result is why it is skipped. @throws ImageError */
+export function manifestsIfInstalled(settings: KubernetesSettings, isFresh = false): Manifests | string {
+  try {
+    return readManifests(settings, undefined, isFresh);
+  } catch (error) {
+    if (error instanceof NotInstalledError && settings.install !== undefined) return error.message;
+    throw error;
+  }
+}
+
+/** A scenario that is skipped must still load, whatever it connects to. */
+const unread: Connectable = {
+  kinds: "",
+  names: [],
+  nodesNamed: (name) => [name.replaceAll(".", "-")],
+  valuesOf: (names) => Object.fromEntries(names.map((name) => [name, "unknown"])),
+};
+
 /** @throws ImageError */
 export function connectablePods(settings: KubernetesSettings): Connectable {
-  const manifests = readManifests(settings);
+  const manifests = manifestsIfInstalled(settings);
+  if (typeof manifests === "string") return unread;
   const { services, workloads, variables } = manifests;
   const lookUp = (name: string): string | undefined => process.env[name] || variables[name];
   return {

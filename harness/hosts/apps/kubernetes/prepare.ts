@@ -9,8 +9,8 @@ import { ImageError, NotInstalledError } from "../../images/error.ts";
 import type { WantedImage } from "../../images/find.ts";
 import { containerRole, type PreparedContainers, portableImages } from "../containers/images.ts";
 import type { HostedNativeRole } from "../hosted-app.ts";
+import { manifestsIfInstalled } from "./connectable.ts";
 import type { Manifests } from "./manifests/model.ts";
-import { readManifests } from "./manifests/read.ts";
 import { isSpared, PodPlatform } from "./platform.ts";
 import { identityOf } from "./pod-slot.ts";
 
@@ -55,20 +55,15 @@ function checkContainers({ manifests, images, addressing }: PodPlatform): void {
   }
 }
 
-function notesOf({ workloads, services, notes }: Manifests, roles: readonly HostedNativeRole[]): string[] {
+function notesOf({ services, notes }: Manifests, roles: readonly HostedNativeRole[]): string[] {
   const described = roles.map(({ name, names = [] }) => (names.join() === name ? name : `${name} (${names.join(", ")})`));
   const withUdp = services.filter(
     ({ address, ports }) => address !== undefined && ports.some(({ protocol }) => protocol === "UDP"),
   );
-  const probes = workloads.flatMap(({ pods }) =>
-    pods.flatMap(({ containers }) => containers.flatMap((one) => [one.startupProbe, one.readinessProbe, one.livenessProbe])),
-  );
-  const hasHttps = probes.some((probe) => probe?.action.kind === "http" && probe.action.isSecure);
   return [
     `the roles of the manifests are ${described.join(", ")}`,
     ...notes,
     ...(withUdp.length > 0 ? [notTested(`UDP through the ClusterIP of ${withUdp.map(({ name }) => name).join(", ")}`)] : []),
-    ...(hasHttps ? [notTested("the responses to HTTPS probes, which only open a connection")] : []),
   ];
 }
 
@@ -78,7 +73,13 @@ export async function prepareKubernetes(
   settings: KubernetesSettings,
   archives: string[] | undefined,
 ): Promise<PreparedContainers> {
-  const manifests = readManifests(settings, undefined, true);
+  const manifests = manifestsIfInstalled(settings, true);
+  if (typeof manifests === "string")
+    return {
+      roles: [{ ...containerRole, name: "pods", names: ["pod"], nodes: 1 }],
+      notes: [],
+      unavailable: { reason: manifests, isError: false },
+    };
   const { mask } = new Secrets(manifests.secrets);
   const roles = rolesOf(manifests, settings, app);
   if (archives === undefined) return { roles, notes: [] };

@@ -4,14 +4,17 @@ import { formatUs } from "../../../../text/units.ts";
 import type { ExecutableProcess } from "../../../executables/process.ts";
 import type { EventLoop } from "../../../machine/loop.ts";
 import type { ProcessHost } from "../../../machine/process.ts";
+import type { TlsEngine } from "../../../machine/tls/engine.ts";
 import { describeResult } from "../../containers/commands.ts";
 import type { Action } from "../manifests/model.ts";
+import { type Channel, plainChannel, secureChannel } from "./channel.ts";
 import { grpcRequest, httpRequest, type Outcome, type Request } from "./requests.ts";
 
 export interface ActionSite {
   readonly host: ProcessHost;
   /** The kubelet's own, which goes on while containers are paused. */
   readonly loop: EventLoop;
+  tls(): TlsEngine;
   /** Undefined while the container is paused, so that a command would not get to run. */
   readonly process: ExecutableProcess | undefined;
 }
@@ -42,7 +45,7 @@ export function perform(
 }
 
 /** Returns what ends the action, if it is still going on. */
-function begin(action: Action, { host, loop, process }: ActionSite, finish: (outcome: Outcome) => void): () => void {
+function begin(action: Action, { host, loop, process, tls }: ActionSite, finish: (outcome: Outcome) => void): () => void {
   if (action.kind === "sleep") {
     const task = loop.after(action.ms, () => finish({}));
     return () => task.cancel();
@@ -60,17 +63,17 @@ function begin(action: Action, { host, loop, process }: ActionSite, finish: (out
     return () => (isRunning ? spawned?.kill() : undefined);
   }
   const name = ("host" in action && action.host) || host.address(host.id);
-  if (action.kind === "grpc") return exchange(host, name, action.port, grpcRequest(action, name), finish);
-  const request = action.kind === "http" && !action.isSecure ? httpRequest(action, name) : undefined;
-  return exchange(host, name, action.port, request, finish);
+  const target = { host, name, port: action.port };
+  if (action.kind === "tcp") return exchange(target, undefined, plainChannel, finish);
+  if (action.kind === "grpc") return exchange(target, grpcRequest(action, name), plainChannel, finish);
+  return exchange(target, httpRequest(action, name), action.isSecure ? secureChannel(tls()) : plainChannel, finish);
 }
 
 /** Without a request, opening the connection is the success. After a response, the server gets the time until the timeout to close it. */
 function exchange(
-  host: ProcessHost,
-  name: string,
-  port: number,
+  { host, name, port }: { readonly host: ProcessHost; readonly name: string; readonly port: number },
   request: Request | undefined,
+  channel: Channel,
   finish: (outcome: Outcome) => void,
 ): () => void {
   // A probe of "localhost" reaches the node, which does not have the pod's ports.
@@ -82,13 +85,15 @@ function exchange(
   let response = Buffer.alloc(0);
   const end = {
     connected(): void {
-      if (request !== undefined) return void connection.write(request.bytes);
+      if (request !== undefined) return void connection.write(channel.open(request.bytes));
       finish({});
       connection.close();
     },
     data(bytes: Buffer): void {
-      if (response.length < maxResponseBytes) response = Buffer.concat([response, bytes]);
-      const outcome = request!.judge(response);
+      const { data, outgoing, error } = channel.receive(bytes);
+      if (outgoing !== undefined && outgoing.length > 0) connection.write(outgoing);
+      if (response.length < maxResponseBytes) response = Buffer.concat([response, data]);
+      const outcome = request!.judge(response) ?? (error && { problem: error.message });
       if (outcome !== undefined) finish(outcome);
     },
     ended(): void {
@@ -99,5 +104,8 @@ function exchange(
     drained(): void {},
   };
   const connection = host.tcp.connect(destination.node, destination.port, end, undefined, destination.isLost);
-  return () => connection.close();
+  return () => {
+    channel.release();
+    connection.close();
+  };
 }

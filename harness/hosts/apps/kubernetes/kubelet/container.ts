@@ -6,6 +6,7 @@ import { formatUs } from "../../../../text/units.ts";
 import type { ExecutableProcess } from "../../../executables/process.ts";
 import type { EventLoop } from "../../../machine/loop.ts";
 import { describeExit, type Exit, type ProcessHost } from "../../../machine/process.ts";
+import type { TlsEngine } from "../../../machine/tls/engine.ts";
 import type { Action, PodContainer, PodSpec, Probe } from "../manifests/model.ts";
 import { perform } from "./actions.ts";
 import { Backoff } from "./backoff.ts";
@@ -22,6 +23,7 @@ export interface PodContext {
   readonly loop: EventLoop;
   readonly spec: PodSpec;
   readonly startedMs: number;
+  readonly tls: TlsEngine;
   /** The time of the run, which no fault of the clock changes. */
   nowUs(): number;
   /** A new process with a new root, which has not run yet. */
@@ -171,9 +173,14 @@ export class RunningContainer {
 
   private perform(action: Action, instance: Instance, timeoutMs: number | undefined, then: (outcome: Outcome) => void): void {
     const { host, loop } = this.pod;
-    perform(action, { host, loop, process: instance.isPaused ? undefined : instance.process }, timeoutMs, (outcome) => {
-      if (this.instance === instance) then(outcome);
-    });
+    perform(
+      action,
+      { host, loop, tls: () => this.pod.tls, process: instance.isPaused ? undefined : instance.process },
+      timeoutMs,
+      (outcome) => {
+        if (this.instance === instance) then(outcome);
+      },
+    );
   }
 
   private beginProbes(instance: Instance): void {

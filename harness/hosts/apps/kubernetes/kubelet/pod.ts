@@ -5,6 +5,7 @@ import type { CallStack } from "../../../../sim/model/servers.ts";
 import type { ExecutableProcess } from "../../../executables/process.ts";
 import { EventLoop } from "../../../machine/loop.ts";
 import type { ContainerGroup, Exit, Process, ProcessHost, Program } from "../../../machine/process.ts";
+import { TlsEngine } from "../../../machine/tls/engine.ts";
 import type { PodContainer, PodSpec } from "../manifests/model.ts";
 import { type PodContext, RunningContainer } from "./container.ts";
 
@@ -44,6 +45,7 @@ export class Pod implements Process, ContainerGroup, PodContext {
   private readonly all: readonly RunningContainer[];
   private obstacle: string | undefined;
   private isCreated = false;
+  private engine: TlsEngine | undefined;
   /** Set once it is deleted. `untilMs` is undefined if the fault has its own grace period. */
   private deletion: { readonly untilMs: number | undefined; readonly onStopped: () => void } | undefined;
   /** Of the containers that have ended: whether one has listened, and how often their programs have changed. */
@@ -171,6 +173,11 @@ export class Pod implements Process, ContainerGroup, PodContext {
   }
 
   // For its containers
+
+  get tls(): TlsEngine {
+    this.engine ??= new TlsEngine(() => this.host.draw());
+    return this.engine;
+  }
 
   nowUs(): number {
     return this.site.nowUs();
