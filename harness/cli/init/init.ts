@@ -31,10 +31,13 @@ import { findComposeFile, initCompose, withComposeNote } from "./compose/init-co
 import { initBuiltProgram, initNamedExecutable } from "./executables/init-executable.ts";
 import { initGo } from "./go/init-go.ts";
 import { initApp, type TimeLimits, type Written } from "./init-app.ts";
+import { initKubernetes } from "./kubernetes/init-kubernetes.ts";
+import { isChart, kubernetesInputsOf } from "./kubernetes/inputs.ts";
 import { findDatabases, unsimulatedServices } from "./live/databases.ts";
 import { initCommand, initLiveNode } from "./live/init-live.ts";
 import { type Folder, planProject, projectName, withAdditions } from "./project.ts";
 import { findServer, namedServer } from "./server.ts";
+import { scenarioNames } from "./stores/init-store.ts";
 import { type Codebase, readCodebase } from "./survey/codebase.ts";
 import { findIntegrationTests } from "./survey/integration-tests.ts";
 import { serverFrameworks } from "./survey/programs.ts";
@@ -48,7 +51,8 @@ export const add: Add = (cli, end) => {
     .option("--package <path>", "the seedquake package to install: a tarball of `npm pack`, or a folder (default: this one)")
     .option(
       "--app <entry>",
-      "add an app and a scenario to the current project, for the server with this entry file, Go package, executable, jar or compose file",
+      "add an app and a scenario to the current project, for the server with this entry file, Go package, executable, jar, compose file, Helm chart or manifests; repeat it for a chart's values",
+      (entry: string, earlier: readonly string[] = []) => [...earlier, entry],
     )
     .option("--command <command>", "add an app and a scenario for a server in any language; {port} stands for its port")
     .option("--no-trial", "with --command: only write the files, and start nothing")
@@ -65,6 +69,7 @@ Examples:
   seedquake init                        in your project: an app and a scenario that fit its server, a script, and a CI job
   seedquake init --app redis-server     only the app and the scenario, for an executable with this name or path
   seedquake init --app src/server.ts    the same for a Node.js server
+  seedquake init --app ./chart --app values.yaml
   seedquake init --command "uvicorn app.main:app --port {port}"
   seedquake init mine                   a new project in mine/
   seedquake init mine --package seedquake-0.9.0.tgz`,
@@ -84,7 +89,7 @@ Examples:
 
 interface Flags {
   readonly package?: string;
-  readonly app?: string;
+  readonly app?: readonly string[];
   readonly command?: string;
   readonly trial: boolean;
   readonly search: boolean;
@@ -161,8 +166,13 @@ async function searchBriefly(project: string, [scenario, ...options]: readonly s
 }
 
 /** Adds the files for the server with this entry, and changes nothing else. @throws UsageError */
-async function setUpNamed(entry: string, folder: string, limits: TimeLimits): Promise<Result> {
-  if (/\.ya?ml$/.test(entry)) return initCompose(folder, entry);
+async function setUpNamed(entries: readonly string[], folder: string, limits: TimeLimits): Promise<Result> {
+  const inputs = kubernetesInputsOf(folder, entries);
+  if (inputs !== undefined) return initKubernetes(folder, inputs);
+  if (entries.every((one) => /\.ya?ml$/.test(one))) return initCompose(folder, entries);
+  if (entries.length > 1)
+    throw new UsageError("--app can be repeated only for compose files, manifests, or a chart and its values", "init");
+  const entry = entries[0]!;
   const executable = initNamedExecutable(folder, entry);
   if (executable !== undefined) return executable;
   const isFolder = statSync(resolve(folder, entry), { throwIfNoEntry: false })?.isDirectory() === true;
@@ -281,7 +291,9 @@ async function setUpOtherKind(folder: string, from: string | undefined): Promise
       hasFailed: true,
     });
   const composeFile = findComposeFile(folder);
-  if (composeFile !== undefined && from === undefined && !hasOtherSubject(folder)) return initCompose(folder, composeFile);
+  if (composeFile !== undefined && from === undefined && !hasOtherSubject(folder)) return initCompose(folder, [composeFile]);
+  if (isChart(folder) && from === undefined && !hasOtherSubject(folder))
+    return initKubernetes(folder, { chart: resolve(folder) });
   return undefined;
 }
 
@@ -289,7 +301,9 @@ async function setUpOtherKind(folder: string, from: string | undefined): Promise
 function hasOtherSubject(folder: string): boolean {
   if (!existsSync(join(folder, "package.json"))) return false;
   const base = readCodebase(folder);
-  const hasScenarios = existsSync(join(folder, "scenarios")) && !existsSync(join(folder, "scenarios/services.yaml"));
+  const hasScenarios =
+    existsSync(join(folder, "scenarios")) &&
+    !Object.values(scenarioNames).some((name) => existsSync(join(folder, "scenarios", name)));
   return hasScenarios || base.apps.length > 0 || surveyProject(base) !== undefined || serversNotHosted(folder, base).length > 0;
 }
 

@@ -1,28 +1,25 @@
 /** `init` beside a compose file: writes a scenario for the project's test commands, for a built-in client, or else for two commands to fill in. */
 
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { stringify } from "yaml";
 import { templatesFolder } from "../../../hosts/apps/commands/catalog.ts";
 import type { Project } from "../../../hosts/images/compose/model.ts";
-import { type ComposeFile, readCompose } from "../../../hosts/images/compose/read.ts";
-import { ImageError } from "../../../hosts/images/error.ts";
+import { readCompose } from "../../../hosts/images/compose/read.ts";
 import { argument } from "../../../report/words/names.ts";
 import { UsageError } from "../../usage.ts";
 import { type Started, writeAndDescribe } from "../generated.ts";
 import { folder as scenarios } from "../server.ts";
+import { advisedEntries, readIgnoring } from "../stores/ignoring.ts";
+import { initStore, scenarioNames } from "../stores/init-store.ts";
+import { isFile, pathFrom } from "../stores/paths.ts";
 import { readCodebase } from "../survey/codebase.ts";
-import { type ConnectSetUp, findConnectSetUp } from "./init-connect.ts";
-import { checkText, connectText, driverText, scenarioText } from "./texts.ts";
+import { composeStackOf, pullCommand } from "./stack.ts";
+import { checkText, driverText, scenarioText } from "./texts.ts";
 
 /** In the order in which Compose looks for them. */
 const usualNames = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
-const scenarioName = "services.yaml";
 const tester = "seedquake-tester";
-const archiveNote = "note: `init` also reads an archive or an OCI layout named images.tar beside the compose file";
-
-const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
-const pathFrom = (folder: string, path: string): string => relative(folder, path).replace(/^(?!\.\.\/)/, "./");
 
 /** The name of the compose file in a folder. */
 export const findComposeFile = (project: string): string | undefined => usualNames.find((name) => isFile(join(project, name)));
@@ -35,69 +32,40 @@ export function withComposeNote<Result extends Started>(project: string, result:
   return { ...result, lines: [...result.lines, `note: to test the services of ${file} under faults instead: ${command}`] };
 }
 
-/** `named`: the path of a compose file, from the project. @throws UsageError */
-export async function initCompose(project: string, named: string): Promise<Started> {
-  const path = resolve(project, named);
+/** The keys that a refusal names. A service that has one may be left out. */
+const refusedKeys = (message: string): string[] => [
+  ...advisedEntries(message),
+  ...[...message.matchAll(/For `([\w.]+)`:/g)].map(([, key]) => key!),
+];
+
+/** `named`: the paths of compose files, from the project. @throws UsageError */
+export async function initCompose(project: string, named: readonly string[]): Promise<Started> {
+  const absent = named.find((one) => !isFile(resolve(project, one)));
+  if (absent !== undefined) throw new UsageError(`--app ${absent}: expected a compose file, found no such file`, "init");
+  const path = resolve(project, named[0]!);
   // Compose applies such a file by itself only if it is given none.
   const override = [".override.yaml", ".override.yml"].map((end) => path.replace(/\.ya?ml$/, end)).find(isFile);
-  const files = override === undefined ? [path] : [path, override];
-  const { file: parsed, problem } = read(named, files);
+  const files = override === undefined || named.length > 1 ? named.map((one) => resolve(project, one)) : [path, override];
+  // Most problems are solved by a setting in the scenario, so that is written all the same.
+  const { result: parsed, refusal: problem } = readIgnoring((ignore) => readCompose({ files, ignore }), refusedKeys);
+  const isOwn = hasCommands(project, files);
+  const started = isOwn || parsed === undefined ? undefined : await initStore(project, composeStackOf(files, parsed));
+  if (started !== undefined) return started;
   const folder = join(project, scenarios);
   mkdirSync(folder, { recursive: true });
-  const isOwn = hasCommands(project, files);
-  const setUp = isOwn || parsed === undefined ? undefined : await findConnectSetUp(path, parsed);
-  if (setUp !== undefined) return writeConnect(folder, files, setUp);
   const starter = isOwn ? undefined : writeStarter(folder, path, parsed?.project);
   const all = [...files, ...(starter === undefined ? [] : [starter.file])].map((file) => pathFrom(folder, file));
-  const scenario = join(folder, scenarioName);
+  const scenario = join(folder, scenarioNames.compose);
   const steps = [pullCommand(files), ...(starter?.steps ?? []), `npx seedquake run ${argument(scenario)}`];
   return {
     lines: [
       writeAndDescribe(scenario, scenarioText(all, starter !== undefined)),
       ...(starter?.lines ?? []),
-      ...(problem === undefined ? [] : [`still needed: ${named}: ${problem}`]),
+      ...(problem === undefined ? [] : [`still needed: ${named[0]}: ${problem}`]),
     ],
     next: ["next", ...steps.map((step) => `  ${step}`)],
     hasFailed: problem !== undefined,
   };
-}
-
-function pullCommand(files: readonly string[]): string {
-  const compose = ["docker compose", ...files.map((file) => `-f ${argument(relative(".", file))}`)].join(" ");
-  return `${compose} pull --ignore-buildable && ${compose} build`;
-}
-
-/** The scenario is tried unless something is missing. */
-function writeConnect(folder: string, files: readonly string[], setUp: ConnectSetUp): Started {
-  const { chosen, archive, imageProblem, install } = setUp;
-  const scenario = join(folder, scenarioName);
-  const paths = files.map((file) => pathFrom(folder, file));
-  const missing = [
-    ...(imageProblem === undefined || archive !== undefined ? [] : [pullCommand(files)]),
-    ...(install === undefined ? [] : [install]),
-    ...(chosen.unset === undefined ? [] : [`set ${chosen.unset} to the password, in the environment or in .env`]),
-  ];
-  return {
-    lines: [
-      `recognized ${chosen.client.name}`,
-      writeAndDescribe(scenario, connectText(paths, archive && pathFrom(folder, archive), setUp)),
-      ...(imageProblem === undefined ? [] : [`still needed: ${imageProblem}`]),
-      ...(imageProblem === undefined || archive !== undefined ? [] : [archiveNote]),
-    ],
-    next: ["next", ...[...missing, `npx seedquake run ${argument(scenario)}`].map((step) => `  ${step}`)],
-    search: missing.length > 0 || imageProblem !== undefined ? undefined : [join(scenarios, scenarioName), "--runs", "3"],
-  };
-}
-
-/** Most problems are solved by a setting in the scenario, so that is written all the same. @throws UsageError */
-function read(named: string, files: readonly string[]): { readonly file?: ComposeFile; readonly problem?: string } {
-  if (!isFile(files[0]!)) throw new UsageError(`--app ${named}: expected a compose file, found no such file`, "init");
-  try {
-    return { file: readCompose({ files }) };
-  } catch (error) {
-    if (error instanceof ImageError) return { problem: error.message };
-    throw error;
-  }
 }
 
 /** The images may not exist yet, so this goes by the files from which they are built. */

@@ -2,17 +2,12 @@
 
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
-import type { Service } from "../../../hosts/clients/client.ts";
 import type { ImageSettings } from "../../../hosts/images/archive.ts";
 import type { Service as ComposeService, Project } from "../../../hosts/images/compose/model.ts";
-
-export interface DescribedService extends Service {
-  readonly files: Readonly<Record<string, string>>;
-  /** The services in its `depends_on` and `links`. */
-  readonly needs: readonly string[];
-  /** The names under which others reach it. */
-  readonly hostnames: readonly string[];
-}
+import { imageNameOf } from "../../../hosts/images/compose/topology.ts";
+import { environmentOf } from "../stores/environment.ts";
+import { isFile } from "../stores/paths.ts";
+import type { DescribedService } from "../stores/stack.ts";
 
 /** Larger files and folders hold data or code, and no configuration. */
 const maxFileBytes = 256 * 1024;
@@ -32,13 +27,26 @@ function textsAt(path: string, target: string, isTop = true): [target: string, t
   }
 }
 
-function filesOf({ volumes, configs }: ComposeService, project: Project): Record<string, string> {
-  const mounted = volumes.flatMap(({ type, source, target }) => (type === "bind" ? textsAt(source!, target) : []));
-  const granted = configs.flatMap(({ source, target = `/${source}` }): [string, string][] => {
-    const { file, content = "" } = project.configs[source] ?? {};
-    return file === undefined ? [[target, content]] : textsAt(file, target);
-  });
+function filesOf(service: ComposeService, project: Project): Record<string, string> {
+  const mounted = service.volumes.flatMap(({ type, source, target }) => (type === "bind" ? textsAt(source!, target) : []));
+  const granted = (["configs", "secrets"] as const).flatMap((kind) =>
+    service[kind].flatMap(({ source, target: written = source }): [string, string][] => {
+      const { file, content = "" } = project[kind][source] ?? {};
+      const target = posix.resolve(kind === "secrets" ? "/run/secrets" : "/", written);
+      return file === undefined ? [[target, content]] : textsAt(file, target);
+    }),
+  );
   return Object.fromEntries([...mounted, ...granted]);
+}
+
+/** The sockets that it mounts, such as that of the engine. They need not exist on this computer. */
+export const socketsOf = ({ volumes }: ComposeService): string[] =>
+  volumes.flatMap(({ type, source }) => (type === "bind" && source!.endsWith(".sock") ? source! : []));
+
+function hasVolume({ volumes }: ComposeService): boolean {
+  const isWritable = ({ type, source, read_only }: ComposeService["volumes"][number]): boolean =>
+    !read_only && (type === "volume" || (type === "bind" && !isFile(source!) && !source!.endsWith(".sock")));
+  return volumes.some(isWritable);
 }
 
 function portsOf(service: ComposeService, image: ImageSettings): number[] {
@@ -47,16 +55,15 @@ function portsOf(service: ComposeService, image: ImageSettings): number[] {
   return [...new Set(all.map((port) => Number.parseInt(String(port), 10)))];
 }
 
-/** Leaves out the jobs that others wait for. `images`: by service, for those whose image was found. */
-export function describeServices(project: Project, images: Readonly<Record<string, ImageSettings>>): DescribedService[] {
+/** `images`: by name, those that were found. */
+export function describeServices(project: Project, images: ReadonlyMap<string, ImageSettings>): DescribedService[] {
   const all = Object.entries(project.services);
-  const isJob = (name: string): boolean =>
+  const isAwaited = (name: string): boolean =>
     all.some(([, other]) => other.depends_on[name]?.condition === "service_completed_successfully");
   return all.flatMap(([name, service]): DescribedService[] => {
-    if (isJob(name)) return [];
-    const image = images[name] ?? {};
-    const inherited = (image.Env ?? []).map((line) => line.split(/=(.*)/s, 2));
-    const env = [...inherited, ...Object.entries(service.environment)].filter(([, value]) => typeof value === "string");
+    const found = images.get(imageNameOf(project, name));
+    const image = found ?? {};
+    const files = filesOf(service, project);
     const command = service.command ?? (service.entrypoint?.length ? [] : image.Cmd) ?? [];
     const aliases = Object.values(service.networks).flatMap((network) =>
       [network?.aliases ?? [], network?.ipv4_address ?? []].flat(),
@@ -67,11 +74,14 @@ export function describeServices(project: Project, images: Readonly<Record<strin
         // The name of a built image begins with that of the project, which says nothing about this service.
         image: service.image ?? name,
         command: [...(service.entrypoint ?? image.Entrypoint ?? []), ...command],
-        env: Object.fromEntries(env),
+        env: environmentOf(image, service.environment, files),
         ports: portsOf(service, image),
-        files: filesOf(service, project),
+        files,
         needs: [...Object.keys(service.depends_on), ...(service.links ?? []).map((link) => link.split(":")[0]!)],
         hostnames: [name, service.hostname ?? [], service.container_name ?? [], aliases].flat(),
+        isJob: isAwaited(name) || (/^(?:always|unless-stopped)$/.test(service.restart ?? "") ? false : undefined),
+        hasVolume: hasVolume(service),
+        isUnfit: socketsOf(service).length > 0,
       },
     ];
   });

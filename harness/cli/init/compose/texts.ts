@@ -1,8 +1,5 @@
 /** The files that `init` writes beside a compose file. */
 
-import { stringify } from "yaml";
-import type { ConnectSetUp } from "./init-connect.ts";
-
 /** `files`: the compose files, from the folder of the scenario. `hasStarter`: whether the commands are those below. */
 export function scenarioText(files: readonly string[], hasStarter: boolean): string {
   return `compose:
@@ -13,24 +10,6 @@ workload: { commands: { operations: 20, within: 10s } }
 faults: [tolerated]
 runs: 20
 ${hasStarter ? "reach: [a write succeeds] # otherwise there is nothing to check\n" : ""}`;
-}
-
-/** `files`, `archive`: from the folder of the scenario. */
-export function connectText(files: readonly string[], archive: string | undefined, { chosen, others }: ConnectSetUp): string {
-  const images = "archives of `docker save`; default: the local Docker or Podman";
-  const supports = chosen.hasPeers
-    ? "[persistence, failover] # the servers keep their data in a crash, and do without one that stays down"
-    : "[persistence] # the servers keep their data in a crash; add failover if they do without one that stays down";
-  const lines = [
-    stringify({ compose: files.length === 1 ? files[0] : files }, { lineWidth: 0 }).trimEnd(),
-    archive === undefined ? `# images: [../images.tar] # ${images}` : `images: [${JSON.stringify(archive)}]`,
-    stringify({ connect: chosen.connect }, { lineWidth: 0 }).trimEnd(),
-    ...others.map(({ connect }) => `# connect: ${connect}`),
-    `supports: ${supports}`,
-    "faults: [tolerated]",
-    "runs: 10",
-  ];
-  return `${lines.join("\n")}\n`;
 }
 
 export const driverText = `#!/bin/sh

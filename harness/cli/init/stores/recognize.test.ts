@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import { builtInClients } from "../../../hosts/clients/index.ts";
+import { hostsAmong } from "../compose/stack.ts";
 import { recognize, type Surroundings } from "./recognize.ts";
-import type { DescribedService } from "./services.ts";
+import type { DescribedService } from "./stack.ts";
 
 function service(name: string, image: string, command = "", more: Partial<DescribedService> = {}): DescribedService {
   return { name, image, command: command.split(" "), env: {}, ports: [], files: {}, needs: [], hostnames: [name], ...more };
@@ -15,11 +16,16 @@ function stringsOf(services: readonly DescribedService[], more: Partial<Surround
   const roleOf = ({ name }: DescribedService): string => name.replace(/\d$/, "");
   const roles = [...new Set(services.map(roleOf))].map((name) => {
     const own = services.filter((one) => roleOf(one) === name).map((one) => one.name);
-    return { name, services: own, nodes: own.length };
+    return { name, services: own, nodes: own };
   });
-  return recognize(services, { clients: builtInClients, roles, variables: [], secrets: [], ...more }).map(
-    ({ connect }) => connect,
-  );
+  const surroundings: Surroundings = {
+    roles,
+    variables: [],
+    secrets: [],
+    hostsOf: (servers) => hostsAmong(roles, servers),
+    ...more,
+  };
+  return recognize(services, surroundings, builtInClients).map(({ connect }) => connect);
 }
 
 it("names a whole role, and reads the configuration that a command names", () => {

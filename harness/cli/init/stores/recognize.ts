@@ -1,26 +1,21 @@
-/** Chooses the servers of a compose file that a user would connect to, and writes their connection string. */
+/** Chooses the servers of a stack that a user would connect to, and writes their connection string. */
 
 import type { BuiltInClient, Suggestion } from "../../../hosts/clients/client.ts";
-import type { Variables } from "../../../text/secrets.ts";
-import type { DescribedService } from "./services.ts";
+import { type DescribedService, mentions, type Stack } from "./stack.ts";
 
 export interface Recognized {
   readonly client: BuiltInClient;
   readonly connect: string;
+  /** The names of its services. */
+  readonly servers: readonly string[];
+  readonly proxies: readonly string[];
   /** Whether at least three servers have one role, as those of a cluster with elections do. */
   readonly hasPeers: boolean;
   /** A variable that the user must set, because the password is a secret that no variable holds. */
   readonly unset: string | undefined;
 }
 
-export interface Surroundings {
-  readonly clients: readonly BuiltInClient[];
-  /** The services of each role that seedquake would form, and its number of nodes. */
-  readonly roles: readonly { readonly name: string; readonly services: readonly string[]; readonly nodes: number }[];
-  /** The variables that a connection string can use, with those of the compose file first. */
-  readonly variables: readonly (readonly [name: string, value: string])[];
-  readonly secrets: readonly Variables[];
-}
+export type Surroundings = Pick<Stack, "roles" | "variables" | "secrets" | "privateSettings" | "hostsOf">;
 
 interface Server extends Suggestion {
   readonly service: DescribedService;
@@ -38,15 +33,18 @@ function isProxy({ image, command }: DescribedService): boolean {
   return proxyPrograms.test([image.split("/").at(-1), ...command.slice(0, 3)].join(" "));
 }
 
-/** Whether one service's settings have a name of the other. */
-function mentions({ name, needs, command, env, files }: DescribedService, other: DescribedService): boolean {
-  if (name === other.name) return false;
-  const text = [...command, ...Object.values(env), ...Object.values(files)].join(" ");
-  const words = text.replace(/\w+:\/\//g, " ").split(/[^\w./-]+/);
-  return needs.includes(other.name) || other.hostnames.some((one) => words.includes(one));
-}
-
 const uses = (group: Group, other: Group): boolean => group.some((a) => other.some((b) => mentions(a.service, b.service)));
+
+/** Whether they run in the same pods. */
+const isBeside = (group: Group, other: Group): boolean => group.some((a) => other.some((b) => a.service.name === b.service.name));
+
+/** A pod may have further containers from the server's image, such as one that repairs its configuration. */
+function withoutSidecars(servers: readonly Server[]): Server[] {
+  const ranked = servers.toSorted((a, b) => Number(b.service.ports.includes(b.port)) - Number(a.service.ports.includes(a.port)));
+  return servers.filter(
+    (server) => ranked.find(({ scheme, service }) => scheme === server.scheme && service.name === server.service.name) === server,
+  );
+}
 
 /** Servers with one scheme belong together if they have one role, or if one names the other. */
 function groupsOf(servers: readonly Server[], { roles }: Surroundings): Group[] {
@@ -97,61 +95,86 @@ function proxiesOf(group: Group, proxies: readonly DescribedService[]): Group {
     });
 }
 
-function hostsOf(group: Group, { roles }: Surroundings): string {
-  const { client, scheme, port } = group[0]!;
-  const withPort = (name: string, own: number): string => (own === client.schemes[scheme] ? name : `${name}:${own}`);
-  const names = group.map(({ service }) => service.name);
-  const role = roles.find(({ services }) => services.toSorted().join() === names.toSorted().join());
-  if (role !== undefined && group.every((server) => server.port === port)) return withPort(role.name, port);
-  return group.map((server) => withPort(server.service.name, server.port)).join(",");
+function hostsOf(group: Group, surroundings: Surroundings): string {
+  const { client, scheme } = group[0]!;
+  const hosts = surroundings.hostsOf(group.map(({ service, port }) => ({ name: service.name, port })));
+  return hosts.map(({ name, port }) => (port === client.schemes[scheme] ? name : `${name}:${port}`)).join(",");
 }
 
 /** encodeURIComponent also hides the dollar sign, which would begin a variable. */
-function passwordText(password: string, group: Group, { variables, secrets }: Surroundings): string {
+function passwordText(password: string, group: Group, { variables, secrets, privateSettings = [] }: Surroundings): string {
   const names = variables.flatMap(([name, value]) => (value === password ? name : []));
   const likely = names.filter((one) => /PASS|SECRET|AUTH|PWD|TOKEN/i.test(one));
   // Another service, such as a web interface, may have the same password by chance.
   const name = likely.find((one) => group.some(({ service }) => service.env[one] === password)) ?? likely[0];
-  const isSecret = secrets.some((file) => Object.values(file).some((value) => value.includes(password)));
+  const isSecret = [...secrets, ...privateSettings].some((file) => Object.values(file).some((value) => value.includes(password)));
   if (name === undefined && !isSecret) return encodeURIComponent(password);
   return `\${${name ?? names[0] ?? passwordVariable}}`;
 }
 
-function describe(group: Group, proxies: Group, surroundings: Surroundings): Recognized {
+/** A chart may generate the user's name too. */
+function userText(user: string, { variables, secrets }: Surroundings): string {
+  const isSecret = secrets.some((file) => Object.values(file).includes(user));
+  const name = isSecret ? variables.find(([one, value]) => value === user && /USER|ACCESS|NAME/i.test(one))?.[0] : undefined;
+  return name === undefined ? encodeURIComponent(user) : `\${${name}}`;
+}
+
+/** `related`: the servers of the same protocol that it uses, as Sentinels use those that they monitor. */
+function describe(group: Group, related: Group, proxies: Group, surroundings: Surroundings): Recognized {
   const { client, scheme } = group[0]!;
   // A replica often lacks the credentials that its primary sets.
-  const { user = "", password, path, options = {} } = group.find((server) => server.password !== undefined) ?? group[0]!;
+  const {
+    user = "",
+    password,
+    path,
+    options = {},
+  } = [...group, ...related].find((server) => server.password !== undefined) ?? group[0]!;
   const secret = password === undefined ? "" : `:${passwordText(password, group, surroundings)}`;
-  const credentials = user + secret === "" ? "" : `${encodeURIComponent(user)}${secret}@`;
+  const credentials = user + secret === "" ? "" : `${userText(user, surroundings)}${secret}@`;
   const query = String(new URLSearchParams(options));
   const ending = `${path === undefined ? "" : `/${encodeURIComponent(path)}`}${query === "" ? "" : `?${query}`}`;
   const names = group.map(({ service }) => service.name);
   return {
     client,
     connect: `${scheme}://${credentials}${hostsOf(proxies.length > 0 ? proxies : group, surroundings)}${ending}`,
-    hasPeers: surroundings.roles.some(({ services, nodes }) => nodes >= 3 && names.every((name) => services.includes(name))),
+    servers: [...new Set([...group, ...related].map(({ service }) => service.name))],
+    proxies: proxies.map(({ service }) => service.name),
+    hasPeers: surroundings.roles.some(
+      ({ services, nodes }) => nodes.length >= 3 && names.every((name) => services.includes(name)),
+    ),
     unset: secret.includes(passwordVariable) ? passwordVariable : undefined,
   };
 }
 
 /** All clusters that a built-in client can test. One that another uses, as Patroni uses etcd, comes later, and so does a smaller one. */
-export function recognize(services: readonly DescribedService[], surroundings: Surroundings): Recognized[] {
+export function recognize(
+  all: readonly DescribedService[],
+  surroundings: Surroundings,
+  clients: readonly BuiltInClient[],
+): Recognized[] {
+  const services = all.filter(({ isJob, isPreparation }) => !isJob && !isPreparation);
   const servers = services.flatMap((service): Server[] => {
     if (isProxy(service)) return [];
-    const all = surroundings.clients.flatMap((client) => {
+    const suggested = clients.flatMap((client) => {
       const suggestion = client.suggest(service);
       return suggestion === undefined ? [] : { ...suggestion, service, client };
     });
-    return all.slice(0, 1);
+    return suggested.slice(0, 1);
   });
-  const groups = groupsOf(servers, surroundings).map(withoutHelpers);
-  const usersOf = (group: Group): number =>
-    groups.filter((other) => other !== group && uses(other, group) && !uses(group, other)).length;
+  const groups = groupsOf(withoutSidecars(servers), surroundings).map(withoutHelpers);
+  const isUser = (user: Group, group: Group): boolean =>
+    user !== group &&
+    (user[0]!.scheme.endsWith("+sentinel")
+      ? isBeside(user, group) || uses(user, group)
+      : uses(user, group) && !uses(group, user));
+  const usersOf = (group: Group): number => groups.filter((other) => isUser(other, group)).length;
   const ranked = groups.toSorted((a, b) => usersOf(a) - usersOf(b) || b.length - a.length);
-  let free = services.filter(isProxy);
+  let free = services.filter((service) => isProxy(service) && !service.isUnfit);
   return ranked.map((group) => {
-    const proxies = proxiesOf(group, free);
+    // A proxy leads to the primary, and not to a Sentinel.
+    const proxies = group[0]!.scheme.endsWith("+sentinel") ? [] : proxiesOf(group, free);
     free = free.filter((proxy) => !proxies.some(({ service }) => service === proxy));
-    return describe(group, proxies, surroundings);
+    const related = groups.filter((other) => other[0]!.client === group[0]!.client && isUser(group, other)).flat();
+    return describe(group, related, proxies, surroundings);
   });
 }
