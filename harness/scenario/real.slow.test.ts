@@ -26,7 +26,7 @@ const schema = jsonSchema(catalogue);
 const folder = new URL("../../scenarios/", import.meta.url);
 const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
   // Apps and programs are bundled before they can be read, and have tests of their own.
-  (file) => file.endsWith(".yaml") && !/^(?:apps|compose|go|live|maelstrom)\b/.test(file),
+  (file) => file.endsWith(".yaml") && !/^(?:apps|compose|go|kubernetes|live|maelstrom)\b/.test(file),
 );
 
 /** A plan has hundreds of entries that differ only in their numbers, and reading YAML is slow. SEEDQUAKE_ALL keeps them all. */

@@ -16,9 +16,11 @@ import { survives, swappedValueArbitrary } from "./testing/nonsense.ts";
 const catalogue: Catalogue = { protocols, workloads, faults };
 const schema = jsonSchema(catalogue);
 const folder = new URL("../../scenarios/", import.meta.url);
-const all = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".yaml"));
+const all = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
+  (file) => file.endsWith(".yaml") && !file.includes("/templates/"),
+);
 // Apps and programs are bundled before they can be read, and have tests of their own.
-const isBundled = (file: string): boolean => /^(?:apps|compose|go|live|maelstrom)\b/.test(file);
+const isBundled = (file: string): boolean => /^(?:apps|compose|go|kubernetes|live|maelstrom)\b/.test(file);
 const files = all.filter((file) => !isBundled(file));
 
 test("an editor accepts the scenarios of apps and programs", () => {

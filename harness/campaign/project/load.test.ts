@@ -1,6 +1,6 @@
 /** What leads to scenarios on a command line, and what does not. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
@@ -23,6 +23,23 @@ it("skips the OpenAPI document that init writes, but not a scenario with a mispl
   writeFileSync(join(own, "shop.openapi.yaml"), "# The requests.\n\nopenapi: 3.1.0\npaths: {}\n");
   writeFileSync(join(own, "shop.yaml"), "workload: { api: {} }\nopenapi: ./shop.openapi.yaml\n");
   expect(findScenarioFiles([own])).toEqual([join(own, "shop.yaml")]);
+});
+
+it("skips a chart's own files and the values that a scenario names, but not a scenario inside the chart", () => {
+  const own = mkdtempSync(join(tmpdir(), "load-"));
+  onTestFinished(() => rmSync(own, { recursive: true }));
+  mkdirSync(join(own, "db/templates"), { recursive: true });
+  const files = {
+    "db/Chart.yaml": "apiVersion: v2",
+    "db/values.yaml": "workload: large",
+    "db/templates/all.yaml": '{{ include "all" . }}',
+    "db/test.yaml": "kubernetes: { chart: ., values: ../ha.yaml }\nold: { kubernetes: { chart: ., values: [../before.yaml] } }",
+    "ha.yaml": "replicas: 3",
+    "before.yaml": "replicas: 1",
+    "other.yaml": "replicas: 2",
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(own, name), text);
+  expect(findScenarioFiles([own])).toEqual([join(own, "db/test.yaml"), join(own, "other.yaml")]);
 });
 
 it("sends whoever names an app's file to the scenario that uses it", () => {

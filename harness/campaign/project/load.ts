@@ -23,6 +23,7 @@ import { workloads } from "../../workloads/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { importModule } from "./import-module.ts";
 import { placesOf } from "./places.ts";
+import { withoutSupportingFiles } from "./supporting-files.ts";
 import { bundleUserModules, importUserModules } from "./user-modules.ts";
 
 /** Our faults and workloads, with the protocols of the given module, and the user's own that were bundled. @throws UserModuleError */
@@ -46,16 +47,11 @@ function readBeside(scenarioFile: string, written: string): { readonly name: str
   }
 }
 
-/** Compose files, manifests, rule files, the configuration of Alertmanager and OpenAPI documents lie beside the scenarios that name them. */
-function isSupportingFile(file: string): boolean {
+function textIfReadable(file: string): string | undefined {
   try {
-    const text = readText(file);
-    return (
-      /^"?(?:groups|services|route|apiVersion|openapi|swagger)"?:|^kind: *"?(?:PrometheusRule|List)/m.test(text) &&
-      !/^workload:/m.test(text)
-    );
+    return readText(file);
   } catch {
-    return false;
+    return undefined;
   }
 }
 
@@ -119,7 +115,7 @@ export function findScenarioFiles(paths: readonly string[]): string[] {
         "no-such-file",
       );
     }
-    for (const file of files) if (!isSupportingFile(file)) found.add(file);
+    for (const file of withoutSupportingFiles(files, textIfReadable)) found.add(file);
   }
   return [...found].map((file) => tidyPath(file)).sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
 }

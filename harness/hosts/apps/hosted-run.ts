@@ -391,15 +391,17 @@ function runUntilReady(
   onListening?: () => void,
 ): number | undefined {
   let shownUp = -1;
+  let deafCount = readiness.deaf.length;
   const lastUs = (waits ? 4 : 1) * readiness.longestStartMs * 1_000;
   for (let atUs = 0; atUs <= lastUs; atUs += 1_000) {
-    const up = readiness.awaitedCount - readiness.deaf.length;
+    const up = readiness.awaitedCount - deafCount;
     if (up > shownUp) printing.onStage(`${up} of ${readiness.awaitedCount} servers are up`);
     shownUp = Math.max(shownUp, up);
     cluster.runUntil(atUs);
     if (cluster.stop !== undefined) break;
-    if (readiness.deaf.length === 0) onListening?.();
-    if (waits ? readiness.areClientsReady : readiness.deaf.length === 0) {
+    deafCount = readiness.deaf.length;
+    if (deafCount === 0) onListening?.();
+    if (waits ? readiness.areClientsReady : deafCount === 0) {
       printing.onStage("the app is ready, and the clients have begun");
       return atUs;
     }

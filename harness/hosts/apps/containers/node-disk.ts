@@ -17,10 +17,14 @@ export const noFiles: StoredFiles = {
 };
 
 interface Attachment {
+  /** The id of the folder, with which those of its contents begin. */
+  readonly rootId: string;
   readonly contents: StoredFiles;
-  /** By the id within `contents`. */
+  /** By id. */
   readonly directories: Map<string, Names>;
 }
+
+const pathIn = ({ rootId }: Attachment, id: string): string => id.slice(rootId.length) || "/";
 
 export class NodeDisk implements StoredFiles {
   attached: Names | undefined;
@@ -39,7 +43,7 @@ export class NodeDisk implements StoredFiles {
   /** Puts a folder with these contents into the root directory, in place of any with this name. Returns its path. */
   attach(name: string, contents: StoredFiles, owner: Pick<Entry, "mode" | "gid"> = { mode: 0o755, gid: 0 }): string {
     const id = `/${name} #${this.attachments.size + 1}`;
-    this.attachments.set(id, { contents, directories: new Map() });
+    this.attachments.set(id, { rootId: id, contents, directories: new Map() });
     this.attached = { ...this.attached, [name]: { id, kind: "directory", uid: 0, ...owner } };
     return `/${name}`;
   }
@@ -49,8 +53,8 @@ export class NodeDisk implements StoredFiles {
   }
 
   has(id: string): boolean {
-    const found = this.locate(id);
-    return found === undefined ? this.base.has(id) : found.contents.has(found.path);
+    const found = this.attachmentOf(id);
+    return found === undefined ? this.base.has(id) : found.contents.has(pathIn(found, id));
   }
 
   isInVolume(id: string): boolean {
@@ -58,26 +62,24 @@ export class NodeDisk implements StoredFiles {
   }
 
   names(id: string): Names | undefined {
-    const found = this.locate(id);
+    const found = this.attachmentOf(id);
     if (found === undefined) return this.base.names(id);
-    const { contents, directories, path, rootId } = found;
-    const known = directories.get(path);
-    const original = known === undefined ? contents.names(path) : undefined;
+    const { contents, directories, rootId } = found;
+    const known = directories.get(id);
+    const original = known === undefined ? contents.names(pathIn(found, id)) : undefined;
     if (original === undefined) return known;
     const entries = Object.entries(original).map(([name, entry]) => [name, { ...entry, id: rootId + entry.id }]);
-    return directories.set(path, Object.fromEntries(entries)).get(path);
+    return directories.set(id, Object.fromEntries(entries)).get(id);
   }
 
   file(id: string): StoredFile | undefined {
-    const found = this.locate(id);
-    return found === undefined ? this.base.file(id) : found.contents.file(found.path);
+    const found = this.attachmentOf(id);
+    return found === undefined ? this.base.file(id) : found.contents.file(pathIn(found, id));
   }
 
-  private locate(id: string): (Attachment & { readonly rootId: string; readonly path: string }) | undefined {
+  private attachmentOf(id: string): Attachment | undefined {
     if (this.attached === undefined) return undefined;
     const end = id.indexOf("/", 1);
-    const rootId = end < 0 ? id : id.slice(0, end);
-    const attachment = this.attachments.get(rootId);
-    return attachment && { ...attachment, rootId, path: end < 0 ? "/" : id.slice(end) };
+    return this.attachments.get(end < 0 ? id : id.slice(0, end));
   }
 }

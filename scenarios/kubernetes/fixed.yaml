@@ -1,0 +1,1 @@
+resolveAtStart: false
