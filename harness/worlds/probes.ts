@@ -136,6 +136,7 @@ export class Probes {
     }
     if (waiting.size === 0) return { tookUs, unanswered: [] };
     return {
+      fromUs: startUs,
       unanswered: [...waiting.values()].map(({ client, at, ops }) => ({
         client,
         asking: this.setup.workload.describe(ops[at]!, undefined),
@@ -160,7 +161,7 @@ export class Probes {
       endUs: Math.max(endUs - startUs, Math.floor(setup.scenario.settleUs / 2)) + fromUs,
       only: "probes",
     });
-    return probed.tookUs === undefined ? { ...probed, fromUs } : { ...probed, tookUs: read.tookUs + probed.tookUs };
+    return probed.tookUs === undefined ? probed : { ...probed, tookUs: read.tookUs + probed.tookUs };
   }
 
   /** Probes each server, once the system as a whole works. The reads come first, and show whether the last writes have reached it. */
@@ -181,9 +182,8 @@ export class Probes {
     const { setup, cluster } = this;
     const firstOperation = cluster.operations.length;
     const sendToAny = (): Settled => {
-      const fromUs = cluster.nowUs;
       cluster.goOn();
-      return { ...this.send({ endUs: fromUs + setup.scenario.settleUs, only: "probes" }), fromUs };
+      return this.send({ endUs: cluster.nowUs + setup.scenario.settleUs, only: "probes" });
     };
     let settled = sendToAny();
     if (settled.unanswered.length === 0 && this.canAskEachServer) settled = this.sendToEachServer("late");

@@ -6,6 +6,6 @@ faults: [tolerated]
 runs: 3
 cases:
   default:
-    expect: { violation: starts, within: 3 runs }
+    expect: { violation: liveness, within: 3 runs }
   fixed:
     kubernetes: { chart: ./chart, release: store, install: docker pull redis:7, values: [fixed.yaml] }

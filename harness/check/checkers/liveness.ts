@@ -8,14 +8,14 @@ import type { RecordedOperation, Recording, Settled } from "./recording.ts";
 
 /** `settleUs`: the time that clients have after the heal. `timeoutMs`: how long a client waits for one operation. */
 export function liveness(settleUs: number, timeoutMs: number): Checker {
-  const describe = ({ unanswered, fromUs }: Settled, healAtUs: number): string => {
+  const describe = ({ unanswered, fromUs }: Settled, healAtUs: number, errors: string): string => {
     const who = unanswered
       .map(({ client, asking, server }) => `${client} (asking${server === undefined ? "" : ` ${server}`}: ${asking})`)
       .join(", ");
     const sentence = `${who} ${unanswered.length === 1 ? "was" : "were"} not answered within ${formatUs(settleUs)} after everything had healed at ${formatUs(healAtUs)}`;
     // A client that still waits for an operation from before the heal has less time than the scenario gives: the protocol may be right.
     const short = unanswered.find(({ sinceUs }) => sinceUs === undefined || sinceUs - (fromUs ?? healAtUs) > settleUs / 2);
-    if (short === undefined) return sentence;
+    if (short === undefined) return sentence + errors;
     const { client, sinceUs } = short;
     const when =
       sinceUs === undefined ? "never sent a request" : `sent its request only ${formatUs(sinceUs - healAtUs)} after the heal`;
@@ -27,8 +27,8 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
     judge({ history, settled, exceeded, healAtUs, endUs }) {
       if (settled === undefined || settled.unanswered.length === 0) return valid;
       const advice = settled.failedProbe === undefined ? adviceOnRefusals(settled, history) : undefined;
-      const sentence =
-        describeFailedProbe(settled, history) ?? `${describe(settled, healAtUs)}${advice === undefined ? "" : `. ${advice}`}`;
+      const waiting = describe(settled, healAtUs, advice === undefined ? describeErrors(settled, history) : "");
+      const sentence = describeFailedProbe(settled, history) ?? `${waiting}${advice === undefined ? "" : `. ${advice}`}`;
       const node = settled.unanswered[0]!.server;
       if (exceeded === undefined)
         return {
@@ -69,6 +69,12 @@ export function withoutSuccess({ history }: Recording): Finding {
 
 function describeLastError(error: string): string {
   return `the last error was: ${shortened(error.trimEnd(), 200)}`;
+}
+
+/** Empty unless the first of these clients has last got an error, instead of no response at all. */
+function describeErrors({ unanswered }: Settled, history: readonly RecordedOperation[]): string {
+  const last = history.findLast((one) => one.client === unanswered[0]!.client && isFinalRequest(one) && one.reason !== undefined);
+  return last === undefined || last.timedOut ? "" : `, except with errors; ${describeLastError(last.reason!)}`;
 }
 
 /** "both servers do", "1 of 3 servers does". */

@@ -263,6 +263,9 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   route(host: string, port: number): Destination | undefined {
     return this.resolver.route(host, port);
   }
+  isReleased(address: string): boolean {
+    return this.options.addressing?.isReleased?.(address) === true;
+  }
   address(id: NodeId): string {
     return this.resolver.address(id);
   }

@@ -190,6 +190,8 @@ export interface ProcessHost {
   lookUp(name: string): string | undefined;
   /** Where a connection to a host name or an IP address leads; undefined if there is no such host. */
   route(host: string, port: number): Destination | undefined;
+  /** Whether a container has given this address up, and no other has got it. */
+  isReleased?(address: string): boolean;
   /** A node's IPv4 address. */
   address(id: NodeId): string;
   /** The host names of all servers: those of nodes, of roles, and the `hosts` of roles without a wildcard. */

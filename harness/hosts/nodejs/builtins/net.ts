@@ -50,6 +50,11 @@ export function unknownHost(host: string): Error {
   });
 }
 
+function unreachableHost(address: string, port: number): Error {
+  const fields = { errno: -113, code: "EHOSTUNREACH", syscall: "connect", address, port };
+  return Object.assign(new Error(`connect EHOSTUNREACH ${address}:${port}`), fields);
+}
+
 interface Options {
   readonly host?: string;
   readonly port?: number | string;
@@ -187,13 +192,14 @@ export class Socket extends Duplex {
     if (options.timeout) this.setTimeout(options.timeout);
     const destination = this[owner].host.route(name, port);
     if (destination === undefined) {
-      if (this[owner].host.resolve(name) === undefined)
+      const isReleased = this[owner].host.isReleased?.(name) === true;
+      if (!isReleased && this[owner].host.resolve(name) === undefined)
         notice(
           `there is no host "${name}" in the simulated network; use the name of a node, or add a role such as ${roleFor(name, port)}`,
         );
       this[owner].soon(() => {
-        const error = unknownHost(name);
-        this.emit("lookup", error, undefined, undefined, name);
+        const error = isReleased ? unreachableHost(name, port) : unknownHost(name);
+        if (!isReleased) this.emit("lookup", error, undefined, undefined, name);
         this.connecting = false;
         this.destroy(error);
       });

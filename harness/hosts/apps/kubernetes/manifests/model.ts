@@ -121,15 +121,6 @@ export interface PodSpec {
   readonly resolverLines: readonly string[];
 }
 
-/** How the pods are replaced when their template changes. The limits are numbers of pods. */
-export interface Rollout {
-  readonly kind: "RollingUpdate" | "Recreate" | "OnDelete";
-  /** So many pods, from the lowest ordinal, keep the old template. */
-  readonly partition: number;
-  readonly maxUnavailable: number;
-  readonly maxSurge: number;
-}
-
 export interface Workload {
   readonly kind: "StatefulSet" | "Deployment" | "Pod" | "Job";
   /** Unique among the workloads, and usable as the name of a role. */
@@ -143,10 +134,6 @@ export interface Workload {
   readonly backoffLimit: number;
   /** The Jobs that must have completed before its pods are created, as Helm's hooks demand. */
   readonly after: readonly string[];
-  /** A hash of the pods' template. An upgrade replaces the pods only if it changes. */
-  readonly revision?: string;
-  /** Undefined for a Pod and a Job. */
-  readonly rollout?: Rollout | undefined;
 }
 
 export interface ServicePort {

@@ -64,6 +64,13 @@ function unsupportedIn(written: Written): Refusal[] {
   });
 }
 
+/** A simulated rollout replaces every pod. */
+function keepsOldPods({ kind, fields }: ObjectOf<Kind>): boolean {
+  if (kind !== "StatefulSet") return false;
+  const { type, rollingUpdate } = fields.spec.updateStrategy;
+  return type === "OnDelete" || rollingUpdate.partition > 0;
+}
+
 export class Objects {
   /** That of the release. */
   readonly namespace: string;
@@ -161,6 +168,7 @@ export class Objects {
     });
     const { name, namespace = this.namespace } = fields.metadata;
     const object = { kind, name, namespace, fields, phase: phaseOf(written)!, place: new Place(written) } as ObjectOf<Kind>;
+    if (keepsOldPods(object)) this.inert.add("updateStrategy");
     const earlier = this.find(kind, namespace, name);
     if (earlier?.phase === object.phase && JSON.stringify(earlier.fields) !== JSON.stringify(fields))
       throw object.place.error(`${earlier.place.line} has another object of this name; remove or rename one`);

@@ -71,9 +71,15 @@ describe("workloads", () => {
     expect(manifests.services[1]!.pods).toEqual(["db-6"]);
   });
 
-  it("round the limits of a Deployment's rollout as its controller does", () => {
+  it("list a rollout that keeps old pods as not tested", () => {
+    const notesOf = (updateStrategy: object) => read([controller("StatefulSet", "db", { updateStrategy })]).notes.join();
+    expect(notesOf({ type: "OnDelete" })).toContain("updateStrategy");
+    expect(notesOf({ rollingUpdate: { partition: 1 } })).toContain("updateStrategy");
+    expect(notesOf({ type: "RollingUpdate" })).not.toContain("updateStrategy");
+  });
+
+  it("of a Deployment have no host name of their own", () => {
     const [web] = read([controller("Deployment", "web", { replicas: 3 })]).workloads;
-    expect(web!.rollout).toEqual({ kind: "RollingUpdate", partition: 0, maxUnavailable: 0, maxSurge: 1 });
     expect(web!.pods[2]).toMatchObject({ node: "web-2", hostname: undefined, graceMs: 30_000 });
   });
 

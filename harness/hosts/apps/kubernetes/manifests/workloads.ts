@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import type { NodeId } from "../../../../protocol.ts";
 import type { DraftContainer, PodDraft } from "./draft.ts";
-import type { Rollout, Workload } from "./model.ts";
+import type { Workload } from "./model.ts";
 import type { ObjectOf, Objects } from "./objects.ts";
 import type { Place } from "./problems.ts";
 import { type Template, workloadKinds } from "./schema.ts";
@@ -144,21 +144,6 @@ function draftOf(objects: Objects, owner: Owner, node: NodeId, ordinal: number):
   };
 }
 
-function rolloutOf({ kind, fields }: Owner): Rollout | undefined {
-  if (kind === "Pod" || kind === "Job") return undefined;
-  const podsIn = (share: number | string, round: (exact: number) => number): number =>
-    typeof share === "number" ? share : round((Number.parseInt(share, 10) * fields.spec.replicas) / 100);
-  if (kind === "StatefulSet") {
-    const { type, rollingUpdate } = fields.spec.updateStrategy;
-    // `maxUnavailable` needs a feature gate that is off by default.
-    return { kind: type, partition: rollingUpdate.partition, maxUnavailable: 1, maxSurge: 0 };
-  }
-  const { type, rollingUpdate } = fields.spec.strategy;
-  const maxSurge = podsIn(rollingUpdate.maxSurge, Math.ceil);
-  const maxUnavailable = podsIn(rollingUpdate.maxUnavailable, Math.floor) || (maxSurge === 0 ? 1 : 0);
-  return { kind: type, partition: 0, maxUnavailable, maxSurge };
-}
-
 /** Helm creates the hooks of a phase one at a time, by weight and then by name. */
 function isBefore(a: Owner, b: Owner): boolean {
   const phases = ["pre-install", "install", "post-install"];
@@ -188,8 +173,6 @@ export function workloadsOf(objects: Objects): WorkloadDraft[] {
       minReadyMs: kind === "StatefulSet" || kind === "Deployment" ? fields.spec.minReadySeconds * 1_000 : 0,
       backoffLimit: kind === "Job" ? fields.spec.backoffLimit : retriesOfPod,
       after: owners.filter((other) => isAwaited(other) && isBefore(other, owner)).map((other) => names.get(other)!),
-      revision: revisionOf(owner),
-      rollout: rolloutOf(owner),
     };
   });
 }
