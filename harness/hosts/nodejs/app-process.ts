@@ -70,6 +70,8 @@ export interface Host {
   address(id: string): string;
   /** See `ProcessHost`. */
   hasRealTls?(id: string, name?: string): boolean;
+  /** See `ProcessHost`. */
+  isReleased?(address: string): boolean;
   /** Stopwatch, in ms. */
   elapsed(): number;
   /** Wall clock, in ms since 1970. */

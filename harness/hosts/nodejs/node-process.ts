@@ -198,6 +198,9 @@ export class NodeProcess implements Process, Host {
   hasRealTls(id: NodeId, name?: string): boolean {
     return this.machine.hasRealTls(id, name);
   }
+  isReleased(address: string): boolean {
+    return this.machine.isReleased?.(address) === true;
+  }
   log(message: string, event?: MachineEvent): void {
     if (event === undefined) this.machine.log(message);
     else this.machine.ctx.logEvent(message, event);
