@@ -13,30 +13,33 @@ import { out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import type { NativeStop } from "./delve.ts";
 
-/** A node that is down at the moment is saved after its next start. The first crash or panic after that gets a core file too. */
+/** Of a pod, all containers that run then are saved. A node that is down at the moment is saved after its next start. The first crash or panic after that gets a core file too. */
 export function prepareCoreFiles(node: string, momentUs: number): NativeStop {
   const commands: string[] = [];
   let folder: string | undefined;
   let hasCrashed = false;
-  function save(thread: Thread, name: string, when: string): void {
+  function save(thread: Thread, place: string, name: string, when: string): void {
     folder ??= mkdtempSync(join(tmpdir(), "seedquake-core-"));
-    const path = join(folder, `${name}.core`);
+    const path = join(folder, `${place.replace("/", "-")}-${name}.core`);
     const { executable, movedLibraries } = writeCoreFile(path, thread);
     const folders = [...new Set(movedLibraries.map((library) => dirname(library)))].join(":");
     const options = folders === "" ? [] : ["-iex", argument(`set solib-search-path ${folders}`)];
     const words = [...options, argument(executable ?? thread.process.executable), argument(path)];
-    commands.push(`${node}, process ${thread.process.pid} (${thread.name}), ${when}:`, `  gdb ${words.join(" ")}`);
+    commands.push(`${place}, process ${thread.process.pid} (${thread.name}), ${when}:`, `  gdb ${words.join(" ")}`);
   }
   return {
     beat(_event, _node, atUs) {
       if (atUs < momentUs || folder !== undefined) return;
-      const [, process] = runningProcesses().find(([id]) => id === node) ?? [];
-      if (!(process instanceof ExecutableProcess)) return;
-      for (const thread of process.inspector.mainThreads) save(thread, `${node}-${thread.process.pid}`, `at ${formatUs(atUs)}`);
-      process.inspector.watchCrashes((thread) => {
-        if (!hasCrashed) save(thread, `${node}-crash`, "at its next crash");
-        hasCrashed = true;
-      });
+      for (const [id, process, container] of runningProcesses()) {
+        if (id !== node || !(process instanceof ExecutableProcess)) continue;
+        const place = container === "" ? node : `${node}/${container}`;
+        for (const thread of process.inspector.mainThreads)
+          save(thread, place, String(thread.process.pid), `at ${formatUs(atUs)}`);
+        process.inspector.watchCrashes((thread) => {
+          if (!hasCrashed) save(thread, place, "crash", "at its next crash");
+          hasCrashed = true;
+        });
+      }
     },
     onRunEnd() {},
     checkAttached() {

@@ -9,11 +9,14 @@ import type { Session } from "../executables/gdb/session.ts";
 import type { AddressSpace } from "../executables/memory/address-space.ts";
 import type { Thread } from "../executables/tasks/tasks.ts";
 import type { Process } from "../machine/process.ts";
-import { threadsOf } from "./node-programs.ts";
+import { executableOf } from "./node-containers.ts";
+import { containerOf, threadsOf } from "./node-programs.ts";
 import type { OpenRun } from "./open-run.ts";
 
 export interface DebuggedNodeOptions {
   readonly node: string;
+  /** "" if the node is no pod. */
+  readonly container: string;
   /** The name of the executable. */
   readonly program: string;
   readonly session: Session;
@@ -31,7 +34,7 @@ export class DebuggedNode implements Controller {
   private readonly files = new WeakMap<AddressSpace, string>();
   private isAttached = false;
   private wasUp = false;
-  /** The machine's process at the last stop. */
+  /** The process of the machine or the container at the last stop. */
   private server: Process | undefined;
 
   /** Call it before the boot. */
@@ -48,9 +51,10 @@ export class DebuggedNode implements Controller {
     this.betweenEvents();
   }
 
-  isTraced({ process, kernel, memory }: Thread): boolean {
-    const { node, program } = this.options;
-    const isOwn = kernel.host === this.run.machines.get(node) && !process.table.hasEnded;
+  isTraced(thread: Thread): boolean {
+    const { process, memory } = thread;
+    const { node, container, program } = this.options;
+    const isOwn = containerOf(this.run, node, thread) === container && !process.table.hasEnded;
     if (!this.isAttached || !isOwn || basename(process.executable) !== program) return false;
     if (!this.files.has(memory)) {
       const { contents } = programOf(process).file.elf;
@@ -71,7 +75,7 @@ export class DebuggedNode implements Controller {
     if (!this.hasStopped) onFirstStop(programOf(thread.process).file.elf.contents.realPath);
     this.hasStopped = true;
     this.wasUp = true;
-    this.server = this.run.machines.get(this.options.node)?.process;
+    this.server = this.currentServer;
     const threads = thread.process.table.threads.filter((one) => this.isTraced(one));
     const resumption = session.serve({ thread, threads, isRunning, traps: this.debuggee.traps }, reason);
     if (!session.hasEnded) return resumption;
@@ -81,9 +85,14 @@ export class DebuggedNode implements Controller {
     return {};
   }
 
+  private get currentServer(): Process | undefined {
+    const { node, container } = this.options;
+    return executableOf(this.run.machines.get(node)?.process, container);
+  }
+
   private betweenEvents(): void {
     if (!this.isAttached) return;
-    const thread = threadsOf(this.run, this.options.node).find((one) => this.isTraced(one));
+    const thread = threadsOf(this.run, this.options).find((one) => this.isTraced(one));
     const reason = thread && this.stopRequest();
     if (thread === undefined) this.noteEnd();
     else if (reason !== undefined) this.debuggee.stop(thread, reason, false);
@@ -97,8 +106,7 @@ export class DebuggedNode implements Controller {
 
   /** Whether the program runs again for the first time. It then stops, or a `finish` in the old process would run to the end. */
   private noteRestart(): boolean {
-    const server = this.run.machines.get(this.options.node)?.process;
-    if (server !== this.server) this.noteEnd();
+    if (this.currentServer !== this.server) this.noteEnd();
     if (this.wasUp) return false;
     this.print("has started again, with the same breakpoints");
     return true;

@@ -1,10 +1,10 @@
 /** Runs a command of the user on a node of a run, as `docker exec -i` does. The cluster runs only as long as that needs it. */
 
-import { ExecutableProcess } from "../executables/process.ts";
+import type { ExecutableProcess } from "../executables/process.ts";
 import type { SpawnedExit } from "../executables/tasks/spawned.ts";
 import { UserInput, UserOutput } from "../linux/user-streams.ts";
-import type { Machine } from "../machine/machine.ts";
 import { commandTimer } from "./commands/jobs.ts";
+import { executableOf, type NodeContainer } from "./node-containers.ts";
 import type { OpenRun } from "./open-run.ts";
 
 /** A command is given up after this much virtual time without input. */
@@ -12,8 +12,7 @@ const maxCommandUs = 3_600_000_000;
 /** A program that waits both for input and for a response gets this long for the response. */
 const responseUs = 1_000_000;
 
-export interface UserCommand {
-  readonly node: string;
+export interface UserCommand extends NodeContainer {
   readonly argv: readonly string[];
   /** Further variables. */
   readonly env?: Readonly<Record<string, string>>;
@@ -24,17 +23,23 @@ export interface UserCommand {
 }
 
 /** Why the node cannot run a command now, as in "is down". */
-export function whyUnavailable({ cluster, machines }: OpenRun, node: string): string | undefined {
-  if (!cluster.isUp(node) || !(machines.get(node)?.process instanceof ExecutableProcess)) return "is down";
+export function whyUnavailable({ cluster, machines }: OpenRun, { node, container }: NodeContainer): string | undefined {
+  const process = cluster.isUp(node) ? machines.get(node)?.process : undefined;
+  if (executableOf(process, container) === undefined) {
+    if (process?.containers === undefined) return "is down";
+    const { names, running } = process.containers;
+    const others = running.size === 0 ? "or any other" : `but only ${[...running.keys()].join(", ")}`;
+    return `does not run the container ${container ?? names[0]}, ${others}`;
+  }
   return cluster.isPaused(node) ? "is paused" : undefined;
 }
 
 /** Call it between events, for a node that is available. It abandons the plan. Returns the exit, or a sentence on why there is none. */
 export function runUserCommand(run: OpenRun, atUs: number, command: UserCommand): SpawnedExit | string {
   const { cluster } = run;
-  const { node, argv, env } = command;
-  const machine = run.machines.get(node) as Machine<ExecutableProcess>;
-  const server = machine.process!;
+  const { node, container, argv, env } = command;
+  const machine = run.machines.get(node)!;
+  const server = executableOf(machine.process, container)!;
   const input = new UserInput();
   const streams = [input, ...([1, 2] as const).map((fd) => new UserOutput((bytes) => command.write(fd, bytes)))];
   let spawned: ReturnType<ExecutableProcess["spawn"]> | undefined;

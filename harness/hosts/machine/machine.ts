@@ -234,7 +234,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     printing.onLine(masked, this.id);
     this.onLine?.(masked);
     const { facts = {} } = this.options;
-    if (activity?.onLine(masked) === true && [...findFacts(facts, line)].length === 0) this.ctx.logInFlood(masked);
+    if (activity?.onLine(masked) === true && [...findFacts(facts, line)].length === 0) this.ctx.logInFlood(masked, source);
     else if (source === undefined) this.ctx.log(masked);
     else this.ctx.logEvent(masked, source);
     this.options.onPrint?.(masked, line);

@@ -73,6 +73,8 @@ export interface ContainerGroup {
   readonly isPending: boolean;
   /** When the last back-off of its containers ends or has ended, in µs of the run. */
   readonly restartsAtUs: number;
+  /** Those of all its containers. The main one comes first. */
+  readonly names: readonly string[];
   /** The containers that run now, by name. The main one comes first. */
   readonly running: ReadonlyMap<string, Process>;
   /** It is dead once any of the containers that run now has ended. */

@@ -2,6 +2,7 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { GoroutineGroup, NodeGoroutines } from "../../sim/model/goroutines.ts";
+import { withContainer } from "../words/containers.ts";
 import { withoutImportPath } from "../words/events.ts";
 import { count, visible } from "../words/text.ts";
 import { fileWidth } from "../words/wrap.ts";
@@ -29,7 +30,9 @@ function shownNodes({ goroutines = [], violation }: TracedRun, suspect: string |
   // A node that waits for a response is only half of the story.
   const awaited = suspects.slice(0, 1).flatMap(({ groups }) => groups.flatMap(({ awaitedPeers = [] }) => awaitedPeers));
   const peers = hasDeadlock ? [] : goroutines.filter(({ node }) => awaited.includes(node));
-  return [...new Set([...suspects.slice(0, 1), ...peers, ...suspects])].slice(0, max.nodes);
+  const all = [...new Set([...suspects.slice(0, 1), ...peers, ...suspects])];
+  // Any container of a pod may be the one that is stuck.
+  return all.filter(({ node }, i) => i < max.nodes || node === all[0]!.node);
 }
 
 function nameOf({ stack: [frame], threads }: GoroutineGroup): string {
@@ -65,16 +68,17 @@ function describeGroup(group: GoroutineGroup, index: number): string {
   return `[${index + 1}] ${waitOf(group)}${callers.join("")}${holdersText(group, index)}${peers}`;
 }
 
-function describeCycle({ node, groups, cycle }: NodeGoroutines): string {
+function describeCycle({ groups, cycle, ...place }: NodeGoroutines): string {
+  const node = withContainer(place);
   const [first, ...others] = cycle.map((index) => nameOf(groups[index]!));
   if (others.length === 0) return `${node} has a deadlock: ${first} waits for a lock that its own ${nounOf(groups[0]!)} holds.`;
   return `${node} has a deadlock: ${first} waits for ${others.join(", which waits for ")}, which waits for the first.`;
 }
 
-function sectionOf({ node, groups, omitted }: NodeGoroutines, shown: number): Section {
+function sectionOf({ groups, omitted, ...place }: NodeGoroutines, shown: number): Section {
   const others = groups.slice(shown).reduce((sum, group) => sum + group.count, omitted);
   return {
-    title: `${groups[0]?.threads === undefined ? "Goroutines" : "Threads"} of ${node} that wait at the end`,
+    title: `${groups[0]?.threads === undefined ? "Goroutines" : "Threads"} of ${withContainer(place)} that wait at the end`,
     lines: [
       ...groups.slice(0, shown).map(describeGroup),
       ...(others === 0 ? [] : [`and ${count(others, `other ${nounOf(groups[0]!)}`)}`]),
@@ -105,7 +109,7 @@ export function goroutineStory(run: TracedRun, suspect: string | undefined): Gor
   const same = nodes.slice(1).filter((one) => placesOf(one) === placesOf(first));
   return {
     deadlocked: first.node,
-    sentence: [describeCycle(first), ...same.map(({ node }) => `${node} has the same.`)].join(" "),
+    sentence: [describeCycle(first), ...same.map((one) => `${withContainer(one)} has the same.`)].join(" "),
     sections: sectionsOf(nodes.filter((one) => !same.includes(one))),
   };
 }

@@ -8,6 +8,8 @@ import type { CauseStep } from "./step.ts";
 /** A node whose process is running at a moment. */
 export interface Stop {
   readonly node: string;
+  /** Of a pod. Default: its main container. */
+  readonly container?: string | undefined;
   readonly atUs: number;
   /** "just before it responded to c1" */
   readonly when: string;

@@ -22,7 +22,8 @@ export function inspectionCommands(reported: ReportedRun, setting: Setting): Ins
   const until = (atUs: number): string => `${replay} --until ${ms(atUs)}ms`;
   const commands: InspectionCommand[] = [];
   if (stop !== undefined) {
-    const { node, atUs, when } = stop;
+    const { container, atUs, when } = stop;
+    const node = container === undefined ? stop.node : `${stop.node}/${container}`;
     commands.push({ what: `debug ${visible(node)} ${when}`, command: `${until(atUs)} --gdb ${argument(node)}` });
     commands.push({ what: "open a shell on it", command: `${until(atUs)} --exec ${argument(node)}` });
   }

@@ -1,8 +1,10 @@
 /** What a node printed last before it failed or got stuck. A server that exits often logs the reason only there. */
 
 import type { TracedRun } from "../../run/run.ts";
+import type { TraceRecord } from "../../sim/model/trace.ts";
 import { repeatsMessage } from "../cause/repeated-logs.ts";
 import { withNodeNames } from "../words/addresses.ts";
+import { containerOf, isOfPlatform, withContainer } from "../words/containers.ts";
 import { cut, visible } from "../words/text.ts";
 import { stackTracesOf } from "./stack-traces.ts";
 import { connectionStates, isStuck } from "./stuck.ts";
@@ -10,6 +12,7 @@ import { connectionStates, isStuck } from "./stuck.ts";
 const maxLines = 5;
 const longest = 300;
 const maxNodes = 3;
+const maxContainers = 2;
 const maxStuckNodes = 5;
 
 /**
@@ -46,28 +49,52 @@ export function lastLinesOf(run: TracedRun): string[] {
   ];
 }
 
-/** A line that is repeated is shown once, so that a retry loop does not hide what came before it. `shown`: lines to leave out. */
+/** Of a pod, the output of the container that has exited since the last fault, or else of those that printed last. */
+function shownContainers(own: readonly TraceRecord[]): (string | undefined)[] {
+  const printing = own.flatMap((record) => (record.kind === "log" && record.event?.kind === "output" ? record.event : []));
+  const end = own.findLast((record) => record.kind === "crash" || (record.kind === "fact" && record.exit !== undefined));
+  const exited = end && containerOf(end);
+  if (exited !== undefined && printing.length > 0) return [exited];
+  // An init container has finished if another one has printed after it.
+  const latest = printing.toReversed().flatMap(({ container, isInit }, i) => (isInit && i > 0 ? [] : container));
+  return latest.length === 0 ? [undefined] : [...new Set(latest)].slice(0, maxContainers);
+}
+
+/** `shown`: lines to leave out. */
 function printedLines(run: TracedRun, node: string, shown: readonly string[] = []): string[] {
   const { violation, trace } = run;
-  const lines = trace.flatMap((record) =>
-    record.kind === "log" && record.node === node && !repeatsMessage(trace, record) && record.event?.kind !== "break"
-      ? [String(record.message), ...(record.more ?? [])]
-      : [],
-  );
+  const own = trace.filter((record) => record.node === node);
+  const logs = own
+    .filter((record) => record.kind === "log")
+    .filter((record) => !repeatsMessage(trace, record) && record.event?.kind !== "break" && !isOfPlatform(record));
   const printed = violation?.data?.["printed"];
-  // The lines of the handler that ended the run are not in the trace.
-  if (typeof printed === "string") lines.push(...printed.split("\n"));
-  const runs: { readonly line: string; times: number }[] = [];
-  for (const line of lines) {
+  return shownContainers(own).flatMap((container) => {
+    const lines = logs
+      .filter((record) => containerOf(record) === container)
+      .flatMap(({ n, message, more = [] }) => [String(message), ...more].map((line) => ({ n, line })));
+    // The lines of the handler that ended the run are not in the trace.
+    if (typeof printed === "string") lines.push(...printed.split("\n").map((line) => ({ n: trace.length, line })));
+    const last = lastOf(run, lines, shown);
+    return last.length === 0 ? [] : ["", `${withContainer({ node, container })} printed last:`, ...last];
+  });
+}
+
+/** A line that is repeated is shown once, so that a retry loop does not hide what came before it. */
+function lastOf(
+  run: TracedRun,
+  lines: readonly { readonly n: number; readonly line: string }[],
+  shown: readonly string[],
+): string[] {
+  const runs: { readonly n: number; readonly line: string; times: number }[] = [];
+  for (const { n, line } of lines) {
     if (line.trim() === "") continue;
     if (shown.length > 0 && (/^\s/.test(line) || shown.includes(`  ${visible(line)}`))) continue;
     if (runs.at(-1)?.line === line) runs.at(-1)!.times++;
-    else runs.push({ line, times: 1 });
+    else runs.push({ n, line, times: 1 });
   }
-  const last = lastWithHeading(runs).map(
-    ({ line, times }) => `  ${visible(cut(withNodeNames(run, line), longest))}${times > 1 ? ` (${times} times)` : ""}`,
+  return lastWithHeading(runs).map(
+    ({ n, line, times }) => `  ${visible(cut(withNodeNames(run, line, n), longest))}${times > 1 ? ` (${times} times)` : ""}`,
   );
-  return last.length === 0 ? [] : ["", `${node} printed last:`, ...last];
 }
 
 /** The last lines. If they begin among the frames of a stack, the line above those comes first, since it has the error. */

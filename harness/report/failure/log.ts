@@ -6,6 +6,7 @@ import type { TraceRecord } from "../../sim/model/trace.ts";
 import { judgedTrace, type ReportedRun } from "../reported-run.ts";
 import { type LogLevel, logLevels, type Paint, type RunFile, type Style } from "../reporter.ts";
 import { traceIdsOf } from "../telemetry/correlation.ts";
+import { containerOf, printerOf } from "../words/containers.ts";
 import { withEveryLine } from "../words/floods.ts";
 import { formatData, json, ms, visible } from "../words/text.ts";
 
@@ -23,7 +24,11 @@ function encodeBigints(value: unknown): unknown {
 function entryOf(record: TraceRecord): Entry | undefined {
   switch (record.kind) {
     case "log":
-      return { level: "info", message: record.message, own: { data: encodeBigints(record.data) } };
+      return {
+        level: "info",
+        message: record.message,
+        own: { container: containerOf(record), data: encodeBigints(record.data) },
+      };
     case "fact":
       return { level: "info", message: record.name, own: { data: encodeBigints(record.data) } };
     case "goal":
@@ -101,12 +106,12 @@ export function prettyLog(run: TracedRun, level: LogLevel, paint: Paint): string
     const entry = entryOf(record);
     return entry === undefined || logLevels.indexOf(entry.level) < logLevels.indexOf(level) ? [] : [{ record, entry }];
   });
-  const width = Math.max(0, ...entries.map(({ record }) => record.node.length));
+  const width = Math.max(0, ...entries.map(({ record }) => printerOf(record).length));
   return entries.map(({ record, entry }) => {
     const { level: own, message, own: more } = entry;
     const rest = formatData("data" in more ? more.data : more);
     const said = `${visible(message)}${rest === "{}" || rest === "undefined" ? "" : ` ${paint("dim", rest)}`}`;
-    return `${ms(record.atUs).padStart(10)} ms  ${record.node.padEnd(width)}  ${paint(looks[own], own.toUpperCase().padEnd(5))}  ${said}`;
+    return `${ms(record.atUs).padStart(10)} ms  ${printerOf(record).padEnd(width)}  ${paint(looks[own], own.toUpperCase().padEnd(5))}  ${said}`;
   });
 }
 

@@ -1,6 +1,9 @@
 /** Finds the stack of a crash, or the trace of an uncaught exception of Java or Python, among the lines of a server. */
 
 import type { TracedRun } from "../../run/run.ts";
+import type { TraceRecord } from "../../sim/model/trace.ts";
+import { groupBy } from "../cause/group-by.ts";
+import { containerOf, isOfPlatform } from "../words/containers.ts";
 import { cut, visible } from "../words/text.ts";
 
 const max = { lines: 14, crashLines: 17, length: 200, nodes: 2 } as const;
@@ -60,22 +63,38 @@ export function tracesIn(
   return first.slice(1).join() === last.slice(1).join() ? first : [...first, ...last];
 }
 
-/** By node, those of `first` first. Empty unless the run has Linux servers. */
-export function stackTracesOf({ trace, story, violation }: TracedRun, first: readonly string[]): Map<string, string[]> {
-  if (story !== "servers" || violation === undefined) return new Map();
-  const noOutput = () => ({ lines: [] as string[], ends: new Map<number, boolean>(), crashes: [] as number[] });
-  const printed = new Map(first.map((node) => [node, noOutput()]));
-  for (const record of trace) {
-    if (record.atUs > violation.atUs || !["log", "fact", "crash"].includes(record.kind)) continue;
-    if (!printed.has(record.node)) printed.set(record.node, noOutput());
-    const { lines, ends, crashes } = printed.get(record.node)!;
+/** `records`: those of one node, with the lines of only one of its containers. */
+function tracesAmong(records: readonly TraceRecord[]): string[] {
+  const lines: string[] = [];
+  const ends = new Map<number, boolean>();
+  const crashes: number[] = [];
+  for (const record of records) {
     if (record.kind === "log" && record.event?.kind === "thread-crash") crashes.push(lines.length);
     if (record.kind === "log") for (const line of [String(record.message), ...(record.more ?? [])]) lines.push(line);
     else if (record.kind === "fact" && record.exit !== undefined) ends.set(lines.length, record.exit.code !== 0);
     else if (record.kind === "crash" && !ends.has(lines.length)) ends.set(lines.length, false);
   }
-  const found = [...printed].flatMap(([node, { lines, ends, crashes }]) => {
-    const shown = tracesIn(lines, ends, crashes).map((line) => `  ${visible(cut(line, max.length))}`);
+  return tracesIn(lines, ends, crashes).map((line) => `  ${visible(cut(line, max.length))}`);
+}
+
+/** By node, those of `first` first. Empty unless the run has Linux servers. */
+export function stackTracesOf({ trace, story, violation }: TracedRun, first: readonly string[]): Map<string, string[]> {
+  if (story !== "servers" || violation === undefined) return new Map();
+  const records = trace.filter(
+    (record) => record.atUs <= violation.atUs && ["log", "fact", "crash"].includes(record.kind) && !isOfPlatform(record),
+  );
+  const byNode = groupBy(records, ({ node }) => node);
+  const found = [...new Set([...first, ...byNode.keys()])].flatMap((node) => {
+    const own = byNode.get(node) ?? [];
+    // The lines of one container may fall between those of another.
+    const containers = new Set(own.filter(({ kind }) => kind === "log").map(containerOf));
+    const shown = [...containers].flatMap((container) =>
+      tracesAmong(
+        own.filter(
+          (one) => containerOf(one) === container || one.kind === "crash" || (container === undefined && one.kind === "fact"),
+        ),
+      ),
+    );
     return shown.length === 0 ? [] : [[node, shown] as const];
   });
   return new Map(found.slice(0, max.nodes));

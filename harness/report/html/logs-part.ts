@@ -3,6 +3,7 @@
 import type { TracedRun } from "../../run/run.ts";
 import { parseLogLine } from "../../text/log-lines.ts";
 import { withNodeNames } from "../words/addresses.ts";
+import { isOfPlatform, printerOf } from "../words/containers.ts";
 import { eventWords } from "../words/events.ts";
 import { withEveryLine } from "../words/floods.ts";
 import { cut, visible } from "../words/text.ts";
@@ -16,9 +17,10 @@ export function logsPart(run: TracedRun): PageLogs {
   const records = withEveryLine(run.trace).filter(({ kind }) => kind === "log" || faultKinds.has(kind));
   const lines = records.slice(-max.lines).map((record): PageLogs["lines"][number] => {
     const { n, atUs, node } = record;
-    if (record.kind !== "log") return [n, atUs, node, "fault", eventWords(record, noOperations).text];
+    if (record.kind !== "log" || isOfPlatform(record))
+      return [n, atUs, node, record.kind === "log" ? "event" : "fault", eventWords(record, noOperations).text];
     const { level = "", text } = parseLogLine(record.message);
-    return [n, atUs, node, level, cut(visible(withNodeNames(run, text)), max.length)];
+    return [n, atUs, printerOf(record), level, cut(visible(withNodeNames(run, text, n)), max.length)];
   });
   return { lines, left: records.length - lines.length };
 }

@@ -111,7 +111,7 @@ export interface PageDashboard {
 }
 
 export interface PageLogs {
-  /** The record, its time, its node, its level or "", and the line without its header. */
+  /** The record, its time, its node with any container, its level or "", and the line without its header. */
   readonly lines: readonly (readonly [n: number, atUs: number, node: string, level: string, text: string])[];
   /** Lines that are not in `lines`, as there would be too many: the earliest. */
   readonly left: number;

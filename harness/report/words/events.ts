@@ -3,6 +3,7 @@
 import type { afterUnlock } from "../../sim/model/delays.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { withFewBytes } from "./bytes.ts";
+import { containerOf, isOfPlatform } from "./containers.ts";
 import { messageDetail, messageName } from "./messages.ts";
 import { count, cut, formatData, formatRoughDuration, visible } from "./text.ts";
 
@@ -98,7 +99,7 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
     case "goal":
       return say("!", `reaches the goal "${visible(record.name)}"`, visible(record.name));
     case "log":
-      return say("#", `logs: ${visible(record.message)}`, withData(visible(record.message), record.data));
+      return say("#", logText(record), withData(visible(record.message), record.data));
     case "crash": {
       const { how = "crash" } = record;
       const cut = record.losses === undefined ? record.cut : undefined;
@@ -176,7 +177,16 @@ export function occasionText(record: TraceRecord | undefined, adjective = ""): s
 }
 
 /** "leader {term: 2}". The body of an HTTP request goes before the status: "POST /add {by: 3} -> 200". */
-function factText({ name, data, request = name }: RecordOf<"fact">): string {
+function logText(record: RecordOf<"log">): string {
+  if (isOfPlatform(record)) return visible(record.message);
+  const container = containerOf(record);
+  return `logs${container === undefined ? "" : ` in the container ${visible(container)}`}: ${visible(record.message)}`;
+}
+
+function factText(record: RecordOf<"fact">): string {
+  const { name, data, request = name } = record;
+  const container = containerOf(record);
+  if (container !== undefined) return `the container ${visible(container)} ${visible(name)}`;
   const shown = formatData(data ?? {});
   return shown === "{}" ? visible(name) : `${visible(request)} ${shown}${visible(name.slice(request.length))}`;
 }

@@ -8,8 +8,8 @@ export function withEveryLine(trace: readonly TraceRecord[]): TraceRecord[] {
   for (const record of trace) {
     records.push(record);
     if (record.kind !== "log") continue;
-    const { n, atUs, node, cause, kind, more = [] } = record;
-    for (const message of more) records.push({ n, atUs, node, cause, kind, message });
+    const { n, atUs, node, cause, kind, event, more = [] } = record;
+    for (const message of more) records.push({ n, atUs, node, cause, kind, message, ...(event && { event }) });
   }
   return records;
 }

@@ -7,7 +7,7 @@ import type { NodeDelays } from "../model/delays.ts";
 import type { FileDamage } from "../model/fault-target.ts";
 import type { RosterView } from "../model/membership.ts";
 import type { PathLoss } from "../model/servers.ts";
-import type { ConnectionBreak, MachineEvent, Statement } from "../model/trace.ts";
+import type { ConnectionBreak, ContainerOutput, MachineEvent, Statement } from "../model/trace.ts";
 import type { ContractViolation } from "./violation.ts";
 import type { Cover, DiskModelName, DiskWrite } from "./write-order.ts";
 
@@ -177,7 +177,7 @@ export interface MachineContext extends Context {
   /** Notes in the trace that the running timer does what the handler of this record scheduled. */
   continues(record: number): void;
   /** Like `log`. In the trace, successive lines of this kind share one record, which has no site. */
-  logInFlood(line: string): void;
+  logInFlood(line: string, source?: ContainerOutput): void;
   /** Like `log`, for a line that the machine has worded from `event`. Only the line is part of the digest. */
   logEvent(line: string, event: MachineEvent): void;
   drive(): Drive;

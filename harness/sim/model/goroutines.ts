@@ -39,6 +39,8 @@ export interface WaitingGoroutines {
 
 export interface NodeGoroutines extends WaitingGoroutines {
   readonly node: NodeId;
+  /** In a pod: the container of these threads. */
+  readonly container?: string;
   /** Whether Go has ended the process, because all of its goroutines were asleep. */
   readonly hasDied: boolean;
 }

@@ -112,11 +112,23 @@ export type MachineEvent =
   | { readonly kind: "command"; readonly name: string; readonly exit?: ProcessEnd }
   /** A thread has crashed. The following lines have its stack. */
   | { readonly kind: "thread-crash" }
-  /** The platform has done or noticed something. `container`: the one that it concerns, if the node has several. */
-  | { readonly kind: "platform"; readonly change: PlatformChange; readonly container?: string | undefined }
+  | PlatformEvent
+  /** The node is no server, but stands for the ClusterIP of this Service. */
+  | { readonly kind: "service"; readonly name: string }
   /** The node has a new address from here on. */
   | { readonly kind: "address"; readonly address: string; readonly previous: string }
   | ContainerOutput;
+
+/** The platform has done or noticed something. */
+export interface PlatformEvent {
+  readonly kind: "platform";
+  readonly change: PlatformChange;
+  /** In a pod: the container that it concerns. */
+  readonly container?: string | undefined;
+  readonly isInit?: boolean;
+  /** With "recreated": whether files that a program had written are gone. */
+  readonly losesFiles?: boolean;
+}
 
 /** The line is no event, but was printed by this container, which is one of several on its node. */
 export interface ContainerOutput {
@@ -125,15 +137,22 @@ export interface ContainerOutput {
   readonly isInit: boolean;
 }
 
-/** "pending": a pod waits for its controller. "hook": one has ended. "stopped": a container, by its supervisor or by a fault. */
+/**
+ * "pending": a pod waits for its controller. A container is "stopped" in order, "killed" by a fault, or "overdue" at the end of its grace
+ * period. "hook": one has succeeded. A container is stopped after "probe-failed", whereas nothing acts on "unhealthy".
+ */
 export type PlatformChange =
   | "recreated"
   | "pending"
   | "started"
   | "completed"
   | "stopped"
+  | "killed"
+  | "overdue"
   | "back-off"
   | "hook"
+  | "hook-failed"
+  | "unhealthy"
   | "probe-failed"
   | "ready"
   | "unready";

@@ -10,7 +10,7 @@ import { below, finish, mix } from "../core/chance.ts";
 import type { NodeDelays } from "../model/delays.ts";
 import { channelNumber } from "../model/events.ts";
 import { operatorName } from "../model/membership.ts";
-import type { MachineEvent, StatedFact, Statement } from "../model/trace.ts";
+import type { ContainerOutput, MachineEvent, StatedFact, Statement } from "../model/trace.ts";
 import type { Recorder } from "../trace/recorder.ts";
 import type { StepWatches } from "../trace/step-watches.ts";
 import type { ActiveHandler } from "./active-handler.ts";
@@ -203,9 +203,9 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     this.handler.effects.add(effectKind.log, message, data, logKind.plain, hash);
   }
 
-  logInFlood(line: string): void {
+  logInFlood(line: string, source?: ContainerOutput): void {
     this.check("log");
-    this.handler.effects.add(effectKind.log, line, undefined, logKind.flood, 0);
+    this.handler.effects.add(effectKind.log, line, source, logKind.flood, 0);
   }
 
   logEvent(line: string, event: MachineEvent): void {

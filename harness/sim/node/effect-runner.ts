@@ -10,7 +10,7 @@ import type { EventLoop } from "../core/loop.ts";
 import type { Delay, DelayRule } from "../model/delays.ts";
 import { channelNumber, eventKind } from "../model/events.ts";
 import { acceptanceFacts } from "../model/membership.ts";
-import type { MachineEvent, StatedFact, Statement } from "../model/trace.ts";
+import type { ContainerOutput, MachineEvent, StatedFact, Statement } from "../model/trace.ts";
 import type { Transport } from "../network/transport.ts";
 import type { FaultEffects } from "../trace/fault-effects.ts";
 import { type MomentWord, momentOf, type Side, type Watches } from "../trace/moments.ts";
@@ -150,7 +150,8 @@ export class EffectRunner {
           if (deps.loop.stop !== undefined) return;
           break;
         case effectKind.log:
-          if (numbers[i] === logKind.flood) this.logInFlood(node, subjects[i] as string, cause);
+          if (numbers[i] === logKind.flood)
+            this.logInFlood(node, subjects[i] as string, cause, details[i] as ContainerOutput | undefined);
           else this.log(node, subjects[i] as string, details[i], hash, cause, site, numbers[i] === logKind.event);
           break;
         case effectKind.done:
@@ -387,14 +388,14 @@ export class EffectRunner {
     recorder.record(node.id, cause, { kind: "log", message, ...details }, site);
   }
 
-  private logInFlood(node: SimNode, message: string, cause: number): void {
+  private logInFlood(node: SimNode, message: string, cause: number, event: ContainerOutput | undefined): void {
     const { recorder, loop } = this.deps;
     recorder.addToDigest(digestKind.log, node.key, mix(hashText(message), 0));
     if (!recorder.tracing) return;
     const last = recorder.trace.at(-1);
     const isNext = last?.kind === "log" && last.node === node.id && last.cause === cause && last.atUs === loop.nowUs;
-    if (isNext && last.more !== undefined) (last.more as string[]).push(message);
-    else recorder.record(node.id, cause, { kind: "log", message, more: [] });
+    if (isNext && last.more !== undefined && last.event === event) (last.more as string[]).push(message);
+    else recorder.record(node.id, cause, { kind: "log", message, more: [], ...(event && { event }) });
   }
 
   private reachGoal(node: SimNode, goal: string, cause: number, site: string | undefined): void {

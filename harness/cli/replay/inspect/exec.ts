@@ -1,10 +1,12 @@
 /** replay --exec: runs a command or a shell on a node, with the streams and the exit status of this process. */
 
 import { readSync, writeSync } from "node:fs";
+import type { NodeContainer } from "../../../hosts/apps/node-containers.ts";
 import { runUserCommand, whyUnavailable } from "../../../hosts/apps/user-command.ts";
 import { formatUs } from "../../../text/units.ts";
 import { complain, exit } from "../../terminal.ts";
 import { UsageError } from "../../usage.ts";
+import { checkContainer } from "./containers.ts";
 import type { Tool } from "./tool.ts";
 
 /** Interactive, and without job control, which needs a terminal. */
@@ -41,11 +43,21 @@ function write(fd: number, bytes: Buffer): boolean {
 }
 
 /** Without `argv` it starts a shell. `mask` hides the secrets in a message of ours. */
-export function execTool(node: string, argv: readonly string[], mask: (text: string) => string): Tool {
+export function execTool(target: NodeContainer, argv: readonly string[], mask: (text: string) => string): Tool {
+  const node = target.container === undefined ? target.node : `${target.node}/${target.container}`;
+  const parts = { containers: [] as readonly string[], isProxy: false };
   let code: number = exit.undecided;
   return {
+    // A pod that is deleted at the moment cannot tell its containers.
+    preview: ({ cluster, machines }) =>
+      cluster.beforeAdvance(() => {
+        const process = machines.get(target.node)?.process;
+        parts.containers = process?.containers?.names ?? parts.containers;
+        parts.isProxy ||= process?.isProxy === true;
+      }),
     atMoment(run, atUs) {
-      const problem = whyUnavailable(run, node);
+      checkContainer("--exec", target, parts);
+      const problem = whyUnavailable(run, target);
       if (problem !== undefined)
         throw new UsageError(
           `--exec ${node}: expected a node that runs at ${formatUs(atUs)}, but it ${problem}; choose another moment, or read its files with --save-disks`,
@@ -55,7 +67,7 @@ export function execTool(node: string, argv: readonly string[], mask: (text: str
         `on ${node} at ${formatUs(atUs)}. The run is identical up to here and may differ afterwards: no fault begins or ends, and no operation begins.`,
       );
       const program = argv.length > 0 ? { argv } : { argv: shell, env: { PS1: `${node}$ ` } };
-      const ended = runUserCommand(run, atUs, { node, ...program, read, write });
+      const ended = runUserCommand(run, atUs, { ...target, ...program, read, write });
       const problemOfCommand = typeof ended === "string" ? ended : ended.limit && `${program.argv[0]} ${ended.limit}`;
       if (problemOfCommand !== undefined)
         complain(`--exec ${node}: at ${formatUs(run.cluster.nowUs)}, ${mask(problemOfCommand)}`);

@@ -20,10 +20,11 @@ const others = ["live", "runs", "inspectBrk", "timeline", "logLevel", "save", "e
 
 export function inspectOptions(): Option[] {
   const options = [
-    new Option("--exec <node>", "with --until: run a command or a shell on a node at that moment"),
-    new Option("--gdb <node>", "let GDB debug a node from that moment or from its start, as node[/program][:port]").conflicts(
-      "exec",
-    ),
+    new Option("--exec <node>", "with --until: run a command or a shell at that moment, on node[/container]"),
+    new Option(
+      "--gdb <node>",
+      "let GDB debug a node from that moment or from its start, as node[/container][/program][:port]",
+    ).conflicts("exec"),
     new Option(
       "--save-disks <folder>",
       "with --until: save the files that each node has changed, unmasked, in a new or empty folder",

@@ -11,22 +11,23 @@ import { didYouMean } from "../../../text/suggest.ts";
 import { formatUs } from "../../../text/units.ts";
 import { complain, exit, out, paint } from "../../terminal.ts";
 import { UsageError } from "../../usage.ts";
+import { checkContainer } from "./containers.ts";
 import type { Tool } from "./tool.ts";
 
 const defaultPort = 2345;
 
 export interface GdbTarget {
   readonly node: string;
-  /** The name of an executable. Default: the one that serves the clients. */
-  readonly program: string | undefined;
+  /** What follows the node: a container of a pod, the name of an executable, or both. */
+  readonly path: readonly string[];
   /** 0 for any free one. */
   readonly port: number;
 }
 
-/** Reads NODE[/PROGRAM][:PORT]. @throws UsageError */
+/** Reads NODE[/CONTAINER][/PROGRAM][:PORT]. @throws UsageError */
 export function gdbTargetOf(text: string): GdbTarget {
-  const [, node, program, port = defaultPort] = /^([^/:]+)(?:\/([^/:]+))?(?::(\d+))?$/.exec(text) ?? [];
-  if (node !== undefined && Number(port) <= 65_535) return { node, program, port: Number(port) };
+  const [, node, path = "", port = defaultPort] = /^([^/:]+)((?:\/[^/:]+){0,2})(?::(\d+))?$/.exec(text) ?? [];
+  if (node !== undefined && Number(port) <= 65_535) return { node, path: path.split("/").slice(1), port: Number(port) };
   throw new UsageError(`--gdb: expected a node, as in db2, db2:2346 or db2/postgres, found ${text}`, "option-value");
 }
 
@@ -41,14 +42,31 @@ async function listen({ node, port }: GdbTarget): Promise<Connection> {
   }
 }
 
-function programAmong(programs: NodePrograms, { node, program = programs.main }: GdbTarget): string {
+/** By default the main container, and the program that serves the clients. A container takes precedence over a program of its name. */
+function choose(programs: NodePrograms, { node, path }: GdbTarget): { readonly container: string; readonly program: string } {
+  const { containers } = programs;
+  const [main = ""] = containers;
+  const [first, second] = path;
+  const isProgram = second === undefined && !containers.includes(first!) && (main === "" || programs.of(main).all.has(first!));
+  const named = isProgram ? undefined : first;
+  checkContainer("--gdb", { node, container: named }, programs);
+  const container = named ?? main;
+  const place = named === undefined ? node : `${node}/${named}`;
+  const own = programs.of(container);
+  const program = (isProgram ? first : second) ?? own.main;
   if (program === undefined)
-    throw new UsageError(`--gdb: expected a node that starts in this run, but ${node} does not`, "until");
-  if (programs.all.has(program)) return program;
+    throw new UsageError(`--gdb: expected a node that starts in this run, but ${place} does not`, "until");
+  if (own.all.has(program)) return { container, program };
   throw new UsageError(
-    `--gdb: expected a program that ${node} runs, found ${program}; ${didYouMean(program, [...programs.all])}`,
+    `--gdb: expected a program that ${place} runs, found ${program}; ${didYouMean(program, [...own.all])}`,
     "option-value",
   );
+}
+
+/** A line on what else can be selected below `place`. Empty if there is nothing. */
+function choiceOf(place: string, verb: string, names: readonly string[], chosen: string): string {
+  const others = names.filter((name) => name !== chosen);
+  return others.length === 0 ? "" : `\n${place} ${verb} ${others.join(", ")}; select one as in --gdb ${place}/${others.at(-1)}`;
 }
 
 function describeEnd(isSame: boolean, changedAt: string | undefined): string {
@@ -69,7 +87,7 @@ export async function gdbTool(target: GdbTarget, waitsForMoment: boolean): Promi
 
   function begin(run: OpenRun): void {
     stopTracing();
-    const program = programAmong(programs, target);
+    const { container, program } = choose(programs, target);
     const describeTime = (): string => formatUs(Math.max(momentUs, run.cluster.nowUs));
     function onChange(): void {
       changedAt = describeTime();
@@ -81,23 +99,25 @@ export async function gdbTool(target: GdbTarget, waitsForMoment: boolean): Promi
         ...(path === undefined ? [] : [argument(path)]),
         `-ex 'target remote ${loopback}:${connection.port}'`,
       ];
-      const others = [...programs.all].filter((name) => name !== program);
-      const choice =
-        others.length === 0 ? "" : `\n${node} also runs ${others.join(", ")}; select one as in --gdb ${node}/${others.at(-1)}`;
+      const place = container === "" ? node : `${node}/${container}`;
+      const choice = [
+        choiceOf(place, "also runs", [...programs.of(container).all], program),
+        choiceOf(node, "also has the containers", programs.containers, container),
+      ].join("");
       complain(
-        `waiting for GDB at ${describeTime()}, in ${program} on ${node}; attach it in another terminal:\n  ${words.join(" ")}${choice}`,
+        `waiting for GDB at ${describeTime()}, in ${program} on ${place}; attach it in another terminal:\n  ${words.join(" ")}${choice}`,
         "waiting-for-debugger",
       );
     }
     session = new Session(connection, { describeTime, onChange });
-    debugged = new DebuggedNode(run, { node, program, session, onFirstStop });
+    debugged = new DebuggedNode(run, { node, container, program, session, onFirstStop });
     if (!waitsForMoment) debugged.attach();
   }
 
   function finish(isSame = false): number {
     if (!debugged!.hasStopped)
       throw new UsageError(
-        `--gdb: ${node} did not run ${programAmong(programs, target)} from ${formatUs(momentUs)} to the end of the run; choose an earlier moment`,
+        `--gdb: ${node} did not run ${choose(programs, target).program} from ${formatUs(momentUs)} to the end of the run; choose an earlier moment`,
         "until",
       );
     const sentence = describeEnd(isSame, changedAt);

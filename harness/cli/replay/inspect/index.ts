@@ -45,7 +45,10 @@ export async function inspect(scenario: Scenario, seed: number, catalogue: Catal
       nodeOf("--gdb", target.node, nodes);
       tools.push(await gdbTool(target, flags.until !== undefined));
     }
-    if (flags.exec !== undefined) tools.push(execTool(nodeOf("--exec", flags.exec, nodes), flags.argv ?? [], mask));
+    if (flags.exec !== undefined) {
+      const [, node = flags.exec, container] = /^([^/]+)\/(.+)$/.exec(flags.exec) ?? [];
+      tools.push(execTool({ node: nodeOf("--exec", node, nodes), container }, flags.argv ?? [], mask));
+    }
 
     const recorded = readRecorded(scenario.file, scenario, seed, flags.out);
     const preview = await inMacrotask(() => previewRun(scenario, seed, { catalogue, tools, recorded }));

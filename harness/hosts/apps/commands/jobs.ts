@@ -4,7 +4,7 @@ import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import { assertionsCheck } from "../../../sim/model/assertions.ts";
 import { isDriver, type TestCommand } from "../../../sim/model/commands.ts";
-import { ExecutableProcess } from "../../executables/process.ts";
+import type { ExecutableProcess } from "../../executables/process.ts";
 import type { SpawnedExit } from "../../executables/tasks/spawned.ts";
 import { remark } from "../../machine/activity.ts";
 import { causeOf } from "../../machine/crash.ts";
@@ -12,6 +12,7 @@ import { judgeCommandExit } from "../../machine/exit-rule.ts";
 import type { Machine } from "../../machine/machine.ts";
 import { printedAt } from "../../machine/printed.ts";
 import { describeExit, endOf } from "../../machine/process.ts";
+import { executableOf } from "../node-containers.ts";
 
 /** The timer by which a node learns of work that concerns commands. */
 export const commandTimer = "commands";
@@ -34,7 +35,7 @@ export interface JobRequest {
 }
 
 interface Job extends JobRequest {
-  /** Set once it is admitted: the first process of its node, with which it ends. */
+  /** Set once it is admitted: the first process of its node, or of a pod's main container, with which it ends. */
   owner?: ExecutableProcess;
   /** Set once it has started. */
   spawned?: ReturnType<ExecutableProcess["spawn"]>;
@@ -104,7 +105,7 @@ export class Jobs {
     const earlier: Job[] = [];
     for (const job of this.jobs) {
       const machine = this.machines.get(job.command.node)!;
-      if (job.owner !== undefined && (job.owner !== machine.process || !this.cluster.isUp(job.command.node))) {
+      if (job.owner !== undefined && (job.owner !== executableOf(machine.process) || !this.cluster.isUp(job.command.node))) {
         if (job.spawned === undefined) delete job.owner;
         else this.end(job, { kind: "interrupted", why: `it was killed together with ${job.command.node}` });
       } else if (job.owner === undefined && (machine.isFinished || this.cluster.isGone(job.command.node)))
@@ -116,15 +117,16 @@ export class Jobs {
   }
 
   private admit(job: Job, machine: Machine): void {
-    const { process, ctx } = machine;
-    if (!(process instanceof ExecutableProcess) || !this.cluster.isUp(job.command.node) || machine.isTerminating) return;
+    const { ctx } = machine;
+    const process = executableOf(machine.process);
+    if (process === undefined || !this.cluster.isUp(job.command.node) || machine.isTerminating) return;
     // A command may rely on the server beside it, since no fault stops only one of the two.
     const isServer = this.listeningRoles.includes(ctx.role);
     if (isServer && machine.port === undefined && !this.cluster.healed && !ctx.isCalm) return;
     if (!isServer && machine.port === undefined && machine.life?.hasServed !== true) machine.hasOnlyTestPorts = true;
     job.owner = process;
     this.onNode(job.command.node, () => {
-      if (!this.jobs.has(job) || machine.process !== process) return;
+      if (!this.jobs.has(job) || executableOf(machine.process) !== process) return;
       const isUnderFaults = !this.cluster.healed;
       const onExit = (exit: SpawnedExit): void =>
         this.onExit(job, machine, isUnderFaults ? exit : { ...exit, diskError: undefined });

@@ -9,6 +9,7 @@ import { ExecutableProcess } from "../../executables/process.ts";
 import { activity } from "../../machine/activity.ts";
 import type { Machine } from "../../machine/machine.ts";
 import type { Process } from "../../machine/process.ts";
+import { executableOf } from "../node-containers.ts";
 import { longestStartMs, type Readiness } from "../startup/readiness.ts";
 import { commandsAmong, listTemplateFiles, type TemplateFile, templatesFolder } from "./catalog.ts";
 import { commandTimer, giveUp } from "./jobs.ts";
@@ -91,8 +92,9 @@ export class CommandStart {
     return [...this.options.readiness.machines.values()].filter(({ id, ctx }) => !ctx.spares.includes(id));
   }
 
-  private listFiles(node: NodeId, process: Process | undefined): void {
-    if (!(process instanceof ExecutableProcess)) return;
+  private listFiles(node: NodeId, ofMachine: Process | undefined): void {
+    const process = executableOf(ofMachine);
+    if (process === undefined) return;
     const role = this.options.cluster.role(node);
     const root = this.options.folders.get(role) ?? templatesFolder;
     this.files.set(

@@ -70,7 +70,7 @@ export class HealthWatch {
     if (!this.isRunning) return;
     this.runAfter(hasSucceeded ? this.check.intervalMs : this.intervalMs, (result, isOk) => {
       if (result !== this.lastResult)
-        this.host.ctx.logEvent(`its health check ${result}`, { kind: "platform", change: isOk ? "ready" : "probe-failed" });
+        this.host.ctx.logEvent(`its health check ${result}`, { kind: "platform", change: isOk ? "ready" : "unhealthy" });
       this.lastResult = result;
       this.goOn(isOk);
     });

@@ -60,7 +60,10 @@ export function stopAfterHooks(process: ExecutableProcess, host: ProcessHost, sp
     process.spawn({
       ...hook,
       onExit(exit) {
-        host.ctx.logEvent(`its pre_stop hook ${hook.argv[0]} ${describeResult(exit)}`, { kind: "platform", change: "hook" });
+        host.ctx.logEvent(`its pre_stop hook ${hook.argv[0]} ${describeResult(exit)}`, {
+          kind: "platform",
+          change: exit.code === 0 ? "hook" : "hook-failed",
+        });
         stopAfterHooks(process, host, spec, order, exit.code === 0 ? from + 1 : spec.preStop.length);
       },
     }),

@@ -35,7 +35,7 @@ export class Replacement {
     const isKept = (path: string): boolean => spec.mounts.some(({ target }) => isWithin(path, target));
     const lost = describeWrittenFiles(host, root?.path ?? "/", { isKept });
     const loss = lost === undefined ? "" : `, without what the old one wrote outside its volumes: ${lost}`;
-    host.ctx.logEvent(`gets a new container${loss}`, { kind: "platform", change: "recreated" });
+    host.ctx.logEvent(`gets a new container${loss}`, { kind: "platform", change: "recreated", losesFiles: lost !== undefined });
     this.root = { path: this.disk.attach(`container:${spec.name}`, contents), contents };
     if (isDue && !hasFixedAddress(spec)) this.addresses.renew(host);
     this.isDue = false;

@@ -16,6 +16,12 @@ export const noFiles: StoredFiles = {
   file: () => undefined,
 };
 
+/** The path of an entry in an attached folder when that was attached. Undefined for any other id. */
+export function attachedPathOf(id: string): string | undefined {
+  const [, folder, rest] = /^(\/[^/:]+:[^/]+) #\d+(\/.*)?$/.exec(id) ?? [];
+  return folder && `${folder}${rest ?? ""}`;
+}
+
 interface Attachment {
   /** The id of the folder, with which those of its contents begin. */
   readonly rootId: string;

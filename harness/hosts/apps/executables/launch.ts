@@ -108,9 +108,9 @@ export function endSharedBoot(): void {
 
 /** The threads that wait on those of the running nodes that `isWanted` accepts. Without `isForStory`, only those of a deadlock. */
 export function listThreads(isWanted: (node: NodeId) => boolean, isForStory: (node: NodeId) => boolean): NodeGoroutines[] {
-  return runningProcesses().flatMap(([node, process]) => {
+  return runningProcesses().flatMap(([node, process, container]) => {
     if (!(process instanceof ExecutableProcess) || !isWanted(node)) return [];
     const waiting = process.inspector.waitingThreads(isForStory(node));
-    return waiting.groups.length === 0 ? [] : [{ node, hasDied: false, ...waiting }];
+    return waiting.groups.length === 0 ? [] : [{ node, ...(container !== "" && { container }), hasDied: false, ...waiting }];
   });
 }

@@ -105,6 +105,6 @@ export class PodSlot {
       return files === undefined ? [] : `in ${place} (${files})`;
     });
     const loss = losses.length === 0 ? "" : `, without what the old one wrote ${losses.join(" and ")}`;
-    host.ctx.logEvent(`gets a new pod${loss}`, { kind: "platform", change: "recreated" });
+    host.ctx.logEvent(`gets a new pod${loss}`, { kind: "platform", change: "recreated", losesFiles: losses.length > 0 });
   }
 }

@@ -6,13 +6,16 @@ import type { Process } from "../../machine/process.ts";
 import { notice } from "../../nodejs/diagnostics/notices.ts";
 import { afterRun } from "../../nodejs/leftovers.ts";
 
+/** The container is "" unless the node is a pod. */
+type NodeProcess = readonly [node: NodeId, process: Process, container: string];
+
 /** The latest process of each node in the current run, or of each of its containers. */
-const processes = new Map<string, readonly [NodeId, Process]>();
+const processes = new Map<string, NodeProcess>();
 /** The missing features that the program of each node has done without in the current run. */
 const survived = new Map<NodeId, Set<string>>();
 
 /** Those that are running now, by their nodes. */
-export function runningProcesses(): readonly (readonly [NodeId, Process])[] {
+export function runningProcesses(): readonly NodeProcess[] {
   return [...processes.values()].filter(([, process]) => !process.isDead);
 }
 
@@ -28,7 +31,7 @@ export function register<P extends Process>(node: NodeId, process: P, container 
   if (processes.size === 0) afterRun(endAll);
   // A power cut discards a machine without telling its process.
   processes.get(key)?.[1].kill();
-  processes.set(key, [node, process]);
+  processes.set(key, [node, process, container]);
   return process;
 }
 

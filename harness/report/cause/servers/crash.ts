@@ -5,6 +5,7 @@ import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { type RecordOf, withoutImportPath } from "../../words/events.ts";
 import { ms, visible } from "../../words/text.ts";
 import { durationText } from "../faults/crash.ts";
+import { containerStopOf } from "./container-stops.ts";
 import { serverLines } from "./log-lines.ts";
 import { changedPaths, type Loss, lossesNamedIn, lossesOf, lossList, lossText } from "./losses.ts";
 import { stackText } from "./stacks.ts";
@@ -115,8 +116,9 @@ export function describeServerCrash(run: TracedRun, crash: Crash, isFull: boolea
   const { trace } = run;
   const { how, why } = crash;
   const losses = orderedLosses(run, crash);
-  const stop = how === undefined ? `dies of ${visible(why ?? "an error")}` : stops[how];
-  const text = `${stop}${delayedText(trace, crash)}${durationText(trace, crash)}`;
+  const ofContainer = containerStopOf(trace, crash);
+  const stop = ofContainer?.text ?? (how === undefined ? `dies of ${visible(why ?? "an error")}` : stops[how]);
+  const text = `${stop}${delayedText(trace, crash)}${ofContainer?.duration ?? durationText(trace, crash)}`;
   if (!isFull) return { text: losses.length === 0 ? text : `${text}; ${lossList(losses)}`, details: [] };
   const others = losses.slice(max.paths);
   const details = [

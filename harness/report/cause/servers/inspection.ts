@@ -2,6 +2,7 @@
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { containerOf, isContainerEnd, isPod, platformEventOf, servicesIn } from "../../words/containers.ts";
 import type { RecordOf } from "../../words/events.ts";
 import { ms } from "../../words/text.ts";
 import type { Inspection, Stop } from "../model.ts";
@@ -18,12 +19,25 @@ const isProcessEnd = (record: TraceRecord): boolean =>
   record.kind === "crash" || (record.kind === "fact" && record.exit !== undefined);
 
 /** Whether the node has a process, and is not paused, after all events up to this time. */
-function isRunning({ trace, states }: TracedRun, { node, atUs }: Stop): boolean {
+function isRunning({ trace, states }: TracedRun, { node, container, atUs }: Stop): boolean {
   const state = states.findLast((one) => one.node === node && "process" in one.changed && trace[one.n - 1]!.atUs <= atUs);
-  if (state?.changed["process"] !== "up") return false;
   const own = trace.filter((record) => record.node === node && record.atUs <= atUs);
-  if (own.some(({ kind, n }) => kind === "crash" && n >= state.n)) return false;
+  const isUp = state?.changed["process"] === "up" && !own.some(({ kind, n }) => kind === "crash" && n >= state.n);
+  if (!(isPod(trace, node) ? runsContainer(own, container) : isUp)) return false;
   return own.findLast(({ kind }) => kind === "pause" || kind === "resume" || kind === "restart")?.kind !== "pause";
+}
+
+/** `own`: the records of a pod so far. They do not say which container is the main one, so without a name all of them must run. */
+function runsContainer(own: readonly TraceRecord[], name: string | undefined): boolean {
+  const running = new Map<string, boolean>();
+  for (const record of own) {
+    const { change, isInit, container = containerOf(record) } = platformEventOf(record) ?? {};
+    if (record.kind === "crash" && record.how !== "kill") for (const known of running.keys()) running.set(known, false);
+    if (container === undefined || (name === undefined ? isInit === true : container !== name)) continue;
+    if (change === "started") running.set(container, true);
+    else if (running.has(container) && isContainerEnd(record)) running.set(container, false);
+  }
+  return running.size > 0 && [...running.values()].every(Boolean);
 }
 
 /** The records of a node before `last`, since its process began. */
@@ -38,8 +52,9 @@ function stopsAtResponse(run: TracedRun, operation: RecordedOperation | undefine
   const response = operation && responseTo(run, operation);
   if (operation === undefined || response === undefined) return [];
   const { client } = operation;
+  const sender = response.kind === "send" ? response.to : client;
   const ofProcess = new Set(recordsOfProcess(run, response));
-  const request = recordsUntilResponse(run, operation).find((one) => ofProcess.has(one) && isData(one) && one.from === client);
+  const request = recordsUntilResponse(run, operation).find((one) => ofProcess.has(one) && isData(one) && one.from === sender);
   const last = before(response, `it responded to ${client}`);
   return request === undefined ? [last] : [before(request, `it received the ${noun} of ${client}`), last];
 }
@@ -77,7 +92,7 @@ function stopsAtFailure(run: TracedRun, failure: TraceRecord): Stop[] {
   if (input !== undefined && failure.atUs - input.atUs <= maxReactionUs)
     stops.push(before(input, `it received data from ${input.from} (the last before ${event})`));
   if (isProcessEnd(failure)) stops.push(before(failure, event));
-  return stops;
+  return stops.map((stop) => (containerOf(failure) === undefined ? stop : { ...stop, container: containerOf(failure) }));
 }
 
 /** A debugger follows a node into its next process, so the start that fails is reached from the crash before it. */
@@ -101,7 +116,8 @@ function failureOf({ trace, violation }: TracedRun, node: string): TraceRecord |
 
 /** Undefined unless the run has executables and repeats. */
 export function inspectionOf(run: TracedRun, finding: Finding): Inspection | undefined {
-  const { inspectableNodes = [], trace, violation } = run;
+  const { trace, violation } = run;
+  const inspectableNodes = (run.inspectableNodes ?? []).filter((node) => !servicesIn(trace).has(node));
   if (inspectableNodes.length === 0) return undefined;
   const focus = focusOf(run, finding);
   const { suspect } = focus;

@@ -4,6 +4,7 @@ import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { type LogLine, parseLogLine, patternOf } from "../../../text/log-lines.ts";
 import { withNodeNames } from "../../words/addresses.ts";
+import { isOfPlatform } from "../../words/containers.ts";
 import type { RecordOf } from "../../words/events.ts";
 import { isSearchFault } from "../unnamed.ts";
 
@@ -27,7 +28,7 @@ const isRoutineEvent = ({ event }: RecordOf<"log">): boolean => event?.kind === 
 
 const known = new WeakMap<TracedRun["trace"], readonly Line[]>();
 
-/** The lines until the violation, without stack traces and without what the machine logs for a fault. */
+/** The lines until the violation, without stack traces and without what a fault or the platform has done. */
 export function serverLines(run: TracedRun): readonly Line[] {
   if (!known.has(run.trace)) known.set(run.trace, readLines(run));
   return known.get(run.trace)!;
@@ -47,14 +48,14 @@ function readLines(run: TracedRun): Line[] {
     if (kind === "crash") restarts.set(node, { crash: record, atUs, lines: 0 });
     const last = restarts.get(node);
     if (kind === "restart" && last !== undefined) last.atUs = atUs;
-    if (kind !== "log" || clients.has(node) || isRoutineEvent(record)) continue;
+    if (kind !== "log" || clients.has(node) || isRoutineEvent(record) || isOfPlatform(record)) continue;
     const next = trace[record.n];
     const fact = next?.kind === "fact" && next.cause === record.cause && goals.includes(next.name) ? next.name : undefined;
     if (fact === undefined && stackTraceLine.test(record.message)) continue;
     const isRestarting = last !== undefined && (last.lines++ < restart.lines || atUs <= last.atUs + restart.us);
     const parsed = parseLogLine(record.message);
     const { level, message } = parsed;
-    const text = withNodeNames(run, parsed.text);
+    const text = withNodeNames(run, parsed.text, record.n);
     const crash = isRestarting ? last.crash : undefined;
     lines.push({ level, text, message, record, pattern: patternOf(parsed), fact, isOfFirstStart, crash });
   }

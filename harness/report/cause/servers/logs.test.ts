@@ -59,7 +59,18 @@ describe("addresses in log lines", () => {
     ["down 10.0.0.1 6379, up 10.0.0.2:6379.", "down 10.0.0.1 (kv1) 6379, up 10.0.0.2:6379 (kv2)."],
     ["10.0.0.12 110.0.0.1 v10.0.0.1 10.0.0.1.5 127.0.0.1", "10.0.0.12 110.0.0.1 v10.0.0.1 10.0.0.1.5 127.0.0.1"],
   ])("get the names of nodes, and of nothing else: %s", (line, expected) => {
-    expect(withNodeNames({ activity: activity! }, line)).toBe(expected);
+    expect(withNodeNames({ activity: activity!, trace: [] }, line, 1)).toBe(expected);
+  });
+
+  it("get the name of the node that had them at the time", () => {
+    const move = (node: string, previous: string, address: string) => ({ ...log("", node), event: { kind: "address", previous, address } });
+    // kv2 takes the address of kv1 before kv1 has got its next one.
+    const records = [log(""), move("kv2", "10.0.0.2", "10.0.0.1"), move("kv1", "10.0.0.1", "10.0.0.3")];
+    const run = runOf(records, [], { activity: { nodesByAddress: { "10.0.0.1": "kv2", "10.0.0.3": "kv1" } } });
+    expect([1, 3].map((n) => withNodeNames(run, "10.0.0.1 10.0.0.2 10.0.0.3", n))).toEqual([
+      "10.0.0.1 (kv1) 10.0.0.2 (kv2) 10.0.0.3",
+      "10.0.0.1 (kv2, formerly kv1) 10.0.0.2 (formerly kv2) 10.0.0.3 (kv1)",
+    ]);
   });
 
   it("are named in the steps, in the last output and on the page", () => {

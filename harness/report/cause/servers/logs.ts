@@ -8,6 +8,7 @@ import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { restartPattern } from "../../../text/log-lines.ts";
 import { withNodeNames } from "../../words/addresses.ts";
+import { printerOf } from "../../words/containers.ts";
 import { hasFlood } from "../../words/floods.ts";
 import { cut, ms, visible } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
@@ -88,7 +89,8 @@ function repeatsOf({ record, text }: Line, ofPattern: readonly Line[], isFlooded
 function stepOf({ record, level, text, fact }: Line, remark = ""): CauseStep {
   const verb = level === "error" ? "logs an error" : level === "warning" ? "warns" : "logs";
   const label = fact === undefined ? "" : ` [${visible(fact)}]`;
-  return stepAt(record, `${verb}${label}: ${cut(visible(text), max.length - remark.length)}${remark}`, "fact");
+  const step = stepAt(record, `${verb}${label}: ${cut(visible(text), max.length - remark.length)}${remark}`, "fact");
+  return { ...step, who: printerOf(record) };
 }
 
 /** Of each declared fact, those in the time in question and the last one before it, such as the election of the leader of that time. */
@@ -134,7 +136,7 @@ export function rankLogLines(run: TracedRun, focus: Focus, output: readonly stri
   const withState = [...byPattern.values()].filter(([first]) => !isProblem(first!) && first!.text.length <= max.counterLength);
   const decreased = decreasedCounters(run.trace, isFlooded ? [] : withState);
   const printed = output.join("\n");
-  const isUnprinted = ({ record }: Line): boolean => !printed.includes(visible(withNodeNames(run, record.message)));
+  const isUnprinted = ({ record }: Line): boolean => !printed.includes(visible(withNodeNames(run, record.message, record.n)));
   const rank = (isWanted: (line: Line) => boolean): WeighedLine[] =>
     [...byPattern.values()]
       .flatMap((same) => bestOf(same.filter(isWanted), focus, weightOf, decreased) ?? [])
@@ -193,7 +195,7 @@ function newProblems(
     .map((same) => {
       const { record, text } = same[0]!;
       const remark = repeatsOf(same[0]!, same, isFlooded);
-      return `${ms(record.atUs)} ms, ${record.node}: ${cut(visible(text), max.length - remark.length)}${remark}`;
+      return `${ms(record.atUs)} ms, ${printerOf(record)}: ${cut(visible(text), max.length - remark.length)}${remark}`;
     });
   if (untold.length > best.length) lines.push(`and ${untold.length - best.length} more, which run.log has`);
   const title = `${untold.length < lacking.length ? "Other warnings" : "Warnings"} that the run without faults lacks`;

@@ -2,6 +2,7 @@
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { servicesIn } from "../../words/containers.ts";
 import type { RecordOf } from "../../words/events.ts";
 import { ms, visible } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
@@ -12,8 +13,16 @@ function recordsDuring({ trace }: TracedRun, { id }: RecordedOperation): readonl
   return begin < 0 || end < 0 ? [] : trace.slice(begin, end);
 }
 
-/** The record in which a server sent the last data that the client received before the operation ended. */
+/** The record in which a server sent the last data that the client received before the operation ended. A Service only passes that on. */
 export function responseTo(run: TracedRun, operation: RecordedOperation): TraceRecord | undefined {
+  const { trace } = run;
+  const sent = lastSendTo(run, operation);
+  if (sent === undefined || !servicesIn(trace).has(sent.node)) return sent;
+  const received = trace[sent.cause - 1];
+  return received?.kind === "deliver" && received.from !== operation.client ? trace[received.cause - 1] : undefined;
+}
+
+function lastSendTo(run: TracedRun, operation: RecordedOperation): TraceRecord | undefined {
   if (operation.outcome === "info") return undefined;
   const received = recordsDuring(run, operation)
     .filter((record) => record.kind === "deliver")
@@ -76,7 +85,9 @@ export function servedText(run: TracedRun, operation: RecordedOperation, isEarli
   if (response === undefined) return "";
   const crashes = run.trace.filter(({ kind, n, atUs }) => kind === "crash" && n > response.n && atUs <= run.violation!.atUs);
   const outlives = crashes.some(({ node, atUs }) => node === response.node && atUs <= operation.returnedAtUs);
-  const from = `, from ${response.node}${outlives ? `, which sent it at ${ms(response.atUs)} ms, before it went down` : ""}`;
+  const service = response.kind === "send" ? servicesIn(run.trace).get(response.to) : undefined;
+  const through = service === undefined ? "" : ` through the Service ${visible(service)}`;
+  const from = `, from ${response.node}${through}${outlives ? `, which sent it at ${ms(response.atUs)} ms, before it went down` : ""}`;
   // What was on the disk matters only if a crash has lost something.
   const hasLoss = crashes.some((crash) => crash.kind === "crash" && (crash.losses ?? []).length > 0);
   const stored = isEarlierWrite && hasLoss ? storedText(recordsUntilResponse(run, operation)) : "";

@@ -13,6 +13,7 @@ import { groupBy } from "../group-by.ts";
 import type { Section } from "../stall/index.ts";
 import type { CauseStep } from "../step.ts";
 import type { Clue } from "./clue.ts";
+import { isPartOfRecreation } from "./container-stops.ts";
 import { rankDelays } from "./delays.ts";
 import { type FaultClue, rankFaults } from "./faults.ts";
 import { type Finding, focusOf } from "./focus.ts";
@@ -25,6 +26,8 @@ import {
   rankStallOperations,
   requestSteps,
 } from "./operations.ts";
+import { rankPlatformEvents } from "./platform.ts";
+import { rankStartOutput } from "./start-output.ts";
 
 export interface ServerOptions extends Finding {
   /** Whether shrinking has shown that the failure needs every fault. */
@@ -57,6 +60,7 @@ const turns = [
   ["damage", 2],
   ["crashes", 1],
   ["fullCrashes", 1],
+  ["platform", 2],
   ["logs", 3],
   ["facts", 4],
   ["operations", all],
@@ -65,6 +69,7 @@ const turns = [
   ["requests", 3],
   ["crashes", 8],
   ["outages", 4],
+  ["platform", 8],
   ["delays", 8],
   ["logs", 12],
   ["others", all],
@@ -128,6 +133,8 @@ export function serverSteps(
   const faults = rankFaults(run, words, focus, complaintAfter);
   const delays = rankDelays(run, words, focus, isSmall);
   const maintenance = rankMaintenance(run, words, focus);
+  const platform = rankPlatformEvents(run, focus);
+  const starts = rankStartOutput(run, focus);
   const ofKind = (kind: FaultClue["kind"]): FaultClue[] => faults.filter((fault) => fault.kind === kind);
   const isStall = run.violation!.check === "liveness" && options.named.length > 0;
   const relevantDelays = firstOfEach(
@@ -144,7 +151,9 @@ export function serverSteps(
     // The headline of a stall describes the operations that were open at the end.
     operations: given.filter(({ weight }) => weight === "operation").slice(0, isStall ? 1 : all),
     acts: firstOfEach(
-      given.filter(({ weight }) => weight !== "operation").map((step) => withCrashDescription(run, step)),
+      given
+        .filter(({ weight, n }) => weight !== "operation" && !isPartOfRecreation(run.trace, n))
+        .map((step) => withCrashDescription(run, step)),
       ({ who, text }) => `${who} ${text}`,
     ),
     preceding: precedingSteps(run, words, options),
@@ -160,7 +169,8 @@ export function serverSteps(
     // A crash is a likelier cause than a delay.
     delays: stepsOf(relevantDelays).slice(0, hasCrash ? 1 : all),
     maintenance: stepsOf(maintenance),
-    logs: logs.filter(isNew),
+    platform: [...starts.others, ...platform.others],
+    logs: logs.filter((step) => isNew(step) && !starts.quoted.has(step.n)),
     facts: facts.filter(isNew),
   };
 
@@ -174,6 +184,8 @@ export function serverSteps(
   const required = [
     ...ranked.operations.slice(0, evidenceOf(run.violation!, run).isCycle ? all : requiredOperations),
     ...(isSmall ? ofEachFault : []),
+    ...platform.decisive,
+    ...starts.decisive,
   ];
   const shown = takeTurns(required, ranked, (steps) => options.fits(withOmitted(steps)));
   const areLogsCrowdedOut = ranked.logs.slice(0, minLogs).some(({ n }) => !shown.has(n));

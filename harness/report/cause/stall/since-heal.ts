@@ -2,6 +2,7 @@
 
 import { evidenceOf } from "../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
+import { servicesIn } from "../../words/containers.ts";
 import { hasFlood } from "../../words/floods.ts";
 import { count, cut, ms, visible } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
@@ -50,7 +51,9 @@ function serverStates(
     if (receivers.size === 0) return `sent no data${end}`;
     return `sent data ${receivers.size === 1 ? "only " : ""}to ${[...receivers].sort().join(" and ")}${end}`;
   };
-  return [...groupBy(servers, stateOf)].map(([state, nodes]) => `${listOf(nodes)}: ${state}`);
+  const services = servicesIn(run.trace);
+  const own = [...servers].filter((server) => !services.has(server));
+  return [...groupBy(own, stateOf)].map(([state, nodes]) => `${listOf(nodes)}: ${state}`);
 }
 
 interface Problem {

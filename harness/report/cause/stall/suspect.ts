@@ -2,8 +2,9 @@
 
 import type { RecordedOperation } from "../../../run/run.ts";
 import type { acceptanceFacts } from "../../../sim/model/membership.ts";
+import { servicesIn } from "../../words/containers.ts";
 import { messageName } from "../../words/messages.ts";
-import { ms, valuesOf } from "../../words/text.ts";
+import { ms, valuesOf, visible } from "../../words/text.ts";
 import { mentionedValues } from "../relevance.ts";
 import { endOf } from "../servers/focus.ts";
 import type { Activity } from "./activity.ts";
@@ -46,6 +47,11 @@ function askedServer({ run: { trace, history }, down }: Activity, [open]: readon
   if (request === undefined || down.has(request.to)) return undefined;
   const { node: client, to: node } = request;
   const response = data.findLast((record) => record.node === node && record.to === client);
+  const service = servicesIn(trace).get(node);
+  if (service !== undefined) {
+    const passed = response === undefined ? "has passed no data on" : `last passed data on at ${ms(response.atUs)} ms`;
+    return { node, finding: `stands for the Service ${visible(service)}, through which ${client} goes, and ${passed}` };
+  }
   if (response === undefined) return { node, finding: `has sent no data to ${client}` };
   const when = node === requests.at(-1)!.to ? "last" : "in its last failed operation";
   return { node, finding: `is the server that ${client} asked ${when}, and last sent data to it at ${ms(response.atUs)} ms` };

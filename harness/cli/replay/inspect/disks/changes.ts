@@ -1,5 +1,6 @@
 /** Finds what a node has changed on its disk. Its data folder and its volumes count as a whole, since a server's tools need all of their files. */
 
+import { attachedPathOf } from "../../../../hosts/apps/containers/node-disk.ts";
 import type { ForeignMount } from "../../../../hosts/apps/containers/platform.ts";
 import { dataFolder } from "../../../../hosts/apps/native/node.ts";
 import { S_IFDIR, S_IFIFO, S_IFLNK, S_IFREG, S_IFSOCK } from "../../../../hosts/linux/abi/files.ts";
@@ -27,6 +28,8 @@ interface Place {
   readonly pathOnDisk: string;
   /** Whether it is saved even if it is as in the image. */
   readonly isNeeded: boolean;
+  /** Whether it belongs to a container that has been replaced, so that only the volumes below it are left. */
+  readonly isReplaced: boolean;
 }
 
 export class DiskChanges {
@@ -47,20 +50,36 @@ export class DiskChanges {
     this.unwritten = this.own.unwritten;
     this.mounts = mounts;
     const entry = this.own.must("/");
-    this.root = this.folderAt({ files: this.own, disk, entry, initial: entry, path: "", pathOnDisk: "", isNeeded: false });
+    this.root = this.folderAt({
+      files: this.own,
+      disk,
+      entry,
+      initial: entry,
+      path: "",
+      pathOnDisk: "",
+      isNeeded: false,
+      isReplaced: false,
+    });
   }
 
   private folderAt(place: Place): SavedFolder {
     const { files, entry, path, pathOnDisk } = place;
     const names = files.names(entry);
     const initialNames = new Map(place.initial?.kind === "directory" ? Object.entries(files.initialNames(place.initial)) : []);
-    for (const name of initialNames.keys()) if (!Object.hasOwn(names, name)) this.deleted.push(`${path}/${name}`);
+    if (!place.isReplaced)
+      for (const name of initialNames.keys()) if (!Object.hasOwn(names, name)) this.deleted.push(`${path}/${name}`);
+    // The first container of a compose service has the whole disk as its root, and each later one a folder in it.
+    const isReplaced =
+      place.isReplaced || (path === "" && Object.values(names).some(({ id }) => attachedPathOf(id) !== undefined));
     const children = new Map<string, Saved>();
     for (const [name, child] of Object.entries(names)) {
       const initial = initialNames.get(name);
-      const inner = { ...place, entry: child, initial, path: `${path}/${name}`, pathOnDisk: `${pathOnDisk}/${name}` };
+      const attachedPath = attachedPathOf(child.id);
+      const paths = { path: `${path}/${name}`, pathOnDisk: `${pathOnDisk}/${name}` };
+      const isKept = attachedPath !== undefined || files.image.stored?.isInVolume(paths.pathOnDisk) === true;
+      const inner = { ...place, ...paths, entry: child, initial, isReplaced: isReplaced && !isKept };
       // An id is the first path, so a different one means that the entry was moved.
-      const isNew = child.ms !== undefined || child.id !== inner.pathOnDisk || child.mode !== initial?.mode;
+      const isNew = child.ms !== undefined || (attachedPath ?? child.id) !== inner.pathOnDisk || child.mode !== initial?.mode;
       const saved = this.visit(inner, isNew);
       if (saved !== undefined) children.set(name, saved);
     }
@@ -75,7 +94,7 @@ export class DiskChanges {
     const { disk, image, path } = mount.source;
     const files = new Files(disk, "/", () => 0, image, { guest: "viewer" });
     const entry = files.find(files.split(path));
-    return entry && this.save({ ...place, files, disk, entry, initial: entry, pathOnDisk: path }, false);
+    return entry && this.save({ ...place, files, disk, entry, initial: entry, pathOnDisk: path, isReplaced: false }, false);
   }
 
   private describeTmpfs(path: string): string {
@@ -86,15 +105,16 @@ export class DiskChanges {
   private save(place: Place, isNew: boolean): Saved | undefined {
     const { files, entry, path } = place;
     const type = typeOfEntry(entry);
-    const isWanted = isNew || place.isNeeded;
+    const isWanted = (isNew || place.isNeeded) && !place.isReplaced;
     if (type === S_IFDIR) {
       const isUntouched = files.isUntouched(entry);
       if (!isWanted && isUntouched && !this.mounts.some(({ target }) => target.startsWith(`${path}/`))) return undefined;
-      const isData = files.image.stored?.isInVolume(entry.id) ?? path === dataFolder;
+      // A pod's volumes begin empty, so all of their files are new.
+      const isData = attachedPathOf(entry.id) === undefined && (files.image.stored?.isInVolume(entry.id) ?? path === dataFolder);
       const folder = this.folderAt({ ...place, isNeeded: place.isNeeded || (isData && !isUntouched) });
       return isWanted || folder.children.size > 0 ? folder : undefined;
     }
-    if (!isWanted && !wasWritten(place)) return undefined;
+    if (place.isReplaced || (!isWanted && !wasWritten(place))) return undefined;
     if (type === S_IFLNK) return { kind: "link", to: entry.to! };
     if (type !== S_IFREG) return { kind: "omitted", what: specialFiles[type] ?? "a device" };
     if (files === this.own) this.paths.set(entry.id, [...(this.paths.get(entry.id) ?? []), path]);

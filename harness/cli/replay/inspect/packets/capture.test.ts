@@ -61,6 +61,17 @@ describe("a capture", () => {
     expect([packet[9], packet.toString("latin1", 20)]).toEqual([1, bytes]);
   });
 
+  it("has the addresses that the nodes had when each packet was sent", () => {
+    const message = { kind: "datagram", c: 0, n: 1, port: 7, local: 7, bytes: "x" };
+    const send = { kind: "send", channel: "message", node: "n1", to: "n2", message };
+    const event = { kind: "address", previous: "10.0.0.2", address: "10.0.0.9" };
+    const records = [send, { kind: "log", node: "n2", message: "moves", event }, send];
+    const trace = records.map((record, i) => ({ ...record, n: i + 1, atUs: i }) as TraceRecord);
+    const capture = new Capture(trace, (node) => (node === "n1" ? "10.0.0.1" : "10.0.0.9"));
+    const targets = [...framesOf(Buffer.concat([...capture.blocks()]))].map(({ packet }) => packet.subarray(16, 20).join("."));
+    expect(targets).toEqual(["192.0.2.1", "10.0.0.2", "192.0.2.1", "10.0.0.9"]);
+  });
+
   it("begins at time zero, and has comments on faults and on the packets that they drop", () => {
     const frames = [...framesOf(captureTraffic(1).file)];
     const timeOf = (comment: RegExp): number | undefined => frames.find(({ options }) => comment.test(options))?.atUs;

@@ -5,6 +5,8 @@
 
 import { type Datagram, icmpType, type Segment } from "../../../../hosts/machine/network/segment.ts";
 import type { NodeId } from "../../../../protocol.ts";
+import { type AddressChange, addressChangesIn } from "../../../../report/words/addresses.ts";
+import { containerOf, withContainer } from "../../../../report/words/containers.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { formatUs } from "../../../../text/units.ts";
 import { addressBytes, icmpPacket, portUnreachablePacket, udpPacket } from "./ip.ts";
@@ -38,17 +40,21 @@ export class Capture {
   packets = 0;
   private readonly trace: readonly TraceRecord[];
   private readonly local: readonly LocalDatagram[];
+  /** The first of each node. */
   private readonly addresses = new Map<NodeId, string>();
+  private readonly changes: readonly AddressChange[];
   /** By the number of the send's record. */
   private readonly arrivals = new Map<number, Arrival>();
   /** The description of each fault, by its id. */
   private readonly faults = new Map<string, string>();
   private readonly flows: TcpFlows;
 
-  /** `trace`: as the simulator has recorded it, from a cluster of machines. `addressOf`: a node's IPv4 address. */
+  /** `trace`: as the simulator has recorded it, from a cluster of machines. `addressOf`: the IPv4 address of a node that keeps it. */
   constructor(trace: readonly TraceRecord[], addressOf: (node: NodeId) => string, local: readonly LocalDatagram[] = []) {
     this.trace = trace;
     this.local = local;
+    this.changes = addressChangesIn(trace);
+    for (const { node, previous } of this.changes) if (!this.addresses.has(node)) this.addresses.set(node, previous);
     for (const record of trace) {
       for (const node of isPacket(record) ? [record.node, record.to] : [record.node])
         if (node !== "" && !this.addresses.has(node)) this.addresses.set(node, addressOf(node));
@@ -61,7 +67,11 @@ export class Capture {
 
   /** The pcapng file, piece by piece. Call it once. */
   blocks(): Iterable<Buffer> {
-    const names = [...this.addresses].map(([node, address]) => [addressBytes(address), node] as const);
+    // An address that is reused has several nodes.
+    const owners = new Map<string, Set<NodeId>>();
+    for (const [node, address] of [...this.addresses, ...this.changes.map((one) => [one.node, one.address] as const)])
+      owners.set(address, new Set(owners.get(address)).add(node));
+    const names = [...owners].map(([address, nodes]) => [addressBytes(address), [...nodes].join("-then-")] as const);
     return encodePcapng([...names, [addressBytes(narrator.address), "seedquake"]], this.frames());
   }
 
@@ -83,9 +93,18 @@ export class Capture {
     }
   }
 
+  private addressAt(node: NodeId, n: number): string {
+    return this.changes.findLast((change) => change.node === node && change.n <= n)?.address ?? this.addresses.get(node)!;
+  }
+
   private transmissionOf(record: TraceRecord | undefined): Transmission | undefined {
     if (record === undefined || !isPacket(record) || record.message.kind === "datagram") return undefined;
-    return { n: record.n, from: this.addresses.get(record.node)!, to: this.addresses.get(record.to)!, segment: record.message };
+    return {
+      n: record.n,
+      from: this.addressAt(record.node, record.n),
+      to: this.addressAt(record.to, record.n),
+      segment: record.message,
+    };
   }
 
   private packetsOf(record: TraceRecord): Buffer[] {
@@ -98,9 +117,9 @@ export class Capture {
     return this.flows.packetsOf(this.transmissionOf(record)!);
   }
 
-  private datagramPacket({ node, to: receiver }: Send, datagram: Datagram): Buffer {
-    const from = { address: this.addresses.get(node)!, port: datagram.local };
-    const to = { address: this.addresses.get(receiver)!, port: datagram.port };
+  private datagramPacket({ n, node, to: receiver }: Send, datagram: Datagram): Buffer {
+    const from = { address: this.addressAt(node, n), port: datagram.local };
+    const to = { address: this.addressAt(receiver, n), port: datagram.port };
     if (datagram.isRefusal === true) return portUnreachablePacket(from, to);
     return (datagram.type === icmpType ? icmpPacket : udpPacket)(from, to, Buffer.from(datagram.bytes, "latin1"));
   }
@@ -138,7 +157,9 @@ function describeEvent(record: TraceRecord, faults: ReadonlyMap<string, string>)
     case "crash":
       return `${record.node} goes down`;
     case "fact":
-      return record.exit !== undefined ? `${record.node} ${record.name}` : undefined;
+      return record.exit && `${withContainer({ node: record.node, container: containerOf(record) })} ${record.name}`;
+    case "log":
+      return record.event?.kind === "address" ? `${record.node} ${record.message}` : undefined;
     case "restart":
     case "pause":
     case "resume":

@@ -112,7 +112,7 @@ export class RunningContainer {
   kill(): void {
     if (this.instance === undefined) return;
     this.isHeld = true;
-    this.log("stopped", "is killed");
+    this.log("killed", "is killed");
     this.remove(this.instance);
     this.lastEnd = "was killed";
     this.scheduleRestart();
@@ -141,7 +141,7 @@ export class RunningContainer {
       if (graceMs === undefined) return;
       const leftMs = Math.max(minGraceMs, beganMs + graceMs - pod.host.elapsed());
       this.whileRunning(instance, leftMs, () => {
-        this.log("stopped", `is killed, because it still runs after its grace period of ${duration(graceMs)}`);
+        this.log("overdue", `is killed, because it still runs after its grace period of ${duration(graceMs)}`);
         this.onExit(killed);
       });
     };
@@ -164,7 +164,7 @@ export class RunningContainer {
   ): void {
     this.perform(action, instance, timeoutMs, ({ problem }) => {
       this.logOf(
-        "hook",
+        problem === undefined ? "hook" : "hook-failed",
         `the ${name} hook of the container ${this.spec.name} ${problem === undefined ? "succeeds" : `failed: ${problem}`}`,
       );
       then(problem === undefined);
@@ -298,6 +298,7 @@ export class RunningContainer {
   }
 
   private logOf(change: PlatformChange, line: string): void {
-    this.pod.host.ctx.logEvent(line, { kind: "platform", change, container: this.spec.name });
+    const { kind, name } = this.spec;
+    this.pod.host.ctx.logEvent(line, { kind: "platform", change, container: name, isInit: kind === "init" });
   }
 }

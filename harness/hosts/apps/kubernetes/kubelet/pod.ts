@@ -140,6 +140,10 @@ export class Pod implements Process, ContainerGroup, PodContext {
     return Math.max(...this.all.map(({ restartsAtUs }) => restartsAtUs));
   }
 
+  get names(): readonly string[] {
+    return [...new Set([this.site.mainContainer, ...this.all.map(({ spec }) => spec.name)])];
+  }
+
   get running(): ReadonlyMap<string, Process> {
     const isMain = ({ spec }: RunningContainer): number => Number(spec.name === this.site.mainContainer);
     const sorted = this.all.toSorted((a, b) => isMain(b) - isMain(a));

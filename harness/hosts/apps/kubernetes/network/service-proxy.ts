@@ -42,6 +42,8 @@ export class ServiceProxy implements Process {
   }
 
   start(): void {
+    const { name } = this.service;
+    this.host.ctx.logEvent(`stands for the Service ${name}`, { kind: "service", name });
     for (const { port, protocol } of this.service.ports) {
       if (protocol !== "TCP") continue;
       this.host.tcp.listen(port, {
