@@ -23,8 +23,14 @@ function container(name: string, lines: string): object {
 
 function statefulSet(name: string, spec: object): object {
   const labels = { app: name };
-  const claim = { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } };
-  const template = { metadata: { labels }, spec: { terminationGracePeriodSeconds: 2, volumes: [{ name: "scratch", emptyDir: {} }], ...spec } };
+  const claim = {
+    metadata: { name: "data" },
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+  };
+  const template = {
+    metadata: { labels },
+    spec: { terminationGracePeriodSeconds: 2, volumes: [{ name: "scratch", emptyDir: {} }], ...spec },
+  };
   return {
     apiVersion: "apps/v1",
     kind: "StatefulSet",
@@ -34,7 +40,11 @@ function statefulSet(name: string, spec: object): object {
 }
 
 describe.skipIf(!canRun)("a pod whose init container runs again", () => {
-  const command = (name: string, line: string) => ({ name: `opt/antithesis/test/v1/t/${name}`, mode: 0o755, body: `#!/bin/sh\n${line}\n` });
+  const command = (name: string, line: string) => ({
+    name: `opt/antithesis/test/v1/t/${name}`,
+    mode: 0o755,
+    body: `#!/bin/sh\n${line}\n`,
+  });
   const commands = [command("parallel_driver_wait", "sleep 1"), command("finally_check", 'test "$(wc -l < /data/starts)" = 1')];
   const { folder, write, start, seedquake } = composeProject(() => [{ name: "tests", layers: [shellFiles(), commands] }]);
   let said = "";

@@ -37,7 +37,7 @@ export class HealthWatch {
     const { host, check, graceEndMs } = this;
     this.isRunning = true;
     this.runAfter(isAwaited ? this.intervalMs : Math.min(this.intervalMs, quickIntervalMs), (result, isOk) => {
-      host.log(`its health check ${result}`);
+      host.ctx.logEvent(`its health check ${result}`, { kind: "platform", change: isOk ? "ready" : "unhealthy" });
       this.lastResult = result;
       if (isOk) {
         health.state = "healthy";

@@ -30,7 +30,8 @@ export function runHooks(process: ExecutableProcess, host: ProcessHost, hooks: r
       ...hook,
       onExit(exit) {
         const result = describeResult(exit);
-        host.log(`its post_start hook ${hook.argv[0]} ${result}`);
+        const change = exit.code === 0 ? "hook" : "hook-failed";
+        host.ctx.logEvent(`its post_start hook ${hook.argv[0]} ${result}`, { kind: "platform", change });
         if (exit.code === 0) {
           progress.succeeded++;
           runNext();

@@ -63,7 +63,10 @@ describe("addresses in log lines", () => {
   });
 
   it("get the name of the node that had them at the time", () => {
-    const move = (node: string, previous: string, address: string) => ({ ...log("", node), event: { kind: "address", previous, address } });
+    const move = (node: string, previous: string, address: string) => ({
+      ...log("", node),
+      event: { kind: "address", previous, address },
+    });
     // kv2 takes the address of kv1 before kv1 has got its next one.
     const records = [log(""), move("kv2", "10.0.0.2", "10.0.0.1"), move("kv1", "10.0.0.1", "10.0.0.3")];
     const run = runOf(records, [], { activity: { nodesByAddress: { "10.0.0.1": "kv2", "10.0.0.3": "kv1" } } });

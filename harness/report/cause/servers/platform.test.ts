@@ -14,7 +14,13 @@ const printed = (container: string, message: string): Fields => ({
   ...log(message),
   event: { kind: "output", container, isInit: container === "init" },
 });
-const exit = (container: string): Fields => ({ kind: "fact", node: "kv1", name: "exits with code 1", exit: { code: 1 }, data: { container } });
+const exit = (container: string): Fields => ({
+  kind: "fact",
+  node: "kv1",
+  name: "exits with code 1",
+  exit: { code: 1 },
+  data: { container },
+});
 const stop = (fault: string, how: string): Fields[] => [
   begin("f", fault),
   { kind: "crash", node: "kv1", how, lost: 0, torn: 0, by: "f", losses: [] },
@@ -32,7 +38,9 @@ const cannotStart = { violation: { check: "starts", code: "cannot-start", atUs: 
 
 /** On one line, without times. */
 const told = (records: readonly Fields[], fields: Fields = {}): string =>
-  storyText(records, [], fields).replace(/^ *[\d.]+ ms {2}/gm, "| ").replace(/\s+/g, " ");
+  storyText(records, [], fields)
+    .replace(/^ *[\d.]+ ms {2}/gm, "| ")
+    .replace(/\s+/g, " ");
 const between = (records: readonly Fields[]): Fields[] => [...operation("o1", "put"), ...records, ...operation("o2", "get")];
 
 describe("a fault", () => {
@@ -76,7 +84,10 @@ describe("the platform's events", () => {
 
   it("say how long a pod was pending or unready, but not at its first start", () => {
     const [pending, unready] = [event("pending", "is pending"), event("unready", "is unready")];
-    const text = told([pending, started, ready, begin("f", "pause"), unready, ready, ...stop("terminate", "terminate"), pending], cannotStart);
+    const text = told(
+      [pending, started, ready, begin("f", "pause"), unready, ready, ...stop("terminate", "terminate"), pending],
+      cannotStart,
+    );
     expect(text.match(/is (?:pending|unready)[^|]*/g)).toEqual(["is unready (for 10 ms) ", "is pending (until the violation) "]);
   });
 
@@ -129,7 +140,9 @@ describe("the output of a start after a fault", () => {
 });
 
 it("names the container of a line that is evidence", () => {
-  expect(told(between([begin("f", "pause"), printed("sentinel", "[ERR] no quorum")]))).toContain("| kv1 (sentinel) logs an error: no quorum");
+  expect(told(between([begin("f", "pause"), printed("sentinel", "[ERR] no quorum")]))).toContain(
+    "| kv1 (sentinel) logs an error: no quorum",
+  );
 });
 
 it("names the pod that has responded through a Service", () => {
