@@ -100,7 +100,7 @@ describe("the platform's events", () => {
   it("keep a new address in a full story if a server still names the old one", () => {
     const errors = many(30, (i) => [log(`[ERR] ${"x".repeat(i + 1)}y has failed ${"badly ".repeat(25)}`, "kv2")]);
     const outages = many(30, (i) => [begin(`p${i}`, "pause"), { kind: "pause", node: "kv1", by: `p${i}` }]);
-    const moves = many(4, (i) => [{ ...event("overdue", "is overdue"), node: `other${i}` }]);
+    const moves = many(10, (i) => [{ ...event("overdue", "is overdue"), node: `other${i}` }]);
     const textWith = (line: string) => told(between([...outages, newAddress, ...moves, ...errors, log(line, "kv2")]));
     expect(textWith("no route to 10.0.0.1")).toContain("kv1 has a new address");
     expect(textWith("no route to 10.0.0.12")).not.toContain("kv1 has a new address");
