@@ -91,7 +91,9 @@ export function* shrinkFailures(
     const maxWorkUs = (prepared.world.policy.shrinkWorkUs! * share) / Math.min(long.length, maxSharing);
     const preview = previews.get(task);
     const isCut = long.includes(task) && preview?.violation.check !== "determinism" && interrupted?.() !== true;
-    const last = isCut ? yield* cutDown(dispatch, prepared, task, { maxWorkUs, totals: usual, interrupted }) : task;
+    const last = isCut
+      ? yield* cutDown(dispatch, prepared, task, { maxWorkUs, totals: usual, interrupted, traced: preview?.run })
+      : task;
     // After an interrupt there may be no time to trace the unshrunk run again.
     pending.push(preview !== undefined && last.from === undefined ? () => preview : dispatch.failure(last));
   }

@@ -144,3 +144,47 @@ test("does not blame the code for a digest from another computer", () => {
   const ofServer = { ...found, run: { ...found.run, story: "servers" as const } };
   expect(otherRunNotes([ofServer, { ...ofServer, foundDigest: run!.digest }])).toEqual([expect.stringContaining("another run")]);
 });
+
+/** A register that forgets its value in a crash. */
+const forgetful = {
+  ...{ ...chaotic, name: "forgetful", workloads: ["register"], invariants: [], world },
+  create(ctx) {
+    let value: unknown = null;
+    return {
+      onStart() {},
+      onRequest(request) {
+        const op = Object(request.op);
+        if (op.f === "write") value = op.value;
+        ctx.reply(request, op.f === "read" ? value : undefined);
+      },
+      onMessage() {},
+    };
+  },
+} as Protocol;
+
+test("the first cut keeps only the operations that the violation names, and the whole plan is not run again for it", () => {
+  const catalogue = { protocols: [forgetful], workloads, faults };
+  const scenario = `protocol: forgetful
+strategy: random
+clients: 1
+workload: { register: { operations: 60, within: 6s, mix: { read: 5, write: 1 } } }
+faults: [{ crash: any, at: 4s, for: 10ms }, { pause: any, every: 1s, for: 1ms }]`;
+  const prepared = prepare(loadScenario(scenario, "x.yaml", catalogue), catalogue);
+  const runner = new TaskRunner(catalogue);
+  const cuts: (number | undefined)[] = [];
+  const dispatch: Dispatch = {
+    workers: 1,
+    batch: (task) => () => runner.do(task),
+    failure: (task) => () => runner.do(task),
+    cut(task) {
+      cuts.push(task.cut?.candidate.plan.operations.length);
+      return () => runner.do(task);
+    },
+  };
+  const loop = campaignLoop(dispatch, prepared, { baseSeed: 1, runs: 10, bail: true, analyses: false });
+  let step = loop.next();
+  while (!step.done) step = loop.next(step.value());
+  expect(cuts[0]).toBe(2);
+  expect(cuts).not.toContain(undefined);
+  expect(step.value.failures[0]).toMatchObject({ minimal: true, before: { operations: 60 }, after: { faults: 1 } });
+});

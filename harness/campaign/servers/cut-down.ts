@@ -5,22 +5,29 @@
  */
 
 import type { FailureTask } from "../../run/failure/failure.ts";
-import type { CutResult } from "../../run/failure/shrink/cut-tasks.ts";
+import type { CutResult, CutTask } from "../../run/failure/shrink/cut-tasks.ts";
 import { type Cut, firstBelief, nextCut } from "../../run/failure/shrink/cuts.ts";
-import type { Best } from "../../run/failure/shrink/search.ts";
-import { faultCount } from "../../run/failure/shrink/shrink.ts";
+import { explainedCuts } from "../../run/failure/shrink/explained.ts";
+import type { Best, ShrinkCheckpoint } from "../../run/failure/shrink/search.ts";
+import { candidateOf, faultCount } from "../../run/failure/shrink/shrink.ts";
 import type { ServerTotals } from "../../run/metrics/servers.ts";
 import type { Prepared } from "../../run/prepared.ts";
+import type { TracedRun } from "../../run/run.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "../dispatch.ts";
 
 /** Shares of the budget: for writing the times into the plan, for that together with the cuts, and at most for the last steps, which gain little. */
 const [pinShare, cutShare, lastShare] = [0.25, 0.8, 0.35] as const;
+
+/** The share after which no further plan from the explanation is tried. */
+const explainedShare = 0.15;
 
 export interface CutOptions {
   readonly maxWorkUs: number;
   /** Gets the runs that pass. */
   readonly totals: ServerTotals;
   readonly interrupted?: (() => boolean) | undefined;
+  /** The failing run with its explanation, if that has been made. */
+  readonly traced?: TracedRun | undefined;
 }
 
 /** Returns the task that finishes the shrinking. */
@@ -40,12 +47,18 @@ export function* cutDown(dispatch: Dispatch, prepared: Prepared, task: FailureTa
     workUs >= maxWorkUs * cutShare || runs >= budget * cutShare || isStopped || interrupted?.() === true;
 
   dispatch.onCut?.({ seed: run.seed, runs, operations: run.operations.asked, faults: Object.keys(run.effects).length });
-  const first = yield* wait(dispatch.cut({ ...common, maxWorkUs: maxWorkUs * pinShare }));
-  if (first?.best === undefined) {
+  const from = yield* tryExplained(dispatch, prepared, { ...common, maxWorkUs }, options.traced, (result) => {
+    charge(result);
+    return isOver() || workUs >= maxWorkUs * explainedShare;
+  });
+  const isPinned = from !== undefined && !needsPinning(prepared, from);
+  const pinned = isPinned ? undefined : yield* wait(dispatch.cut({ ...common, from, maxWorkUs: maxWorkUs * pinShare }));
+  if (pinned !== undefined) charge(pinned);
+  const first = pinned ?? { best: from, lossy: [] };
+  if (first.best === undefined) {
     dispatch.onCut?.(undefined);
     return { ...task, budget: 0 };
   }
-  charge(first);
   let { best } = first;
   const current = (): Best => ({ prepared, best: best.candidate, run: best.found });
   let belief = firstBelief(current(), first.lossy, run.playedPlan !== undefined);
@@ -70,4 +83,32 @@ export function* cutDown(dispatch: Dispatch, prepared: Prepared, task: FailureTa
   }
   dispatch.onCut?.(undefined);
   return { ...task, from: { best, runs }, maxWorkUs: Math.min(maxWorkUs * lastShare, Math.max(0, maxWorkUs - workUs)) };
+}
+
+/** Returns the first plan from the explanation that fails in the same way. `charge` gets each result, and returns true to stop. */
+function* tryExplained(
+  dispatch: Dispatch,
+  prepared: Prepared,
+  task: CutTask,
+  traced: TracedRun | undefined,
+  charge: (result: CutResult | undefined) => boolean,
+): Steps<ShrinkCheckpoint | undefined> {
+  const { run } = task;
+  // A run from another computer may have gone differently here.
+  if (traced?.digest !== run.digest) return undefined;
+  const best = { candidate: candidateOf(prepared, run.seed, run, traced.plan), found: run };
+  const cuts = explainedCuts(prepared, best.candidate, traced);
+  const pending: Pending<CutResult | undefined>[] = [];
+  for (let i = 0; i < cuts.length; i++) {
+    for (const candidate of cuts.slice(pending.length, i + Math.max(1, dispatch.workers)))
+      pending.push(dispatch.cut({ ...task, cut: { candidate, best } }));
+    const result = yield* wait(pending[i]!);
+    if (charge(result) || result?.best !== undefined) return result?.best;
+  }
+  return undefined;
+}
+
+/** Whether a fault leaves its time or its place to the run. */
+function needsPinning({ faults }: Prepared, { candidate }: ShrinkCheckpoint): boolean {
+  return candidate.plan.faults.some(({ fault, moment }) => (moment ?? faults.get(fault)?.pinLines) !== undefined);
 }

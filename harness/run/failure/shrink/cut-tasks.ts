@@ -17,6 +17,8 @@ export interface CutTask {
   readonly run: Run;
   /** A candidate, and the best plan so far. Without it, the task writes the times of the failing run into its plan. */
   readonly cut?: { readonly candidate: Candidate; readonly best: ShrinkCheckpoint };
+  /** Without `cut`: a smaller failure that takes the place of the run as it was found. */
+  readonly from?: ShrinkCheckpoint | undefined;
   readonly maxWorkUs: number;
   /** The task ends at this time, in ms since 1970. */
   readonly untilMs?: number | undefined;
@@ -35,11 +37,13 @@ export interface CutResult {
   readonly lossy: readonly string[];
 }
 
-export function tryCut(prepared: Prepared, catalogue: Catalogue, { run, cut, maxWorkUs }: CutTask, outside: Watch): CutResult {
+export function tryCut(prepared: Prepared, catalogue: Catalogue, task: CutTask, outside: Watch): CutResult {
+  const { run, cut, maxWorkUs } = task;
   const passed: ServerActivity[] = [];
   const judged = ({ verdict, activity }: Run): void => void (verdict === "valid" && activity && passed.push(activity));
   const watch = { ...outside, progress: () => {}, judged };
-  const from = cut && { best: cut.best, runs: 0 };
+  const best = cut?.best ?? task.from;
+  const from = best && { best, runs: 0 };
   const search = openSearch(prepared, catalogue, run.seed, run, shrinkBudget(false), watch, { from, maxWorkUs });
   return watchingRuns({ beat: watch.beat }, () => {
     const result = (isAccepted: boolean, lossy: readonly string[] = []): CutResult => {

@@ -20,7 +20,7 @@ import { rootSeed, scenarioOfSeed } from "../../seeds.ts";
 import { runOnce, watchingRuns } from "../../simulate.ts";
 import { minimiseAlert } from "./alerts.ts";
 import { minimise } from "./passes.ts";
-import { Search, type ShrinkCheckpoint, sameKind, type Watch } from "./search.ts";
+import { type Candidate, Search, type ShrinkCheckpoint, sameKind, type Watch } from "./search.ts";
 import { minimiseStaged, stagedBudget } from "./staged.ts";
 
 export { sameKind } from "./search.ts";
@@ -76,6 +76,14 @@ export interface ServerShrinking {
   readonly maxWorkUs?: number | undefined;
 }
 
+/** The candidate that repeats the run `first` of this seed and plan. */
+export function candidateOf(prepared: Prepared, seed: number, first: Run, plan: Plan): Candidate {
+  const networkSeed = rootSeed(prepared.scenario, seed);
+  const scenario = withStartOf({ ...prepared, scenario: scenarioOfSeed(prepared.scenario, seed) }, networkSeed);
+  // With the times at which things really happened, which the steps of shrinking read from the trace.
+  return { scenario, plan: postponed(plan, first.postponedUs ?? 0), networkSeed };
+}
+
 /**
  * A search that has the failure of `seed` as its best plan. `first` is the run that failed.
  * @throws when the run does not fail again: then it is not repeatable, and shrinking would mean nothing.
@@ -89,11 +97,7 @@ export function openSearch(
   watch: Watch,
   { from, maxWorkUs = prepared.world.policy.shrinkWorkUs }: ServerShrinking,
 ): Search {
-  const networkSeed = rootSeed(prepared.scenario, seed);
-  // With the times at which things really happened, which the steps of shrinking read from the trace.
-  const plan = postponed(first.playedPlan ?? prepared.plan(seed), first.postponedUs ?? 0);
-  const scenario = withStartOf({ ...prepared, scenario: scenarioOfSeed(prepared.scenario, seed) }, networkSeed);
-  const original = { scenario, plan, networkSeed };
+  const original = candidateOf(prepared, seed, first, first.playedPlan ?? prepared.plan(seed));
   const search = new Search(prepared, catalogue, original, first, budget, watch, maxWorkUs);
   if (from !== undefined) {
     search.place = from.best;
