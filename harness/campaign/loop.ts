@@ -37,7 +37,7 @@ export interface CampaignOptions extends ShrinkOptions {
   readonly runs?: number | undefined;
   /** End the workload's search, and start no further seeds, after this long. */
   readonly timeMs?: number | undefined;
-  /** With `timeMs`: another limit for the search alone. */
+  /** With `timeMs`: another limit for the search, and for the first start of Linux servers. */
   readonly searchMs?: number | undefined;
   readonly bail?: boolean | undefined;
   readonly twice?: boolean;
@@ -83,6 +83,8 @@ const unlimited = Number.MAX_SAFE_INTEGER;
 const seedsPerRepetition = 20;
 /** With a time, shrinking may take as long again as the runs, and at least this long. */
 const minShrinkMs = 30_000;
+/** However short the time is, Linux servers get this long for their first start. */
+const minStartMs = 10_000;
 /** Each try on real processes takes seconds, so time ends their shrinking, and sooner where the violation is known. */
 const liveShrinkMs = { valid: 120_000, violation: 15_000 } as const;
 
@@ -172,6 +174,7 @@ function* runBatches(
     hasLongSlices,
     journal,
     timeMs,
+    searchMs,
     twice = false,
     slice = false,
     shrink,
@@ -204,6 +207,8 @@ function* runBatches(
   const sizes = areRunsLong && hasLongSlices !== true ? shortSlices : longSlices;
   const todo = stretches(count, () => (submitted < opening ? opening : pace.size(standing())), isOwn, recorded, sizes);
   const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + startedAt + timeMs;
+  const limitsStart = timeMs !== undefined && areRunsLong && seesAllRuns && tally === undefined;
+  const startUntilMs = limitsStart ? performance.timeOrigin + startedAt + Math.max(minStartMs, searchMs ?? timeMs) : undefined;
   // The first result should not wait for a repetition, so the second batch makes that, if there is one.
   const defers = prepared.world.policy.defersRepetition && tally === undefined;
   // However short the time is, the batches up to this run are made.
@@ -217,6 +222,7 @@ function* runBatches(
       once: once && !(defers && submitted === 1),
       ...(defers && submitted === 0 && { defersRepetition: true }),
       maxRepeatedMs: shrink === "none" ? maxRepeatedMs : undefined,
+      ...(limitsStart && { startUntilMs }),
       untilMs: submitted <= lastCertain ? undefined : untilMs,
     };
     const task = { kind: "batch", scenario, ...seeds, ...time, bail, twice } as const;

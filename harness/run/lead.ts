@@ -12,9 +12,12 @@ import type { Plan } from "../worlds/scenario.ts";
 import { withStartFaults } from "../worlds/schedule-faults.ts";
 import type { Stage } from "../worlds/stage.ts";
 import { measuredSeed, needsDescription, rememberHealthy } from "./healthy.ts";
+import { judgeRun } from "./judge.ts";
 import { keptOnDisk } from "./on-disk.ts";
 import type { Prepared } from "./prepared.ts";
 import { groupsOf, measureFailover } from "./replication.ts";
+import { rerunsOf } from "./reruns.ts";
+import type { Run } from "./run.ts";
 import { type BootSharing, bootSharingOf } from "./shared-boots.ts";
 import { type RunOptions, record } from "./simulate.ts";
 
@@ -35,6 +38,8 @@ export interface StartUp {
   readonly healthy?: Healthy | undefined;
   /** See `Recording`. */
   readonly brokenSetUp?: readonly string[] | undefined;
+  /** The judged dry run, if it never got ready. */
+  readonly failedStart?: Run | undefined;
 }
 
 /** A failed dry run is not saved, since the next command must see whether the set-up has been corrected. */
@@ -45,7 +50,7 @@ export function measureStartUp(prepared: Prepared): StartUp {
   if (prepared.world.takesTimeToStart !== true) return { leadUs: 0, ends: false };
   const plan = { operations: [], faults: [], healAtUs: 0 };
   const purpose = { kind: needsDescription(prepared) ? "describe" : "start" } as const;
-  const measure = (): StartUp => startUpOf(record(prepared, measuredSeed, { plan, purpose, reuses: "boot" }));
+  const measure = (): StartUp => startUpOf(prepared, plan, record(prepared, measuredSeed, { plan, purpose, reuses: "boot" }));
   const startUp = keptOnDisk(prepared, "start", measure, prepared.world.policy.keepsStartUp, works);
   rememberHealthy(prepared, startUp.healthy);
   return startUp;
@@ -102,7 +107,7 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
       rememberHealthy(prepared, healthy);
       recording = count(false);
     }
-    const startUp = prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(recording);
+    const startUp = prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(prepared, plan, recording);
     return {
       startUp: { ...startUp, healthy, brokenSetUp: recording.brokenSetUp },
       counts: census.counts(),
@@ -132,10 +137,14 @@ function durationsOfCommands({ history, endUs }: Recording): Record<string, numb
   return Object.fromEntries(entries);
 }
 
-function startUpOf(recording: Recording): StartUp {
+function startUpOf(prepared: Prepared, plan: Plan, recording: Recording): StartUp {
   const { readyAtUs = 0, program, brokenSetUp, healthy } = recording;
   const leadUs = readyAtUs <= stepUs ? 0 : Math.ceil((readyAtUs * margin) / stepUs) * stepUs;
+  const hasFailed = brokenSetUp !== undefined && recording.readyAtUs === undefined;
+  const judge = (): Run =>
+    judgeRun(prepared, measuredSeed, plan, recording, rerunsOf(prepared, record, { seed: measuredSeed, plan }));
   return {
+    ...(hasFailed && { failedStart: judge() }),
     leadUs,
     listeningUs: recording.listeningAtUs,
     ends: program !== undefined,

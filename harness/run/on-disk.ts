@@ -47,7 +47,9 @@ export function keptSegment<Value>(prepared: Prepared, name: string, compute: ()
 }
 
 /** Undefined where nothing may be saved. */
-export function cacheOf({ scenario, world }: Prepared): ResultCache | undefined {
+export function cacheOf({ scenario, world, old }: Prepared): ResultCache | undefined {
+  // The key has the secrets and the containers of only one version.
+  if ((old?.world?.secrets?.length ?? 0) > 0 || old?.world?.containers !== undefined) return undefined;
   // A result may contain the credentials of a HAR file.
   return Object(scenario.workload.settings).har === undefined ? world.cache?.() : undefined;
 }
@@ -55,5 +57,6 @@ export function cacheOf({ scenario, world }: Prepared): ResultCache | undefined 
 /** All of the scenario but the fields that are known to change no run, so that a new field is part of the key. */
 function inputsOf({ scenario, mutant, mutation, invariants }: Prepared): unknown {
   const { file, line, name, case: _, aliases, description, runs, from, explicit, inputs, require, reach, ...rest } = scenario;
-  return [{ ...rest, mutant: mutant?.name, mutation }, invariants.map((invariant) => invariant.name)];
+  const { notes, notesOnPass, claim, outOfReach, ...used } = rest;
+  return [{ ...used, mutant: mutant?.name, mutation }, invariants.map((invariant) => invariant.name)];
 }

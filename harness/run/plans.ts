@@ -22,6 +22,7 @@ import { makeCommandCatalog, makeSingleDryRun, measureStartUp, type SingleDryRun
 import { keptOnDisk } from "./on-disk.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
+import type { Run } from "./run.ts";
 import { enumeratedEffect, rootSeed, strategyOf } from "./seeds.ts";
 import { withSharedBoot } from "./shared-boots.ts";
 import { record } from "./simulate.ts";
@@ -84,6 +85,11 @@ export class Plans {
     const { startUp } = this.dryRuns;
     if (this.prepared.world.policy.dryRuns !== "single" || startUp === undefined) return undefined;
     return startUp.brokenSetUp ?? this.singleDryRun().startUp.brokenSetUp;
+  }
+
+  /** See `Prepared`. */
+  failedStart(): Run | undefined {
+    return this.dryRuns.startUp?.failedStart;
   }
 
   commandCatalog(): CommandCatalog {
@@ -198,10 +204,28 @@ export class Plans {
   }
 
   private singleDryRun(): SingleDryRun {
+    this.dryRuns.single ??= this.withoutListedFaults().makeSingleDryRun();
+    return this.dryRuns.single;
+  }
+
+  private makeSingleDryRun(): SingleDryRun {
     const planOf = (seed: number): Plan =>
       this.addMaintenance(withoutTolerated(this.prepared.scenario, this.applyExclusions(this.generated(seed))), seed);
-    this.dryRuns.single ??= makeSingleDryRun(this.forDryRuns(), planOf);
-    return this.dryRuns.single;
+    return makeSingleDryRun(this.forDryRuns(), planOf);
+  }
+
+  /**
+   * Beside `tolerated`, whose search needs a dry run without faults, the listed ones are left out too, so that the cached run survives their
+   * edits. A rollout and a change of members stay, because they bring in other programs.
+   */
+  private withoutListedFaults(): Plans {
+    const { prepared } = this;
+    const { scenario } = prepared;
+    // A line number changes with any edit above it.
+    const faults = scenario.faults.flatMap((item) => (item.isOptional === true ? { ...item, line: 0 } : []));
+    if (faults.length === 0 || (scenario.old ?? scenario.membership) !== undefined || prepared.workload.runsCommands === true)
+      return this;
+    return new Plans({ ...prepared, scenario: { ...scenario, faults } }, this.catalogue, {});
   }
 
   private startUp(): StartUp {

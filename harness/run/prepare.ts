@@ -53,6 +53,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     linearizable: checkers.some(({ name }) => name === linearizability),
     plan: (seed) => plans.of(seed),
     brokenSetUp: () => plans.brokenSetUp(),
+    failedStart: () => plans.failedStart(),
     covered: (baseSeed, runs) => plans.covered(baseSeed, runs),
   };
   const plans: Plans = new Plans(prepared, catalogue, shared);
@@ -88,7 +89,11 @@ function sizeOf({ servers, clients }: Scenario): string {
 }
 
 /** Faults are generated for a cluster, so each size has plans of its own. */
-function plansBySize(scenario: Scenario, catalogue: Catalogue, shared: DryRuns): Pick<Prepared, "plan" | "brokenSetUp"> {
+function plansBySize(
+  scenario: Scenario,
+  catalogue: Catalogue,
+  shared: DryRuns,
+): Pick<Prepared, "plan" | "brokenSetUp" | "failedStart"> {
   shared.bySize ??= new Map();
   const { bySize } = shared;
   const prepared = new Map<string, Prepared>();
@@ -99,7 +104,11 @@ function plansBySize(scenario: Scenario, catalogue: Catalogue, shared: DryRuns):
     if (!prepared.has(size)) prepared.set(size, prepareSharing(generated, catalogue, bySize.get(size)!));
     return prepared.get(size)!;
   };
-  return { plan: (seed) => preparedOf(seed).plan(seed), brokenSetUp: (seed) => preparedOf(seed).brokenSetUp?.(seed) };
+  return {
+    plan: (seed) => preparedOf(seed).plan(seed),
+    brokenSetUp: (seed) => preparedOf(seed).brokenSetUp?.(seed),
+    failedStart: (seed) => preparedOf(seed).failedStart?.(seed),
+  };
 }
 
 /**

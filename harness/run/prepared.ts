@@ -6,7 +6,7 @@ import type { Recording } from "../check/checkers/recording.ts";
 import { promiseName } from "../check/invariants/promise.ts";
 import type { Plan, Scenario } from "../worlds/scenario.ts";
 import type { Setup, World } from "../worlds/world.ts";
-import type { Violation } from "./run.ts";
+import type { Run, Violation } from "./run.ts";
 
 /** Made by `prepare`, once for many runs. */
 export interface Prepared extends Setup {
@@ -23,6 +23,8 @@ export interface Prepared extends Setup {
   plan(seed: number): Plan;
   /** `Recording.brokenSetUp` of this seed's dry run, which it may have to make. Call it after `plan`. */
   brokenSetUp?(seed: number): readonly string[] | undefined;
+  /** This seed's dry run, if it never got ready. Call it after `plan`. */
+  failedStart?(seed: number): Run | undefined;
   /** How much of all schedules these runs are, where the strategy knows. */
   covered(baseSeed: number, runs: number): string | undefined;
 }

@@ -16,6 +16,8 @@ export interface RunWatcher {
   searches?(progress: string): void;
   /** Present during a search with a time limit. */
   readonly isOutOfTime?: () => boolean;
+  /** Present during the dry runs of a campaign with a time limit. True ends a run that is not ready yet, without a verdict. It reads no clock. */
+  readonly isStartOverdue?: () => boolean;
   /** The values of `Reruns.share`. */
   readonly shared?: Map<string, unknown> | undefined;
   /** Whether `begins` would throw. A long run asks, so that it can end early. */

@@ -58,6 +58,8 @@ export interface LongRun extends Pick<Position, "seed" | "event" | "atUs"> {
   readonly scenario: Scenario;
   /** Why it is made: as a seed of the campaign, to plan one, or again for the report of a failure. */
   readonly purpose: "seed" | "plan" | "failure";
+  /** While its servers are starting: the last error of `ready`, or their latest output. */
+  readonly waitsFor?: string;
 }
 
 /** Where a worker stood. */

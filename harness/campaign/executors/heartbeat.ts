@@ -40,7 +40,7 @@ const apart = 256;
 const lineSize = 1 + lastLines.length;
 
 export function makeHeartbeat(): SharedArrayBuffer {
-  return new SharedArrayBuffer(3 * apart + 2 * lineSize * lastLines.count);
+  return new SharedArrayBuffer(3 * apart + 2 * lineSize * (lastLines.count + 1));
 }
 
 /** The views of one heartbeat. */
@@ -49,7 +49,7 @@ export interface Heart {
   readonly beats: Int32Array;
   /** See `wideAt`. */
   readonly wide: Float64Array;
-  /** A ring of the last lines. */
+  /** A ring of the last lines, and behind it what the start of the run is waiting for. */
   readonly text: Uint16Array;
 }
 
@@ -57,12 +57,33 @@ export function heartOf(heartbeat: SharedArrayBuffer): Heart {
   return {
     beats: new Int32Array(heartbeat, apart, Object.keys(beatAt).length),
     wide: new Float64Array(heartbeat, apart + 64, Object.keys(wideAt).length),
-    text: new Uint16Array(heartbeat, 2 * apart, lineSize * lastLines.count),
+    text: new Uint16Array(heartbeat, 2 * apart, lineSize * (lastLines.count + 1)),
   };
 }
 
 export function keepLine({ beats, text }: Heart, line: string): void {
-  const start = (beats[beatAt.lines]!++ % lastLines.count) * lineSize;
+  writeLine(text, beats[beatAt.lines]!++ % lastLines.count, line);
+}
+
+/** See `printing.onWait`. */
+export function keepWait({ text }: Heart, reason: string): void {
+  writeLine(text, lastLines.count, reason);
+}
+
+/** What the start of the current run is waiting for. An entry script is rehearsed before any time passes, so its latest line stands for that. */
+export function waitOf(heart: Heart): string | undefined {
+  const { atUs, printed } = positionOf(heart);
+  const line = atUs === 0 ? printed.findLast((one) => one.trim() !== "") : undefined;
+  return line === undefined ? readLine(heart.text, lastLines.count) || undefined : `its set-up last printed: ${line}`;
+}
+
+function readLine(text: Uint16Array, index: number): string {
+  const start = index * lineSize;
+  return String.fromCharCode(...text.subarray(start + 1, start + 1 + text[start]!));
+}
+
+function writeLine(text: Uint16Array, index: number, line: string): void {
+  const start = index * lineSize;
   const length = Math.min(line.length, lastLines.length);
   text[start] = length;
   for (let i = 0; i < length; i++) text[start + 1 + i] = line.charCodeAt(i);
@@ -71,10 +92,7 @@ export function keepLine({ beats, text }: Heart, line: string): void {
 export function positionOf({ beats, wide, text }: Heart): Position {
   const printed: string[] = [];
   const lines = beats[beatAt.lines]!;
-  for (let n = Math.max(0, lines - lastLines.count); n < lines; n++) {
-    const start = (n % lastLines.count) * lineSize;
-    printed.push(String.fromCharCode(...text.subarray(start + 1, start + 1 + text[start]!)));
-  }
+  for (let n = Math.max(0, lines - lastLines.count); n < lines; n++) printed.push(readLine(text, n % lastLines.count));
   const seed = wide[wideAt.seed]!;
   const [run, event, node] = [beats[beatAt.run]!, beats[beatAt.event]!, beats[beatAt.node]!];
   return { run, seed: Number.isNaN(seed) ? undefined : seed, event, node, atUs: wide[wideAt.atUs]!, printed };

@@ -8,7 +8,7 @@ import type { Scenario } from "../../worlds/scenario.ts";
 import { describeForeignError } from "../project/foreign-code.ts";
 import { type Executor, type LongRun, type ShrinkProgress, TaskDroppedError, UnfinishedRunError } from "./executor.ts";
 import type { FirstRunEvent } from "./first-run.ts";
-import { beatAt, positionOf } from "./heartbeat.ts";
+import { beatAt, positionOf, waitOf } from "./heartbeat.ts";
 import type { ResultOf, Suspicion, Task } from "./task-runner.ts";
 import { type Thread, takeThread } from "./threads.ts";
 import { WaitingTimes } from "./waiting.ts";
@@ -162,9 +162,11 @@ export class Pool implements Executor {
     return this.slots.flatMap((slot): LongRun[] => {
       const { job, run, beats } = slot;
       const { seed, event, atUs } = positionOf(slot);
-      if (job === undefined || run === undefined || event === 0 || performance.now() - run.sinceMs < minLongRunMs) return [];
+      if (job === undefined || run === undefined || performance.now() - run.sinceMs < minLongRunMs) return [];
+      const waitsFor = waitOf(slot);
+      if (event === 0 && waitsFor === undefined) return [];
       const purpose = beats[beatAt.planning] === 1 ? "plan" : job.task.kind === "batch" ? "seed" : "failure";
-      return [{ scenario: job.task.scenario, purpose, seed, event, atUs }];
+      return [{ scenario: job.task.scenario, purpose, seed, event, atUs, ...(waitsFor !== undefined && { waitsFor }) }];
     });
   }
 

@@ -32,7 +32,7 @@ import { type Searched, searchUntil } from "../../run/timed-search.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
-import { markBrokenSetUp } from "../broken-set-up.ts";
+import { markBrokenSetUp, unrepeatedStart } from "../broken-set-up.ts";
 import { fruitlessEnd } from "../fruitless.ts";
 import { isTracedAsFound } from "../servers/failure-handling.ts";
 import { endsEnumeration } from "../verdict.ts";
@@ -57,6 +57,8 @@ export interface BatchTask {
   readonly maxRepeatedMs?: number | undefined;
   /** After this time, in ms since 1970, the batch does not begin, and repeats no seed. */
   readonly untilMs?: number | undefined;
+  /** A dry run that is not ready at this time ends the campaign, in ms since 1970. */
+  readonly startUntilMs?: number | undefined;
   /** From the campaign's search, if that had a time limit. */
   readonly shared?: Searched["shared"];
 }
@@ -242,7 +244,7 @@ export class TaskRunner {
     const plan = (seed: number): Plan => {
       isPlanning = true;
       outside.plans?.(runs.length === 0);
-      const planned = prepared.plan(seed);
+      const planned = watchingRuns(startWatcher(task, outside), () => prepared.plan(seed));
       outside.plans?.(false);
       isPlanning = false;
       return planned;
@@ -254,7 +256,7 @@ export class TaskRunner {
       abandonable(outside.abandoned, () => batch({ ...prepared, plan }, task, outside, runs)),
     );
     // A strategy that was stopped between its dry runs may have learnt only half of what they tell.
-    if (isPlanning) this.kept = undefined;
+    if (isPlanning || (isStartOverdue(task, outside) && prepared.failedStart?.(task.firstSeed))) this.kept = undefined;
     const [first, ...others] = runs;
     const uncounted = uncountedRemarks(outside, runs);
     if (first === undefined || uncounted.length === 0) return runs;
@@ -311,6 +313,20 @@ function isLate({ untilMs }: BatchTask | SearchTask | FailureTask | CutTask, { n
   return untilMs !== undefined && nowMs !== undefined && nowMs() >= untilMs;
 }
 
+function isStartOverdue({ startUntilMs }: BatchTask, { nowMs }: TaskObserver): boolean {
+  return startUntilMs !== undefined && nowMs !== undefined && nowMs() >= startUntilMs;
+}
+
+/** The clock can be read only between the events of a run. */
+function startWatcher(task: BatchTask, outside: TaskObserver): RunWatcher {
+  if (task.startUntilMs === undefined) return {};
+  let isOverdue = false;
+  const beat = (): void => {
+    isOverdue = isStartOverdue(task, outside);
+  };
+  return { beat, isStartOverdue: () => isOverdue };
+}
+
 function find(prepared: Prepared, { firstSeed, runs }: FindTask, begins?: TaskObserver["begins"]): Finding {
   for (let i = 0; i < runs; i++) {
     begins?.(i);
@@ -334,6 +350,12 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
   for (let i = 0; i < task.count; i++) {
     outside.begins?.(i);
     const plan = prepared.plan(task.firstSeed + i);
+    const isOverdue = isStartOverdue(task, outside);
+    const failed = task.opens === true || isOverdue ? unrepeatedStart(prepared, task.firstSeed + i, isOverdue) : undefined;
+    if (failed !== undefined) {
+      if (task.opens === true) runs.push(failed);
+      return;
+    }
     const startMs = nowMs();
     const run = markBrokenSetUp(prepared, runOnce(prepared, task.firstSeed + i, { plan, reuses: "boot" }));
     const tookMs = nowMs() - startMs;

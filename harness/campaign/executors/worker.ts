@@ -14,7 +14,7 @@ import { describeForeignError } from "../project/foreign-code.ts";
 import { catalogueFrom } from "../project/load.ts";
 import { writeStacks } from "../project/written-stacks.ts";
 import { FirstRun, type FirstRunEvent } from "./first-run.ts";
-import { beatAt, heartOf, keepLine, wideAt } from "./heartbeat.ts";
+import { beatAt, heartOf, keepLine, keepWait, wideAt } from "./heartbeat.ts";
 import type { Suspicion, Task, TaskObserver } from "./task-runner.ts";
 import { ThisThread } from "./this-thread.ts";
 
@@ -68,6 +68,7 @@ printing.onLine = (line, node = "") => {
   firstRun.onLine(line, node);
 };
 printing.onStage = (text) => firstRun.onStage(text);
+printing.onWait = (text) => keepWait(heart, text);
 printing.onProgress = () => void beats[beatAt.pulse]!++;
 
 /** The warnings of this job that were not printed. */
@@ -121,6 +122,7 @@ const observer: TaskObserver = {
     beat,
     begins(prepared, seed) {
       firstRun.begin(prepared);
+      keepWait(heart, "");
       beat(0, 0, 0);
       beats[beatAt.begun]!++;
       wide[wideAt.seed] = seed;

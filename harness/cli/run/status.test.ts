@@ -51,3 +51,47 @@ it.each([
   vi.useRealTimers();
   expect(lines).toEqual([`after 30 s: ${text}\n`]);
 });
+
+function linesOf(act: (status: Status) => void): unknown[] {
+  vi.useFakeTimers();
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  act(new Status());
+  const lines = write.mock.calls.flat();
+  write.mockRestore();
+  vi.useRealTimers();
+  return lines;
+}
+
+it("logs what a slow start is waiting for, every 10 s", () => {
+  const run = {
+    scenario: scenarioOf("db", "set"),
+    purpose: "plan",
+    seed: -1,
+    event: 9,
+    atUs: 2e6,
+    waitsFor: "WRONGPASS",
+  } as const;
+  const lines = linesOf((status) => {
+    vi.advanceTimersByTime(5_000);
+    status.logWhileSilent(
+      () => run.scenario,
+      () => [run],
+    );
+    vi.advanceTimersByTime(30_500);
+  });
+  expect(lines).toEqual([6, 16, 26].map((s) => `after ${s} s: db: a dry run is starting, at 2 s of virtual time: WRONGPASS\n`));
+});
+
+it("estimates the rest after a slow first run, and then from the later runs alone", () => {
+  const lines = linesOf((status) => {
+    const sinceMs = performance.now();
+    status.logWhileSilent(() => undefined);
+    for (const [runs, tookMs] of [20_000, 9_000, 9_000, 12_000].entries()) {
+      vi.advanceTimersByTime(tookMs);
+      status.campaign("db", sinceMs, { phase: "run", runs: runs + 1, of: 6, violations: 0 });
+    }
+    vi.advanceTimersByTime(10_000);
+  });
+  expect(lines[0]).toBe("after 20 s: db: 1 run, 0 violations; about 100 s for the other 5\n");
+  expect(lines.at(-1)).toBe("after 60 s: db: 4 runs, 0 violations; about 20 s for the other 2\n");
+});

@@ -4,12 +4,15 @@ import { SingleBar } from "cli-progress";
 import type { LongRun } from "../../campaign/executors/executor.ts";
 import type { Progress } from "../../campaign/loop.ts";
 import { count, formatRoughDuration } from "../../report/words/text.ts";
+import { visible } from "../../text/data.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { complain } from "../terminal.ts";
 
 const logEveryMs = 30_000;
 /** A start that takes less time needs no line in a log. */
 const quietMs = 5_000;
+/** How often the start of servers is looked at, and how often a log gets a line about it. */
+const startEveryMs = { look: 1_000, log: 10_000 } as const;
 
 export class Status {
   private readonly bar: SingleBar | undefined;
@@ -17,6 +20,8 @@ export class Status {
   private shown = false;
   private loggedMs = Number.NEGATIVE_INFINITY;
   private latest: string | undefined;
+  /** The first result of the current campaign. What came before it is not repeated, so it says little about the later runs. */
+  private first: { readonly sinceMs: number; readonly atMs: number; readonly runs: number } | undefined;
   /** By the scenario's name. */
   private readonly searches = new Map<string, string>();
 
@@ -40,10 +45,15 @@ export class Status {
       this.loggedMs = performance.now();
       complain(`${name}: ${runs} ${rate}`);
     }
-    this.latest = `${name}: ${phase === "shrink" ? shrinkingText(runs, of, smaller) : `${count(runs, "run")}, ${count(violations ?? 0, "violation")}`}`;
+    const isFirst = phase === "run" && this.first?.sinceMs !== sinceMs;
+    if (isFirst) this.first = { sinceMs, atMs: performance.now(), runs };
+    const leftMs = phase === "run" && time === undefined ? (of - runs) * this.msPerRun(runs, resumed) : 0;
+    const done = `${count(runs, "run")}, ${count(violations ?? 0, "violation")}${leftMs >= quietMs ? `; about ${roughly(leftMs)} for the other ${of - runs}` : ""}`;
+    this.latest = `${name}: ${phase === "shrink" ? shrinkingText(runs, of, smaller) : done}`;
+    if (isFirst && this.bar === undefined && violations === 0 && runs - resumed === 1 && leftMs >= quietMs)
+      this.stage(this.latest);
     if (phase === "shrink") this.show(`${name} `, runs, of, undefined, () => shrinkingText(runs, of, smaller));
-    else if (time === undefined)
-      this.show(`${name} `, runs, of, ((of - runs) * 1000) / Math.max(1, speed), () => `${runs}/${of} ${rate}`);
+    else if (time === undefined) this.show(`${name} `, runs, of, leftMs, () => `${runs}/${of} ${rate}`);
     // With --time the bar shows the time, as the number of runs is not known.
     else
       this.show(
@@ -53,6 +63,15 @@ export class Status {
         Math.max(0, time.of - time.elapsed),
         () => `${runs} ${rate}`,
       );
+  }
+
+  private msPerRun(runs: number, resumed: number): number {
+    const { sinceMs, atMs, runs: firstRuns } = this.first!;
+    // Several workers finish their first runs at almost the same time.
+    const isSteady = runs > firstRuns && performance.now() - atMs >= Math.min(atMs - sinceMs, logEveryMs);
+    return isSteady
+      ? (performance.now() - atMs) / (runs - firstRuns)
+      : (performance.now() - sinceMs) / Math.max(1, runs - resumed);
   }
 
   /** Shows a stage of a long run: beside the bar, or as a line if there is no bar. */
@@ -78,11 +97,31 @@ export class Status {
       const after = `after ${roughly(performance.now() - sinceMs)}`;
       // The progress of a search says more than one of its dry runs.
       const run = longRuns().find(({ purpose, scenario }) => purpose !== "plan" || !this.searches.has(fullName(scenario)));
+      if (run?.waitsFor !== undefined && this.bar === undefined) return;
       if (run !== undefined) {
         this.clear();
         complain(`${after}: ${longRunText(run)}`);
       } else if (!this.shown) complain(`${after}: ${this.latest ?? idleText(current(), this.searches)}`);
     }, logEveryMs).unref();
+    const stopShowing = this.showStarts(longRuns);
+    return () => {
+      clearInterval(timer);
+      stopShowing();
+    };
+  }
+
+  /** Shows what a slow start is waiting for, until the returned function is called. */
+  private showStarts(longRuns: () => readonly LongRun[]): () => void {
+    let shownMs = Number.NEGATIVE_INFINITY;
+    const timer = setInterval(() => {
+      const run = longRuns().find(({ waitsFor }) => waitsFor !== undefined);
+      // The start of a later run is like that of the first, and the figures of the campaign say more.
+      const everyMs = this.latest === undefined ? startEveryMs.log : logEveryMs;
+      if (run === undefined || (this.bar === undefined ? performance.now() - shownMs < everyMs : this.latest !== undefined))
+        return;
+      shownMs = performance.now();
+      this.stage(longRunText(run));
+    }, startEveryMs.look).unref();
     return () => clearInterval(timer);
   }
 
@@ -110,12 +149,14 @@ function idleText(scenario: Scenario | undefined, searches: ReadonlyMap<string, 
 }
 
 /** "raft: seed 7 is still running: 1.4 s of virtual time, 52000 events" */
-function longRunText({ scenario, purpose, seed, event, atUs }: LongRun): string {
+function longRunText({ scenario, purpose, seed, event, atUs, waitsFor }: LongRun): string {
   const what = {
     seed: (seed ?? 0) < 0 ? "a dry run" : `seed ${seed}`,
     plan: "a dry run",
     failure: "the repetition of a failing run for its report",
   }[purpose];
+  if (waitsFor !== undefined)
+    return `${fullName(scenario)}: ${what} is starting, at ${formatRoughDuration(atUs)} of virtual time: ${visible(waitsFor)}`;
   return `${fullName(scenario)}: ${what} is still running: ${formatRoughDuration(atUs)} of virtual time, ${count(event, "event")}`;
 }
 

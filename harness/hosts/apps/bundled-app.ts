@@ -21,6 +21,7 @@ import type { Platform } from "./containers/platform.ts";
 import type { HostedApp, HostedNative, HostedRole } from "./hosted-app.ts";
 import { platformOf } from "./platforms.ts";
 import { cacheOfApp } from "./results/inputs.ts";
+import { describePlatform } from "./results/platform-inputs.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -115,15 +116,23 @@ export class BundledApp {
     return envFile === undefined ? {} : readEnvFile(resolve(this.root, envFile));
   }
 
-  /** A result may contain the values of .env files, in any encoding, so nothing is kept for an app that has one. */
+  /** A result may contain secrets, in any encoding. Those of Linux servers are therefore encrypted, and those of other apps are not kept. */
   resultCache(): ResultCache | undefined {
-    const { hosted, programs, programOf } = this;
-    if (this.secrets.length > 0) return undefined;
-    // Bind mounts are not part of the description.
-    if (this.platform !== undefined) return undefined;
-    // Executables and `readable` files are not part of the description, so two projects with the same one may differ.
-    const description = JSON.stringify(this.nativePrograms.length > 0 ? [hosted, this.root] : hosted);
-    this.results ??= { cache: cacheOfApp({ ownBundle: this.folder, description, programs, programOf }) };
+    this.results ??= { cache: this.openCache() };
     return this.results.cache;
+  }
+
+  private openCache(): ResultCache | undefined {
+    const { hosted, programs, programOf, platform } = this;
+    const hasNativePrograms = this.nativePrograms.length > 0;
+    if (this.secrets.length > 0 && !hasNativePrograms) return undefined;
+    const containers = platform === undefined ? "" : describePlatform(platform);
+    if (containers === undefined) return undefined;
+    const secretFiles = hosted.roles.flatMap((role) => ("secretFiles" in role ? this.secretFilesOf(role) : []));
+    const hasSecrets = this.secrets.length > 0 || platform !== undefined || this.target?.password !== undefined;
+    const secrets = hasSecrets ? JSON.stringify([this.secrets, secretFiles, this.target, containers]) : undefined;
+    // Executables and `readable` files are not part of the description, so two projects with the same one may differ.
+    const description = JSON.stringify(hasNativePrograms ? [hosted, this.root] : hosted);
+    return cacheOfApp({ ownBundle: this.folder, description, programs, programOf, secrets });
   }
 }

@@ -44,7 +44,7 @@ export interface SkippedStart {
 /** The changes to the disk, and how to go on from them. */
 export type FirstStart = readonly [changes: Image, skipped: SkippedStart | null];
 
-export interface FirstStartOptions extends Pick<MachineOptions, "image" | "addressing" | "hosts"> {
+export interface FirstStartOptions extends Pick<MachineOptions, "image" | "addressing" | "hosts" | "mask"> {
   readonly id: NodeId;
   readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
   readonly epochMs: number;

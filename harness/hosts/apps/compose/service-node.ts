@@ -141,6 +141,7 @@ class ServiceNode {
       rehearseFirstStart({
         ...place,
         addressing,
+        mask: this.app.machineOptions.mask,
         image: this.image,
         sharedFolders,
         processOptions: (host, mounts) => this.processOptions(host, { mounts }, () => false),

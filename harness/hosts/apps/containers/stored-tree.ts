@@ -23,6 +23,14 @@ const maxKeptBytes = 2 ** 20;
 /** What is known about an executable is kept with this object, so containers of one image share it. */
 const realFiles = new Map<string, StoredFile>();
 
+/** Those of them that are the user's, by their real paths. */
+const userFiles = new Map<string, StoredFile>();
+
+/** The mounted files that the runs of this thread have opened. */
+export function openedUserFiles(): [path: string, file: StoredFile][] {
+  return [...userFiles];
+}
+
 function checkIntact(path: string, { size, source }: TreeNode): void {
   if (source !== undefined) {
     watchFile(path, source.version);
@@ -114,6 +122,7 @@ export class StoredTree implements StoredFiles, SetupSource {
     if (path === undefined) return { ...contentsOf(Buffer.from(node.text ?? "", node.encoding)), ms: node.ms };
     const key = `${JSON.stringify(node.source?.version)} ${node.size} ${path}`;
     if (!realFiles.has(key)) realFiles.set(key, realFile(path, node));
+    if (node.source !== undefined) userFiles.set(path, realFiles.get(key)!);
     return realFiles.get(key)!;
   }
 }

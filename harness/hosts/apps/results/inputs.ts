@@ -5,9 +5,12 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ResultCache } from "../../../worlds/world.ts";
 import { ourBuild, ourCacheFolder } from "../../common/cache.ts";
+import { filesLoadedMs } from "../../common/real-files.ts";
 import type { LateLoad } from "../../nodejs/modules/late-loads.ts";
 import type { BundledProgram } from "../../nodejs/program.ts";
+import { CacheCipher } from "../executables/cache-cipher.ts";
 import { isStillVisible, type SeenFiles, seenFiles } from "../executables/visible.ts";
+import { areMountsUnchanged, type MountedFiles, openedMounts } from "./platform-inputs.ts";
 import { resultCache } from "./store.ts";
 
 export interface CachedApp {
@@ -18,28 +21,39 @@ export interface CachedApp {
   /** The programs that have been used so far, by their files. */
   readonly programs: ReadonlyMap<string, BundledProgram>;
   programOf(file: string): BundledProgram;
+  /** What else its runs depend on, if that may include secrets. Results are encrypted with it. */
+  readonly secrets?: string | undefined;
 }
 
 interface Late {
   readonly loads: readonly (readonly [program: string, loads: readonly LateLoad[]])[];
   readonly seen: readonly SeenFiles[];
+  readonly mounts: MountedFiles;
 }
 
 /** A workload or an invariant that can read files or the environment depends on more than its own text. */
 const readsOutside = /["'](?:node:)?(?:fs|fs\/promises|child_process|process)["']|\bprocess\.env\b/;
 
 /** Undefined where the inputs cannot be known: when seedquake runs from its sources, or the user's own files read others. */
-export function cacheOfApp({ ownBundle, description, programs, programOf }: CachedApp): ResultCache | undefined {
+export function cacheOfApp({ ownBundle, description, programs, programOf, secrets }: CachedApp): ResultCache | undefined {
   if (!existsSync(ourBuild)) return undefined;
   const own = readFileSync(new URL(ownBundle), "utf8");
   if (readsOutside.test(own)) return undefined;
   const hash = createHash("sha256").update(JSON.stringify([process.versions, process.platform, process.arch, description, own]));
   const files = readdirSync(new URL(".", ownBundle)).filter((name) => description.includes(name));
   for (const file of [ourBuild, ...files.sort().map((name) => new URL(name, ownBundle))]) hash.update(readFileSync(file));
+  const digest = hash.digest();
   return resultCache<Late>(join(ourCacheFolder(), "results"), {
-    hash: hash.digest("hex"),
-    late: () => ({ loads: [...programs].map(([file, program]) => [file, program.code().lateLoads]), seen: seenFiles() }),
+    hash: digest.toString("hex"),
+    cipher: secrets === undefined ? undefined : new CacheCipher(secrets, digest),
+    command: () => (filesLoadedMs() === undefined ? undefined : `${process.pid} ${filesLoadedMs()}`),
+    late: () => ({
+      loads: [...programs].map(([file, program]) => [file, program.code().lateLoads]),
+      seen: seenFiles(),
+      mounts: secrets === undefined ? [] : openedMounts(),
+    }),
     isUnchanged: (late) =>
+      areMountsUnchanged(late.mounts) &&
       late.seen.every(isStillVisible) &&
       late.loads.every(([file, loads]) => loads.length === 0 || programOf(file).code().adopt(loads)),
   });

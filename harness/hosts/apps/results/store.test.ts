@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { CacheCipher } from "../executables/cache-cipher.ts";
 import { resultCache } from "./store.ts";
 
 const root = mkdtempSync(join(tmpdir(), "seedquake-results-"));
@@ -30,6 +31,28 @@ describe("results on disk", () => {
       open(folder, "edited")("key", () => 3),
       open(folder, "app", "v2")("key", () => 4),
     ]).toEqual([2, 3, 4]);
+  });
+
+  it("encrypts an entry with the secrets, and finds none with others", () => {
+    const folder = newFolder();
+    const inputs = { hash: "app", late: () => 0, isUnchanged: () => true };
+    const openWith = (secret: string) => resultCache(folder, { ...inputs, cipher: new CacheCipher(secret, Buffer.from("app")) });
+    const cache = openWith("one");
+    cache("key", () => "plain text");
+    expect(readFileSync(join(folder, readdirSync(folder)[0]!), "latin1")).not.toContain("plain text");
+    expect([cache("key", refuse), openWith("two")("key", () => "other")]).toEqual(["plain text", "other"]);
+  });
+
+  it("shares a long result that is not to be saved only within its command", () => {
+    const folder = newFolder();
+    const ask = (command: string, value: number) =>
+      resultCache(folder, { hash: "app", late: () => 0, isUnchanged: () => true, command: () => command })(
+        "key",
+        () => value,
+        { keepsWaiting: refuse },
+        () => false,
+      );
+    expect([ask("first", 1), ask("first", 2), ask("second", 3)]).toEqual([1, 1, 3]);
   });
 
   it("ignores an entry that is damaged, and works where nothing can be written", () => {

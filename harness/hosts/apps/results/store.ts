@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { threadId } from "node:worker_threads";
 import type { ResultCache, Turns } from "../../../worlds/world.ts";
+import type { CacheCipher } from "../executables/cache-cipher.ts";
 
 /** What results depend on, apart from the key that each is asked for by. */
 export interface Inputs<Late> {
@@ -15,6 +16,17 @@ export interface Inputs<Late> {
   late(): Late;
   /** Whether all of that is as it was. */
   isUnchanged(late: Late): boolean;
+  /** Given if results may contain secrets. */
+  readonly cipher?: CacheCipher | undefined;
+  /** Identifies the current command. A long result that is not to be saved is still shared among its threads. */
+  command?(): string | undefined;
+}
+
+interface Entry<Late, Value> {
+  readonly late: Late;
+  readonly value: Value;
+  /** Set if only this command may use it. */
+  readonly command: string | undefined;
 }
 
 /** Every edit of an app leaves entries behind, so only the newest are kept. */
@@ -34,11 +46,14 @@ export function resultCache<Late>(folder: string, inputs: Inputs<Late>): ResultC
     turns?: Turns,
     shouldSave?: (value: Value) => boolean,
   ): Value => {
-    const name = createHash("sha256").update(`${inputs.hash}${key}`).digest("hex");
+    const name = createHash("sha256")
+      .update(`${inputs.cipher?.name ?? inputs.hash}${key}`)
+      .digest("hex");
     const file = join(folder, name);
     const read = (): { readonly value: Value } | undefined => {
-      const entry = ifPossible(() => decode(name, readFileSync(file))) as { late: Late; value: Value } | undefined;
-      return entry !== undefined && inputs.isUnchanged(entry.late) ? entry : undefined;
+      const entry = ifPossible(() => decode(name, readFileSync(file), inputs.cipher)) as Entry<Late, Value> | undefined;
+      if (entry === undefined || (entry.command !== undefined && entry.command !== inputs.command?.())) return undefined;
+      return inputs.isUnchanged(entry.late) ? entry : undefined;
     };
     const known = read();
     if (known !== undefined) return known.value;
@@ -50,12 +65,15 @@ export function resultCache<Late>(folder: string, inputs: Inputs<Late>): ResultC
       const stored = turns && read();
       if (stored !== undefined) return stored.value;
       const value = compute(() => isLocked && ifPossible(() => appendFileSync(lock, " ")));
-      if (shouldSave?.(value) === false) return value;
+      const isSaved = shouldSave?.(value) !== false;
+      const command = isSaved || !isLocked ? undefined : inputs.command?.();
+      if (!isSaved && command === undefined) return value;
       ifPossible(() => {
-        const bytes = serialize({ late: inputs.late(), value });
+        const plain = serialize({ late: inputs.late(), value, command } satisfies Entry<Late, Value>);
+        const bytes = inputs.cipher?.encrypt(plain) ?? plain;
         // Readers see an entry whole or not at all.
         const draft = `${file}.${process.pid}-${threadId}`;
-        writeFileSync(draft, Buffer.concat([checksumOf(name, bytes), bytes]));
+        writeFileSync(draft, Buffer.concat([checksumOf(name, bytes), bytes]), { mode: 0o600 });
         renameSync(draft, file);
         removeOldest(folder);
       });
@@ -67,9 +85,11 @@ export function resultCache<Late>(folder: string, inputs: Inputs<Late>): ResultC
 }
 
 /** Undefined for an entry that is damaged or misplaced. */
-function decode(name: string, entry: Buffer): unknown {
+function decode(name: string, entry: Buffer, cipher: CacheCipher | undefined): unknown {
   const bytes = entry.subarray(checksumBytes);
-  return checksumOf(name, bytes).equals(entry.subarray(0, checksumBytes)) ? deserialize(bytes) : undefined;
+  return checksumOf(name, bytes).equals(entry.subarray(0, checksumBytes))
+    ? deserialize(cipher?.decrypt(bytes) ?? bytes)
+    : undefined;
 }
 
 /** Where the file system refuses, the work is done each time. */

@@ -22,6 +22,11 @@ export class Diagnosis {
     this.nodes.set(machine.id, { machine, output });
   }
 
+  /** Masked. */
+  latestLineOf(node: NodeId): string | undefined {
+    return this.nodes.get(node)?.output.latest;
+  }
+
   responseOf(client: NodeId): LastResponse {
     const response = this.responses.get(client) ?? new LastResponse();
     this.responses.set(client, response);

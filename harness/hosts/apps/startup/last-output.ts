@@ -18,6 +18,10 @@ export class LastLines {
     if (this.lines.length > 2 * keptLines) this.lines = this.lines.slice(-keptLines);
   }
 
+  get latest(): string | undefined {
+    return this.lines.findLast((line) => line.trim() !== "");
+  }
+
   /** Its last distinct errors. Without any, the first and the last of its distinct lines, because a usage text follows its reason. */
   select(): string[] {
     // Indented lines are the frames of a stack, or the entries of a list. The first one below a heading may be the reason.

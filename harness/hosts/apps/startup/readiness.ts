@@ -5,22 +5,23 @@
 
 import { nothingSucceeded } from "../../../check/checkers/liveness.ts";
 import type { NodeId } from "../../../protocol.ts";
-import { explain } from "../../common/client-errors.ts";
+import { runWatchers } from "../../../run/watchers.ts";
+import { causes, explain } from "../../common/client-errors.ts";
 import type { App, Asked } from "../../common/define.ts";
 import { watchSql } from "../../databases/sql-activity.ts";
 import type { Machine } from "../../machine/machine.ts";
+import { printing } from "../../machine/printing.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { recordLimit } from "../../nodejs/diagnostics/limits.ts";
 import { classified } from "../../nodejs/diagnostics/observations.ts";
 import type { ContainerRun } from "../containers/platform.ts";
 import { sleep, withTimeout } from "../timers.ts";
 import { Diagnosis } from "./diagnosis.ts";
+import { HopelessStart, isUnfinishedJob } from "./hopeless.ts";
 import { Restarts } from "./restarts.ts";
 
 /** How long an app may take until all clients are ready, in virtual ms. */
 export const longestStartMs = 30_000;
-/** A driver may wait between its attempts to connect, but seldom for this long, in virtual ms. */
-const longestSilenceMs = 30_000;
 /** How often `ready` is asked, and how often a client looks whether its turn has come, in ms. */
 const askEveryMs = 50;
 const lookEveryMs = 5;
@@ -68,6 +69,18 @@ export class Readiness {
   /** Why the first start of a container is not over. */
   get containerProblem(): string | undefined {
     return this.containers?.pending()[0]?.[1];
+  }
+
+  /** Whether a job may still change how the servers respond. */
+  get hasUnfinishedJobs(): boolean {
+    return [...this.machines.values()].some((machine) => isUnfinishedJob(machine, this.longestStartMs));
+  }
+
+  /** Adds the latest line of the server that the start waits for. */
+  withLatestLine(why: string): string {
+    const [node] = this.deaf;
+    const line = node === undefined ? undefined : this.diagnosis.latestLineOf(node);
+    return line === undefined ? why : `${why}; ${node} last printed: ${line}`;
   }
 
   /** Called for the machine of each server, also after a power cut. */
@@ -128,20 +141,36 @@ const notReady = (): string => classified("not-ready", "the app was not ready");
 /** Why the app is not ready yet. */
 interface Obstacle {
   readonly why: string;
-  /** The text of the error that `ready` has thrown by itself. After a timeout, it may still be waiting for its one request. */
+  /** See `Attempt`. */
   readonly thrown?: string;
+  readonly isPermanent?: boolean;
 }
 
-/** Returns a function that gets the result of each attempt, and throws once `ready` has long repeated one error without sending anything. */
-function watchForSilence(proc: AppProcess, countRequests: () => number): (obstacle: Obstacle) => void {
-  let last = { why: "", requests: 0, sinceMs: 0 };
-  return ({ why, thrown }) => {
-    const [nowMs, requests] = [proc.host.elapsed(), countRequests()];
-    if (why !== last.why || requests !== last.requests) last = { why, requests, sinceMs: nowMs };
-    if (thrown === undefined || nowMs - last.sinceMs < longestSilenceMs) return;
-    throw new Error(
-      `${notReady()}: for ${longestSilenceMs / 1_000} s, \`ready\` sent nothing and threw the same error, so waiting cannot help: ${thrown}`,
-    );
+/** Returns a function that gets each obstacle, shows it as progress, and throws once the start must end. */
+function watchStart(
+  { host }: AppProcess,
+  app: App,
+  readiness: Readiness,
+  countRequests: () => number,
+): (obstacle: Obstacle) => void {
+  const hopeless = new HopelessStart();
+  const { longestStartMs: limitMs } = readiness;
+  let shown = "";
+  return ({ why, thrown, isPermanent = false }) => {
+    const atMs = host.elapsed();
+    const progress = readiness.withLatestLine(why);
+    if (progress !== shown) printing.onWait(host.mask?.(progress) ?? progress);
+    shown = progress;
+    const isOverdue = runWatchers().some((watcher) => watcher.isStartOverdue?.() === true);
+    if (atMs >= limitMs || isOverdue) {
+      const reasons = app.ready === undefined ? [readiness.portProblem ?? why] : [why, readiness.portProblem];
+      const when =
+        atMs >= limitMs ? `after ${limitMs / 1_000} s` : `when --time ended, after ${Math.floor(atMs / 1_000)} s of virtual time`;
+      throw new Error(`${notReady()} ${when}: ${reasons.filter(Boolean).join("; ")}`);
+    }
+    const isIncurable = isPermanent && !host.ctx.legacy.patientStarts && !readiness.hasUnfinishedJobs;
+    const reason = hopeless.check({ atMs, thrown, isIncurable, requests: countRequests() });
+    if (reason !== undefined) throw new Error(`${notReady()}: ${reason}`);
   };
 }
 
@@ -170,7 +199,8 @@ export async function getReady(
       return response === false ? { why: "`ready` last returned false" } : undefined;
     } catch (error) {
       const thrown = explain(error);
-      return { why: `\`ready\` last threw: ${thrown}`, ...(timeout?.aborted !== true && { thrown }) };
+      const isPermanent = causes(error).some((one) => Object(one).isPermanent === true);
+      return { why: `\`ready\` last threw: ${thrown}`, ...(timeout?.aborted !== true && { thrown, isPermanent }) };
     }
   };
 
@@ -181,18 +211,14 @@ export async function getReady(
     const stopWatching = watchSql(() => {
       isActive = true;
     });
-    const checkProgress = watchForSilence(proc, countRequests);
+    const checkProgress = watchStart(proc, app, readiness, countRequests);
     for (let obstacle = await findObstacle(); obstacle !== undefined; obstacle = await findObstacle()) {
-      const { why } = obstacle;
-      if (proc.host.elapsed() >= readiness.longestStartMs) {
-        const reasons = app.ready === undefined ? [readiness.portProblem ?? why] : [why, readiness.portProblem];
-        throw new Error(`${notReady()} after ${readiness.longestStartMs / 1_000} s: ${reasons.filter(Boolean).join("; ")}`);
-      }
       checkProgress(obstacle);
       await sleep(proc, app.ready === undefined ? lookEveryMs : askEveryMs);
       if (isActive) [activeAtMs, isActive] = [proc.host.elapsed(), false];
     }
     stopWatching();
+    printing.onWait("");
   }
   const session = await withTimeout(proc, longestStartMs, (signal) =>
     app.setup?.({ ...asked, signal, first: sessions.get(first) }),
