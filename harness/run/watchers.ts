@@ -16,7 +16,7 @@ export interface RunWatcher {
   searches?(progress: string): void;
   /** Present during a search with a time limit. */
   readonly isOutOfTime?: () => boolean;
-  /** Present during the dry runs of a campaign with a time limit. True ends a run that is not ready yet, without a verdict. It reads no clock. */
+  /** Present during the dry runs of a campaign. True ends one that is not ready yet, without a verdict. */
   readonly isStartOverdue?: () => boolean;
   /** The values of `Reruns.share`. */
   readonly shared?: Map<string, unknown> | undefined;
@@ -27,6 +27,9 @@ export interface RunWatcher {
 let watchers: readonly RunWatcher[] = [];
 
 export const runWatchers = (): readonly RunWatcher[] => watchers;
+
+/** Whether --time has ended while the first start is still going on. */
+export const isStartOverdue = (): boolean => watchers.some((watcher) => watcher.isStartOverdue?.() === true);
 
 /** Does `work`, which must be synchronous, with one more watcher of this thread's runs. */
 export function watchingRuns<T>(watcher: RunWatcher, work: () => T): T {

@@ -128,7 +128,7 @@ export interface TaskObserver extends Watch {
   readonly abandoned?: () => boolean;
   /** The warnings of all runs of the task so far, including dry runs and those of a search. */
   readonly warnings?: ReadonlySet<string>;
-  /** The time in ms since 1970. Without it, `untilMs` of a task never comes. */
+  /** The time in ms since 1970. It must work inside a handler too. Without it, `untilMs` of a task never comes. */
   readonly nowMs?: () => number;
 }
 
@@ -244,7 +244,7 @@ export class TaskRunner {
     const plan = (seed: number): Plan => {
       isPlanning = true;
       outside.plans?.(runs.length === 0);
-      const planned = watchingRuns(startWatcher(task, outside), () => prepared.plan(seed));
+      const planned = watchingRuns({ isStartOverdue: () => isStartOverdue(task, outside) }, () => prepared.plan(seed));
       outside.plans?.(false);
       isPlanning = false;
       return planned;
@@ -315,16 +315,6 @@ function isLate({ untilMs }: BatchTask | SearchTask | FailureTask | CutTask, { n
 
 function isStartOverdue({ startUntilMs }: BatchTask, { nowMs }: TaskObserver): boolean {
   return startUntilMs !== undefined && nowMs !== undefined && nowMs() >= startUntilMs;
-}
-
-/** The clock can be read only between the events of a run. */
-function startWatcher(task: BatchTask, outside: TaskObserver): RunWatcher {
-  if (task.startUntilMs === undefined) return {};
-  let isOverdue = false;
-  const beat = (): void => {
-    isOverdue = isStartOverdue(task, outside);
-  };
-  return { beat, isStartOverdue: () => isOverdue };
 }
 
 function find(prepared: Prepared, { firstSeed, runs }: FindTask, begins?: TaskObserver["begins"]): Finding {

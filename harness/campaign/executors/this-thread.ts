@@ -53,9 +53,12 @@ export class ThisThread implements Executor {
 
 function ignore(): void {}
 
+/** Taken before the guards are set, which refuse or simulate the clock inside a handler. */
+const realClock = { originMs: performance.timeOrigin, now: performance.now.bind(performance) };
+
 /** The time in ms since 1970, the same in every thread. */
 function nowMs(): number {
-  return performance.timeOrigin + performance.now();
+  return realClock.originMs + realClock.now();
 }
 
 /** The first violation of the contract by code that a run left behind, once everything that waits only for its turn has had it. */

@@ -4,7 +4,9 @@
  */
 
 import type { NodeId } from "../../../protocol.ts";
+import { isStartOverdue } from "../../../run/watchers.ts";
 import { leaveHandler } from "../../../sim/contract/guards.ts";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { type ExecutableOptions, ExecutableProcess } from "../../executables/process.ts";
 import { type Checkpoint, checkpointOf } from "../../executables/tasks/checkpoint.ts";
 import type { LinuxProcess, Thread } from "../../executables/tasks/tasks.ts";
@@ -151,8 +153,16 @@ export function rehearseFirstStart(options: FirstStartOptions): FirstStart {
   try {
     withoutActivity(() => {
       cluster.boot();
-      cluster.runWhile(longestUs, () => !rehearsal.isOver);
+      cluster.runWhile(longestUs, () => !rehearsal.isOver && !isStartOverdue());
     });
+    // What has been cut short must not be cached.
+    if (isStartOverdue() && !rehearsal.isOver) {
+      const line = rehearsal.printed.findLast((one) => one.trim() !== "");
+      const printed = line === undefined ? "" : `; it last printed: ${options.mask?.(line) ?? line}`;
+      throw new CannotHostError(
+        `the app was not ready when --time ended, as the entry point of ${id} was still running${printed}`,
+      );
+    }
   } finally {
     process?.kill();
     leaveHandler();

@@ -61,9 +61,13 @@ it("makes a start with a permanent error only once, and waits for a job that may
   expect((await run()).status).toBe(0);
 });
 
-it("ends a start at the limit of --time, and shows what it waits for", async () => {
-  const busy = script("while true; do echo loading the index; seq 3000 | while read n; do :; done; sleep 0.01; done");
-  define("", { db: busy });
+// A shared volume ends the rehearsal of the entry point at once.
+it.each(["", "ls /shared;"])("ends a start at the limit of --time, and shows what it waits for: %s", async (first) => {
+  const loop = "while true; do echo loading the index; seq 300 | while read n; do :; done; sleep 0.01; done";
+  const volumes = ["./shared:/shared"];
+  write("shared/file", "");
+  const busy = script(first + loop, { volumes });
+  define("", { db: busy, job: script("true", { volumes }) });
   const { status, said } = await run({ SEEDQUAKE_STRACE: "" }, " --time 1s");
   expect(said).toMatch(/a dry run is starting.*last printed: loading the index/);
   expect(said).toMatch(/not ready when --time ended/);

@@ -5,7 +5,7 @@
 
 import { nothingSucceeded } from "../../../check/checkers/liveness.ts";
 import type { NodeId } from "../../../protocol.ts";
-import { runWatchers } from "../../../run/watchers.ts";
+import { isStartOverdue } from "../../../run/watchers.ts";
 import { causes, explain } from "../../common/client-errors.ts";
 import type { App, Asked } from "../../common/define.ts";
 import { watchSql } from "../../databases/sql-activity.ts";
@@ -161,8 +161,7 @@ function watchStart(
     const progress = readiness.withLatestLine(why);
     if (progress !== shown) printing.onWait(host.mask?.(progress) ?? progress);
     shown = progress;
-    const isOverdue = runWatchers().some((watcher) => watcher.isStartOverdue?.() === true);
-    if (atMs >= limitMs || isOverdue) {
+    if (atMs >= limitMs || isStartOverdue()) {
       const reasons = app.ready === undefined ? [readiness.portProblem ?? why] : [why, readiness.portProblem];
       const when =
         atMs >= limitMs ? `after ${limitMs / 1_000} s` : `when --time ended, after ${Math.floor(atMs / 1_000)} s of virtual time`;
