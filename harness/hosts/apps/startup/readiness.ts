@@ -71,9 +71,9 @@ export class Readiness {
     return this.containers?.pending()[0]?.[1];
   }
 
-  /** Whether a job may still change how the servers respond. */
-  get hasUnfinishedJobs(): boolean {
-    return [...this.machines.values()].some((machine) => isUnfinishedJob(machine, this.longestStartMs));
+  /** Whether the start waits even after a permanent error, because a job may still change how the servers respond. */
+  get isPatient(): boolean {
+    return [...this.machines.values()].some((one) => one.ctx.legacy.patientStarts || isUnfinishedJob(one, this.longestStartMs));
   }
 
   /** Adds the latest line of the server that the start waits for. */
@@ -81,6 +81,12 @@ export class Readiness {
     const [node] = this.deaf;
     const line = node === undefined ? undefined : this.diagnosis.latestLineOf(node);
     return line === undefined ? why : `${why}; ${node} last printed: ${line}`;
+  }
+
+  /** Hides the app's secrets. All its machines do that in the same way. */
+  mask(text: string): string {
+    const [machine] = this.machines.values();
+    return machine?.mask?.(text) ?? text;
   }
 
   /** Called for the machine of each server, also after a power cut. */
@@ -159,7 +165,7 @@ function watchStart(
   return ({ why, thrown, isPermanent = false }) => {
     const atMs = host.elapsed();
     const progress = readiness.withLatestLine(why);
-    if (progress !== shown) printing.onWait(host.mask?.(progress) ?? progress);
+    if (progress !== shown && readiness.machines.size > 0) printing.onWait(readiness.mask(progress));
     shown = progress;
     if (atMs >= limitMs || isStartOverdue()) {
       const reasons = app.ready === undefined ? [readiness.portProblem ?? why] : [why, readiness.portProblem];
@@ -167,7 +173,7 @@ function watchStart(
         atMs >= limitMs ? `after ${limitMs / 1_000} s` : `when --time ended, after ${Math.floor(atMs / 1_000)} s of virtual time`;
       throw new Error(`${notReady()} ${when}: ${reasons.filter(Boolean).join("; ")}`);
     }
-    const isIncurable = isPermanent && !host.ctx.legacy.patientStarts && !readiness.hasUnfinishedJobs;
+    const isIncurable = isPermanent && !readiness.isPatient;
     const reason = hopeless.check({ atMs, thrown, isIncurable, requests: countRequests() });
     if (reason !== undefined) throw new Error(`${notReady()}: ${reason}`);
   };
