@@ -72,7 +72,7 @@ function smallPlans(plan: Plan, run: Explained, findLostWrites: Workload["findLo
   const between = outagesOf(plan, run).filter((outage) => outage.toUs >= fromUs && outage.fromUs <= toUs);
   const suspects = ofDisruption(between, run, own[0]!.id, findLostWrites) ?? firstLossy(between, run);
   const returnedUs = named.flatMap(({ id, returnedAtUs }) => (own.some((one) => one.id === id) ? returnedAtUs : []));
-  return [suspects ?? between, between].flatMap((outages) => {
+  return [suspects ?? between, between].map((outages) => {
     const endUs = Math.max(own.at(-1)!.atUs, ...returnedUs.filter(Number.isFinite), ...outages.map((outage) => outage.toUs));
     const beginUs = Math.min(fromUs, ...outages.map((outage) => outage.fromUs));
     return operationsAround(operations, own, beginUs, endUs).map((kept) => planWith(plan, kept, outages, endUs));
