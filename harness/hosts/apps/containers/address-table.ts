@@ -72,9 +72,11 @@ export class AddressTable implements Addressing {
     this.release(host);
     this.vacant.delete(id);
     const previous = addressOf(ctx, id, this);
-    const [reused, former] = [...this.released].find(([, { node, fate }]) => fate === "reused" && node !== id) ?? [];
+    // A node is known by its old address until it has a new one, so that one is not free before then.
+    const isFree = (address: string, node: NodeId): boolean => node !== id && addressOf(ctx, node, this) !== address;
+    const [reused, former] = [...this.released].find(([one, { node, fate }]) => fate === "reused" && isFree(one, node)) ?? [];
     const address = reused ?? this.unusedAfter(previous, ctx.servers);
-    const fate = this.released.get(previous)?.fate ?? "reused";
+    const fate = this.released.get(previous)!.fate;
     this.released.delete(address);
     this.addresses.set(id, address);
     const origin = former === undefined ? "" : `, which ${former.node} had before`;

@@ -8,19 +8,28 @@ import type { TlsEngine } from "../../../machine/tls/engine.ts";
 import { describeResult } from "../../containers/commands.ts";
 import type { Action } from "../manifests/model.ts";
 import { type Channel, plainChannel, secureChannel } from "./channel.ts";
-import { grpcRequest, httpRequest, type Outcome, type Request } from "./requests.ts";
+import { grpcRequest, type HttpAction, httpRequest, type Outcome, type Request } from "./requests.ts";
 
 export interface ActionSite {
   readonly host: ProcessHost;
   /** The kubelet's own, which goes on while containers are paused. */
   readonly loop: EventLoop;
   tls(): TlsEngine;
-  /** Undefined while the container is paused, so that a command would not get to run. */
-  readonly process: ExecutableProcess | undefined;
+  readonly isHook: boolean;
+  /** Calls `work` with the container's process: at once, or at the end of its pause. */
+  withProcess(work: (process: ExecutableProcess) => void): void;
+}
+
+interface Target {
+  readonly host: ProcessHost;
+  readonly name: string;
+  readonly port: number;
 }
 
 /** Only so much of a response is looked at, in bytes. */
 const maxResponseBytes = 10_240;
+/** How many requests a chain of redirects may have. */
+const maxRequests = 10;
 const failures = { ECONNREFUSED: "connection refused", ETIMEDOUT: "connection timed out" } as const;
 
 /** Calls `onOutcome` once, in a task of the loop. Without `timeoutMs`, it may never. */
@@ -45,33 +54,65 @@ export function perform(
 }
 
 /** Returns what ends the action, if it is still going on. */
-function begin(action: Action, { host, loop, process, tls }: ActionSite, finish: (outcome: Outcome) => void): () => void {
+function begin(action: Action, site: ActionSite, finish: (outcome: Outcome) => void): () => void {
+  const { host, loop } = site;
   if (action.kind === "sleep") {
     const task = loop.after(action.ms, () => finish({}));
     return () => task.cancel();
   }
-  if (action.kind === "exec") {
-    let isRunning = true;
-    const spawned = process?.spawn({
-      argv: action.argv,
+  if (action.kind === "exec") return execute(action.argv, site, finish);
+  const name = ("host" in action && action.host) || host.address(host.id);
+  if (action.kind === "http") return get(action, name, site, finish);
+  const request = action.kind === "grpc" ? grpcRequest(action, name) : undefined;
+  return exchange({ host, name, port: action.port }, request, plainChannel, finish);
+}
+
+function execute(argv: readonly string[], site: ActionSite, finish: (outcome: Outcome) => void): () => void {
+  let isOver = false;
+  let spawned: { kill(): void } | undefined;
+  site.withProcess((process) => {
+    if (isOver) return;
+    spawned = process.spawn({
+      argv,
       isQuiet: true,
       onExit(exit) {
-        isRunning = false;
-        finish(exit.code === 0 ? {} : { problem: `its command ${describeResult(exit)}` });
+        isOver = true;
+        const isVoid = (exit.code === 126 || exit.code === 127) && exit.limit !== undefined;
+        finish(exit.code === 0 ? {} : { problem: `its command ${describeResult(exit)}`, isVoid });
       },
     });
-    return () => (isRunning ? spawned?.kill() : undefined);
+  });
+  return () => {
+    if (!isOver) spawned?.kill();
+    isOver = true;
+  };
+}
+
+/** Sends an HTTP request, and follows redirects. */
+function get(first: HttpAction, name: string, site: ActionSite, finish: (outcome: Outcome) => void): () => void {
+  const cancels: (() => void)[] = [];
+  function send(action: HttpAction): void {
+    const channel = action.isSecure ? secureChannel(site.tls()) : plainChannel;
+    let isOver = false;
+    function onOutcome(outcome: Outcome): void {
+      if (isOver) return;
+      isOver = true;
+      if (outcome.redirect === undefined) finish(outcome);
+      else if (cancels.length < maxRequests) send(outcome.redirect);
+      else finish({ problem: `stopped after ${maxRequests} redirects` });
+    }
+    const target = { host: site.host, name, port: action.port };
+    cancels.push(exchange(target, httpRequest(action, name, site.isHook), channel, onOutcome));
   }
-  const name = ("host" in action && action.host) || host.address(host.id);
-  const target = { host, name, port: action.port };
-  if (action.kind === "tcp") return exchange(target, undefined, plainChannel, finish);
-  if (action.kind === "grpc") return exchange(target, grpcRequest(action, name), plainChannel, finish);
-  return exchange(target, httpRequest(action, name), action.isSecure ? secureChannel(tls()) : plainChannel, finish);
+  send(first);
+  return () => {
+    for (const cancel of cancels) cancel();
+  };
 }
 
 /** Without a request, opening the connection is the success. After a response, the server gets the time until the timeout to close it. */
 function exchange(
-  { host, name, port }: { readonly host: ProcessHost; readonly name: string; readonly port: number },
+  { host, name, port }: Target,
   request: Request | undefined,
   channel: Channel,
   finish: (outcome: Outcome) => void,

@@ -44,8 +44,19 @@ interface Instance {
   phase: "hook" | "starting" | "started";
   isReady: boolean;
   isPaused: boolean;
-  /** Set once it is told to stop. `reason` is set for a failure. */
-  stopping?: { readonly reason: string | undefined };
+  /** The commands that wait for the end of its pause. */
+  readonly waiting: (() => void)[];
+  /** Set once it is told to stop. */
+  stopping?: Stopping;
+}
+
+interface Stopping {
+  /** Set for a failure. */
+  readonly reason: string | undefined;
+  readonly beganMs: number;
+  readonly graceMs: number | undefined;
+  /** What its stop signal still waits for. */
+  readonly awaited: Set<"hook" | "turn">;
 }
 
 const duration = (ms: number): string => formatUs(Math.round(ms / 1_000) * 1_000_000);
@@ -101,6 +112,7 @@ export class RunningContainer {
       phase: "hook",
       isReady: false,
       isPaused: false,
+      waiting: [],
     };
     this.instance = instance;
     process.start();
@@ -110,12 +122,13 @@ export class RunningContainer {
 
   /** A fault ends it, and keeps it down until `release`. */
   kill(): void {
-    if (this.instance === undefined) return;
+    const { instance } = this;
+    if (instance === undefined) return;
     this.isHeld = true;
     this.log("killed", "is killed");
-    this.remove(this.instance);
+    this.remove(instance);
     this.lastEnd = "was killed";
-    this.scheduleRestart();
+    this.scheduleRestart(instance);
   }
 
   release(): void {
@@ -123,30 +136,48 @@ export class RunningContainer {
     this.restartIfDue();
   }
 
-  /** Its pod is deleted: it is not restarted, and only its readiness is still probed. */
-  onDeletion(): void {
+  setPaused(isPaused: boolean): void {
+    const { instance } = this;
+    if (instance === undefined) return;
+    instance.isPaused = isPaused;
+    if (!isPaused) for (const work of instance.waiting.splice(0)) work();
+  }
+
+  /** Its pod is deleted: it is stopped and not restarted, and only its readiness is still probed. A sidecar's signal waits for `onTurn`. */
+  onDeletion(graceMs: number | undefined): void {
     this.isDeleted = true;
     this.instance?.probers.startup?.stop();
     this.instance?.probers.liveness?.stop();
+    this.stop(graceMs);
+  }
+
+  /** The containers that must stop before it have done so. */
+  onTurn(): void {
+    if (this.instance !== undefined) this.signalAfter("turn", this.instance);
   }
 
   /** Runs its preStop hook, sends its stop signal, and kills it after `graceMs` in all. Without that, a fault does the last. */
-  stop(graceMs: number | undefined, reason?: string): void {
+  private stop(graceMs: number | undefined, reason?: string): void {
     const { instance, spec, pod } = this;
     if (instance === undefined || instance.stopping !== undefined) return;
-    instance.stopping = { reason };
-    const beganMs = pod.host.elapsed();
-    const signal = (): void => {
-      instance.process.terminate();
-      if (graceMs === undefined) return;
-      const leftMs = Math.max(minGraceMs, beganMs + graceMs - pod.host.elapsed());
-      this.whileRunning(instance, leftMs, () => {
-        this.log("overdue", `is killed, because it still runs after its grace period of ${duration(graceMs)}`);
-        this.onExit(killed);
-      });
-    };
-    if (spec.preStop === undefined || graceMs === 0) signal();
-    else this.runHook("preStop", spec.preStop, instance, graceMs, signal);
+    instance.stopping = { reason, graceMs, beganMs: pod.host.elapsed(), awaited: new Set(["hook", "turn"]) };
+    if (spec.kind !== "sidecar" || !this.isDeleted) this.onTurn();
+    else if (graceMs !== undefined) this.whileRunning(instance, graceMs, () => this.onTurn());
+    if (spec.preStop === undefined || graceMs === 0) this.signalAfter("hook", instance);
+    else this.runHook("preStop", spec.preStop, instance, graceMs, () => this.signalAfter("hook", instance));
+  }
+
+  /** Sends the stop signal, if this was the last thing that it waited for. */
+  private signalAfter(what: "hook" | "turn", instance: Instance): void {
+    const { awaited, beganMs, graceMs } = instance.stopping!;
+    if (!awaited.delete(what) || awaited.size > 0) return;
+    instance.process.terminate();
+    if (graceMs === undefined) return;
+    const leftMs = Math.max(minGraceMs, beganMs + graceMs - this.pod.host.elapsed());
+    this.whileRunning(instance, leftMs, () => {
+      this.log("overdue", `is killed, because it still runs after its grace period of ${duration(graceMs)}`);
+      this.onExit(killed);
+    });
   }
 
   private afterPostStart(instance: Instance, isOk: boolean): void {
@@ -162,7 +193,7 @@ export class RunningContainer {
     timeoutMs: number | undefined,
     then: (isOk: boolean) => void,
   ): void {
-    this.perform(action, instance, timeoutMs, ({ problem }) => {
+    this.perform(action, instance, { timeoutMs, isHook: true }, ({ problem }) => {
       this.logOf(
         problem === undefined ? "hook" : "hook-failed",
         `the ${name} hook of the container ${this.spec.name} ${problem === undefined ? "succeeds" : `failed: ${problem}`}`,
@@ -171,16 +202,20 @@ export class RunningContainer {
     });
   }
 
-  private perform(action: Action, instance: Instance, timeoutMs: number | undefined, then: (outcome: Outcome) => void): void {
+  private perform(
+    action: Action,
+    instance: Instance,
+    { timeoutMs, isHook }: { readonly timeoutMs: number | undefined; readonly isHook: boolean },
+    then: (outcome: Outcome) => void,
+  ): void {
     const { host, loop } = this.pod;
-    perform(
-      action,
-      { host, loop, tls: () => this.pod.tls, process: instance.isPaused ? undefined : instance.process },
-      timeoutMs,
-      (outcome) => {
-        if (this.instance === instance) then(outcome);
-      },
-    );
+    function withProcess(work: (process: ExecutableProcess) => void): void {
+      if (instance.isPaused) instance.waiting.push(() => work(instance.process));
+      else work(instance.process);
+    }
+    perform(action, { host, loop, tls: () => this.pod.tls, isHook, withProcess }, timeoutMs, (outcome) => {
+      if (this.instance === instance) then(outcome);
+    });
   }
 
   private beginProbes(instance: Instance): void {
@@ -220,7 +255,7 @@ export class RunningContainer {
       podStartedMs: pod.startedMs,
       containerStartedMs: instance.startedMs,
       perform: ({ action, timeoutMs }: Probe, then: (outcome: Outcome) => void) =>
-        this.perform(action, instance, timeoutMs, then),
+        this.perform(action, instance, { timeoutMs, isHook: false }, then),
       onResult(outcome: Outcome): void {
         onResult(outcome);
         pod.sync();
@@ -258,7 +293,7 @@ export class RunningContainer {
     }
     pod.onExit(spec, exit);
     if (this.hasCompleted || this.isDeleted) pod.loop.after(this.isDeleted ? 0 : pod.reactionMs(), () => pod.sync());
-    else this.scheduleRestart();
+    else this.scheduleRestart(instance);
   }
 
   private remove(instance: Instance): void {
@@ -269,9 +304,9 @@ export class RunningContainer {
     this.pod.host.files.evict();
   }
 
-  private scheduleRestart(): void {
+  private scheduleRestart({ startedMs }: Instance): void {
     const { pod } = this;
-    const backoffMs = this.backoff.onExit(pod.host.elapsed());
+    const backoffMs = this.backoff.onExit(pod.host.elapsed() - startedMs);
     if (backoffMs > 0) this.log("back-off", `waits ${duration(backoffMs)} for its restart (back-off)`);
     const waitMs = backoffMs + pod.reactionMs();
     this.restartsAtUs = pod.nowUs() + 1_000 * waitMs;

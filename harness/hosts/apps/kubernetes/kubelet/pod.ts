@@ -46,8 +46,8 @@ export class Pod implements Process, ContainerGroup, PodContext {
   private obstacle: string | undefined;
   private isCreated = false;
   private engine: TlsEngine | undefined;
-  /** Set once it is deleted. `untilMs` is undefined if the fault has its own grace period. */
-  private deletion: { readonly untilMs: number | undefined; readonly onStopped: () => void } | undefined;
+  /** Set once it is deleted. */
+  private deletion: { readonly onStopped: () => void } | undefined;
   /** Of the containers that have ended: whether one has listened, and how often their programs have changed. */
   private readonly past = { hasListened: false, programChanges: 0 };
   private readonly known = new Set<ExecutableProcess>();
@@ -129,7 +129,8 @@ export class Pod implements Process, ContainerGroup, PodContext {
     if (this.isReady) return undefined;
     if (!this.isCreated) return `pending${this.obstacle === undefined ? "" : `: ${this.obstacle}`}`;
     if (this.deletion !== undefined) return "terminating";
-    return `unready: ${this.all.find((container) => !this.isSatisfied(container))?.problem}`;
+    const unready = this.all.find((container) => !container.hasCompleted && !this.isSatisfied(container));
+    return `unready: ${unready?.problem ?? "a container has finished"}`;
   }
 
   get isPending(): boolean {
@@ -163,14 +164,14 @@ export class Pod implements Process, ContainerGroup, PodContext {
   }
 
   setPaused(isPaused: boolean): void {
-    for (const { instance } of this.all) if (instance !== undefined) instance.isPaused = isPaused;
+    for (const container of this.all) container.setPaused(isPaused);
   }
 
   /** Stops its containers, and then calls `onStopped`. Returns false if none runs. */
   delete({ usesOwnGrace }: StopOrder, onStopped: () => void): boolean {
     if (this.processes.length === 0) return false;
-    this.deletion = { untilMs: usesOwnGrace ? this.host.elapsed() + this.spec.graceMs : undefined, onStopped };
-    for (const container of this.all) container.onDeletion();
+    this.deletion = { onStopped };
+    for (const container of this.all) container.onDeletion(usesOwnGrace ? this.spec.graceMs : undefined);
     this.site.publish({ isServing: this.isReady, isTerminating: true });
     this.sync();
     return true;
@@ -241,17 +242,11 @@ export class Pod implements Process, ContainerGroup, PodContext {
     }
   }
 
-  /** Sidecars stop after the other containers, the last first, unless the grace period ends before that. */
-  private stopNext({ untilMs, onStopped }: NonNullable<Pod["deletion"]>): void {
+  /** Sidecars get their stop signals after the main containers have ended, the last first. */
+  private stopNext({ onStopped }: NonNullable<Pod["deletion"]>): void {
     const running = this.all.filter(({ instance }) => instance !== undefined);
-    if (running.length === 0) {
-      onStopped();
-      return;
-    }
-    const others = running.filter(({ spec }) => spec.kind !== "sidecar");
-    const graceMs = untilMs === undefined ? undefined : Math.max(0, untilMs - this.host.elapsed());
-    const due = graceMs === 0 ? running : others;
-    for (const container of due.length > 0 ? due : running.slice(-1)) container.stop(graceMs);
+    if (running.length === 0) onStopped();
+    else running.findLast(({ spec }) => spec.kind !== "init")?.onTurn();
   }
 
   private noteEnds(): void {

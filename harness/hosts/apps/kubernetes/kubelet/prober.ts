@@ -1,5 +1,6 @@
 /** Runs one probe of one started container, as the kubelet's `prober/worker.go` does. It only publishes results. */
 
+import { remark } from "../../../machine/activity.ts";
 import type { EventLoop, Task } from "../../../machine/loop.ts";
 import type { Probe } from "../manifests/model.ts";
 import type { Outcome } from "./requests.ts";
@@ -22,6 +23,7 @@ export class Prober {
   private readonly options: ProberOptions;
   private tick: Task | undefined;
   private isStopped = false;
+  private wasOk = false;
   private resultsInARow = 0;
 
   /** `atOnce`: it does not wait for the first tick, as the readiness probe of a container that has just started does not. */
@@ -51,10 +53,15 @@ export class Prober {
     const beganMs = options.nowMs();
     options.perform(probe, (outcome) => {
       if (this.isStopped) return;
-      const isOk = outcome.problem === undefined;
-      this.resultsInARow = this.resultsInARow > 0 && isOk === (this.problem === undefined) ? this.resultsInARow + 1 : 1;
       this.problem = outcome.problem;
       this.schedule(beganMs + 1);
+      if (outcome.isVoid === true) {
+        remark("warning", `a probe has no effect, as on Kubernetes: ${outcome.problem}`);
+        return;
+      }
+      const isOk = outcome.problem === undefined;
+      this.resultsInARow = isOk === this.wasOk ? this.resultsInARow + 1 : 1;
+      this.wasOk = isOk;
       if (this.resultsInARow >= (isOk ? probe.successThreshold : probe.failureThreshold)) options.onResult(outcome);
     });
   }

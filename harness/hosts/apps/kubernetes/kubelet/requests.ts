@@ -5,7 +5,13 @@ import type { Action } from "../manifests/model.ts";
 /** `problem` is undefined for a success, and otherwise continues "it failed: ". */
 export interface Outcome {
   readonly problem?: string | undefined;
+  /** Set if a command could not be executed. The kubelet discards such a result of a probe. */
+  readonly isVoid?: boolean;
+  /** The request that a redirect to the same host asks for. */
+  readonly redirect?: HttpAction;
 }
+
+export type HttpAction = Action & { readonly kind: "http" };
 
 export interface Request {
   readonly bytes: Buffer;
@@ -15,21 +21,41 @@ export interface Request {
 
 const userAgent = "kube-probe/1.34";
 
-/** The kubelet follows a redirect to the same host. Here a redirect is a success, as one to another host is there. */
-export function httpRequest({ path, headers, port }: Action & { kind: "http" }, host: string): Request {
-  const usual = { Host: `${host}:${port}`, "User-Agent": userAgent, Accept: "*/*", Connection: "close" };
+const redirectStatuses = [301, 302, 303, 307, 308];
+
+/** A probe succeeds with a status from 200 to 399, and a hook with any. */
+export function httpRequest(action: HttpAction, host: string, isHook = false): Request {
+  const { headers, port } = action;
+  const agent = isHook ? userAgent.replace("probe", "lifecycle") : userAgent;
+  const usual = { Host: `${host}:${port}`, "User-Agent": agent, Accept: "*/*", Connection: "close" };
   const others = Object.entries(usual).filter(([name]) => !headers.some(([own]) => own.toLowerCase() === name.toLowerCase()));
-  const lines = [...others, ...headers].map(([name, value]) => `${name}: ${value}\r\n`);
+  // An empty value removes these two.
+  const own = headers.filter(([name, value]) => value !== "" || !/^(?:accept|user-agent)$/i.test(name));
+  const lines = [...others, ...own].map(([name, value]) => `${name}: ${value}\r\n`);
+  const path = action.path.startsWith("/") ? action.path : `/${action.path}`;
   return {
-    bytes: Buffer.from(`GET ${path.startsWith("/") ? path : `/${path}`} HTTP/1.1\r\n${lines.join("")}\r\n`),
+    bytes: Buffer.from(`GET ${path.replaceAll(" ", "%20")} HTTP/1.1\r\n${lines.join("")}\r\n`),
     judge(response) {
-      const text = response.toString("latin1");
+      const text = response.toString("latin1").replace(/^(?:HTTP\/1\.1 10[023].*?\n\r?\n)+/s, "");
       const status = Number(/^HTTP\/1\.\d (\d{3})/.exec(text)?.[1]);
       if (Number.isNaN(status)) return text.includes("\n") ? { problem: "the response is not HTTP" } : undefined;
-      if (!/\n\r?\n/.test(text)) return undefined;
-      return status >= 200 && status < 400 ? {} : { problem: `HTTP status ${status}` };
+      const end = text.search(/\n\r?\n/);
+      if (end < 0) return undefined;
+      const location = redirectStatuses.includes(status) ? /^location:(.*)/im.exec(text.slice(0, end))?.[1] : undefined;
+      if (location !== undefined) return follow({ ...action, path }, host, location.trim());
+      return isHook || (status >= 200 && status < 400) ? {} : { problem: `HTTP status ${status}` };
     },
   };
+}
+
+/** A redirect to another host is a success. */
+function follow(action: HttpAction, host: string, location: string): Outcome {
+  const base = `${action.isSecure ? "https" : "http"}://${host}:${action.port}${action.path}`;
+  if (!URL.canParse(location, base)) return { problem: "the location of a redirect is not a URL" };
+  const { protocol, hostname, port, pathname, search } = new URL(location, base);
+  if (hostname !== host.toLowerCase()) return {};
+  const isSecure = protocol === "https:";
+  return { redirect: { ...action, isSecure, port: Number(port) || (isSecure ? 443 : 80), path: pathname + search } };
 }
 
 /** The numbers of RFC 9113. */
