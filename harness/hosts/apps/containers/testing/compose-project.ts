@@ -12,6 +12,12 @@ export function script(lines: string, more: object = {}): object {
   return { image: "shell", command: ["sh", "-ec", text.replaceAll("$", () => "$$")], ...more };
 }
 
+/** A command that fails an assertion, so that the run's output has these words in quotes, as the shell expands them. */
+export function report(words: string): string {
+  const record = JSON.stringify({ antithesis_assert: { message: "%s", condition: false } });
+  return `printf '${record}\\n' "$(echo ${words})" >> $ANTITHESIS_OUTPUT_DIR/sdk.jsonl`;
+}
+
 /** `images`: those besides "shell". */
 export function composeProject(images: () => readonly TestImage[] = () => []) {
   const own = project();

@@ -1,0 +1,102 @@
+/** Pods whose containers are shell scripts. */
+
+import { expect, it } from "vitest";
+import { installedFiles, shellFiles } from "../../images/testing/build.ts";
+import { composeProject, report } from "../containers/testing/compose-project.ts";
+import { controller, object } from "./manifests/testing/samples.ts";
+
+const { write, seedquake } = composeProject(() => [{ name: "perl", layers: [shellFiles(), installedFiles(["perl"])] }]);
+
+/** `mounts`: the volumes by their paths. */
+function container(name: string, lines: string, mounts: Readonly<Record<string, object>> = {}, more: object = {}): object {
+  const volumeMounts = Object.entries(mounts).map(([mountPath, mount]) => ({ mountPath, ...mount }));
+  return { name, image: "shell", command: ["sh", "-ec", lines.replaceAll("$", () => "$$")], volumeMounts, ...more };
+}
+
+/** The run lasts until it ends. */
+const testPod = (spec: object): object => object("Pod", "a", { spec: { restartPolicy: "Never", ...spec } });
+
+function run(objects: readonly object[], faults: readonly object[] = []) {
+  write("m.yaml", objects.map((one) => JSON.stringify(one)).join("\n---\n"));
+  const scenario = { kubernetes: "./m.yaml", images: ["./images.tar"], workload: { "exit-status": {} }, runs: 1, start: "warm" };
+  write("s.yaml", JSON.stringify({ ...scenario, ...(faults.length > 0 && { faults }) }));
+  return seedquake();
+}
+
+it("gives each container its own files and process 1, and shares the network and the volumes", async () => {
+  const shared = { "/shared": { name: "shared" } };
+  const prepare = container("prepare", "test ! -e /usr/bin/perl; mkdir /shared/part; echo prepared > /shared/part/f", shared);
+  const address = 'socket(S, 1, 1, 0); $a = pack("SZ108", 1, "/shared/socket"); open(L, ">>/shared/lock");';
+  const server = container(
+    "server",
+    `echo $$ > /shared/pid; touch /own; nc -ll -p 80 -e echo tcp &
+    exec perl -e '${address} flock(L, 2); bind(S, $a); listen(S, 1); accept(C, S); print C "unix"; close C; sleep 999'`,
+    shared,
+    { image: "perl" },
+  );
+  const client = container(
+    "client",
+    `sleep 1; test ! -e /own; writes() { touch $1 2> /dev/null && echo writable || echo read-only; }
+    unix=$(perl -e '${address} connect(S, $a); print <S>, flock(L, 6) ? " free" : " locked"')
+    ${report("$$ $(cat /shared/pid) $(nc 127.0.0.1 80) $unix $(cat /part/f /etc/motd) $(writes /x) $(writes /etc/motd) $(writes /part/g)")}`,
+    { ...shared, "/part": { name: "shared", subPath: "part" }, "/etc/motd": { name: "settings", subPath: "motd" } },
+    { image: "perl", securityContext: { readOnlyRootFilesystem: true } },
+  );
+  const volumes = [
+    { name: "shared", emptyDir: {} },
+    { name: "settings", configMap: { name: "settings" } },
+  ];
+  const pod = testPod({ initContainers: [prepare], containers: [server, client], volumes });
+  const { said } = await run([pod, object("ConfigMap", "settings", { data: { motd: "hello" } })]);
+  expect(said).toContain('"1 1 tcp unix locked prepared hello read-only read-only writable"');
+});
+
+it("keeps all volumes after a kill, those on disk after a power cut, and the claim after a deletion", { tags: "gate" }, async () => {
+  const mounts = { "/memory": { name: "memory" }, "/disk": { name: "disk" }, "/claim": { name: "claim" } };
+  const count = `for f in /own /memory/n /disk/n /claim/n; do printf x >> $f; done; sync
+    for f in /own /memory/n /disk/n /claim/n /claim/inits; do wc -c < $f; done | xargs | tr -d ' ' > /counts
+    exec nc -ll -p 80 -e cat /counts`;
+  const template = {
+    terminationGracePeriodSeconds: 2,
+    initContainers: [container("prepare", "printf x >> /claim/inits", mounts)],
+    containers: [container("main", count, mounts, { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 } })],
+    volumes: [
+      { name: "memory", emptyDir: { medium: "Memory" } },
+      { name: "disk", emptyDir: {} },
+    ],
+  };
+  const volumeClaimTemplates = [{ metadata: { name: "claim" }, spec: { accessModes: ["ReadWriteOnce"] } }];
+  const observe = `for i in 1 2 3 4; do sleep 20; nc db 80 >> /seen; done; ${report("$(cat /seen)")}`;
+  const { said } = await run(
+    [
+      testPod({ containers: [container("test", observe)] }),
+      controller("StatefulSet", "db", { serviceName: "db", volumeClaimTemplates }, template),
+      object("Service", "db", { spec: { selector: { app: "db" }, ports: [{ port: 80 }] } }),
+    ],
+    [
+      { kill: "db-0", at: "22s", between: "handlers", "back-after": "1s" },
+      { "power-cut": "db-0", at: "42s", between: "handlers", "back-after": "1s" },
+      { recreate: "db-0", at: "62s", "back-after": "1s" },
+    ],
+  );
+  // Each digit counts starts: in the container's own files, the three volumes, and those of the init container.
+  expect(said).toContain('"11111 12221 11332 11143"');
+});
+
+it("repeats a Job that fails, but not beyond its backoffLimit", async () => {
+  const migrate = container("migrate", "printf x >> /tries/n; test $(cat /tries/n) = xx", { "/tries": { name: "tries" } });
+  const template = { restartPolicy: "OnFailure", containers: [migrate], volumes: [{ name: "tries", emptyDir: {} }] };
+  const objects = (backoffLimit: number): object[] => [
+    testPod({ containers: [container("test", report("the Job has completed"))] }),
+    controller("Job", "migrate", { backoffLimit }, template, { annotations: { "helm.sh/hook": "pre-install" } }),
+  ];
+  expect((await run(objects(1))).said).toContain('the assertion "the Job has completed" failed');
+  expect((await run(objects(0))).said).toContain("the Job migrate has reached its backoffLimit");
+});
+
+it("has no verdict on a failure after a connection to the API", async () => {
+  const lines = `sleep 5; nc kubernetes.default $KUBERNETES_SERVICE_PORT || ${report("no peers")}`;
+  const { status, said } = await run([testPod({ containers: [container("test", lines)] })]);
+  expect(said).toContain("a has connected to the Kubernetes API");
+  expect(status, said).toBe(3);
+});
