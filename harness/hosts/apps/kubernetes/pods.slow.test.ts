@@ -51,7 +51,9 @@ it("gives each container its own files and process 1, and shares the network and
   expect(said).toContain('"1 1 tcp unix locked prepared hello read-only read-only writable"');
 });
 
-it("keeps all volumes after a kill, those on disk after a power cut, and the claim after a deletion", { tags: "gate" }, async () => {
+it("keeps all volumes after a kill, those on disk after a power cut, and the claim after a deletion", {
+  tags: "gate",
+}, async () => {
   const mounts = { "/memory": { name: "memory" }, "/disk": { name: "disk" }, "/claim": { name: "claim" } };
   const count = `for f in /own /memory/n /disk/n /claim/n; do printf x >> $f; done; sync
     for f in /own /memory/n /disk/n /claim/n /claim/inits; do wc -c < $f; done | xargs | tr -d ' ' > /counts

@@ -103,7 +103,10 @@ class Twins {
     const ready = endpoints.readyOf(this.ours.serviceNamed(name));
     const expected = this.ours.nodes
       .flatMap((node) => endpoints.of(node) ?? [])
-      .map((one) => [one.node, [[one.address], { ready: ready.includes(one), serving: one.isServing, terminating: one.isTerminating }]]);
+      .map((one) => [
+        one.node,
+        [[one.address], { ready: ready.includes(one), serving: one.isServing, terminating: one.isTerminating }],
+      ]);
     const path = pathOf(this.namespace, { apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice" });
     const found = async (): Promise<object> => {
       const slices = await this.list(`${path}?labelSelector=kubernetes.io/service-name=${name}`);
@@ -123,9 +126,16 @@ class Twins {
     const names = async (): Promise<string[]> => (await this.list(this.podsPath)).map(({ metadata }) => metadata.name);
     await expect.poll(names, patiently).toEqual(pods);
     const { metadata } = await real.call<ApiObject>("PATCH", this.setPath, { spec: { revisionHistoryLimit: ++this.syncs } });
-    const readyReplicas = (await this.list(this.podsPath)).filter(({ status }) => JSON.stringify(status).includes('"True"')).length;
-    const status = async (): Promise<object> => ({ readyReplicas: 0, ...(await real.call<ApiObject>("GET", this.setPath)).status });
-    await expect.poll(status, patiently).toMatchObject({ observedGeneration: metadata.generation, replicas: pods.length, readyReplicas });
+    const readyReplicas = (await this.list(this.podsPath)).filter(({ status }) =>
+      JSON.stringify(status).includes('"True"'),
+    ).length;
+    const status = async (): Promise<object> => ({
+      readyReplicas: 0,
+      ...(await real.call<ApiObject>("GET", this.setPath)).status,
+    });
+    await expect
+      .poll(status, patiently)
+      .toMatchObject({ observedGeneration: metadata.generation, replicas: pods.length, readyReplicas });
     expect(await names()).toEqual(pods);
     return pods;
   }
@@ -151,7 +161,12 @@ it("has the defaults that the API server fills in", async () => {
     controller("Deployment", "web", { replicas: 5 }),
     job("migrate", {}, { selector: undefined }),
     object("Pod", "single", { spec: podSpec() }),
-    service("db", { ports: [{ name: "a", port: 80 }, { name: "b", port: 81, targetPort: "sql" }] }),
+    service("db", {
+      ports: [
+        { name: "a", port: 80 },
+        { name: "b", port: 81, targetPort: "sql" },
+      ],
+    }),
   ] as ApiObject[];
   const filled: object[] = [];
   for (const one of written) {

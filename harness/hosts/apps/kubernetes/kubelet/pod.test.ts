@@ -59,7 +59,10 @@ describe("the start", () => {
   });
 
   it("stops a container whose postStart hook fails, and starts it again", () => {
-    const node = new FakePod({ main: { lifecycle: { postStart: exec("join"), preStop: exec("drain") } } }, { main: slowHook(100, 1) });
+    const node = new FakePod(
+      { main: { lifecycle: { postStart: exec("join"), preStop: exec("drain") } } },
+      { main: slowHook(100, 1) },
+    );
     expect(node.runUntil(800).since(500)).toEqual([
       "500 main runs drain",
       "600 main gets SIGTERM",
@@ -90,7 +93,11 @@ describe("the start", () => {
     const b: Script = { exit: (start) => ({ afterMs: 2_000, code: Number(start === 1) }) };
     const node = new FakePod({ proxy: sidecar, a: {}, b: {} }, { a: takes(100), b }, { restartPolicy: "OnFailure" });
     expect(node.runUntil(2_500).pod.problem).toContain("the container b is in a restart back-off");
-    expect(node.runUntil(60_000).since(500, /starts|fails|completed/)).toEqual(["2400 b fails", "2600 b starts", "4800 completed"]);
+    expect(node.runUntil(60_000).since(500, /starts|fails|completed/)).toEqual([
+      "2400 b fails",
+      "2600 b starts",
+      "4800 completed",
+    ]);
   });
 });
 
@@ -148,7 +155,11 @@ describe("a kill", () => {
 
 describe("a deletion", () => {
   const deleted = (...args: ConstructorParameters<typeof FakePod>): string[] =>
-    new FakePod(...args).runUntil(10_000).delete().runUntil(99_000).since(10_000, /^(?!not serving|.* fails)/);
+    new FakePod(...args)
+      .runUntil(10_000)
+      .delete()
+      .runUntil(99_000)
+      .since(10_000, /^(?!not serving|.* fails)/);
 
   it("runs the preStop hook before the signal, in all containers at once", () => {
     expect(deleted({ a: preStop, b: {} }, { a: { ...slowHook(3_000), stopMs: 500 } })).toEqual([
@@ -190,7 +201,11 @@ describe("a deletion", () => {
 
   it("signals all sidecars at the end of the grace period, and kills them 2 s later", () => {
     const events = deleted({ one: sidecar, two: sidecar, main: {} }, { one: deaf, two: deaf, main: deaf });
-    expect(events.filter((one) => /one|stopped/.test(one))).toEqual(["40000 one gets SIGTERM", "42000 one ends", "42000 stopped"]);
+    expect(events.filter((one) => /one|stopped/.test(one))).toEqual([
+      "40000 one gets SIGTERM",
+      "42000 one ends",
+      "42000 stopped",
+    ]);
   });
 
   it("starts nothing more in a pod that initializes", () => {
@@ -205,7 +220,11 @@ describe("a deletion", () => {
   });
 
   it("restarts no container that waits in a back-off, and ends at once if no other runs", () => {
-    expect(deleted({ a: {}, b: {} }, { a: takes(100, 1), b: deaf })).toEqual(["10000 b gets SIGTERM", "40000 b ends", "40000 stopped"]);
+    expect(deleted({ a: {}, b: {} }, { a: takes(100, 1), b: deaf })).toEqual([
+      "10000 b gets SIGTERM",
+      "40000 b ends",
+      "40000 stopped",
+    ]);
     expect(deleted({ a: {} }, { a: takes(100, 1) })).toEqual(["10000 stopped"]);
   });
 
@@ -238,7 +257,12 @@ it("gets ready again or stops in time after any mix of faults, and leaves no pro
     const random = (limit: number): number => createHash("sha256").update(`${seed} ${draws++}`).digest().readUInt32BE() % limit;
     const node = new FakePod(containers, scripts);
     const { pod } = node;
-    const faults = [() => node.kill("any", random(9)), () => pod.release(), () => pod.setPaused(true), () => pod.setPaused(false)];
+    const faults = [
+      () => node.kill("any", random(9)),
+      () => pod.release(),
+      () => pod.setPaused(true),
+      () => pod.setPaused(false),
+    ];
     for (let count = random(8); count >= 0; count--) {
       node.runUntil(node.nowMs + random(seed % 3 === 0 ? 9_000 : 900));
       faults[random(faults.length)]!();

@@ -49,7 +49,11 @@ describe("a readiness probe", () => {
   it("begins anew in a restarted container, without the result that the old one had pending", () => {
     const node = podOf({ readinessProbe: probe("ready") }, { run: () => ({ afterMs: 900 }) });
     node.runUntil(1_000).kill().pod.release();
-    expect(node.runUntil(11_000).since(1_001, /runs|serving/)).toEqual(["1400 main runs ready", "2300 serving", "10200 main runs ready"]);
+    expect(node.runUntil(11_000).since(1_001, /runs|serving/)).toEqual([
+      "1400 main runs ready",
+      "2300 serving",
+      "10200 main runs ready",
+    ]);
   });
 });
 
@@ -125,7 +129,11 @@ describe.each([
   });
 
   it("runs no command later whose probe has timed out", () => {
-    expect(pausedUntil(25_000, {}).since(0, /runs|SIGTERM/).filter((one) => one.startsWith("25000"))).toEqual([]);
+    expect(
+      pausedUntil(25_000, {})
+        .since(0, /runs|SIGTERM/)
+        .filter((one) => one.startsWith("25000")),
+    ).toEqual([]);
   });
 });
 

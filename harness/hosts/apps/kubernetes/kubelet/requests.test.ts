@@ -90,11 +90,15 @@ describe("HTTP", () => {
 
   it("follows a redirect to HTTPS on the same host", async () => {
     const server = createServer((_, response) => void response.writeHead(308, { location: "https://db/up?a" }).end());
-    expect(await send(server, httpRequest(page, "db"))).toEqual({ redirect: { ...page, isSecure: true, port: 443, path: "/up?a" } });
+    expect(await send(server, httpRequest(page, "db"))).toEqual({
+      redirect: { ...page, isSecure: true, port: 443, path: "/up?a" },
+    });
   });
 
   it("fails on another protocol", () => {
-    expect(httpRequest(page, "db").judge(Buffer.from("-ERR unknown command\r\n"))).toEqual({ problem: "the response is not HTTP" });
+    expect(httpRequest(page, "db").judge(Buffer.from("-ERR unknown command\r\n"))).toEqual({
+      problem: "the response is not HTTP",
+    });
   });
 });
 
@@ -109,7 +113,11 @@ describe("HTTPS", () => {
     ["TLSv1.3", 500, "HTTP status 500"],
   ] as const)("accepts any certificate with %s", async (maxVersion, status, problem) => {
     const { publicKey, privateKey } = generateKeyPairSync("ed25519");
-    const options = { maxVersion, cert: certificateOf(publicKey, privateKey), key: privateKey.export({ type: "pkcs8", format: "pem" }) };
+    const options = {
+      maxVersion,
+      cert: certificateOf(publicKey, privateKey),
+      key: privateKey.export({ type: "pkcs8", format: "pem" }),
+    };
     const outcome = await send(createHttpsServer(options, withStatus(status)), httpRequest(page, "db"), channel());
     expect(outcome.problem).toBe(problem);
   });

@@ -88,7 +88,14 @@ it("lets a client find Services and ready pods by their names, and any pod by th
   const machine = { id: "client", draw: () => 0, ctx: { servers: cluster.nodes, nodes: () => [] }, tcp: {} };
   const resolver = new Resolver(machine as never, () => ({ addressing: cluster.plane.addressing }));
   const names = ["DB", "db.default.svc.cluster.local.", "db-2.peers", "db-0.peers", "db-0", "other"];
-  expect(names.map((name) => resolver.lookUp(name))).toEqual([clusterIP, clusterIP, "10.244.2.3", undefined, "10.244.0.2", undefined]);
+  expect(names.map((name) => resolver.lookUp(name))).toEqual([
+    clusterIP,
+    clusterIP,
+    "10.244.2.3",
+    undefined,
+    "10.244.0.2",
+    undefined,
+  ]);
   expect(resolver.route("db.default", 5432)).toEqual({ node: "db-1", port: 6000, address: "10.244.1.2" });
   expect(resolver.route("db-0.peers", 6000)).toBeUndefined();
   expect(["10.244.2.2", "10.244.2.3"].map((address) => resolver.resolve(address))).toEqual([undefined, "db-2"]);

@@ -19,7 +19,9 @@ export const statefulSet = (name: string, spec: object = {}, container: object =
 
 /** It leads from port 5432 to the pods of "db". */
 export const service = (name: string, spec: object = {}): object =>
-  object("Service", name, { spec: { selector: { app: "db" }, ports: [{ name: "sql", port: 5432, targetPort: "sql" }], ...spec } });
+  object("Service", name, {
+    spec: { selector: { app: "db" }, ports: [{ name: "sql", port: 5432, targetPort: "sql" }], ...spec },
+  });
 
 /** The first address of the `i`th pod is 10.244.`i`.2. */
 export class FakeCluster {
