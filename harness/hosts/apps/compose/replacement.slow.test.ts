@@ -12,12 +12,15 @@ it("recreates a container with its volumes, its bind mounts and a fixed address"
   write("bound/n", "host");
   const lines = `trap exit TERM; for f in /own /data/n /bound/n; do echo x >> $f; done
     ${serve("cat /own /data/n /bound/n | wc -l; cat /own; hostname -i")}`;
-  const b = script(lines, { volumes: ["b:/data", "./bound:/bound"], networks: { default: { ipv4_address: "172.20.0.9" } } });
+  const b = script(lines, { volumes: ["data:/data", "./bound:/bound"], networks: { default: { ipv4_address: "172.20.0.9" } } });
   const c = script(`trap exit TERM; ${serve("hostname -i")}`);
   const a = script(`sleep 1; old=$(nc c 80); first=$(nc b 80); sleep 9; new=$(nc c 80)
     test $new != $old; if timeout 1 nc $old 80; then exit 1; fi; ${report("$first, $(nc b 80)")}`);
   const networks = { default: { ipam: { config: [{ subnet: "172.20.0.0/24" }] } } };
-  describe({ services: { a, b, c }, volumes: { b: {} }, networks }, { faults: [{ recreate: ["b", "c"], at: "3s", for: "1s" }] });
+  describe(
+    { services: { a, b, c }, volumes: { data: {} }, networks },
+    { faults: [{ recreate: ["b", "c"], at: "3s", for: "1s" }] },
+  );
   expect((await seedquake()).said).toContain('"4 x 172.20.0.9, 6 x 172.20.0.9"');
 });
 

@@ -51,9 +51,7 @@ it("gives each container its own files and process 1, and shares the network and
   expect(said).toContain('"1 1 tcp unix locked prepared hello read-only read-only writable"');
 });
 
-it("keeps all volumes after a kill, those on disk after a power cut, and the claim after a deletion", {
-  tags: "gate",
-}, async () => {
+it("keeps all volumes after a kill, those on disk after a power cut, and the claim after a deletion", async () => {
   const mounts = { "/memory": { name: "memory" }, "/disk": { name: "disk" }, "/claim": { name: "claim" } };
   const count = `for f in /own /memory/n /disk/n /claim/n; do printf x >> $f; done; sync
     for f in /own /memory/n /disk/n /claim/n /claim/inits; do wc -c < $f; done | xargs | tr -d ' ' > /counts
@@ -85,18 +83,19 @@ it("keeps all volumes after a kill, those on disk after a power cut, and the cla
   expect(said).toContain('"11111 12221 11332 11143"');
 });
 
-it("repeats a Job that fails, but not beyond its backoffLimit", async () => {
-  const migrate = container("migrate", "printf x >> /tries/n; test $(cat /tries/n) = xx", { "/tries": { name: "tries" } });
-  const template = { restartPolicy: "OnFailure", containers: [migrate], volumes: [{ name: "tries", emptyDir: {} }] };
-  const objects = (backoffLimit: number): object[] => [
-    testPod({ containers: [container("test", report("the Job has completed"))] }),
-    controller("Job", "migrate", { backoffLimit }, template, { annotations: { "helm.sh/hook": "pre-install" } }),
-  ];
-  expect((await run(objects(1))).said).toContain('the assertion "the Job has completed" failed');
-  expect((await run(objects(0))).said).toContain("the Job migrate has reached its backoffLimit");
+it("starts the other pods only after the Job of a pre-install hook has succeeded", async () => {
+  function objects(code: number): object[] {
+    const template = { restartPolicy: "OnFailure", containers: [container("migrate", `sleep 9; exit ${code}`)] };
+    const job = controller("Job", "migrate", {}, template, { annotations: { "helm.sh/hook": "pre-install" } });
+    return [testPod({ containers: [container("test", report("the pod has started"))] }), job];
+  }
+  expect((await run(objects(0))).said).toContain('the assertion "the pod has started" failed');
+  const { said } = await run(objects(3));
+  expect(said).toContain("migrate exited with code 3");
+  expect(said).not.toContain("the pod has started");
 });
 
-it("has no verdict on a failure after a connection to the API", async () => {
+it("has no verdict on a failure after a connection to the API", { tags: "gate" }, async () => {
   const lines = `sleep 5; nc kubernetes.default $KUBERNETES_SERVICE_PORT || ${report("no peers")}`;
   const { status, said } = await run([testPod({ containers: [container("test", lines)] })]);
   expect(said).toContain("a has connected to the Kubernetes API");
