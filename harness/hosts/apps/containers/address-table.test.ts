@@ -53,7 +53,7 @@ it("hands a reused address to the next other node that needs one", () => {
 });
 
 it("reaches a new node while the one that was removed before it is still away", () => {
-  const { table, host, resolver } = networkOf("reused");
+  const { table, host, resolver } = networkOf("reused", { a: "10.244.0.2" });
   table.release(host("a"));
   table.renew(host("b"));
   expect(resolver.route(resolver.address("b"), 80)).toMatchObject({ node: "b", port: 80 });
