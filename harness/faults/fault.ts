@@ -19,6 +19,8 @@ export interface ContainerTraits {
   readonly isReplacedAtStop: boolean;
   /** If a controller rolls it out: its place in that order, from 0. The next one then stops as soon as this one is ready. */
   readonly rolloutPlace?: number | undefined;
+  /** If its platform restarts a container that hangs: how long that takes at most, in µs. */
+  readonly longestHangUs?: number | undefined;
 }
 
 /** The cluster as it is known before a run: what targets and shapes are generated from. */
@@ -27,6 +29,8 @@ export interface Cluster {
   readonly clients: readonly NodeId[];
   /** Servers that targets such as "any" and "all" leave out, because they are jobs or part of the test. */
   readonly unharmed?: readonly NodeId[] | undefined;
+  /** Servers that only stand for a route of the clients, such as a ClusterIP. A partition puts them on the first client's side. */
+  readonly relays?: readonly NodeId[] | undefined;
   /** The monitor of `observe`. It is neither server nor client, so only its name chooses it. */
   readonly monitor?: NodeId | undefined;
   /** The nodes of each zone. They share a location, and so may fail together. */

@@ -221,3 +221,21 @@ describe("simpler variants", () => {
     ]);
   });
 });
+
+describe("a Service through which clients connect", () => {
+  const app = { ...cluster(3), usesTcp: true, unharmed: ["n3"], relays: ["n3", "unused"] };
+  const cutsOf = (item: object): string[][] => samples(item, app).map((params) => [...cuts(params, app, "n1")]);
+
+  test.each(["leader", "n1", "random-halves", "ring"])("keeps its links with the clients, in a partition of %s", (partition) => {
+    const of = partition === "ring" ? { ...app, ...cluster(5) } : app;
+    const item = partition === "ring" ? { partition } : { partition, clients: "keep" };
+    for (const params of samples(item, of)) expect([...cuts(params, of, "n1")].join()).toMatch(/^(?!.*n3).*n\d -> n\d/);
+  });
+
+  test.each(["leader", "n1"])("is cut off from %s together with them", (partition) => {
+    for (const links of cutsOf({ partition })) {
+      expect(links).toEqual(expect.arrayContaining(["n3 -> n1", "c1 -> n1"]));
+      expect(links).not.toContain("c1 -> n3");
+    }
+  });
+});

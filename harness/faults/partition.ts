@@ -35,6 +35,7 @@ type Partition =
       readonly direction: Direction;
       readonly with: readonly NodeId[];
       readonly against: readonly NodeId[];
+      readonly relays?: readonly NodeId[];
     };
 
 export const partition: Fault<Item, Partition> = {
@@ -68,8 +69,10 @@ export const partition: Fault<Item, Partition> = {
     const isPlaced = cluster.monitor === undefined || kindOf(item.partition) !== "side";
     const sides = isPlaced ? sidesArbitrary : sidesArbitrary.map((generated) => withMonitor(generated, cluster.monitor!));
     const placement = generatePlacement({ ...item, ...defaultAppPlacement(item, cluster) }, cluster);
-    if (placement === undefined) return sides.map((generated) => buildPartition(generated, way, new Map()));
-    return fc.tuple(sides, placement).map(([generated, clientSides]) => buildPartition(generated, way, clientSides));
+    const build = (generated: Sides, clientSides: Placement): Partition =>
+      withRelays(buildPartition(generated, way, clientSides), cluster);
+    if (placement === undefined) return sides.map((generated) => build(generated, new Map()));
+    return fc.tuple(sides, placement).map(([generated, clientSides]) => build(generated, clientSides));
   },
 
   explicit(params, cluster) {
@@ -121,13 +124,17 @@ export const partition: Fault<Item, Partition> = {
     const isClient = (node: NodeId): boolean => world.clients.includes(node);
     if ("groups" in params) return cut(linksBetween(params.groups, params.direction, isClient));
     return whenChosen(world, id, params, (nodes) => {
-      const [side, others] = splitOff(nodes, world.servers);
+      const { relays = [] } = params;
+      const [side, others] = splitOff(
+        nodes,
+        world.servers.filter((server) => !relays.includes(server)),
+      );
       const isOtherNode = (client: NodeId): boolean => !nodes.includes(client);
       const groups = [
         [...side!, ...params.with.filter(isOtherNode)],
         [...others!, ...params.against.filter(isOtherNode), ...(world.monitor === undefined ? [] : [world.monitor])],
       ];
-      return cut(linksBetween(groups, params.direction, isClient));
+      return cut(linksBetween(besideClient(groups, world.clients[0], relays), params.direction, isClient));
     });
   },
 };
@@ -136,6 +143,18 @@ export const partition: Fault<Item, Partition> = {
 function withMonitor(sides: Sides, monitor: NodeId): Sides {
   if (!("groups" in sides) || sides.groups.flat().includes(monitor)) return sides;
   return { groups: sides.groups.map((group, i) => (i === 1 ? [...group, monitor] : group)) };
+}
+
+function withRelays(params: Partition, { relays: all, servers, clients }: Cluster): Partition {
+  const relays = servers.flatMap(({ id }) => (all?.includes(id) ? id : []));
+  if (relays.length === 0 || "links" in params) return params;
+  return "select" in params ? { ...params, relays } : { ...params, groups: besideClient(params.groups, clients[0], relays) };
+}
+
+/** Adds those of the nodes that have no group to that of the client, if it has one. */
+function besideClient(groups: Groups, client: NodeId | undefined, nodes: readonly NodeId[]): Groups {
+  const free = nodes.filter((node) => !groups.flat().includes(node));
+  return groups.map((group) => (group.some((node) => node === client) ? [...group, ...free] : group));
 }
 
 /** The default sides of an app's clients. An isolated machine is cut off from them too. */

@@ -19,7 +19,7 @@ export type Shape = Target | Groups;
 
 /** Returns a generator of the sides that a value describes, or an error message. */
 export function parseSides(value: Shape, cluster: Cluster): fc.Arbitrary<Sides> | string {
-  const servers = cluster.servers.map((server) => server.id);
+  const servers = cluster.servers.flatMap(({ id }) => (cluster.relays?.includes(id) ? [] : id));
   if (isGroups(value)) return sidesFromGroups(value, cluster);
   const links = writtenLinks(value);
   if (links !== undefined) {

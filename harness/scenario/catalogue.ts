@@ -73,7 +73,7 @@ export function clusterOf(
   const protocol = protocolOf(scenario, catalogue);
   const { selectors, transport, orders, client, createClient, bears } = protocol;
   const hasMachines = worldOf(protocol).nodeKind === "machines";
-  const { unharmed, testerRoles = [], containers = new Map() } = worldOf(protocol);
+  const { unharmed, relays = [], testerRoles = [], containers = new Map() } = worldOf(protocol);
   const testers = scenario.servers.filter((server) => testerRoles.includes(server.role)).map(({ id }) => id);
   const role = scenario.membership;
   const spares = scenario.servers.filter((server) => server.role === role && server.spare === true).map(({ id }) => id);
@@ -92,6 +92,7 @@ export function clusterOf(
     usesTcp: hasMachines,
     hasSignals: hasMachines,
     containers,
+    ...(relays.length > 0 && { relays }),
     hasFixedGrace: legacyOf(scenario.format ?? latestFormat).fixedGrace,
     hasThreads: (worldOf(protocol).executableRoles ?? []).length > 0,
     hasGoroutines: (worldOf(protocol).goRoles ?? []).length > 0,

@@ -48,6 +48,8 @@ export interface World {
   readonly containers?: ReadonlyMap<string, ContainerTraits> | undefined;
   /** See `unharmed` of Cluster in faults/fault.ts. */
   readonly unharmed?: readonly string[] | undefined;
+  /** See `relays` of Cluster in faults/fault.ts. */
+  readonly relays?: readonly string[] | undefined;
   /** The servers that get only these faults, by their words, unless the scenario aims another at them. */
   readonly allowedFaults?: ReadonlyMap<string, readonly string[]> | undefined;
   /** Roles that only run test commands against the others. Their nodes are unharmed too. */

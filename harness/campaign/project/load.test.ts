@@ -28,18 +28,19 @@ it("skips the OpenAPI document that init writes, but not a scenario with a mispl
 it("skips a chart's own files and the values that a scenario names, but not a scenario inside the chart", () => {
   const own = mkdtempSync(join(tmpdir(), "load-"));
   onTestFinished(() => rmSync(own, { recursive: true }));
-  mkdirSync(join(own, "db/templates"), { recursive: true });
+  for (const name of ["db/templates", "db/ci"]) mkdirSync(join(own, name), { recursive: true });
   const files = {
     "db/Chart.yaml": "apiVersion: v2",
     "db/values.yaml": "workload: large",
     "db/templates/all.yaml": '{{ include "all" . }}',
-    "db/test.yaml": "kubernetes: { chart: ., values: ../ha.yaml }\nold: { kubernetes: { chart: ., values: [../before.yaml] } }",
+    "db/ci/small-values.yaml": "replicas: 1",
+    "db/ci/test.yaml": "kubernetes: { values: ../../ha.yaml }\nold: { kubernetes: { values: [../../before.yaml] } }",
     "ha.yaml": "replicas: 3",
     "before.yaml": "replicas: 1",
     "other.yaml": "replicas: 2",
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(own, name), text);
-  expect(findScenarioFiles([own])).toEqual([join(own, "db/test.yaml"), join(own, "other.yaml")]);
+  expect(findScenarioFiles([own])).toEqual([join(own, "db/ci/test.yaml"), join(own, "other.yaml")]);
 });
 
 it("sends whoever names an app's file to the scenario that uses it", () => {

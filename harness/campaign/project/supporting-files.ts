@@ -12,7 +12,9 @@ const isOfOtherFormat = (text: string): boolean =>
 /** Whether Helm gives this file a meaning. A scenario may lie elsewhere in a chart's folder. `path`: absolute. */
 function isPartOfChart(path: string): boolean {
   for (let folder = dirname(path); folder !== dirname(folder); folder = dirname(folder)) {
-    const isHelms = /^[/\\](?:values\.yaml$|(?:templates|charts|crds|ci)[/\\])/.test(path.slice(folder.length));
+    const isHelms = /^[/\\](?:values\.yaml$|ci[/\\].*values\.yaml$|(?:templates|charts|crds)[/\\])/.test(
+      path.slice(folder.length),
+    );
     if (isHelms && existsSync(join(folder, "Chart.yaml"))) return true;
   }
   return false;

@@ -49,7 +49,8 @@ export function measureReplication(
   const limitUs = Math.min(maxFailoverUs, longestOutageUs);
   const statuses = stage.roles?.healthy ?? {};
   const proxies = proxiesAmong([...entries], statuses, options);
-  const holders = writes.map(({ involved }) => involved.filter((node) => !proxies.includes(node)));
+  const isProxy = (node: NodeId): boolean => proxies.includes(node) || statuses[node]?.role === "proxy";
+  const holders = writes.map(({ involved }) => involved.filter((node) => !isProxy(node)));
   const holdersOfAll = holders.reduce((all, some) => all.filter((node) => some.includes(node)));
   const stores = storesOf(statuses, [
     ...holders.flat(),

@@ -68,7 +68,11 @@ export interface Platform {
   readonly allowedFaults: ReadonlyMap<NodeId, readonly string[]>;
   /** The nodes of both, which count as parts of the test: clients do not use them first, and they own no shared volume. */
   readonly auxiliary: readonly NodeId[];
+  /** See `relays` of Cluster in faults/fault.ts. The app need not have all of these nodes. */
+  readonly relays?: readonly NodeId[];
   readonly traits: ReadonlyMap<NodeId, ContainerTraits>;
+  /** What an upgrade from `old` leaves untested, or else why it cannot be simulated. */
+  compareWith?(old: Platform): readonly string[] | string;
   createRun(view: RunView): ContainerRun;
 }
 

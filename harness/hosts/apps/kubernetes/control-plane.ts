@@ -10,6 +10,8 @@ import { PodSlot } from "./pod-slot.ts";
 
 /** How long pods may take to start, besides the delays of their probes, in ms. */
 const usualStartMs = 300_000;
+/** A pod that runs unready for so long, besides the delays of its probes, may be a standby. In ms. */
+const standbyMs = 120_000;
 
 const delayOf = (probe: Probe | undefined): number =>
   probe ? probe.initialDelayMs + probe.successThreshold * probe.periodMs : 0;
@@ -25,8 +27,10 @@ export class ControlPlane implements ContainerRun {
   readonly longestStartMs: number;
   readonly view: RunView;
   private readonly slots = new Map<NodeId, PodSlot>();
-  /** The pods that have been ready, or have completed. */
+  /** The pods that have been ready, have completed, or are standbys. */
   private readonly started = new Set<NodeId>();
+  /** By pod, in µs. */
+  private readonly runningSinceUs = new Map<NodeId, number>();
 
   constructor(manifests: Pick<Manifests, "services" | "workloads" | "namespace">, first: Addressing, view: RunView) {
     this.view = view;
@@ -50,6 +54,7 @@ export class ControlPlane implements ContainerRun {
       const isJob = slot.workload.kind === "Job";
       // A pod is of no use to clients before they can find it.
       if (slot.hasCompleted || (!isJob && this.addressing.endpoints.of(node)?.isServing === true)) this.started.add(node);
+      if (!this.started.has(node) && !isJob && this.isStandby(slot)) this.started.add(node);
       if (!this.started.has(node)) pending.push([node, `${node} is ${slot.problem() ?? "still running"}`]);
     }
     return pending.sort(([a], [b]) => Number(this.isWaiting(a)) - Number(this.isWaiting(b)));
@@ -74,6 +79,24 @@ export class ControlPlane implements ContainerRun {
         `with OrderedReady, ${workload.name} replaces no pod while one with a lower ordinal stays down; the test assumed that an operator steps in`,
       );
     return undefined;
+  }
+
+  /** Some charts keep all pods but the primary unready, so that a Service leads only to that. */
+  private isStandby({ node, workload, failures, isRunning }: PodSlot): boolean {
+    const { runningSinceUs, view } = this;
+    const hasReadyPeer = workload.pods.some((pod) => this.slotOf(pod.node).readySinceUs !== undefined);
+    if (!hasReadyPeer || failures > 0 || !isRunning()) {
+      runningSinceUs.delete(node);
+      return false;
+    }
+    if (!runningSinceUs.has(node)) runningSinceUs.set(node, view.nowUs());
+    const limitMs = standbyMs + probeDelayOf({ ...workload, isOrdered: false });
+    if (view.nowUs() < runningSinceUs.get(node)! + 1_000 * limitMs) return false;
+    remark(
+      "warning",
+      `${node} stays unready even without faults, so the test does not require all pods of ${workload.name} to be ready`,
+    );
+    return true;
   }
 
   /** A pod on a node without power counts as ready for as long as its endpoint does. */

@@ -8,10 +8,11 @@ import type { ListedImage } from "../../images/archive.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
 import type { Platform, RunView } from "../containers/platform.ts";
 import { ControlPlane } from "./control-plane.ts";
-import type { Manifests, PodSpec, Service, Workload } from "./manifests/model.ts";
+import type { Manifests, PodSpec, Probe, Service, Workload } from "./manifests/model.ts";
 import { readManifests } from "./manifests/read.ts";
 import { domainOf, labelOf } from "./network/cluster-dns.ts";
 import { PodImages } from "./pod-images.ts";
+import { compareManifests } from "./versions.ts";
 
 /** What a container gets after its stop signal at least, and a sidecar after that. In ms. */
 const stopMarginMs = 5_000;
@@ -44,13 +45,22 @@ function addressingOf({ workloads, services }: Manifests): Addressing {
   return { aliases, addresses: new Map(pods.map(({ node }, i) => [node, `10.${244 + (i >> 8)}.${i % 256}.2`])) };
 }
 
+/** How long the probe takes at most to have a container killed that hangs from its start, in ms. */
+function hangMsOf(probe: Probe | undefined, podGraceMs: number): number {
+  if (probe === undefined) return 0;
+  const { initialDelayMs, periodMs, timeoutMs, failureThreshold, graceMs = podGraceMs } = probe;
+  return initialDelayMs + (failureThreshold + 1) * Math.max(periodMs, timeoutMs) + graceMs;
+}
+
 function traitsOf({ containers, graceMs, volumes }: PodSpec, place: number | undefined): ContainerTraits {
+  const probes = containers.flatMap(({ startupProbe, livenessProbe }) => [startupProbe, livenessProbe]);
   return {
     names: containers.flatMap(({ kind, name }) => (kind === "init" ? [] : name)),
     longestStopUs: 1_000 * (graceMs + stopMarginMs),
     hasVolume: [...volumes.values()].some(({ kind }) => kind === "claim"),
     isReplacedAtStop: true,
     rolloutPlace: place,
+    longestHangUs: 1_000 * Math.max(...probes.map((probe) => hangMsOf(probe, graceMs))),
   };
 }
 
@@ -61,6 +71,7 @@ export class PodPlatform implements Platform {
   readonly secrets: readonly Variables[];
   readonly unharmed: readonly NodeId[];
   readonly auxiliary: readonly NodeId[];
+  readonly relays: readonly NodeId[];
   readonly allowedFaults = new Map<NodeId, readonly string[]>();
   readonly traits: ReadonlyMap<NodeId, ContainerTraits>;
 
@@ -74,7 +85,8 @@ export class PodPlatform implements Platform {
     this.secrets = manifests.secrets;
     const spared = workloads.filter((workload) => isSpared(workload, settings));
     this.auxiliary = spared.flatMap(({ pods }) => pods.map(({ node }) => node));
-    this.unharmed = [...this.auxiliary, ...services.map((service) => proxyNodeOf(service, manifests))];
+    this.relays = services.map((service) => proxyNodeOf(service, manifests));
+    this.unharmed = [...this.auxiliary, ...this.relays];
     // A StatefulSet rolls out from its highest ordinal down.
     const inOrder = workloads.flatMap(({ pods }) => pods.toReversed());
     this.traits = new Map(inOrder.map((pod, place) => [pod.node, traitsOf(pod, place)]));
@@ -82,6 +94,10 @@ export class PodPlatform implements Platform {
 
   createRun(view: RunView): ControlPlane {
     return new ControlPlane(this.manifests, this.addressing, view);
+  }
+
+  compareWith(old: Platform): readonly string[] | string {
+    return old instanceof PodPlatform ? compareManifests(old.manifests, this.manifests) : [];
   }
 
   podOf(node: NodeId): PodSpec | undefined {

@@ -66,7 +66,7 @@ function launchPod(host: ProcessHost, plane: ControlPlane, release: PodRelease):
     create: () => processCreatorOf(host, slot, release),
     publish: (state) => slot.publish(host.address(host.id), state),
     onFailure(container, exit) {
-      if (kind !== "Job" || ++slot.failures <= backoffLimit || !host.ctx.isCalm) return;
+      if (++slot.failures <= backoffLimit || kind !== "Job" || !host.ctx.isCalm) return;
       const sentence = `the Job ${name} has reached its backoffLimit: its container ${container.name} ${describeResult(exit)}`;
       host.escaped(new CannotHostError(sentence));
     },
@@ -76,6 +76,7 @@ function launchPod(host: ProcessHost, plane: ControlPlane, release: PodRelease):
     },
   });
   slot.problem = () => pod.problem;
+  slot.isRunning = () => spec.containers.every((one) => one.kind === "init" || pod.running.has(one.name));
   return pod;
 }
 

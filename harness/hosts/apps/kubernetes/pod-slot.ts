@@ -37,6 +37,8 @@ export class PodSlot {
   readySinceUs: number | undefined;
   /** Why its pod is not ready. */
   problem: () => string | undefined = () => "pending";
+  /** Whether all containers of its pod run, except the init containers. */
+  isRunning: () => boolean = () => false;
   /** How many of its containers have failed. */
   failures = 0;
   private readonly network: ClusterNetwork;

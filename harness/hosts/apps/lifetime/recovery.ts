@@ -5,7 +5,7 @@ import type { NodeId } from "../../../protocol.ts";
 import { type Ability, describeGroup, recoveryLimitUs } from "../../../sim/model/health.ts";
 import { formatUs } from "../../../text/units.ts";
 import type { Scenario } from "../../../worlds/scenario.ts";
-import type { Setup } from "../../../worlds/world.ts";
+import type { Setup, World } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import { withoutValues } from "../../machine/crash.ts";
 import { cannotRecover, failedRecovery, type RecoveryFailure, recoveryFailure, starts } from "../../machine/restart-invariant.ts";
@@ -18,6 +18,7 @@ import { type Watch, watchCluster } from "./watch.ts";
 
 export interface RecoverySetup extends Pick<Setup, "healthy" | "invariants" | "format"> {
   readonly scenario: Pick<Scenario, "settleUs" | "old">;
+  readonly containers?: World["containers"];
 }
 
 /** A server and an ability that it lacks. */
@@ -102,17 +103,19 @@ export class Recovery {
 
   /**
    * Runs while `isLacking` holds, and returns the time that this has allowed for, in µs. The limit begins after the back-offs that the
-   * faults have caused. A container that is in a back-off at the limit gets one more start.
+   * faults have caused, and lets probes restart a container that hangs. One that is in a back-off at the limit gets one more start.
    */
   private awaitUntilLimit(isLacking: () => boolean): number {
     const { cluster } = this;
     const { scenario, healthy } = this.setup;
     const fromUs = cluster.nowUs;
-    const limitUs = this.backoffUs + recoveryLimitUs(scenario.settleUs, healthy);
+    const restartUs = Math.max(scenario.settleUs, healthy?.startUs ?? 0);
+    const hangUs = Math.max(0, ...[...(this.setup.containers?.values() ?? [])].map(({ longestHangUs = 0 }) => longestHangUs));
+    const limitUs = this.backoffUs + Math.max(recoveryLimitUs(scenario.settleUs, healthy), hangUs + restartUs);
     cluster.runWhile(fromUs + limitUs, isLacking);
     const lastUs = cluster.nowUs < fromUs + limitUs ? 0 : this.backoffUs;
     if (lastUs === 0) return limitUs;
-    const extendedUs = limitUs + lastUs + Math.max(scenario.settleUs, healthy?.startUs ?? 0);
+    const extendedUs = limitUs + lastUs + restartUs;
     cluster.runWhile(fromUs + extendedUs, isLacking);
     return extendedUs;
   }

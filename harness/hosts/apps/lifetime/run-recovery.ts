@@ -64,7 +64,7 @@ export class RunRecovery {
     this.lives = lives;
     this.recovery = this.legacy.undescribedHealth
       ? new LegacyRecovery(setup, lives)
-      : new Recovery(setup, cluster, () => lives.all);
+      : new Recovery({ ...setup, containers: (setup.protocol as System).world?.containers }, cluster, () => lives.all);
   }
 
   /** The server that has not recovered. */

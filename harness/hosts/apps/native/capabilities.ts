@@ -24,6 +24,7 @@ export function nativeCapabilities(app: BundledApp): Partial<World> {
     nodeNames: new Map(roles.flatMap(({ name, names }) => (names ? [[name, names]] : []))),
     containers: app.platform?.traits,
     unharmed: app.platform?.unharmed,
+    relays: app.platform?.relays,
     allowedFaults: app.platform?.allowedFaults,
     testerRoles: testerRoles.length < app.hosted.roles.length ? testerRoles : [],
     ...goCapabilities(app, roles),

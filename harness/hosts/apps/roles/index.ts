@@ -49,6 +49,10 @@ export class Roles implements Release {
     for (const role of roles) this.hosts.set(role.name, await loadRole(this.app, role));
   }
 
+  get platform(): Release["platform"] {
+    return this.app.platform;
+  }
+
   get images(): ReadonlyMap<string, string> {
     const { platform, roles } = this.app.hosted;
     const ofRoles = roles.flatMap((role) => ("image" in role ? [[role.name, role.image!] as const] : []));

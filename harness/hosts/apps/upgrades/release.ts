@@ -10,7 +10,7 @@ import type { Image } from "../../machine/disk/image.ts";
 import type { MachineOptions } from "../../machine/machine.ts";
 import type { Launcher } from "../../machine/process.ts";
 import type { NodeMachineOptions } from "../../nodejs/node-process.ts";
-import type { ContainerRun } from "../containers/platform.ts";
+import type { ContainerRun, Platform } from "../containers/platform.ts";
 
 /** What a run adds to the machines of all roles. */
 export interface RunOptions
@@ -42,6 +42,7 @@ export interface Release {
   readonly services: Readonly<Record<string, string>>;
   /** The digest of each image, by its role or service. */
   readonly images: ReadonlyMap<string, string>;
+  readonly platform?: Platform | undefined;
   /** Reads the app's file. It must be called before a run, outside of any process. */
   define(): void;
   serverOf(role: string): Server | undefined;
@@ -70,9 +71,11 @@ export function compareReleases(system: System, current: Release): VersionCompar
     return `the role ${changed.name} is another kind of server in the old version; give the new one another name`;
   const comparison = comparisonOf(Object.keys(current.services), pendingMigrations(old, current));
   const hasSameImages = current.images.size > 0 && [...current.images].every(([name, digest]) => old.images.get(name) === digest);
-  if (typeof comparison === "string" || !hasSameImages) return comparison;
+  if (typeof comparison === "string") return comparison;
+  const untested = (old.platform && current.platform?.compareWith?.(old.platform)) ?? [];
+  if (typeof untested === "string") return untested;
   const note = notTested(
     "a change of image, because both versions have the same ones; give the old version other tags or `images`",
   );
-  return { ...comparison, notes: [...(comparison.notes ?? []), note] };
+  return { ...comparison, notes: [...(comparison.notes ?? []), ...untested, ...(hasSameImages ? [note] : [])] };
 }

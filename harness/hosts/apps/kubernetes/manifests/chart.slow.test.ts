@@ -75,6 +75,12 @@ it("generates the same passwords and certificates each time, valid when the runs
   expect(read({ chart: join(folder, "elsewhere") }, epochMs).variables).toEqual(variables);
 });
 
+it("masks a password among the chart's own values, unless it is an ordinary word", () => {
+  const chart = chartWith({ a: '"other"' });
+  write("--chart/values.yaml", "auth: { password: correct-horse, rootPassword: postgres }");
+  expect(read({ chart }).secrets).toContainEqual({ AUTH_PASSWORD: "correct-horse" });
+});
+
 it("gives a packed chart the simulated date, although two renders agree on the real one", () => {
   const chart = chartWith({ year: 'now | date "2006"' });
   execFileSync("tar", ["-czf", join(folder, "shop.tgz"), "-C", dirname(chart), "--", "--chart"]);

@@ -39,6 +39,16 @@ function valuesIn(file: Buffer): [string, string][] {
   }
 }
 
+const credentialName = /(?:PASSWORD|TOKEN)$/;
+/** A shorter default, such as "admin" or "postgres", is an ordinary word of reports. */
+const shortestDefault = 9;
+
+function defaultPasswordsOf(chart: string): Variables {
+  const path = join(chart, "values.yaml");
+  const defaults = existsSync(path) ? valuesIn(reading(path, () => readFileSync(path))) : [];
+  return Object.fromEntries(defaults.filter(([name, value]) => credentialName.test(name) && value.length >= shortestDefault));
+}
+
 /** A chart at the top of a project has these beside it. */
 const foreignFolders = [".git", "node_modules"];
 /** Helm refuses a larger file in a folder, unless .helmignore lists it, as it might an archive of images. */
@@ -53,8 +63,8 @@ function filesAt(real: string, path: string, above: readonly string[] = []): Sta
   return names.sort().flatMap((name) => filesAt(join(real, name), `${path}/${name}`, [...above, realpathSync(real)]));
 }
 
-/** The functions whose result is often the same twice in a row, although it varies. */
-const varyingCall = /\{\{[^{}]*(?<![\w.$])(?:now|rand[A-Z]\w+|shuffle)\b/;
+/** The functions whose result is often the same twice in a row, although it varies. `keys` and `values` follow the random order of Go's maps. */
+const varyingCall = /\{\{(?!-? ?\/\*)[^{}]*(?<![\w.$])(?:now|rand[A-Z]\w+|shuffle|(?:keys|values)(?= +[.$(]| *[-|)}]))\b/;
 const remoteReference = /"\$ref"\s*:\s*"https?:/;
 
 /** Searches archives of charts too. */
@@ -109,7 +119,7 @@ export function renderChart(request: ChartRequest, epochMs: number): Rendered {
   const named = (pattern: RegExp): Variables[] =>
     values.map((file) => Object.fromEntries(valuesIn(file).filter(([name]) => pattern.test(name))));
   const helm = new Helm(request, (text) => new Secrets(named(/KEY|SECRET|PASS|TOKEN|AUTH|CREDENTIAL|COOKIE|UR[LI]/)).mask(text));
-  const secrets = named(/(?:PASSWORD|TOKEN)$/).filter((one) => Object.keys(one).length > 0);
+  const secrets = [...named(credentialName), defaultPasswordsOf(chart)].filter((one) => Object.keys(one).length > 0);
   const { text, isPortable } = renderCached(helm, request, values, epochMs);
   const note = `${shownPath(chart)} may generate values such as passwords, and ${helm.executable} does not run in the simulation, so seeds and counterexamples may give other runs on another computer or without the cache; set those values, or put Helm's own executable on the PATH`;
   return { text, notes: isPortable ? [] : [warning(note)], secrets };

@@ -80,6 +80,7 @@ export class Objects {
   /** The kinds and fields without effect. */
   private readonly inert = new Set<string>();
   private readonly skippedHooks = new Set<string>();
+  private readonly barePods: string[] = [];
 
   /** It changes `written`. @throws ImageError */
   constructor(written: readonly Written[], namespace: string | undefined, ignore: readonly string[]) {
@@ -117,6 +118,9 @@ export class Objects {
     ];
     return [
       ...sentence(this.inert, "without effect in the simulation").map(notTested),
+      ...sentence(this.barePods, "Pods without a controller, which the test restarts and replaces like any other").map((one) =>
+        notTested(`the permanent loss of ${one}`),
+      ),
       ...(left.length === 0 ? [] : [notTested(left.join("; "))]),
       ...(unused.length === 0 ? [] : [warning(`\`ignore\` lists ${unused.join(", ")}, which the manifests do not have`)]),
     ];
@@ -165,9 +169,11 @@ export class Objects {
       const name = names.at(-1)!;
       const isOfClaim = kind === "PersistentVolumeClaim" || names.some((one) => one.startsWith("volumeClaimTemplate"));
       if (notedFields.includes(name) && !isOfClaim && !isUnset(owner[name])) this.inert.add(name);
+      if (name === "fsGroup") this.inert.add("fsGroup on existing files");
     });
     const { name, namespace = this.namespace } = fields.metadata;
     const object = { kind, name, namespace, fields, phase: phaseOf(written)!, place: new Place(written) } as ObjectOf<Kind>;
+    if (kind === "Pod" && object.phase === "install") this.barePods.push(name);
     if (keepsOldPods(object)) this.inert.add("updateStrategy");
     const earlier = this.find(kind, namespace, name);
     if (earlier?.phase === object.phase && JSON.stringify(earlier.fields) !== JSON.stringify(fields))

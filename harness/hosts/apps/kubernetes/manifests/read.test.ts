@@ -117,7 +117,7 @@ describe("workloads", () => {
       p: ["a", "b"],
       z: ["a", "b"],
     });
-    expect(notes).toEqual(["not tested: Job/check (Helm hooks that an installation does not run)"]);
+    expect(notes).toContain("not tested: Job/check (Helm hooks that an installation does not run)");
   });
 
   it("number the pods of an indexed Job", () => {
@@ -179,6 +179,10 @@ describe("Secrets", () => {
     expect(mask(ordinary)).toBe(ordinary);
   });
 
+  it("hide the password in a file of one line", () => {
+    expect(maskOf({ conf: "requirepass opensesame\n" })("wrong: opensesame")).toBe("wrong: $S_CONF");
+  });
+
   it("are variables for `connect`, as are those on which all containers agree", () => {
     const { variables } = read(store);
     expect(variables).toMatchObject({ DB_AUTH_TOKEN: "battery-staple", PASSWORD: "correct-horse" });
@@ -216,7 +220,7 @@ describe("what is not supported", () => {
       'm.yaml:65: Cluster/pg is not supported: it is a custom resource, and no operator runs in the simulation. m.yaml:33: `spec.template.spec.hostNetwork` of StatefulSet/db is not supported: each pod has an address of its own. If the test does not depend on them, add ignore: ["Cluster","hostNetwork"] to the settings under `kubernetes`',
     );
     expect(read(text, { ignore: ["Cluster", "hostNetwork", "typo"] }).notes).toEqual([
-      "not tested: resources (without effect in the simulation)",
+      "not tested: fsGroup on existing files, resources (without effect in the simulation)",
       "not tested: Cluster, hostNetwork (listed under `ignore`)",
       "warning: `ignore` lists typo, which the manifests do not have",
     ]);
@@ -279,6 +283,9 @@ describe("what is not supported", () => {
       object("CronJob", "c", { apiVersion: "batch/v1" }),
       pod({ resources: {} }, { tolerations: [{ key: "a" }] }),
     ]);
-    expect(notes).toEqual(["not tested: CronJob, RBAC, tolerations (without effect in the simulation)"]);
+    expect(notes).toEqual([
+      "not tested: CronJob, RBAC, tolerations (without effect in the simulation)",
+      expect.stringContaining("the permanent loss of p "),
+    ]);
   });
 });

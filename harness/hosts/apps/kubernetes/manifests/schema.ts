@@ -12,7 +12,7 @@ function fields<Shape extends z.ZodRawShape>(shape: Shape, inert = ""): z.ZodObj
 /** The inert fields that a program might notice on a cluster. Reports list those that are set. */
 export const notedFields: readonly string[] = `resources affinity nodeSelector nodeName tolerations topologySpreadConstraints
   priorityClassName runtimeClassName sysctls capabilities privileged seccompProfile seLinuxOptions appArmorProfile sizeLimit
-  activeDeadlineSeconds externalIPs hostPort`.split(/\s+/);
+  activeDeadlineSeconds externalIPs hostPort runAsNonRoot`.split(/\s+/);
 
 export const maxReplicas = 100;
 

@@ -13,7 +13,7 @@ const credential =
 /** A shorter line of a configuration, such as "appendonly yes", may be in a report for other reasons. */
 const shortestLine = 24;
 
-/** The parts of a text of several lines that may be secret. Masking all its lines would hide ordinary words and commands. */
+/** The parts of a text that may be secret. Masking all its lines would hide ordinary words and commands. */
 function partsOf(text: string): string[] {
   const isScript = text.startsWith("#!");
   const lines = text
@@ -38,7 +38,7 @@ function entriesOf(secrets: readonly ObjectOf<"Secret">[]): (readonly [name: str
 export function secretsOf(secrets: readonly ObjectOf<"Secret">[]): Variables[] {
   return entriesOf(secrets).flatMap(([name, value]) => {
     const text = isUtf8(value) ? value.toString().trim() : "";
-    const plain = text.includes("\n") ? partsOf(text) : [text];
+    const plain = [...new Set([...(text.includes("\n") ? [] : [text]), ...partsOf(text)])];
     return [...plain, value.toString("base64")].filter((one) => one !== "").map((one) => ({ [name]: one }));
   });
 }
