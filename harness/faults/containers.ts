@@ -37,8 +37,10 @@ export function hasController({ containers }: Pick<Cluster, "containers">): bool
   return [...(containers?.values() ?? [])].some(({ rolloutPlace }) => rolloutPlace !== undefined);
 }
 
-/** The wait after each step of a controller's rollout, which goes on as soon as a server is ready. */
-export const controllerPace = "1ms";
+/** The wait after each step of a controller's rollout, which goes on as soon as a server has been ready for long enough. */
+export function controllerPace({ containers }: Pick<Cluster, "containers">): string {
+  return `${Math.max(1, ...[...(containers?.values() ?? [])].map(({ minReadyUs = 0 }) => minReadyUs / 1_000))}ms`;
+}
 
 /** Those that a controller rolls out come last, in its order. The others keep theirs. */
 export function inRolloutOrder(nodes: readonly NodeId[], { containers }: Pick<Cluster, "containers">): NodeId[] {

@@ -17,8 +17,10 @@ export interface ContainerTraits {
   readonly hasVolume: boolean;
   /** Whether every orderly stop replaces it, as it does a pod. `persistence` then includes the fault `recreate`. */
   readonly isReplacedAtStop: boolean;
-  /** If a controller rolls it out: its place in that order, from 0. The next one then stops as soon as this one is ready. */
+  /** If a controller rolls it out: its place in that order, from 0. The next one then stops when this one is ready. */
   readonly rolloutPlace?: number | undefined;
+  /** For how long its controller wants it to be ready before that, in µs. */
+  readonly minReadyUs?: number | undefined;
   /** If its platform restarts a container that hangs: how long that takes at most, in µs. */
   readonly longestHangUs?: number | undefined;
 }

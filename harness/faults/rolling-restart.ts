@@ -49,7 +49,10 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
   generateTarget: (value, cluster) => generateInOrder(value, cluster).map((chosen) => orderedForRollout(chosen, value, cluster)),
   draw(item, cluster) {
     const pace = fc
-      .tuple(generateUs(item.down ?? usual.down), generateUs(item.pace ?? (hasController(cluster) ? controllerPace : usual.pace)))
+      .tuple(
+        generateUs(item.down ?? usual.down),
+        generateUs(item.pace ?? (hasController(cluster) ? controllerPace(cluster) : usual.pace)),
+      )
       .map(([downUs, paceUs]) => ({ downUs, paceUs }));
     if (cluster.hasSignals !== true) return pace;
     if (item.grace === undefined && hasOwnGrace(cluster)) return pace.map((generated) => ({ ...generated, usesOwnGrace: true }));

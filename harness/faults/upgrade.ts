@@ -85,7 +85,7 @@ function versionFault<const Word extends string>(word: Word, to: Version, doc: s
       const isPartial = nodes.length < groupOf(item[word], cluster).length;
       const servers = nodes.filter((node) => !cluster.versions?.services.includes(node)).length;
       const isControlled = hasController(cluster);
-      const pace = item.pace ?? (isControlled ? controllerPace : usual.pace);
+      const pace = item.pace ?? (isControlled ? controllerPace(cluster) : usual.pace);
       const times = [item.down ?? usual.down, pace, item.grace ?? "0s"].map((range) => generateUs(range));
       return fc.tuple(generateSequel(item, servers, isPartial), ...times).map(([sequel, downUs, paceUs, graceUs]) => ({
         downUs: downUs!,

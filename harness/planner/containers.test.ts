@@ -67,6 +67,7 @@ const systems = [
   systemOf("stateless", ...[1, 2, 3].map(() => ({ ...service, hasVolume: false }))),
   systemOf("mixed", undefined, service, undefined),
   systemOf("pods", pod(2, ["db", "sentinel"]), pod(1, ["db", "sentinel"]), pod(0)),
+  systemOf("patient", ...[2, 1, 0].map((place) => ({ ...pod(place), minReadyUs: 5_000_000 }))),
   { ...systemOf("fragile", pod(2), pod(1), pod(0)), doesNotTolerate: ["terminate"] },
 ];
 const catalogue = { protocols: systems, workloads, faults };
@@ -155,6 +156,7 @@ describe("a rollout of pods", () => {
     expect(targetsOf("pods", "upgrade: db", old)).toEqual(["db3,db2,db1"]);
     expect(targetsOf("pods", "rolling-restart: [db1, db3]")).toEqual(["db1,db3"]);
     expect(paramsOf("pods", "rolling-restart: all")[0]).toMatchObject({ paceUs: 1_000 });
+    expect(paramsOf("patient", "rolling-restart: all")[0]).toMatchObject({ paceUs: 5_000_000 });
     expect(targetsOf("compose", "rolling-restart: all").length).toBeGreaterThan(1);
   });
 

@@ -91,7 +91,7 @@ export function readImpliedUpgrade(
   if (file.old === undefined || file.format !== undefined || has("upgrade")) return [];
   const implied = impliedUpgrade(withinUs, cluster.servers.length, has("downgrade"));
   const item = readItem(
-    hasController(cluster) ? { ...implied, pace: controllerPace } : implied,
+    hasController(cluster) ? { ...implied, pace: controllerPace(cluster) } : implied,
     ["old"],
     faults,
     report,

@@ -72,6 +72,21 @@ describe("the start", () => {
     expect(cluster.setReady("db-0", false).wait(1).plane.pending()).toEqual([]);
   });
 
+  it("takes a pod for a standby if it runs unready beside a ready one, unless it has failed", () => {
+    const cluster = clusterOf({ podManagementPolicy: "Parallel" }).reconcile();
+    const pending = (): string[] => cluster.plane.pending().map(([node]) => node);
+    for (const node of ["db-0", "db-1", "db-2"]) cluster.plane.slotOf(node).isRunning = () => true;
+    cluster.plane.slotOf("db-2").failures = 1;
+    expect([pending().length, cluster.wait(200) && pending().length]).toEqual([3, 3]);
+    expect(cluster.setReady("db-0").wait(1) && pending()).toEqual(["db-1", "db-2"]);
+    expect(cluster.wait(119) && pending()).toEqual(["db-1", "db-2"]);
+    const { remarks } = withRemarks(() => {
+      expect(cluster.wait(1) && pending()).toEqual(["db-2"]);
+      return {} as Recording;
+    });
+    expect(remarks).toMatchObject([{ text: expect.stringContaining("db-1 stays unready even without faults") }]);
+  });
+
   it.each([
     ["OrderedReady", 300_000 + 3 * 75_000],
     ["Parallel", 300_000 + 75_000],

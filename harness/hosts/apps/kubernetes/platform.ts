@@ -52,7 +52,7 @@ function hangMsOf(probe: Probe | undefined, podGraceMs: number): number {
   return initialDelayMs + (failureThreshold + 1) * Math.max(periodMs, timeoutMs) + graceMs;
 }
 
-function traitsOf({ containers, graceMs, volumes }: PodSpec, place: number | undefined): ContainerTraits {
+function traitsOf({ containers, graceMs, volumes }: PodSpec, { minReadyMs }: Workload, place: number): ContainerTraits {
   const probes = containers.flatMap(({ startupProbe, livenessProbe }) => [startupProbe, livenessProbe]);
   return {
     names: containers.flatMap(({ kind, name }) => (kind === "init" ? [] : name)),
@@ -60,6 +60,7 @@ function traitsOf({ containers, graceMs, volumes }: PodSpec, place: number | und
     hasVolume: [...volumes.values()].some(({ kind }) => kind === "claim"),
     isReplacedAtStop: true,
     rolloutPlace: place,
+    minReadyUs: 1_000 * minReadyMs,
     longestHangUs: 1_000 * Math.max(...probes.map((probe) => hangMsOf(probe, graceMs))),
   };
 }
@@ -88,8 +89,8 @@ export class PodPlatform implements Platform {
     this.relays = services.map((service) => proxyNodeOf(service, manifests));
     this.unharmed = [...this.auxiliary, ...this.relays];
     // A StatefulSet rolls out from its highest ordinal down.
-    const inOrder = workloads.flatMap(({ pods }) => pods.toReversed());
-    this.traits = new Map(inOrder.map((pod, place) => [pod.node, traitsOf(pod, place)]));
+    const inOrder = workloads.flatMap((workload) => workload.pods.toReversed().map((pod) => ({ pod, workload })));
+    this.traits = new Map(inOrder.map(({ pod, workload }, place) => [pod.node, traitsOf(pod, workload, place)]));
   }
 
   createRun(view: RunView): ControlPlane {

@@ -94,3 +94,18 @@ it("blames the unready pod, and not one that is pending behind it", () => {
   });
   expect(blamed?.id).toBe("n3");
 });
+
+it.each([
+  [349, undefined],
+  [351, "n1"],
+])("waits for a probe that takes 330 s to have a hung container restarted (ready at %i s)", (seconds, id) => {
+  const [pods, cluster] = [three(), new FakeCluster()];
+  const healthy = describeServers({ servers: [] }, new FakeCluster(), three(), watch);
+  const traits = { names: [], longestStopUs: 0, hasVolume: true, isReplacedAtStop: true, longestHangUs: 330 * second };
+  const setup = { healthy, invariants: [starts], scenario: { settleUs: 20 * second }, containers: new Map([["n1", traits]]) };
+  const recovery = new Recovery(setup, cluster, () => pods);
+  pods[0]!.setProblem("unready");
+  cluster.at(seconds, () => pods[0]!.setProblem(undefined));
+  recovery.awaitListeners();
+  expect(recovery.result.blamed?.id).toBe(id);
+});

@@ -121,10 +121,13 @@ export class Site {
     return load.writeUntil(() => stage.nowUs >= caughtUpUs && load.worksSince(wholeUs) && this.isWhole(fromUs), untilUs);
   }
 
-  /** Writes until this server is ready, whatever else has recovered, and returns whether it is. A controller notices that at once. */
+  /** Writes until this server is ready, whatever else has recovered, and returns whether it is. A controller notices that at once, but may then wait. */
   awaitReady(node: NodeId): boolean {
-    const { load, stage, list } = this;
-    return load.writeUntil(() => stage.isReady(node), stage.nowUs + list.recoveryUs, readinessPollUs);
+    const { load, stage, list, plan } = this;
+    if (!load.writeUntil(() => stage.isReady(node), stage.nowUs + list.recoveryUs, readinessPollUs)) return false;
+    const minReadyUs = plan.containers?.[node]?.minReadyUs ?? 0;
+    if (minReadyUs > 0) load.writeUntil(() => false, stage.nowUs + minReadyUs);
+    return true;
   }
 
   /** After the wait for recovery has timed out: writes a little longer, since one late failure need not mean that writes have stopped. */
