@@ -46,6 +46,7 @@ function systemOf(name: string, ...traits: (ContainerTraits | undefined)[]): Sys
       Object.assign(register.create(ctx, { "ask-again": 50 }), {
         longestStopUs: containers.get(ctx.id)?.longestStopUs,
         isSupervised: containers.get(ctx.id)?.isReplacedAtStop,
+        mayKill: () => true,
         onOrder: (_order: string, meaning?: unknown) => ctx.log(`order ${JSON.stringify(meaning)}`),
       }),
     world: {

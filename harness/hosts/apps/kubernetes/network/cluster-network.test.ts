@@ -123,7 +123,7 @@ describe("the node of a Service", () => {
           connection.end = { ...quiet, data: (bytes) => void seen.push(`${node} gets ${bytes}`), ended };
         },
       });
-    const host = { tcp: stacks.get("proxy"), draw: () => 1 } as ProcessHost;
+    const host = { tcp: stacks.get("proxy"), draw: () => 1, ctx: { logEvent() {} } } as unknown as ProcessHost;
     new ServiceProxy(host, cluster.serviceNamed("db"), cluster.plane.addressing).start();
     const connection = stacks.get("client")!.connect("proxy", 5432, {
       ...quiet,
