@@ -142,8 +142,11 @@ const lastFormatWith = {
   noStopHooks: 7,
   /** A final command that hangs is a violation even if a driver was killed before it. */
   blamedFinalCommands: 7,
-  /** The Redis client does not wait for a replica that its primary lists without a state, as Kvrocks does. It takes the source of a replica for the primary. */
-  earlyRedisClient: 7,
+  /**
+   * The built-in clients send what those of 0.9.0 did. They check nothing more at the start, never try TLS, and sample the last reads of S3.
+   * That of Redis does not wait for a replica without a state, and takes the source of a replica for the primary.
+   */
+  earlyClients: 7,
   /** A stop without `grace` has 10 s, whatever grace period its container has. */
   fixedGrace: 7,
   /** The health checks of a compose file never run throughout a run. */

@@ -48,3 +48,28 @@ it("masks a very long value, and resolves a reference to the whole of it", () =>
   expect(secrets.mask(value)).toMatch(/^(?:\$TOKEN)+$/);
   for (const text of [secrets.refer(value), "{{secret:TOKEN}}"]) expect(secrets.resolve(text, expect.unreachable)).toBe(value);
 });
+
+describe("a password that is a short number", () => {
+  const { mask } = new Secrets([{ PASSWORD: "1234" }]);
+
+  it.each([
+    "1234 events",
+    "seed 1234, after 1234ms",
+    "passed 1234 runs",
+    "read key 1234",
+    "o1234 at 0.1234 s",
+    "password 51234",
+  ])("stays in %s", (text) => expect(mask(text)).toBe(text));
+
+  it.each([
+    "1234",
+    "redis://:1234@db",
+    "--requirepass 1234",
+    "PGPASSWORD=1234 psql",
+    "mysql -p1234",
+    "redis-cli -a 1234 ping",
+    "identified by '1234'",
+    "*2\r\n$4\r\nauth\r\n$4\r\n1234\r\n",
+    JSON.stringify("*3\r\n$4\r\nAUTH\r\n$3\r\napp\r\n$4\r\n1234\r\n"),
+  ])("is masked in %j", (text) => expect(mask(text)).toBe(text.replace("1234", () => "$PASSWORD")));
+});

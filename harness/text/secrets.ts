@@ -15,6 +15,22 @@ const shortestBeforeEllipsis = 6;
 
 const longestWhole = 4_000;
 
+/** Reports are full of such numbers. Masking "1234 events" would show a reader who knows the count what the password is. */
+const isShortNumber = (text: string): boolean => text.length < shortest.usual && /^\d+$/.test(text);
+/** Up to two words before a number: "AUTH app ", "password=", "-p". In RESP, a length is between them. */
+const wordsBefore = /([\w-]*[a-z][\w-]*)(?:[^a-z]{1,16}([a-z][\w-]*))?[^a-z]{0,16}$/i;
+
+/** Whether the number at this place stands alone, in quotes, in a URL, or after the name of a secret. */
+function isUsedAsSecret(text: string, at: number, length: number): boolean {
+  const [before, after] = [text.slice(Math.max(0, at - 80), at).replace(/\\+(?:[nrt]|u00\w\w)/g, "\n"), text.slice(at + length)];
+  if (/\d$/.test(before) || /^\d/.test(after)) return false;
+  if (text.length === length || after.startsWith("@") || (/["'\0]$/.test(before) && /^\\*["'\0]/.test(after))) return true;
+  if (/\s-[ap]\s?$/.test(before)) return true;
+  // These are also ordinary words of a report.
+  const words = wordsBefore.exec(before.replace(/\b(?:keys?|tokens?|pass(?:e[ds]|ing)?) /g, "- "))?.slice(1) ?? [];
+  return words.some((word) => word !== undefined && namesSecret.test(word));
+}
+
 const inRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
@@ -86,10 +102,13 @@ export class Secrets {
   readonly mask: Mask = (text) => {
     let masked = text
       .replace(/(?<=authorization"?: ?"?Basic )[\w+/=]+/gi, "***")
-      .replace(this.pattern, (found) => `$${this.spellings.get(found)!.name}`);
+      .replace(this.pattern, (found, at: number, all: string) =>
+        isShortNumber(found) && !isUsedAsSecret(all, at, found.length) ? found : `$${this.spellings.get(found)!.name}`,
+      );
     for (const [pattern, name] of this.escaped) masked = masked.replace(pattern, () => `$${name}`);
     if (masked.length < shortestBeforeEllipsis) return masked;
-    for (const secret of this.ordered) masked = withoutParts(masked, secret, `$${this.spellings.get(secret)!.name}`);
+    for (const secret of this.ordered)
+      if (!isShortNumber(secret)) masked = withoutParts(masked, secret, `$${this.spellings.get(secret)!.name}`);
     return masked;
   };
 

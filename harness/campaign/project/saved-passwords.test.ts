@@ -15,12 +15,24 @@ function saved(text: string, file = scenario): string {
 }
 const loaded = (text: string): string => readConnect(text, join(folder, "found.yaml"), "found.yaml:3").written;
 
-it.each(["redis://db", "redis://user@db", "redis://:$PASSWORD@db", "$URL"])("a counterexample has %s as it is", (text) => {
+it.each([
+  "redis://db",
+  "postgres://user@db",
+  "host=db password=$P",
+  "redis://:$PASSWORD@db",
+  "$URL",
+])("a counterexample has %s as it is", (text) => {
   expect(saved(text)).toBe(text);
 });
 
 it.each([
   "redis://u:hunter@2@db",
+  "redis://hunter@db",
+  "nats://u:hunter@a,nats://u:hunter@b",
+  "jdbc:postgresql://db/shop?user=u&password=hunter&ssl=true",
+  "redis+sentinel://:$P@db?sentinelPassword=hunter",
+  "host=db password='hunter 2' user=u",
+  `\${DSN:-host=db password=hunter}`,
   `redis://:\${P:-hunter}@db`,
   `\${URL:-redis://:hunter@db}`,
 ])("%s stays in its scenario", (text) => {

@@ -6,7 +6,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { CodedError } from "../../codes.ts";
-import { splitCredentials } from "../../hosts/clients/credentials.ts";
+import { findPasswords } from "../../hosts/clients/connection-string.ts";
 import { variants } from "../../scenario/cases.ts";
 import { readYaml } from "../../scenario/text/yaml.ts";
 import type { WrittenConnect } from "../../scenario/values/platform.ts";
@@ -21,13 +21,17 @@ interface Cut {
   readonly after: string;
 }
 
-/** Undefined if the string has no password, or only the name of a variable. */
+/** Undefined if the string has no password, or only the names of variables. With several, the cut reaches from the first to the last. */
 function cutPassword(written: string): Cut | undefined {
-  const parts = splitCredentials(written.trim());
+  const text = written.trim();
+  const all = findPasswords(text);
   // The default of a variable may be a whole connection string.
-  if (parts === undefined) return written.includes("@") ? { before: "", password: written, after: "" } : undefined;
-  const { start, user, password = "", rest } = parts;
-  return /^(?:\$\w+|\$\{\w+\})?$/.test(password) ? undefined : { before: `${start}${user}:`, password, after: `@${rest}` };
+  if (all === undefined)
+    return /@|password|pwd/i.test(text.replace(/\$\{?\w+/g, "")) ? { before: "", password: written, after: "" } : undefined;
+  const literal = all.filter((piece) => !/^(?:\$\w+|\$\{\w+\})?$/.test(piece.text));
+  if (literal.length === 0) return undefined;
+  const [start, end] = [literal[0]!.start, literal.at(-1)!.end];
+  return { before: text.slice(0, start), password: text.slice(start, end), after: text.slice(end) };
 }
 
 /** The password that a scenario file writes in this string, or else the only one that it has. */

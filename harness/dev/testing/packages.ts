@@ -55,6 +55,7 @@ export const packageSets = {
   frameworks: fromNpm("dev/testing/fixtures/frameworks"),
   learning: fromNpm("hosts/learner/testing", ...requiredOnly),
   liveDrivers: fromNpm("hosts/live/databases/testing", "--omit=optional"),
+  oldestDrivers: fromNpm("hosts/clients/testing/oldest-drivers", ...requiredOnly),
   publishedBugs: fromNpm("dev/corpus/systems"),
   raceShop: fromNpm("dev/testing/fixtures/race-shop", "--legacy-peer-deps"),
   sqliteDrivers: fromNpm("hosts/databases/sqlite/testing", "--legacy-peer-deps"),

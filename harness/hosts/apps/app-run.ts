@@ -1,6 +1,7 @@
 /** One run of an app: creates the machines of its servers and clients, and holds what they share. */
 
 import { resolve } from "node:path";
+import { isFinalRequest } from "../../check/final-requests.ts";
 import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { ClientContext, ClientPolicy, Context, NodeId, Options } from "../../protocol.ts";
 import type { MachineContext } from "../../sim/contract/machine.ts";
@@ -130,7 +131,9 @@ export class AppRun {
       );
     }
     const readiness = this.waits ? this.readiness : undefined;
-    return new ClientMachine(ctx as ClientContext<Segment>, options, policy, readiness, this.forApi(), this.info);
+    const isFinal = ({ id }: { readonly id: string }): boolean =>
+      isFinalRequest(this.options.cluster.operations.findLast(({ request }) => request.id === id) ?? { id });
+    return new ClientMachine(ctx as ClientContext<Segment>, options, policy, readiness, this.forApi(), this.info, isFinal);
   }
 
   createStatusClient(ctx: Context): Machine {

@@ -17,6 +17,7 @@ import type { NodeMachineOptions } from "../nodejs/node-process.ts";
 import { type BundledProgram, loadProgram } from "../nodejs/program.ts";
 import { Discovery } from "../nodejs/scraper/discovery.ts";
 import { connectionOf } from "./connect/connection.ts";
+import { tlsWithId } from "./connect/tls.ts";
 import type { Platform } from "./containers/platform.ts";
 import type { HostedApp, HostedNative, HostedRole } from "./hosted-app.ts";
 import { platformOf } from "./platforms.ts";
@@ -60,11 +61,15 @@ export class BundledApp {
     this.hasContainers = roles.some((role) => "isContainer" in role);
     this.platform = hosted.platform && platformOf(hosted.platform);
     const connection = hosted.connect && connectionOf(hosted.connect.written, hosted.connect.settings);
-    this.target = connection && { ...hosted.connect!.target, password: connection.password };
+    const { target, tlsId } = hosted.connect ?? {};
+    const { tls, secrets: keys = [] } = tlsId === undefined ? {} : tlsWithId(tlsId);
+    const options = { ...connection?.options, ...connection?.secretOptions };
+    this.target = target && { ...target, password: connection!.password, options, tls };
     this.secrets = [
       ...secretFiles.map((file) => readEnvFile(resolve(this.root, file))),
       ...(this.platform?.secrets ?? []),
       ...(connection?.secrets ?? []),
+      ...keys,
     ];
     this.machineOptions = {
       discovery: this.discovery,
@@ -76,9 +81,9 @@ export class BundledApp {
   }
 
   /** The variables that tell a built-in client where to connect. */
-  clientVariables({ earlyRedisClient }: Legacy): Environment {
+  clientVariables({ earlyClients }: Legacy): Environment {
     if (this.target === undefined) return {};
-    return { [targetVariable]: JSON.stringify({ ...this.target, earlyRedisClient }) };
+    return { [targetVariable]: JSON.stringify({ ...this.target, isEarly: earlyClients }) };
   }
 
   /** The role that clients use, unless the scenario names another. */

@@ -1,6 +1,5 @@
 /** A client of an app: a hosted process that performs operations by calling the app's `operate`. */
 
-import { isFinalRequest } from "../../check/final-requests.ts";
 import type { ClientContext, ClientPolicy, Context, Request } from "../../protocol.ts";
 import { startedNodeOf } from "../../races/http.ts";
 import type { MachineContext } from "../../sim/contract/machine.ts";
@@ -31,6 +30,8 @@ export class ClientMachine extends Machine<NodeProcess> {
   private readonly readiness: Readiness | undefined;
   private readonly forApi: ForApi | undefined;
   private readonly runInfo: RunInfo | undefined;
+  /** Whether a request is a last read or a probe. */
+  private readonly isFinal: ((request: Request) => boolean) | undefined;
   private readonly contacts = new Contacts();
   private readonly lastResponse: LastResponse | undefined;
   /** That of the current process. */
@@ -48,6 +49,7 @@ export class ClientMachine extends Machine<NodeProcess> {
     readiness?: Readiness,
     forApi?: ForApi,
     runInfo?: RunInfo,
+    isFinal?: (request: Request) => boolean,
   ) {
     super(ctx as Context, {
       ...withNode(ctx.id, { ...options, isClient: true, onLoaded: () => this.loaded() }),
@@ -62,6 +64,7 @@ export class ClientMachine extends Machine<NodeProcess> {
     this.lastResponse = readiness?.diagnosis.responseOf(ctx.id);
     this.forApi = forApi;
     this.runInfo = runInfo;
+    this.isFinal = isFinal;
   }
 
   private get proc(): AppProcess | undefined {
@@ -164,7 +167,7 @@ export class ClientMachine extends Machine<NodeProcess> {
       signal: controller.signal,
       session,
       run: this.runInfo,
-      isFinal: isFinalRequest(request),
+      isFinal: this.isFinal?.(request),
     };
     const { writes } = this.tcp;
     const failed = (error: unknown): void => {

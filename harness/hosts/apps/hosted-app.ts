@@ -31,6 +31,8 @@ export interface HostedApp {
     readonly written: string;
     readonly settings: PlatformSettings | undefined;
     readonly target: Omit<PlainTarget, "password">;
+    /** For `tlsWithId`, if the string asks for TLS. */
+    readonly tlsId?: string | undefined;
   };
   readonly roles: readonly (HostedRole | HostedNativeRole | HostedService)[];
   /** The names of its facts. */

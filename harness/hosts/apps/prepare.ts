@@ -215,7 +215,7 @@ async function withClient(app: DescribedApp, connect: PlatformApp["connect"], si
   if (connect === undefined) return app;
   const { hosted, system, programs } = app;
   const { prepareClient } = await import("./connect/prepare.ts");
-  const { bundle, ...client } = await prepareClient({ ...connect, ...site, roles: hosted.roles });
+  const { bundle, ...client } = await prepareClient({ ...connect, ...site, roles: hosted.roles, platform: hosted.platform });
   return {
     hosted: { ...hosted, ...client.hosted, client: bundle?.name ?? hosted.client },
     system: {

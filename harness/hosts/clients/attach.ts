@@ -2,9 +2,11 @@
 
 import type { App } from "../common/define.ts";
 import type { ClientFunctions, Target } from "./client.ts";
+import type { ConnectionString } from "./connection-string.ts";
+import { explainingStart } from "./first-start.ts";
 import { clientOf } from "./index.ts";
 
-/** The variable in which a client process gets its `PlainTarget` as JSON. That has the password, so it is in no bundle. */
+/** The variable in which a client process gets its `PlainTarget` as JSON. That has the password and private keys, so it is in no bundle. */
 export const targetVariable = "SEEDQUAKE_CONNECT";
 
 export interface PlainTarget extends Omit<Target, "portOf"> {
@@ -12,13 +14,18 @@ export interface PlainTarget extends Omit<Target, "portOf"> {
   readonly ports: Readonly<Record<string, number>>;
   /** That of any other server. */
   readonly port: number;
+  readonly earlyReading?: ConnectionString["earlyReading"];
 }
 
-export function targetOf({ ports, port, ...rest }: PlainTarget): Target {
+export function targetOf({ ports, port, earlyReading, ...rest }: PlainTarget): Target {
+  const target: Target = { ...rest, portOf: (server) => (Object.hasOwn(ports, server) ? ports[server]! : port) };
+  if (!target.isEarly) return target;
   return {
-    isEarly: Object(rest).earlyRedisClient,
-    ...rest,
-    portOf: (server) => (Object.hasOwn(ports, server) ? ports[server]! : port),
+    ...target,
+    path: earlyReading?.path ?? target.path,
+    ...(earlyReading?.isPasswordUser && { user: target.password, password: undefined }),
+    // sslmode=prefer was accepted, and never tried.
+    tls: target.tls?.mode === "require" ? target.tls : undefined,
   };
 }
 
@@ -28,7 +35,9 @@ export function attachClient(app: App, drivers: Readonly<Record<string, unknown>
   function functions(): ClientFunctions {
     if (created !== undefined) return created;
     const target = targetOf(JSON.parse(process.env[targetVariable]!));
-    created = clientOf(target.scheme)!.create(drivers as never, target);
+    const client = clientOf(target.scheme)!;
+    const own = client.create(drivers as never, target);
+    created = target.isEarly ? own : { ...own, ready: explainingStart(client, target, own.ready) };
     return created;
   }
   return {

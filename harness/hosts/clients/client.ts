@@ -4,6 +4,9 @@
  */
 
 import type { Asked, Operation, OperationContext, ServerStatus, StatusContext } from "../common/define.ts";
+import type { Greeting } from "./greetings.ts";
+import type { Needs } from "./needs.ts";
+import type { Tls } from "./tls.ts";
 
 /** A parsed connection string. */
 export interface Target {
@@ -16,6 +19,10 @@ export interface Target {
   readonly path: string | undefined;
   /** The query. It has only keys of the client's `options`. */
   readonly options: Readonly<Record<string, string>>;
+  /** Undefined if the string asks for none. */
+  readonly tls?: Tls | undefined;
+  /** By server: the port in the container, where the string has the one under which the compose file publishes that. */
+  readonly innerPorts?: Readonly<Record<string, number>> | undefined;
   /** Set in the replay of an earlier format (`earlyClients` in compat/formats.ts). */
   readonly isEarly?: boolean;
   /** Returns the port that the string gives for one of `servers`, or else the default of the scheme. */
@@ -35,6 +42,7 @@ export interface ClientFunctions<Connection = unknown> {
   /**
    * Waits until the whole cluster has formed, and creates what the operations need.
    * It is also called after each restart, with that server first. Another server may then be down for good, so it must not wait for all.
+   * An error that waiting cannot cure has the property `isPermanent`.
    */
   ready(asked: Omit<Asked, "session">): Promise<unknown>;
   connect(server: string, asked: Asked): Promise<Connection>;
@@ -77,10 +85,18 @@ export interface BuiltInClient<Drivers = never, Connection = unknown> {
   readonly name: string;
   /** Its schemes, each with its default port. */
   readonly schemes: Readonly<Record<string, number>>;
+  /** Other schemes, each with the one that it stands for and any options: "redis?tls=true". A final "+*" matches any driver's name. */
+  readonly aliases: Readonly<Record<string, string>>;
+  /** Whether credentials without a colon are a password, and not a user. */
+  readonly takesLonePassword?: boolean;
   /** What it imports from the user's project, such as "mysql2/promise". Their packages are optional peer dependencies. */
   readonly modules: readonly string[];
-  /** The keys that the query may have, each with its allowed values, or "any". */
+  /** The keys that the query may have, each with its allowed values, or "any". All clients also have those for TLS. */
   readonly options: Readonly<Record<string, readonly string[] | "any">>;
+  /** Options of usual drivers that have no effect here, such as timeouts and sizes of pools. */
+  readonly ignoredOptions: readonly string[];
+  readonly needs: Needs;
+  readonly greeting: Greeting;
   /** The workloads whose operations it performs. Any other is refused. */
   readonly workloads: readonly string[];
   /** Returns the operations that it cannot perform with this string, each with what they need. A `mix` that has one is refused. */

@@ -141,8 +141,21 @@ describe("the MySQL client", () => {
     );
   });
 
+  it("does without group_replication_consistency only in a group with one primary", async () => {
+    const sent: string[] = [];
+    const group = (mode: string) =>
+      mysqlWith((sql) => {
+        sent.push(sql);
+        if (sql.includes("_consistency")) throw failure({ errno: 1193, sqlState: "HY000" });
+        return sql.includes("like 'group_replication") ? [{ Value: mode }] : undefined;
+      });
+    expect(await outcome(mysql, group("ON"))).toBeUndefined();
+    expect(sent.filter((sql) => sql.includes("wait_for_executed_gtid_set"))).toHaveLength(1);
+    await expect(outcome(mysql, group("OFF"))).rejects.toThrow("8.0.14");
+  });
+
   it("refuses several servers if the user cannot see which is a replica", async () => {
-    const denied = mysqlWith(failing("show replica", { errno: 1227, sqlState: "42000" }));
+    const denied = mysqlWith(failing("show", { errno: 1227, sqlState: "42000" }));
     await expect(outcome(mysql, denied, { servers: ["db1", "db2"] })).rejects.toThrow("connect as root");
     expect(await outcome(mysql, denied)).toBeUndefined();
   });
@@ -161,6 +174,11 @@ describe("the MongoDB client", () => {
     }
     await mongodb.create({ mongodb: { MongoClient } } as never, targetWith()).ready(askedOf(["db1"]));
     expect(upserted).toEqual([{ _id: "records" }]);
+  });
+
+  it("checks transactions for snapshot isolation only with w=majority", () => {
+    const checks = [{}, { w: "1" }].map((options) => mongodb.checks!(targetWith(options))["list-append"]);
+    expect(checks).toEqual(["snapshot-isolation", "read-committed"]);
   });
 
   it("counts only a refusal before the write as a definite failure", () => {
@@ -250,6 +268,8 @@ describe("suggest", () => {
     ["my-image", "", "PATRONI_SUPERUSER_USERNAME=u PATRONI_SUPERUSER_PASSWORD=p", "postgres://u:p@:5432/"],
     ["cockroachdb/cockroach:v24.1.0", "start --sql-addr=db:26258", "", "postgres://root:@:26258/defaultdb?reads=plain"],
     ["yugabytedb/yugabyte", "bin/yugabyted start", "", "postgres://yugabyte:yugabyte@:5433/yugabyte?reads=plain"],
+    ["mysql:8.4", "--require-secure-transport=ON", "", "mysql://root:@:3306/?tls=true"],
+    ["mongo:7", "mongod --tlsMode requireTLS", "", "mongodb://:@:27017/?tls=true"],
     ["mysql:8.4", "", "MYSQL_ROOT_PASSWORD=p MYSQL_USER=u MYSQL_DATABASE=d", "mysql://root:p@:3306/d"],
     ["mariadb@sha256:ab", "--port 3307", "MARIADB_USER=u MARIADB_PASSWORD=p MARIADB_DATABASE=d", "mysql://u:p@:3307/d"],
     ["percona/percona-xtradb-cluster:8.0", "", "MYSQL_ROOT_PASSWORD=p", "mysql://root:p@:3306/"],

@@ -1,7 +1,13 @@
 /** Requests to etcd's JSON gateway. */
 
+import type { ConnectionOptions } from "node:tls";
 import { NotDone } from "../common/define.ts";
 import type { Target } from "./client.ts";
+import { type Address, httpGreeting } from "./greetings.ts";
+import { fetchWith } from "./https.ts";
+import { tlsOptionsFor } from "./tls.ts";
+
+export const greeting = httpGreeting("/version", /"etcdserver"/);
 
 /** The gateway leaves out fields that are zero or empty, and writes 64-bit integers as strings. */
 export interface KeyValue {
@@ -36,6 +42,7 @@ const refusals = [
 export function errorOf(status: number, body: string): Error {
   const message = /"message":\s*"([^"]*)"/.exec(body)?.[1] ?? /"error":\s*"([^"]*)"/.exec(body)?.[1];
   if (message !== undefined) return refusals.includes(message) ? new NotDone(message) : new Error(message);
+  if (status === 400 && body.startsWith("CommonName")) return new Error(body.trim());
   const advice = status === 404 ? "; the client needs etcd's JSON gateway, which `enable-grpc-gateway: true` turns on" : "";
   return new Error(`HTTP status ${status}${advice}`);
 }
@@ -49,7 +56,8 @@ export const decode = (pair: KeyValue | undefined): unknown =>
 /** The gateway of one server. Keys are relative to the client's prefix. */
 export class Gateway {
   private readonly target: Target;
-  private readonly origin: string;
+  private readonly address: Address;
+  private tls: ConnectionOptions | undefined;
   private readonly prefix: string;
   private api = "v3";
   /** It outlives connections, because a member that is cut off can issue no other. */
@@ -57,7 +65,7 @@ export class Gateway {
 
   constructor(target: Target, server: string) {
     this.target = target;
-    this.origin = `http://${server}:${target.portOf(server)}`;
+    this.address = { host: server, port: target.portOf(server) };
     this.prefix = `${target.path ?? "seedquake"}/`;
   }
 
@@ -66,9 +74,14 @@ export class Gateway {
     return this.logIn(signal);
   }
 
-  /** Finds the version of the API. */
+  private get origin(): string {
+    return `${this.address.host}:${this.address.port}`;
+  }
+
+  /** Finds the version of the API, and the options for TLS. */
   async findVersion(signal: AbortSignal): Promise<this> {
-    const response = await fetch(`${this.origin}/version`, { signal, redirect: "error" });
+    this.tls = this.target.tls && (await tlsOptionsFor(this.target, greeting, this.address, signal));
+    const response = await fetchWith(this.tls, `${this.origin}/version`, { signal, redirect: "error" });
     if (/"etcdserver":"3\.3\./.test(await response.text())) this.api = "v3beta";
     return this;
   }
@@ -86,7 +99,7 @@ export class Gateway {
   }
 
   async post(path: string, body: object, signal: AbortSignal, headers: Record<string, string> = {}): Promise<Response> {
-    const response = await fetch(`${this.origin}/${this.api}/${path}`, {
+    const response = await fetchWith(this.tls, `${this.origin}/${this.api}/${path}`, {
       method: "POST",
       headers: { ...headers, ...(this.token !== undefined && { authorization: this.token }) },
       body: JSON.stringify(body),

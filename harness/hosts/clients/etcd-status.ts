@@ -2,8 +2,8 @@
 
 import type { ServerStatus, StatusContext } from "../common/define.ts";
 import type { StatusFunction, Target } from "./client.ts";
-import { Gateway } from "./etcd-gateway.ts";
-import { type Address, hostIn, httpGreeting, type Identity } from "./routes.ts";
+import { Gateway, greeting } from "./etcd-gateway.ts";
+import { type Address, hostIn, type Identity } from "./routes.ts";
 import { portIn } from "./services.ts";
 import { atPort, firstServer, remembered, statusThrough } from "./status.ts";
 
@@ -74,5 +74,5 @@ export function etcdStatus(target: Target): StatusFunction {
     return { role: "replica", follows, ...details };
   }
 
-  return statusThrough({ greeting: httpGreeting("/version", /"etcdserver"/), open, identify, ask }, target);
+  return statusThrough({ greeting, open, identify, ask }, target);
 }

@@ -42,6 +42,11 @@ describe("suggest", () => {
     expect(suggest({ image: "etcd", env: { ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:12379" } })?.port).toBe(12379);
   });
 
+  it("uses TLS if no port is without it", () => {
+    const env = { ETCD_LISTEN_CLIENT_URLS: "https://0.0.0.0:2379,http://127.0.0.1:4001" };
+    expect(suggest({ image: "etcd", env })).toEqual({ scheme: "etcd", port: 2379, options: { tls: "true" } });
+  });
+
   it("takes Bitnami's password", () => {
     const env = { ETCD_ROOT_PASSWORD: "secret" };
     expect(suggest({ image: "bitnami/etcd:3.5", env })).toMatchObject({ user: "root", password: "secret" });

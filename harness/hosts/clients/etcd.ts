@@ -2,7 +2,8 @@
 
 import { type Asked, NotDone, type Operation, type OperationContext } from "../common/define.ts";
 import type { BuiltInClient, Service, Suggestion, Target } from "./client.ts";
-import { decode, encode, Gateway, type KeyValue } from "./etcd-gateway.ts";
+import { decode, encode, Gateway, greeting, type KeyValue } from "./etcd-gateway.ts";
+import { needs } from "./etcd-needs.ts";
 import { etcdStatus } from "./etcd-status.ts";
 import { readyWhen } from "./primaries.ts";
 import { flag, imageName } from "./services.ts";
@@ -153,18 +154,28 @@ function suggest(service: Service): Suggestion | undefined {
   const runsServer = /(?<!(^|\s)--[\w-]+ )(?<=^|[\s/])etcd(\s|$)/.test(words);
   if (!runsServer && (imageName(service) !== "etcd" || words.includes("etcdctl"))) return undefined;
   const urls = flag(service, "--listen-client-urls") ?? flag(service, "-listen-client-urls") ?? env["ETCD_LISTEN_CLIENT_URLS"];
-  const ports = [...(urls ?? "").matchAll(/http:\/\/(?!localhost:|127\.)[^,]*:(\d+)/g)].map(([, port]) => Number(port));
+  const listeners = [...(urls ?? "").matchAll(/(https?):\/\/(?!localhost:|127\.)[^,]*:(\d+)/g)];
+  const [, protocol, port = defaultPort] = listeners.find(([, one]) => one === "http") ?? listeners[0] ?? [];
   // Bitnami's image turns authentication on if it has this password.
   const password = env["ETCD_ROOT_PASSWORD"];
-  return { scheme: "etcd", port: ports[0] ?? defaultPort, ...(password ? { user: "root", password } : {}) };
+  return {
+    scheme: "etcd",
+    port: Number(port),
+    ...(protocol === "https" && { options: { tls: "true" } }),
+    ...(password ? { user: "root", password } : {}),
+  };
 }
 
 /** Keys begin with the path of the connection string, or with "seedquake". */
 export const etcd: BuiltInClient<object, Gateway> = {
   name: "etcd",
   schemes: { etcd: defaultPort },
+  aliases: { "etcd+http": "etcd", "etcd+https": "etcd?tls=true", etcds: "etcd?tls=true" },
   modules: [],
   options: { reads: ["linearizable", "serializable"] },
+  ignoredOptions: ["dial-timeout"],
+  needs,
+  greeting,
   workloads: ["key-value", "register", "lin-kv", ...setWorkloads, "list-append", "rw-register", "watch"],
   defaults({ options }) {
     const name = options["reads"] === "serializable" ? "set-full" : "key-value";

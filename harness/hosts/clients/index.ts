@@ -25,3 +25,22 @@ export const builtInClients: readonly BuiltInClient[] = [
 export function clientOf(scheme: string): BuiltInClient | undefined {
   return builtInClients.find(({ schemes }) => Object.hasOwn(schemes, scheme));
 }
+
+export interface ResolvedScheme {
+  readonly client: BuiltInClient;
+  /** One of its `schemes`. */
+  readonly scheme: string;
+  /** The options that the written scheme implies. */
+  readonly query: string;
+}
+
+/** Also accepts the clients' `aliases`. */
+export function resolveScheme(written: string): ResolvedScheme | undefined {
+  for (const client of builtInClients) {
+    const alias = [written, written.replace(/\+\w+$/, "+*")].find((one) => Object.hasOwn(client.aliases, one));
+    if (alias === undefined && !Object.hasOwn(client.schemes, written)) continue;
+    const [scheme = written, query = ""] = alias === undefined ? [] : client.aliases[alias]!.split("?");
+    return { client, scheme, query };
+  }
+  return undefined;
+}

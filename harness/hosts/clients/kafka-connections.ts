@@ -2,7 +2,8 @@
 
 import type { Broker, BrokerMetadata, DescribeConfigResponse, Logger, SASLOptions } from "kafkajs";
 import type { Target } from "./client.ts";
-import type { Address } from "./routes.ts";
+import type { Address, Greeting } from "./greetings.ts";
+import { tlsOptionsFor } from "./tls.ts";
 
 /** The parts of KafkaJS 2.2.4 that its types do not describe. */
 interface ConnectionPool {
@@ -14,6 +15,9 @@ interface ConnectionPool {
 
 export interface FullBroker extends Broker {
   createTopics(request: { readonly topics: readonly object[]; readonly timeout: number }): Promise<unknown>;
+  listOffsets(
+    request: object,
+  ): Promise<{ readonly responses: readonly { readonly partitions: readonly { offset: string }[] }[] }>;
   describeConfigs(request: { readonly resources: readonly object[] }): Promise<DescribeConfigResponse>;
 }
 
@@ -25,6 +29,12 @@ export interface Drivers {
 }
 
 export type Metadata = BrokerMetadata & { readonly controllerId?: number; readonly clusterId?: string | null };
+
+/** ApiVersions 0 with the correlation ID "quak", which the response repeats. */
+export const greeting: Greeting = {
+  request: "\0\0\0\x0a\0\x12\0\0quak\0\0",
+  matches: (response) => response.slice(4, 8) === "quak",
+};
 
 /** The scenario's own timeout comes first, and closes the connection. */
 export const driverTimeoutMs = 30_000;
@@ -61,13 +71,16 @@ export class Connections {
   async open({ host, port }: Address): Promise<FullBroker> {
     const { drivers, target } = this;
     this.signal.throwIfAborted();
+    const ssl = target.tls && (await tlsOptionsFor(target, greeting, { host, port }, this.signal));
     const logger = drivers["kafkajs/src/loggers/index.js"].default.createLogger({ level: 0, logCreator: () => () => {} });
-    const sasl = { mechanism: target.options["sasl"] ?? "plain", username: target.user, password: target.password ?? "" };
+    const mechanism = target.options["sasl"] ?? target.options["sasl.mechanism"] ?? "plain";
+    const sasl = { mechanism, username: target.user, password: target.password ?? "" };
     const connectionPool = new drivers["kafkajs/src/network/connectionPool.js"].default({
       host,
       port,
       logger,
       clientId: "seedquake",
+      ssl,
       sasl: target.user === undefined ? null : (sasl as SASLOptions),
       socketFactory: drivers["kafkajs/src/network/socketFactory.js"].default(),
       connectionTimeout: driverTimeoutMs,

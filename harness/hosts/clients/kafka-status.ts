@@ -7,16 +7,14 @@ import {
   type Drivers,
   type FullBroker,
   firstPartition,
+  greeting,
   isLocal,
   type Metadata,
   topicOf,
   typeOf,
 } from "./kafka-connections.ts";
-import type { Address, Greeting, Identity } from "./routes.ts";
+import type { Address, Identity } from "./routes.ts";
 import { adviceOf, statusThrough } from "./status.ts";
-
-/** ApiVersions 0 with the correlation ID "quak", which the response repeats. */
-const greeting: Greeting = { request: "\0\0\0\x0a\0\x12\0\0quak\0\0", matches: (response) => response.slice(4, 8) === "quak" };
 
 const topicResource = 2;
 const settingNames = ["min.insync.replicas", "flush.messages", "unclean.leader.election.enable", "write.caching"];

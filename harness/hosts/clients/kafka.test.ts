@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { NotDone } from "../common/define.ts";
 import type { Service } from "./client.ts";
 import { errorOfProduce, kafka } from "./kafka.ts";
+import { targetWith } from "./testing/status.ts";
 
 const { createErrorFromCode } = createRequire(import.meta.url)("kafkajs/src/protocol/error.js");
 
@@ -27,6 +28,39 @@ describe("errors", () => {
     const error = createErrorFromCode(code);
     expect(errorOfProduce(error)).toBe(error);
   });
+});
+
+it("reads a topic from its first offset", async () => {
+  let marker: unknown;
+  class Broker {
+    connect = async () => {};
+    isConnected = () => true;
+    metadata = async () => ({
+      brokers: [{ nodeId: 1, host: "kafka", port: 1 }],
+      topicMetadata: [{ partitionMetadata: [{ partitionId: 0, leader: 1 }] }],
+    });
+    async produce({ topicData }: { topicData: [{ partitions: [{ messages: [{ key: string }] }] }] }) {
+      marker = topicData[0].partitions[0].messages[0].key;
+      return { topics: [{ partitions: [{ baseOffset: "41" }] }] };
+    }
+    listOffsets = async () => ({ responses: [{ partitions: [{ offset: "40" }] }] });
+    async fetch({ topics }: { topics: [{ partitions: [{ fetchOffset: string }] }] }) {
+      if (topics[0].partitions[0].fetchOffset !== "40") throw createErrorFromCode(1);
+      const messages = [
+        { offset: "40", key: "seedquake/values/7", value: "7" },
+        { offset: "41", key: marker },
+      ];
+      return { responses: [{ partitions: [{ messages }] }] };
+    }
+  }
+  class Pool {
+    readonly pool = [];
+  }
+  const exported = [Broker, Pool, () => {}, { createLogger() {} }];
+  const drivers = Object.fromEntries(kafka.modules.map((name, i) => [name, { default: exported[i] }]));
+  const { connect, operate } = kafka.create(drivers as never, targetWith());
+  const connection = await connect("kafka", { signal: new AbortController().signal } as never);
+  expect(await operate({ f: "read" }, { connection } as never)).toEqual([7]);
 });
 
 describe("ready", () => {
@@ -109,7 +143,7 @@ describe("suggest", () => {
     expect(suggest({ image: "docker.redpanda.com/redpandadata/redpanda:v24.2.1", command })?.port).toBe(9094);
   });
 
-  it("finds the credentials of a listener with SASL, and skips those with TLS", () => {
+  it("finds the credentials of a listener with SASL, and prefers it to one with TLS", () => {
     const env = {
       KAFKA_CFG_ADVERTISED_LISTENERS: "SECURE://kafka1:9091,CLIENT://:9095",
       KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP: "SECURE:SSL, CLIENT:SASL_PLAINTEXT",

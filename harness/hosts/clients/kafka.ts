@@ -1,6 +1,6 @@
 /**
  * The built-in client of Kafka. It keeps all data in the first partition of one topic, and uses only ApiVersions, Metadata, CreateTopics,
- * Produce and Fetch, which servers that imitate Kafka also have.
+ * Produce and Fetch (and ListOffsets for a topic that has lost its beginning), which servers that imitate Kafka also have.
  *
  * It calls the brokers of KafkaJS directly, because its producer and consumer choose servers themselves, and the consumer needs a group.
  */
@@ -8,17 +8,20 @@
 import type { Broker } from "kafkajs";
 import { type Asked, NotDone, type Operation, type OperationContext } from "../common/define.ts";
 import type { BuiltInClient, Guarantee, Service, Suggestion, Target } from "./client.ts";
+import { PermanentError } from "./errors.ts";
 import {
   Connections,
   type Drivers,
   driverTimeoutMs,
   type FullBroker,
   firstPartition,
+  greeting,
   isLocal,
   type Metadata,
   topicOf,
   typeOf,
 } from "./kafka-connections.ts";
+import { needs } from "./kafka-needs.ts";
 import { kafkaStatus } from "./kafka-status.ts";
 import { readyWhen } from "./primaries.ts";
 import type { Address } from "./routes.ts";
@@ -33,7 +36,10 @@ interface FetchedRecord {
 const defaultPort = 9092;
 /** The ports that compose files usually give the listeners for clients. */
 const usualPorts = [9092, 19092, 29092, 9093, 9094, 39092];
+const mechanisms = ["plain", "scram-sha-256", "scram-sha-512"];
 const maxFetchBytes = 1_048_576;
+/** The timestamp for which ListOffsets returns the first offset. */
+const earliest = -2;
 
 /**
  * The broker reports these before it appends: see appendRecordsToLeader in Partition.scala, and handleProduceRequest in KafkaApis.scala.
@@ -52,9 +58,11 @@ class Partition {
   private readonly topic: string;
   private readonly leader: Broker;
   private readonly signal: AbortSignal;
+  private readonly isEarly: boolean;
 
-  constructor(topic: string, leader: Broker, signal: AbortSignal) {
-    this.topic = topic;
+  constructor(target: Target, leader: Broker, signal: AbortSignal) {
+    this.topic = topicOf(target);
+    this.isEarly = target.isEarly === true;
     this.leader = leader;
     this.signal = signal;
   }
@@ -96,8 +104,21 @@ class Partition {
   private async fetch(offset: number): Promise<readonly FetchedRecord[]> {
     this.signal.throwIfAborted();
     const topics = [{ topic: this.topic, partitions: [{ partition: 0, fetchOffset: String(offset), maxBytes: maxFetchBytes }] }];
-    const { responses } = await this.leader.fetch({ topics, isolationLevel: 0, maxWaitTime: 200, maxBytes: maxFetchBytes });
-    return responses[0]?.partitions[0]?.messages ?? [];
+    try {
+      const { responses } = await this.leader.fetch({ topics, isolationLevel: 0, maxWaitTime: 200, maxBytes: maxFetchBytes });
+      return responses[0]?.partitions[0]?.messages ?? [];
+    } catch (error) {
+      // A topic that existed may have lost its oldest records to retention.
+      const first = offset === 0 && !this.isEarly && typeOf(error) === "OFFSET_OUT_OF_RANGE" ? await this.firstOffset() : 0;
+      if (first <= 0) throw error;
+      return this.fetch(first);
+    }
+  }
+
+  private async firstOffset(): Promise<number> {
+    const topics = [{ topic: this.topic, partitions: [{ partition: 0, timestamp: earliest }] }];
+    const { responses } = await (this.leader as FullBroker).listOffsets({ topics, isolationLevel: 0 });
+    return Number(responses[0]?.partitions[0]?.offset ?? 0);
   }
 }
 
@@ -158,9 +179,6 @@ async function findUnreachable(connections: Connections, { brokers }: Metadata):
   return undefined;
 }
 
-/** An error that no wait can resolve. */
-class LastingError extends Error {}
-
 /** Looks for a better listener of the same server. */
 async function wrongListener(connections: Connections, { host, port }: Address, advertised: Address): Promise<Error> {
   const problem = `the listener at ${host}:${port} advertises ${advertised.host}:${advertised.port}, which is no address of a broker in the cluster's network`;
@@ -168,14 +186,14 @@ async function wrongListener(connections: Connections, { host, port }: Address, 
     try {
       const metadata = await (await Cluster.open(connections, { host, port: other })).metadata();
       if (metadata.brokers.length > 0 && (await findUnreachable(connections, metadata)) === undefined)
-        return new LastingError(`${problem}; write the port ${other} in the connection string`);
+        return new PermanentError(`${problem}; write the port ${other} in the connection string`);
     } catch {
       // That port is closed, or belongs to a controller.
     }
   }
   const message = `${problem}; write the port of a listener that advertises the service's name`;
   // Another name may belong to a broker that has not started yet.
-  return isLocal(advertised.host) ? new LastingError(message) : new Error(message);
+  return isLocal(advertised.host) ? new PermanentError(message) : new Error(message);
 }
 
 function describeBrokers({ brokers, clusterId }: Metadata): string {
@@ -217,6 +235,8 @@ async function createTopic(cluster: Cluster, metadata: Metadata, target: Target)
   const broker = await cluster.broker(metadata, controller.nodeId);
   const settings = target.options["settings"] === "server" ? {} : topicSettings(Math.floor(replicationFactor / 2) + 1);
   const configEntries = Object.entries(settings).map(([name, value]) => ({ name, value }));
+  // A broker may compress what it gets, and KafkaJS decodes only gzip.
+  if (configEntries.length > 0 && !target.isEarly) configEntries.push({ name: "compression.type", value: "producer" });
   const topics = [{ topic: topicOf(target), numPartitions: 1, replicationFactor, configEntries }];
   try {
     await broker.createTopics({ topics, timeout: driverTimeoutMs });
@@ -224,7 +244,9 @@ async function createTopic(cluster: Cluster, metadata: Metadata, target: Target)
     const type = typeOf(cause);
     if (type === "TOPIC_ALREADY_EXISTS") return;
     if (type === "INVALID_CONFIG")
-      throw new LastingError("the server refuses the topic's settings; add settings=server to the connection string", { cause });
+      throw new PermanentError("the server refuses the topic's settings; add settings=server to the connection string", {
+        cause,
+      });
     const advice = type === "INVALID_REPLICATION_FACTOR" ? "; the option `replicas` sets another number" : "";
     throw new Error(`cannot create a topic with ${replicationFactor} replicas (${type || "no response"}${advice})`, { cause });
   }
@@ -240,7 +262,7 @@ async function form(connections: Connections, target: Target, { servers, signal 
   if (isr.length < replicas.length) throw new Error(`only ${isr.length} of the ${replicas.length} replicas are in sync`);
   for (const address of addresses) {
     const leader = await (await Cluster.open(connections, address)).leaderOf(topic);
-    await new Partition(topic, leader, signal).read();
+    await new Partition(target, leader, signal).read();
   }
 }
 
@@ -309,17 +331,18 @@ function credentialsOf({ env }: Service): Pick<Suggestion, "user" | "password"> 
   return user === undefined || password === undefined ? {} : { user, password };
 }
 
-/** Prefers a listener that is advertised inside the network, then one without authentication, then one with the service's name. */
+/** Prefers a listener that is advertised inside the network, then one without TLS and authentication, then one with the service's name. */
 function suggest(service: Service): Suggestion | undefined {
   if (!isBroker(service)) return undefined;
   const advertised = listenersOf(service, "ADVERTISED_LISTENERS", "advertise-kafka-addr");
   const bound = listenersOf(service, "LISTENERS", "kafka-addr");
   const controllers = (settingOf(service, "CONTROLLER_LISTENER_NAMES") ?? "CONTROLLER").toUpperCase().split(",");
   let candidates = advertised.length > 0 ? advertised : bound;
-  candidates = candidates.filter(({ name, protocol }) => !controllers.includes(name) && !protocol.endsWith("SSL"));
+  candidates = candidates.filter(({ name }) => !controllers.includes(name));
   const preferences = [
     // Kafka advertises its own host name in place of an empty one.
     ({ host }: Listener) => host === "" || !isLocal(host),
+    ({ protocol }: Listener) => !protocol.endsWith("SSL"),
     ({ protocol }: Listener) => !protocol.startsWith("SASL"),
     ({ host }: Listener) => host === service.name,
   ];
@@ -327,7 +350,8 @@ function suggest(service: Service): Suggestion | undefined {
   const [best] = candidates;
   if (best === undefined) return { scheme: "kafka", port: defaultPort };
   const { port } = bound.find(({ name }) => name === best.name) ?? best;
-  return { scheme: "kafka", port, ...(best.protocol.startsWith("SASL") && credentialsOf(service)) };
+  const tls = best.protocol.endsWith("SSL") && { options: { tls: "true" } };
+  return { scheme: "kafka", port, ...tls, ...(best.protocol.startsWith("SASL") && credentialsOf(service)) };
 }
 
 function guarantee({ options, path }: Target): Guarantee {
@@ -347,6 +371,10 @@ function guarantee({ options, path }: Target): Guarantee {
 export const kafka: BuiltInClient<Drivers, Partition> = {
   name: "Kafka",
   schemes: { kafka: defaultPort },
+  aliases: {
+    ...{ plaintext: "kafka", sasl_plaintext: "kafka" },
+    ...{ ssl: "kafka?tls=true", sasl_ssl: "kafka?tls=true", "kafka+ssl": "kafka?tls=true" },
+  },
   modules: [
     "kafkajs/src/broker/index.js",
     "kafkajs/src/network/connectionPool.js",
@@ -357,24 +385,28 @@ export const kafka: BuiltInClient<Drivers, Partition> = {
     acks: ["all", "1"],
     replicas: ["1", "2", "3", "4", "5", "6", "7"],
     settings: ["strongest", "server"],
-    sasl: ["plain", "scram-sha-256", "scram-sha-512"],
+    sasl: mechanisms,
+    "sasl.mechanism": mechanisms,
   },
+  ignoredOptions: ["client.id", "group.id", "request.timeout.ms", "session.timeout.ms", "linger.ms"],
+  needs,
+  greeting,
   workloads: ["records", "set-full", "kafka"],
   defaults: () => ({ workload: { records: { operations: 40, within: "10s" } } }),
   guarantee,
   suggest,
   create(drivers, target) {
-    let lastingError: LastingError | undefined;
+    let permanentError: PermanentError | undefined;
     async function connect(host: string, signal: AbortSignal): Promise<Partition> {
       const cluster = await Cluster.open(new Connections(drivers, target, signal), { host, port: target.portOf(host) });
-      return new Partition(topicOf(target), await cluster.leaderOf(topicOf(target)), signal);
+      return new Partition(target, await cluster.leaderOf(topicOf(target)), signal);
     }
     async function formUnlessHopeless(asked: Omit<Asked, "session">): Promise<void> {
-      if (lastingError !== undefined) throw lastingError;
+      if (permanentError !== undefined) throw permanentError;
       try {
         await form(new Connections(drivers, target, asked.signal), target, asked);
       } catch (error) {
-        if (error instanceof LastingError) lastingError = error;
+        if (error instanceof PermanentError) permanentError = error;
         throw error;
       }
     }

@@ -3,17 +3,20 @@
 import type * as Mongo from "mongodb";
 import type { ServerStatus, StatusContext } from "../common/define.ts";
 import type { StatusFunction, Target } from "./client.ts";
-import { type Drivers, databaseOf, type Hello, isJournaled, open, sayHello, writeConcernOf } from "./mongodb-connections.ts";
+import {
+  type Drivers,
+  databaseOf,
+  greeting,
+  type Hello,
+  isJournaled,
+  open,
+  sayHello,
+  writeConcernOf,
+} from "./mongodb-connections.ts";
 import { scoped } from "./primaries.ts";
-import { type Address, type Greeting, hostIn, type Identity } from "./routes.ts";
+import { type Address, hostIn, type Identity } from "./routes.ts";
 import { portIn } from "./services.ts";
 import { adviceOf, counted, remembered, statusThrough } from "./status.ts";
-
-/** { isMaster: 1 } as an OP_QUERY with the ID "quak", which the response repeats. Every version accepts that as a first message. */
-const greeting: Greeting = {
-  request: ":\0\0\0quak\0\0\0\0\xd4\x07\0\0\0\0\0\0admin.$cmd\0\0\0\0\0\xff\xff\xff\xff\x13\0\0\0\x10isMaster\0\x01\0\0\0\0",
-  matches: (response) => response.slice(8, 12) === "quak",
-};
 
 const isRouter = ({ msg }: Hello): boolean => msg === "isdbgrid";
 const processOf = ({ topologyVersion }: Hello): string | undefined => topologyVersion && String(topologyVersion.processId);
@@ -76,7 +79,7 @@ async function findOwner(client: Mongo.MongoClient, target: Target): Promise<Own
 }
 
 export function mongodbStatus(drivers: Drivers, target: Target): StatusFunction {
-  const anonymous = { ...target, user: undefined };
+  const anonymous = { ...target, user: undefined, options: { ...target.options, authMechanism: "DEFAULT" } };
   const owner = remembered<Owner>();
   const builds = remembered<Mongo.Document>();
   /** A server that leaves the replica set in a fault stays a member. */

@@ -9,6 +9,7 @@ import type { BuiltInClient, ClientFunctions, Service, Suggestion, Target } from
 import {
   type Drivers,
   databaseOf,
+  greeting,
   type Hello,
   isJournaled,
   open,
@@ -16,6 +17,7 @@ import {
   serverTimeoutMs,
   writeConcernOf,
 } from "./mongodb-connections.ts";
+import { needs } from "./mongodb-needs.ts";
 import { mongodbStatus } from "./mongodb-status.ts";
 import { findPrimary, from, readyWhen, scoped, sleep, untilAborted } from "./primaries.ts";
 import { flag, imageName, isTool, portIn, variable } from "./services.ts";
@@ -33,6 +35,9 @@ const duplicateKey = 11_000;
 const notWritablePrimary = 10_107;
 
 const readConcernOf = ({ options }: Target): string => options["readConcernLevel"] ?? "linearizable";
+
+/** MongoDB promises a transaction its snapshot only if a majority commits it. */
+const isolationOf = (target: Target): string => (writeConcernOf(target) === "majority" ? "snapshot-isolation" : "read-committed");
 
 /** Whether an error of a single write outside a transaction proves that it had no effect. */
 export function isRefusal(error: unknown, isRouter: boolean): boolean {
@@ -264,15 +269,22 @@ function suggest(service: Service): Suggestion | undefined {
       "MONGODB_ROOT_PASSWORD",
       "MONGODB_INITIAL_PRIMARY_ROOT_PASSWORD",
     ) ?? backendPassword;
-  if (password === undefined) return { scheme: "mongodb", port };
+  const configuration = [command, variable(service, "MONGODB_EXTRA_FLAGS"), ...Object.values(service.files ?? {})].join("\n");
+  const common = {
+    scheme: "mongodb",
+    port,
+    ...(/^[^#\n]*require(?:TLS|SSL)/m.test(configuration) && { options: { tls: "true" } }),
+  };
+  if (password === undefined) return common;
   const user =
     variable(service, "MONGO_INITDB_ROOT_USERNAME", "MONGODB_INITDB_ROOT_USERNAME", "MONGODB_ROOT_USER") ?? backendUser ?? "root";
-  return { scheme: "mongodb", port, user, password };
+  return { ...common, user, password };
 }
 
 export const mongodb: BuiltInClient<Drivers, Mongo.MongoClient> = {
   name: "MongoDB",
   schemes: { mongodb: defaultPort },
+  aliases: {},
   modules: ["mongodb"],
   options: {
     w: ["majority", "1", "2", "3", "4", "5"],
@@ -280,13 +292,24 @@ export const mongodb: BuiltInClient<Drivers, Mongo.MongoClient> = {
     readConcernLevel: ["linearizable", "majority", "local"],
     replicaSet: "any",
     authSource: "any",
+    authMechanism: ["DEFAULT", "SCRAM-SHA-1", "SCRAM-SHA-256", "MONGODB-X509", "PLAIN"],
+    readPreference: ["primary"],
   },
+  ignoredOptions:
+    `appName retryWrites retryReads directConnection connectTimeoutMS socketTimeoutMS serverSelectionTimeoutMS wtimeoutMS
+    heartbeatFrequencyMS maxPoolSize minPoolSize maxIdleTimeMS compressors uuidRepresentation`.split(/\s+/),
+  needs,
+  greeting,
   workloads: databaseWorkloads,
   defaults: () => defaultWorkload,
-  checks: () => ({ "list-append": "snapshot-isolation" }),
+  checks: (target) => ({ "list-append": isolationOf(target) }),
   guarantee: (target) => ({
-    summary: `${readConcernOf(target)} reads of one document on the primary, and transactions with snapshot isolation`,
-    settings: [`w: ${writeConcernOf(target)}`, `j: ${isJournaled(target)}`, `readConcern: ${readConcernOf(target)}`],
+    summary: `${readConcernOf(target)} reads of one document on the primary, and ${isolationOf(target)} transactions; a read of a standalone server waits for a write instead`,
+    settings: [
+      `w: ${writeConcernOf(target)}`,
+      `j: ${isJournaled(target)}`,
+      `readConcern: ${readConcernOf(target)} in a replica set`,
+    ],
   }),
   suggest,
   create,

@@ -10,6 +10,8 @@ export interface Channel {
   readonly isRunning: boolean;
   /** Whether it was stopped by a command, and not by an error. */
   readonly isStopped: boolean;
+  /** Whether applying a change has failed. */
+  readonly isBroken: boolean;
 }
 
 export interface Replication {
@@ -30,6 +32,7 @@ function channelOf(row: Row): Channel {
     port: Number(row["Source_Port"] ?? row["Master_Port"]),
     isRunning: receiver === "Yes" && applier === "Yes",
     isStopped: receiver === "No" && (applier === "No" || !hasFailed),
+    isBroken: Number(row["Last_SQL_Errno"]) > 0,
   };
 }
 

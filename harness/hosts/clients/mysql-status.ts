@@ -10,7 +10,7 @@ import { type OpenQuery, type Query, textOf } from "./sql.ts";
 import { firstServer, remembered, statusThrough } from "./status.ts";
 
 /** The server speaks first: after a length of three bytes come the sequence number 0 and the protocol's version 10. */
-const greeting: Greeting = { request: "", matches: (response) => response.slice(3, 5) === "\0\n" };
+export const greeting: Greeting = { request: "", matches: (response) => response.slice(3, 5) === "\0\n", precedesTls: true };
 
 /** These keep no data themselves. */
 const frontEnds = /-(TiDB|Vitess)(?:-v(\S+))?/;

@@ -1,13 +1,29 @@
 /** MySQL and MariaDB, also with Galera or group replication, and servers with their protocol such as TiDB and Vitess, through mysql2. */
 
+import { connect as connectSocket } from "node:net";
 import type * as Mysql from "mysql2/promise";
 import { mysqlDialect } from "../common/sql-lists.ts";
 import type { BuiltInClient, Service, Suggestion, Target } from "./client.ts";
-import { mysqlStatus } from "./mysql-status.ts";
+import { needs } from "./mysql-needs.ts";
+import { channelsOf } from "./mysql-roles.ts";
+import { greeting, mysqlStatus } from "./mysql-status.ts";
+import { readersOf, Writers } from "./mysql-writers.ts";
+import { lacking } from "./needs.ts";
 import { flag, imageName, isTool, portIn, variable } from "./services.ts";
-import { describeReads, isolationOf, type Result, type Row, type SqlServer, sqlFunctions, sqlOptions } from "./sql.ts";
+import {
+  describeReads,
+  isolationOf,
+  type OpenQuery,
+  type Query,
+  type Result,
+  type Row,
+  type SqlServer,
+  sqlFunctions,
+  sqlOptions,
+} from "./sql.ts";
 import { atPort } from "./status.ts";
 import { databaseWorkloads, defaultWorkload } from "./stores.ts";
+import { withTls } from "./tls.ts";
 
 interface Drivers {
   readonly "mysql2/promise": { readonly default: Pick<typeof Mysql, "createConnection"> };
@@ -16,9 +32,15 @@ interface Drivers {
 const defaultPort = 3306;
 /** ER_SPECIFIC_ACCESS_DENIED_ERROR. */
 const lacksPrivilege = 1227;
+/** ER_UNKNOWN_SYSTEM_VARIABLE. */
+const unknownVariable = 1193;
 
 /** The connections to servers that accept writes beside others. Locks are local there, so SERIALIZABLE is accepted but not provided. */
 const multiPrimary = new WeakSet<Mysql.Connection>();
+/** The connections to members of a group that lack group_replication_consistency. A new primary serves while it applies its backlog. */
+const mayLag = new WeakSet<Mysql.Connection>();
+const awaitBacklog = `select wait_for_executed_gtid_set(received_transaction_set) from performance_schema.replication_connection_status
+  where channel_name = 'group_replication_applier'`;
 
 async function run(connection: Mysql.Connection, sql: string, values: readonly (string | number)[] = []): Promise<Result> {
   const [result] = await connection.query(sql, [...values]);
@@ -33,11 +55,41 @@ function optional(connection: Mysql.Connection, sql: string): Promise<Result | u
   });
 }
 
+function queryOn(connection: Mysql.Connection): Query {
+  return async (sql) => (await optional(connection, sql))?.rows;
+}
+
 async function setting(connection: Mysql.Connection, name: string): Promise<unknown> {
   return (await optional(connection, `show variables like '${name}'`))?.rows[0]?.["Value"];
 }
 
-async function connect(drivers: Drivers, target: Target, host: string, signal: AbortSignal): Promise<Mysql.Connection> {
+function connect(drivers: Drivers, target: Target, host: string, signal: AbortSignal): Promise<Mysql.Connection> {
+  return withTls(target, { host, port: target.portOf(host) }, signal, async (tls) => {
+    if (tls === undefined || target.tls?.verification !== "full")
+      return connectWith(drivers, target, host, signal, tls && { ssl: { ...tls } });
+    // The driver compares the certificate only with its `host`, so that is each name in turn, while the socket leads to the node.
+    const { names } = target.tls;
+    let failure: unknown;
+    for (const name of new Set(names.includes(host) ? [host, ...names] : [...names, host])) {
+      const more = { host: name, stream: () => connectSocket(target.portOf(host), host), ssl: { ...tls, verifyIdentity: true } };
+      try {
+        return await connectWith(drivers, target, host, signal, more);
+      } catch (error) {
+        if (!/altnames|cert's CN/.test((error as Error).message)) throw error;
+        failure ??= error;
+      }
+    }
+    throw failure;
+  });
+}
+
+async function connectWith(
+  drivers: Drivers,
+  target: Target,
+  host: string,
+  signal: AbortSignal,
+  more: object | undefined,
+): Promise<Mysql.Connection> {
   const { user = "root", password = "", path } = target;
   const connection = await drivers["mysql2/promise"].default.createConnection({
     host,
@@ -47,6 +99,7 @@ async function connect(drivers: Drivers, target: Target, host: string, signal: A
     // MySQL 8 needs the password encrypted with its key. Nobody can replace that key inside the simulation.
     allowPublicKeyRetrieval: true,
     ...(path !== undefined && { database: path }),
+    ...more,
   });
   // A statement in progress is rejected with the same error.
   connection.on("error", () => {});
@@ -67,7 +120,11 @@ async function open(drivers: Drivers, target: Target, host: string, signal: Abor
     await run(connection, `set session wsrep_sync_wait = ${options["wsrep_sync_wait"] ?? 7}`);
   } else if (await setting(connection, "group_replication_group_name")) {
     if ((await setting(connection, "group_replication_single_primary_mode")) === "OFF") multiPrimary.add(connection);
-    await run(connection, "set session group_replication_consistency = 'BEFORE'");
+    await run(connection, "set session group_replication_consistency = 'BEFORE'").catch((error: Mysql.QueryError) => {
+      if (error.errno !== unknownVariable || target.isEarly) throw error;
+      if (multiPrimary.has(connection)) throw lacking(needs.server.freshReads, error);
+      mayLag.add(connection);
+    });
   }
   return connection;
 }
@@ -81,12 +138,13 @@ async function begin(connection: Mysql.Connection, target: Target, hasSteps: boo
     await run(connection, statement);
   // The server itself lets root write to a read-only replica.
   const { rows } = await run(connection, "select @@read_only as read_only");
-  return ["0", "OFF"].includes(String(rows[0]?.["read_only"]));
+  const isWritable = ["0", "OFF"].includes(String(rows[0]?.["read_only"]));
+  if (isWritable && mayLag.delete(connection)) await optional(connection, awaitBacklog);
+  return isWritable;
 }
 
-/** A replica accepts writes unless it was made read-only, and they reach no other server. */
-async function isReplica(connection: Mysql.Connection): Promise<boolean> {
-  if (multiPrimary.has(connection)) return false;
+/** Whether it has an unnamed channel. @throws if the user may not see that */
+async function hasChannel(connection: Mysql.Connection): Promise<boolean> {
   // MySQL 8.4 has only the first statement, and 5.7 only the second.
   for (const sql of ["show replica status", "show slave status"]) {
     try {
@@ -101,7 +159,8 @@ async function isReplica(connection: Mysql.Connection): Promise<boolean> {
   return false;
 }
 
-function serverOf(drivers: Drivers, target: Target): SqlServer<Mysql.Connection> {
+function serverOf(drivers: Drivers, target: Target, openQuery: OpenQuery): SqlServer<Mysql.Connection> {
+  const writers = new Writers(openQuery);
   const hasDatabase = target.path !== undefined;
   return {
     dialect: mysqlDialect,
@@ -111,14 +170,19 @@ function serverOf(drivers: Drivers, target: Target): SqlServer<Mysql.Connection>
     open: (host, signal) => open(drivers, target, host, signal),
     begin: (connection, hasSteps) => begin(connection, target, hasSteps),
     run,
-    isReplica,
+    async isReplica(connection, server, signal) {
+      if (multiPrimary.has(connection)) return false;
+      const query = queryOn(connection);
+      const channels = target.isEarly ? undefined : await channelsOf(query);
+      return channels === undefined ? hasChannel(connection) : writers.isReplica(server, query, channels, signal);
+    },
+    onReadOnly: (server) => writers.wereReadOnly.add(server),
     // No error of a commit is definite. Galera can report a deadlock for one whose connection to the group has failed (certify_commit in wsrep-lib).
     commit: async (connection) => void (await run(connection, "commit")),
     async replicas(connection) {
       const members = (await optional(connection, "show status like 'wsrep_cluster_size'"))?.rows[0]?.["Value"];
       if (Number(members) > 1) return Array.from({ length: Number(members) - 1 }, () => "Galera member");
-      const threads = (await optional(connection, "show processlist"))?.rows ?? [];
-      return threads.filter((row) => String(row["Command"]).startsWith("Binlog Dump")).map((row) => String(row["Host"]));
+      return readersOf(queryOn(connection));
     },
   };
 }
@@ -143,17 +207,27 @@ function suggest(service: Service): Suggestion | undefined {
   const port = portIn(flag(service, "--port") ?? setting("TCP_PORT") ?? setting("PORT_NUMBER")) ?? defaultPort;
   const path = setting("DATABASE");
   const rootPassword = setting("ROOT_PASSWORD") ?? setting("MASTER_ROOT_PASSWORD");
+  const configuration = [...service.command, ...Object.values(service.files ?? {})].join("\n");
+  const needsTls = /^[^#\n]*require[-_]secure[-_]transport(?!\s*=\s*(?:off|0|false))/im.test(configuration);
+  const common = { scheme, port, path, ...(needsTls && { options: { tls: "true" } }) };
   // Only root can see which server is a replica.
   if (rootPassword === undefined && setting("USER") !== undefined)
-    return { scheme, port, user: setting("USER"), password: setting("PASSWORD"), path };
-  return { scheme, port, user: setting("ROOT_USER") ?? "root", password: rootPassword, path };
+    return { ...common, user: setting("USER"), password: setting("PASSWORD") };
+  return { ...common, user: setting("ROOT_USER") ?? "root", password: rootPassword };
 }
 
 export const mysql: BuiltInClient<Drivers, Mysql.Connection> = {
   name: "MySQL",
   schemes: { mysql: defaultPort, mariadb: defaultPort },
+  aliases: { mysql2: "mysql", "mysql+*": "mysql", "mariadb+*": "mysql" },
   modules: ["mysql2/promise"],
   options: { ...sqlOptions, wsrep_sync_wait: ["0", "1", "3", "7", "15"] },
+  ignoredOptions: `allowPublicKeyRetrieval serverTimezone timezone loc parseTime charset characterEncoding useUnicode collation
+    connectTimeout socketTimeout timeout readTimeout writeTimeout autoReconnect connectionLimit pool_timeout rewriteBatchedStatements`.split(
+    /\s+/,
+  ),
+  needs,
+  greeting,
   workloads: databaseWorkloads,
   defaults: () => defaultWorkload,
   // InnoDB's REPEATABLE READ updates the latest version of a row, and not that of its snapshot.
@@ -169,11 +243,9 @@ export const mysql: BuiltInClient<Drivers, Mysql.Connection> = {
   }),
   suggest,
   create(drivers, target) {
-    const server = serverOf(drivers, target);
-    const status = mysqlStatus(target, server.prefix, async ({ host, port }, signal) => {
-      const connection = await connect(drivers, atPort(target, port), host, signal);
-      return async (sql) => (await optional(connection, sql))?.rows;
-    });
-    return { ...sqlFunctions(server, target), status };
+    const openQuery: OpenQuery = async ({ host, port }, signal) =>
+      queryOn(await connect(drivers, atPort(target, port), host, signal));
+    const server = serverOf(drivers, target, openQuery);
+    return { ...sqlFunctions(server, target), status: mysqlStatus(target, server.prefix, openQuery) };
   },
 };

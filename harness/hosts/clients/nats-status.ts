@@ -8,11 +8,15 @@ import type { Address, Greeting, Identifiable } from "./routes.ts";
 import { adviceOf, statusThrough } from "./status.ts";
 
 /** The server speaks first. Its port for routes does too, but gives no `client_id`. */
-const greeting: Greeting = {
+export const greeting: Greeting = {
   request: "",
   matches: (response) =>
     response.startsWith("INFO {") && (response.includes("\n") ? response.includes('"client_id"') : undefined),
+  precedesTls: true,
 };
+
+/** Whether the server has `handshake_first`, and so sends nothing in plain text. */
+export const handshakesFirst = ({ options }: Target): boolean => options["handshakeFirst"] === "true";
 
 /** A leader that is paused or cut off never responds. The wait for it is this long, or longer in a network that was slow before the faults. */
 const minWaitMs = 400;
@@ -90,5 +94,5 @@ export function natsStatus(target: Target, stream: string, open: Identifiable<Na
     return { clientHost: info?.client_ip, port: info?.port, id: info?.server_id };
   }
 
-  return statusThrough({ greeting, open, identify, ask }, target);
+  return statusThrough({ greeting: { ...greeting, precedesTls: !handshakesFirst(target) }, open, identify, ask }, target);
 }

@@ -71,10 +71,10 @@ describe("suggest", () => {
   });
 });
 
-it("a token in the place of the user is refused, since it would not be masked", () => {
-  const target = { scheme: "nats", path: undefined, options: {}, portOf: () => 4222 };
-  expect(nats.findProblem!({ ...target, user: "secret", password: undefined })).toMatch(/^(?!.*secret).*nats:\/\/:TOKEN@host/);
-  expect(nats.findProblem!({ ...target, user: undefined, password: "secret" })).toBeUndefined();
+it("suggests TLS for the port of clients, and not for that of routes", () => {
+  const optionsOf = (text: string) => suggest({ command: ["-js", "-c", "/n.conf"], files: { "/n.conf": text } })?.options;
+  expect(optionsOf("cluster { port: 6222 }\ntls { cert_file: a }")).toEqual({ tls: "true" });
+  expect(optionsOf("cluster {\n tls { cert_file: a } }")).toBeUndefined();
 });
 
 it("a single host of a cluster gets a replicated stream", () => {

@@ -4,11 +4,15 @@ import type * as JetStream from "@nats-io/jetstream";
 import type * as Transport from "@nats-io/transport-node";
 import { type Asked, NotDone, type Operation, type OperationContext } from "../common/define.ts";
 import type { BuiltInClient, Service, Suggestion, Target } from "./client.ts";
-import { natsStatus } from "./nats-status.ts";
+import { describeError, PermanentError } from "./errors.ts";
+import { needs } from "./nats-needs.ts";
+import { greeting, handshakesFirst, natsStatus } from "./nats-status.ts";
+import { isOlder, lacking } from "./needs.ts";
 import { readyWhen } from "./primaries.ts";
 import type { Address } from "./routes.ts";
 import { flag, imageName, portIn } from "./services.ts";
 import { setWorkloads } from "./stores.ts";
+import { withTls } from "./tls.ts";
 
 interface Drivers {
   readonly "@nats-io/transport-node": typeof Transport;
@@ -127,12 +131,6 @@ function credentialsOf({ user, password }: Target): Transport.ConnectionOptions 
   return user === undefined ? { token: password } : { user, pass: password };
 }
 
-/** Only a password is masked, so a token must be written as one. */
-function findProblem({ user, password }: Target): string | undefined {
-  if (user === undefined || password !== undefined) return undefined;
-  return "expected a password, found only a user; write a token as nats://:TOKEN@host, so that reports mask it";
-}
-
 /** A single host may be a proxy, or one server of many. */
 export function replicasFor(target: Pick<Target, "options">, hosts: number, isClustered: boolean): number {
   const usual = isClustered && hosts === 1 ? usualReplicas : Math.min(hosts, maxReplicas);
@@ -140,12 +138,29 @@ export function replicasFor(target: Pick<Target, "options">, hosts: number, isCl
 }
 
 /** The connection is closed when `signal` aborts. It neither reconnects, nor learns of other servers. */
-async function connect(
+function connect(
+  drivers: Drivers,
+  target: Target,
+  address: Address,
+  signal: AbortSignal,
+  more: Transport.ConnectionOptions = {},
+): Promise<Transport.NatsConnection> {
+  return withTls(target, address, signal, (tls) => {
+    // Without null, the driver uses TLS wherever the server offers it.
+    const options = { tls: tls === undefined ? null : { ...tls, handshakeFirst: handshakesFirst(target) } };
+    return connectWith(drivers, target, address, signal, {
+      ...(!(target.isEarly && tls === undefined) && options),
+      ...more,
+    } as Transport.ConnectionOptions);
+  });
+}
+
+async function connectWith(
   drivers: Drivers,
   target: Target,
   { host, port }: Address,
   signal: AbortSignal,
-  more: Transport.ConnectionOptions = {},
+  more: Transport.ConnectionOptions,
 ): Promise<Transport.NatsConnection> {
   signal.throwIfAborted();
   const connecting = drivers["@nats-io/transport-node"].connect({
@@ -169,8 +184,10 @@ const streamOf = ({ path }: Target): string => path ?? "seedquake";
 async function open(drivers: Drivers, target: Target, server: string, signal: AbortSignal): Promise<Stream> {
   const connection = await connect(drivers, target, { host: server, port: target.portOf(server) }, signal);
   if (connection.info?.jetstream !== true) {
+    const version = connection.info?.version;
     await connection.close();
-    throw new Error(`JetStream is not enabled on ${server}; start the server with --jetstream`);
+    if (version !== undefined && isOlder(version, "2.2")) throw lacking(needs.server.version, `it has found ${version}`);
+    throw new PermanentError(`JetStream is not enabled on ${server}; start the server with --jetstream`);
   }
   const options = { checkAPI: false, timeout: driverTimeoutMs };
   return new Stream(streamOf(target), connection, await drivers["@nats-io/jetstream"].jetstreamManager(connection, options));
@@ -207,13 +224,16 @@ const otherBlocks = /(^|\s)"?(cluster|gateway|leafnodes|leaf|websocket|mqtt|tls|
 
 const withoutComments = (text: string): string => text.replace(/^\s*(#|\/\/).*/gm, "");
 
+function configurationFileOf(service: Service): string {
+  const path = ["--config", "-config", "-c"].map((name) => flag(service, name)).find(Boolean) ?? ".conf";
+  return Object.entries(service.files ?? {}).find(([name]) => name.endsWith(path.replace(/^\.\//, "")))?.[1] ?? "";
+}
+
 /** Returns a reader of the first value of a key in the configuration file, outside of `otherBlocks`. */
 function configurationOf(service: Service): (key: string) => string | undefined {
-  const path = ["--config", "-config", "-c"].map((name) => flag(service, name)).find(Boolean) ?? ".conf";
-  const file = Object.entries(service.files ?? {}).find(([name]) => name.endsWith(path.replace(/^\.\//, "")))?.[1] ?? "";
   let text = "";
   let skippedDepth = 0;
-  for (const part of withoutComments(file).split(/([{}])/)) {
+  for (const part of withoutComments(configurationFileOf(service)).split(/([{}])/)) {
     if (part === "{" && (skippedDepth > 0 || otherBlocks.test(text))) skippedDepth++;
     else if (part === "}" && skippedDepth > 0) {
       if (--skippedDepth === 0) text += "{}";
@@ -232,7 +252,23 @@ function lacksJetStream({ command, files = {} }: Service): boolean {
   return texts.length > 0 && ![...command, ...texts].some((text) => /^--?js$|jetstream|\binclude\b/i.test(text));
 }
 
+/** Whether the port for clients has TLS. A `tls` block inside another one concerns routes or gateways. */
+function hasTls(service: Service): boolean {
+  if (service.command.some((word) => /(?:^|\s)--?tls(?:verify|cert)?(?:[\s=]|$)/.test(word))) return true;
+  let depth = 0;
+  const parts = withoutComments(configurationFileOf(service)).split(/([{}])/);
+  return parts.some((part, i) => {
+    depth += part === "{" ? 1 : part === "}" ? -1 : 0;
+    return depth === 0 && parts[i + 1] === "{" && /(?:^|\s)tls\s*[:=]?\s*$/.test(part);
+  });
+}
+
 function suggest(service: Service): Suggestion | undefined {
+  const found = suggestWithoutTls(service);
+  return found && hasTls(service) ? { ...found, options: { tls: "true" } } : found;
+}
+
+function suggestWithoutTls(service: Service): Suggestion | undefined {
   const runsServer = /(^|[\s/])nats-server(\s|$)/.test(service.command.join(" "));
   if (!runsServer && !["nats", "nats-server"].includes(imageName(service))) return undefined;
   const option = (name: string): string | undefined => flag(service, `--${name}`) ?? flag(service, `-${name}`);
@@ -254,8 +290,13 @@ function suggest(service: Service): Suggestion | undefined {
 export const nats: BuiltInClient<Drivers, Stream> = {
   name: "NATS JetStream",
   schemes: { nats: defaultPort },
+  aliases: { tls: "nats?tls=true", "nats+tls": "nats?tls=true" },
+  takesLonePassword: true,
   modules: ["@nats-io/transport-node", "@nats-io/jetstream"],
-  options: { replicas: ["1", "2", "3", "4", "5"] },
+  options: { replicas: ["1", "2", "3", "4", "5"], handshakeFirst: ["true", "false"] },
+  ignoredOptions: ["name"],
+  needs,
+  greeting,
   workloads: [...setWorkloads, "key-value", "register", "lin-kv"],
   defaults: () => ({ workload: { records: { operations: 60, within: "20s" } } }),
   guarantee: ({ options }) => ({
@@ -265,14 +306,16 @@ export const nats: BuiltInClient<Drivers, Stream> = {
       `num_replicas = ${options["replicas"] ?? `one for each host, at most ${maxReplicas}, or ${usualReplicas} for a single host of a cluster`}`,
     ],
   }),
-  findProblem,
   suggest,
   create(drivers, target) {
     async function rejoin(server: string, signal: AbortSignal): Promise<void> {
       await (await open(drivers, target, server, signal)).mark();
     }
     async function form({ servers, signal }: Omit<Asked, "session">): Promise<void> {
-      const stream = await open(drivers, target, servers[0]!, signal);
+      const stream = await open(drivers, target, servers[0]!, signal).catch((error: unknown) => {
+        // The driver has then begun TLS without the options that it needs.
+        throw target.tls === undefined && /cert|tls/i.test(describeError(error)) ? lacking(needs.server.plainText) : error;
+      });
       const replicas = replicasFor(target, servers.length, stream.isClustered);
       await stream.create(replicas);
       await stream.checkReplicas(replicas);

@@ -8,7 +8,11 @@ import { type OpenQuery, type Query, type Row, textOf } from "./sql.ts";
 import { adviceOf, counted, firstServer, remembered, statusThrough } from "./status.ts";
 
 /** An SSLRequest, to which a server responds with one letter. */
-const greeting: Greeting = { request: "\0\0\0\x08\x04\xd2\x16\x2f", matches: (response) => /^[SN]$/.test(response) };
+export const greeting: Greeting = {
+  request: "\0\0\0\x08\x04\xd2\x16\x2f",
+  matches: (response) => /^[SN]$/.test(response),
+  precedesTls: true,
+};
 
 /** These have no single primary. Each pattern finds the version in the result of version(). */
 const distributed = { CockroachDB: /^CockroachDB \S+ v(\S+)/, YugabyteDB: /^PostgreSQL \S+-YB-([\d.]+)/ };

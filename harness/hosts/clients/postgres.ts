@@ -4,11 +4,14 @@ import type * as Pg from "pg";
 import { NotDone } from "../common/define.ts";
 import { pgDialect } from "../common/sql-lists.ts";
 import type { BuiltInClient, Service, Suggestion, Target } from "./client.ts";
-import { postgresStatus } from "./postgres-status.ts";
+import { isOlder, lacking } from "./needs.ts";
+import { needs } from "./postgres-needs.ts";
+import { greeting, postgresStatus } from "./postgres-status.ts";
 import { flag, imageName, isTool, portIn, variable } from "./services.ts";
 import { describeReads, isolationOf, type Result, type SqlServer, sqlFunctions, sqlOptions } from "./sql.ts";
 import { atPort } from "./status.ts";
 import { databaseWorkloads, defaultWorkload } from "./stores.ts";
+import { withTls } from "./tls.ts";
 
 interface Drivers {
   readonly pg: { readonly default: Pick<typeof Pg, "Client"> };
@@ -37,11 +40,16 @@ function optional(client: Pg.Client, sql: string): Promise<Result | undefined> {
 async function open({ pg }: Drivers, target: Target, host: string, signal: AbortSignal): Promise<Pg.Client> {
   signal.throwIfAborted();
   const { user = "postgres", password, path: database = "postgres" } = target;
-  const client = new pg.default.Client({ host, port: target.portOf(host), user, password, database, ssl: false });
-  // A statement in progress is rejected with the same error.
-  client.on("error", () => {});
-  signal.addEventListener("abort", () => client.connection.stream.destroy());
-  await client.connect();
+  const address = { host, port: target.portOf(host) };
+  const client = await withTls(target, address, signal, async (tls) => {
+    // The driver would hide the key in the object that it gets.
+    const one = new pg.default.Client({ ...address, user, password, database, ssl: tls === undefined ? false : { ...tls } });
+    // A statement in progress is rejected with the same error.
+    one.on("error", () => {});
+    signal.addEventListener("abort", () => one.connection.stream.destroy());
+    await one.connect();
+    return one;
+  });
   // The server may never learn that a client behind a partition has given up, and would keep its locks for hours.
   await optional(client, "set idle_in_transaction_session_timeout = 5000");
   return client;
@@ -96,6 +104,10 @@ function serverOf(drivers: Drivers, target: Target): SqlServer<Pg.Client> {
     begin: (client) => begin(client, target),
     run,
     commit,
+    async checkNeeds(client) {
+      const version = (await optional(client, "show server_version"))?.rows[0]?.["server_version"];
+      if (typeof version === "string" && isOlder(version, "9.5")) throw lacking(needs.server.version, `it has found ${version}`);
+    },
     async replicas(client) {
       const sql = "select application_name, sync_state from pg_stat_replication where state is null or state = 'streaming'";
       return (await optional(client, sql))?.rows.map((row) => Object.values(row).join(" ")) ?? [];
@@ -134,8 +146,12 @@ function suggest(service: Service): Suggestion | undefined {
   if (!/postgres(?!t)|postgis|timescale|pgvector|citus|paradedb/.test(image)) return undefined;
   const user = variable(service, "POSTGRES_USER", "POSTGRESQL_USERNAME", "POSTGRES_USERNAME", "POSTGRESQL_USER") ?? "postgres";
   const port = flag(service, "-p") ?? flag(service, "port") ?? variable(service, "PGPORT", "POSTGRESQL_PORT_NUMBER");
+  // With `hostssl`, pg_hba.conf demands TLS of some users.
+  const rules = Object.values(service.files ?? {}).join("\n");
+  const needsTls = /^\s*hostssl\s/m.test(rules) || variable(service, "POSTGRESQL_TLS_CA_FILE") !== undefined;
   return {
     scheme,
+    ...(needsTls && { options: { sslmode: "prefer" } }),
     port: portIn(port) ?? defaultPort,
     user,
     password: variable(service, "POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD"),
@@ -146,13 +162,20 @@ function suggest(service: Service): Suggestion | undefined {
 export const postgres: BuiltInClient<Drivers, Pg.Client> = {
   name: "PostgreSQL",
   schemes: { postgres: defaultPort, postgresql: defaultPort },
+  aliases: { "postgresql+*": "postgres", "postgres+*": "postgres", cockroachdb: "postgres", "cockroachdb+*": "postgres" },
   modules: ["pg"],
   options: {
     ...sqlOptions,
     synchronous_commit: ["on", "remote_apply", "remote_write", "local", "off", "default"],
-    // Strings that are copied from an application often have it.
-    sslmode: ["disable", "allow", "prefer"],
+    target_session_attrs: ["any", "read-write", "primary"],
+    targetServerType: ["any", "primary", "master"],
   },
+  ignoredOptions:
+    `application_name fallback_application_name connect_timeout socketTimeout loginTimeout client_encoding TimeZone keepalives
+    keepalives_idle keepalives_interval keepalives_count tcpKeepAlive channel_binding gssencmode load_balance_hosts pool_timeout pool_max_conns
+    connection_limit pgbouncer prepareThreshold reWriteBatchedInserts schema currentSchema`.split(/\s+/),
+  needs,
+  greeting,
   workloads: databaseWorkloads,
   defaults: () => defaultWorkload,
   // No level promises the order of real time, and REPEATABLE READ is snapshot isolation.

@@ -1,7 +1,6 @@
 /** For clients of servers with a primary: finding it, and waiting until a cluster has formed. */
 
 import type { Asked } from "../common/define.ts";
-import type { ClientFunctions } from "./client.ts";
 
 /** One attempt to create tables may take longer than an operation. */
 const attemptMs = 8_000;
@@ -74,7 +73,7 @@ export interface Start {
 }
 
 /** An attempt to form the cluster goes on when a call of `ready` times out, and the next call waits for it. */
-export function readyWhen({ form, rejoin }: Start): ClientFunctions["ready"] {
+export function readyWhen({ form, rejoin }: Start): (asked: Omit<Asked, "session">) => Promise<unknown> {
   let isFormed = false;
   let attempt: Promise<void> | undefined;
 

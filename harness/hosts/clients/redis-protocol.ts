@@ -1,6 +1,9 @@
 /** What the parts of the Redis client share: its keys, connections through ioredis, and the parsing of INFO. */
 
-import type { Cluster, Redis } from "ioredis";
+import type { Cluster, Redis, RedisOptions } from "ioredis";
+import type { Target } from "./client.ts";
+import type { Address, Greeting } from "./greetings.ts";
+import { tlsOptionsFor } from "./tls.ts";
 
 export type Driver = typeof import("ioredis");
 export type Connection = Redis | Cluster;
@@ -9,6 +12,28 @@ export type Command = readonly [name: string, ...args: (string | number)[]];
 export type Info = Readonly<Record<string, string | undefined>>;
 
 export const defaultPort = 6379;
+
+export const greeting: Greeting = {
+  request: "*1\r\n$4\r\nPING\r\n",
+  matches: (response) => /^(?:\+PONG|-[A-Z]+ )/.test(response),
+};
+
+export type Credentials = Pick<RedisOptions, "username" | "password">;
+
+export const credentialsOf = (username: string | undefined, password: string | undefined): Credentials => ({
+  ...(username !== undefined && { username }),
+  ...(password !== undefined && { password }),
+});
+
+/** Undefined if the Sentinels have no password of their own. */
+export function sentinelCredentialsOf({ options: { sentinelUsername, sentinelPassword } }: Target): Credentials | undefined {
+  return sentinelPassword === undefined ? undefined : credentialsOf(sentinelUsername, sentinelPassword);
+}
+
+export async function tlsOf(target: Target, address: Address, signal: AbortSignal): Promise<Pick<RedisOptions, "tls">> {
+  const tls = await tlsOptionsFor(target, greeting, address, signal);
+  return tls === undefined ? {} : { tls };
+}
 
 export const withoutRetries = {
   lazyConnect: true,
@@ -67,6 +92,8 @@ export async function pipeline(connection: Connection, commands: readonly Comman
 }
 
 export const isError = (response: unknown): response is Error => response instanceof Error;
+
+export const isForbidden = (response: unknown): boolean => isError(response) && response.message.startsWith("NOPERM");
 
 export const isUnknownCommand = (response: unknown): boolean =>
   isError(response) && /^ERR unknown command/i.test(response.message);

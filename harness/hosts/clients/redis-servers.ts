@@ -1,17 +1,24 @@
 /** Finds the primary for the Redis client, and waits until the servers have formed their cluster. */
 
-import type { Redis, RedisOptions } from "ioredis";
+import type { Redis } from "ioredis";
 import type { Asked } from "../common/define.ts";
 import type { Target } from "./client.ts";
+import { PermanentError } from "./errors.ts";
+import { findPrimary } from "./primaries.ts";
 import {
   type Connection,
+  type Credentials,
+  credentialsOf,
   type Driver,
   defaultPort,
   type Info,
+  isForbidden,
   open,
   parseInfo,
   replicasIn,
+  sentinelCredentialsOf,
   setKeys,
+  tlsOf,
   withoutRetries,
 } from "./redis-protocol.ts";
 import { type Address, otherNodeTimeoutMs } from "./routes.ts";
@@ -37,22 +44,25 @@ async function inTurn<Item, Result>(items: readonly Item[], ask: (item: Item) =>
 export class Servers {
   private readonly driver: Driver;
   private readonly target: Target;
-  private readonly credentials: Pick<RedisOptions, "username" | "password">;
+  private readonly credentials: Credentials;
+  /** All servers that this client has heard of. A last read lists only the one to be read. */
+  private readonly known = new Set<string>();
   /** How the servers last described themselves, and since when. */
   private last = { description: "", sinceMs: 0 };
 
   constructor(driver: Driver, target: Target) {
-    const { user, password } = target;
     this.driver = driver;
     this.target = target;
-    this.credentials = { ...(user !== undefined && { username: user }), ...(password !== undefined && { password }) };
+    this.credentials = credentialsOf(target.user, target.password);
   }
 
   async connect(server: string, { servers, signal }: Pick<Asked, "servers" | "signal">): Promise<Connection> {
     const address = this.addressOf(server);
+    for (const one of servers) this.known.add(one);
     if (this.target.scheme === "redis+cluster") {
       const options = { lazyConnect: true, clusterRetryStrategy: () => null, maxRedirections: 0, retryDelayOnFailover: 0 };
-      const redisOptions = { ...withoutRetries, ...this.credentials };
+      const tls = this.target.tls && (await tlsOf(this.target, address, signal));
+      const redisOptions = { ...withoutRetries, ...this.credentials, ...tls };
       return open(new this.driver.Cluster([address], { ...options, redisOptions }), signal);
     }
     if (this.target.scheme === "redis+sentinel") {
@@ -68,10 +78,25 @@ export class Servers {
   private async openPrimary(address: Address, signal: AbortSignal, maxHops: number): Promise<Redis> {
     const redis = await this.open(address, signal);
     if (maxHops === 0) return redis;
-    const { role, master_host: host, master_port: port } = parseInfo(await redis.info("replication"));
+    const response = await redis.info("replication").catch((error: unknown) => {
+      if (!isForbidden(error) || this.target.isEarly) throw error;
+    });
+    if (response === undefined) return this.findPrimaryByHello(redis, signal);
+    const { role, master_host: host, master_port: port } = parseInfo(response);
     if (role !== "slave") return redis;
     redis.disconnect();
     return this.openPrimary({ host: host!, port: Number(port) }, signal, maxHops - 1);
+  }
+
+  /** INFO is in the ACL category @dangerous. Every user may send HELLO, which has the role, but not the source of a replica. */
+  private async findPrimaryByHello(first: Redis, signal: AbortSignal): Promise<Redis> {
+    const isPrimary = async (redis: Redis) => fieldsOf((await redis.call("HELLO", "2")) as string[])["role"] === "master";
+    if (await isPrimary(first)) return first;
+    first.disconnect();
+    return findPrimary([...this.known], signal, async (server, until) => {
+      const redis = await this.open(this.addressOf(server), until);
+      return (await isPrimary(redis)) ? redis : undefined;
+    });
   }
 
   /** @throws until the servers have kept their roles for a while */
@@ -87,9 +112,10 @@ export class Servers {
     return { host: server, port: this.target.portOf(server) };
   }
 
-  private open(address: Address, signal: AbortSignal, options = this.credentials): Promise<Redis> {
+  private async open(address: Address, signal: AbortSignal, options = this.credentials): Promise<Redis> {
+    const tls = this.target.tls && (await tlsOf(this.target, address, signal));
     const db = this.target.scheme === "redis" ? Number(this.target.path ?? 0) : 0;
-    return open(new this.driver.Redis({ ...withoutRetries, ...options, ...address, db }), signal);
+    return open(new this.driver.Redis({ ...withoutRetries, ...options, ...address, ...tls, db }), signal);
   }
 
   async ping(server: string, signal: AbortSignal): Promise<void> {
@@ -114,17 +140,18 @@ export class Servers {
 
   /** What a sentinel knows of the primary. It gets the password only if it asks for one. */
   private async askSentinel(server: string, signal: AbortSignal): Promise<Info> {
-    const { password, path } = this.target;
+    const { path } = this.target;
+    const credentials = sentinelCredentialsOf(this.target) ?? this.credentials;
     const list = (redis: Redis): Promise<unknown> => redis.call("SENTINEL", "MASTERS");
     const lists = await this.ask(this.addressOf(server), signal, list, {}).catch((error: Error) => {
-      if (password === undefined || !error.message.startsWith("NOAUTH")) throw error;
-      return this.ask(this.addressOf(server), signal, list);
+      if (credentials.password === undefined || !error.message.startsWith("NOAUTH")) throw error;
+      return this.ask(this.addressOf(server), signal, list, credentials);
     });
     const all = (lists as string[][]).map(fieldsOf);
     const [primary, other] = all.filter(({ name }) => path === undefined || name === path);
     if (primary !== undefined && other === undefined) return primary;
     const names = all.map(({ name }) => name).join(", ") || "no primary";
-    throw new Error(`${server} monitors ${names}; write the name of one primary as the path of the connection string`);
+    throw new PermanentError(`${server} monitors ${names}; write the name of one primary as the path of the connection string`);
   }
 
   /** Returns what must stay the same for a while. @throws with what is still missing */
@@ -171,7 +198,7 @@ export class Servers {
       return parseInfo(await redis.info().catch((error: Error) => (options["wait"] === "off" ? "" : Promise.reject(error))));
     };
     const info = await this.ask(address, signal, look);
-    if (scheme === "redis" && info["cluster_enabled"] === "1") throw new Error(`${address.host} ${isClusterNode}`);
+    if (scheme === "redis" && info["cluster_enabled"] === "1") throw new PermanentError(`${address.host} ${isClusterNode}`);
     if (info["loading"] === "1") throw new Error(`${address.host} is loading its data`);
     if (info["master_link_status"] === "down") throw new Error(`${address.host} ${isDetached}`);
     if (replicasIn(info).some((line) => /state=(?:wait_bgsave|send_bulk)/.test(line)))
@@ -211,5 +238,5 @@ const isDetached = "is not connected to its primary";
 const isClusterNode = "is a node of Redis Cluster; write the scheme redis+cluster";
 
 function explainRedirect(error: Error): never {
-  throw /^(?:MOVED|CLUSTERDOWN) /.test(error.message) ? new Error(`the server ${isClusterNode}`) : error;
+  throw /^(?:MOVED|CLUSTERDOWN) /.test(error.message) ? new PermanentError(`the server ${isClusterNode}`) : error;
 }

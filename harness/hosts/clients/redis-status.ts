@@ -6,8 +6,11 @@ import type { StatusFunction, Target } from "./client.ts";
 import { scoped } from "./primaries.ts";
 import {
   type Command,
+  type Credentials,
   countOnline,
+  credentialsOf,
   type Driver,
+  greeting,
   type Info,
   isError,
   isUnknownCommand,
@@ -15,7 +18,9 @@ import {
   parseInfo,
   pipeline,
   replicasIn,
+  sentinelCredentialsOf,
   setKeys,
+  tlsOf,
   withoutRetries,
 } from "./redis-protocol.ts";
 import type { Servers } from "./redis-servers.ts";
@@ -212,14 +217,19 @@ class RedisRoles {
 
 export function redisStatus(driver: Driver, target: Target, servers: Pick<Servers, "connect">): StatusFunction {
   const roles = new RedisRoles(target, servers);
-  const { user, password } = target;
+  const own = credentialsOf(target.user, target.password);
+  const ofSentinel = sentinelCredentialsOf(target);
+  const logIn = (redis: Redis, { username, password }: Credentials): Promise<unknown> =>
+    redis.call("auth", ...(username === undefined ? [] : [username]), password!);
   return statusThrough<Redis>(
     {
-      greeting: { request: "*1\r\n$4\r\nPING\r\n", matches: (response) => /^(?:\+PONG|-[A-Z]+ )/.test(response) },
+      greeting,
       async open(address, signal) {
-        const redis = await open(new driver.Redis({ ...withoutRetries, ...address }), signal);
+        const tls = target.tls && (await tlsOf(target, address, signal));
+        const redis = await open(new driver.Redis({ ...withoutRetries, ...address, ...tls }), signal);
         // A sentinel often has no password. Where one is needed and this fails, so does the next command.
-        if (password !== undefined) await redis.call("auth", ...(user === undefined ? [] : [user]), password).catch(() => {});
+        for (const credentials of [own, ofSentinel])
+          if (credentials?.password !== undefined && (await logIn(redis, credentials).catch(() => false))) break;
         return redis;
       },
       identify,

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { composeProject } from "../apps/containers/testing/compose-project.ts";
 import { installedFiles, shellFiles } from "../images/testing/build.ts";
+import { authority, issue } from "../nodejs/tls/testing/certificates.ts";
 
 function redisProject() {
   const data = [{ name: "data", type: "directory" as const }];
@@ -181,5 +182,54 @@ describe("an app whose servers name a real one as their primary", () => {
     expect(await seedquake()).toMatchObject({ status: 3, said: expect.stringContaining(`ECONNREFUSED 127.0.0.1:${port}`) });
     expect(await seedquake("run s.yaml --live")).toMatchObject({ status: 2, said: expect.stringContaining("did not start") });
     expect(connections).toBe(0);
+  });
+});
+
+describe("servers with the settings of production", () => {
+  const { setUp, seedquake, textOf, write } = redisProject();
+  const calm = { workload: { "set-full": { operations: 10, within: "1s" } }, settle: "1s", require: { answered: "100%" } };
+  const root = issue("root", { extensions: authority });
+  const [own, user] = [issue("elsewhere", { issuer: root }), issue("user", { issuer: root })];
+  write("tls/one", root.cert);
+  write("tls/two", own.cert, own.key);
+  write("tls/three", user.cert, user.key);
+  const date = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
+  const tls = "--port 0 --tls-replication yes --tls-ca-cert-file /tls/one --tls-cert-file /tls/two --tls-key-file /tls/two";
+  const mounted = { volumes: ["./tls:/tls:ro"] };
+
+  it("have TLS, and Sentinel has a password of its own", async () => {
+    const settings =
+      "sentinel resolve-hostnames yes\\nsentinel monitor m a 6379 1\\nsentinel auth-pass m of-data\\nrequirepass of-sentinel";
+    const command = ["sh", "-c", `printf '${settings}\\n' >s.conf; exec redis-server s.conf --sentinel --tls-port 26379 ${tls}`];
+    const secure = `${tls} --tls-port 6379 --requirepass of-data --masterauth of-data`;
+    setUp(
+      {
+        a: server(secure, mounted),
+        b: server(`${secure} --replicaof a 6379`, mounted),
+        s: { image: "redis:7", command, ...mounted },
+      },
+      { ...calm, date, connect: "rediss+sentinel://of-data@s?sentinelPassword=of-sentinel" },
+    );
+    const { status, said } = await seedquake();
+    expect(status, said).toBe(0);
+    expect(said).toMatch(/primary: a; replica: b.*certificate with \/tls\/one, but not its name/);
+    expect(said + textOf("reports")).not.toMatch(/of-sentinel|PRIVATE KEY/);
+  });
+
+  it("have a user without INFO", async () => {
+    const acl = "--user app on '>made-up' ~*seedquake:* +@read +@write +@connection +eval";
+    setUp({ a: server(acl), b: server(`${acl} --replicaof a 6379`) }, { ...calm, connect: "redis://app:made-up@b,a?wait=off" });
+    const { status, said } = await seedquake();
+    expect(status, said).toBe(0);
+  });
+
+  it.each([
+    ["redis://db", server(`${tls} --tls-port 6379`, mounted), "speaks only TLS"],
+    ["rediss://db?ssl_check_hostname=true", server(`${tls} --tls-port 6379`, mounted), "that the server's certificate lists"],
+    ["redis://db:16379", server("", { ports: ["16379:6379"] }), "write db:6379"],
+    ["redis://app:made-up@db", server("--user app on '>made-up' ~seedquake:* +@all"), "the ACL rules"],
+  ])("do not fit %s", async (connect, db, message) => {
+    setUp({ db }, { ...calm, date, connect });
+    expect((await seedquake()).said).toContain(message);
   });
 });

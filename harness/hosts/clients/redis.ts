@@ -1,16 +1,20 @@
 /** The Redis client, for one primary with any replicas, for Sentinel, and for Redis Cluster. Its driver is ioredis. */
 
 import type { Redis } from "ioredis";
-import { NotDone, type Operation } from "../common/define.ts";
+import { type Asked, NotDone, type Operation } from "../common/define.ts";
 import type { BuiltInClient, ClientFunctions, Service, Suggestion, Target } from "./client.ts";
+import { chainOf } from "./errors.ts";
 import { readyWhen, sleep } from "./primaries.ts";
+import { needs } from "./redis-needs.ts";
 import {
   type Command,
   type Connection,
   countOnline,
   type Driver,
   defaultPort,
+  greeting,
   isError,
+  isForbidden,
   isUnknownCommand,
   parseInfo,
   pipeline,
@@ -163,8 +167,19 @@ async function catchUp(server: Redis, primary: Connection, signal: AbortSignal):
 function create({ ioredis }: { readonly ioredis: Driver }, target: Target): ClientFunctions<Connection> {
   const servers = new Servers(ioredis, target);
   const keys = target.scheme === "redis+cluster" ? setKeys : setKeys.slice(0, 1);
+  async function form(asked: Omit<Asked, "session">): Promise<void> {
+    await servers.form(asked);
+    if (target.user === undefined || target.isEarly) return;
+    // A user's ACL may forbid what every operation needs. This read changes no value of a workload.
+    const store = new Store(await servers.connect(asked.servers[0]!, asked), target);
+    await store
+      .read(keys.slice(0, 1), (key) => ["exists", key])
+      .catch((error: unknown) => {
+        if (chainOf(error).some(isForbidden)) throw error;
+      });
+  }
   return {
-    ready: readyWhen({ form: (asked) => servers.form(asked), rejoin: (server, signal) => servers.ping(server, signal) }),
+    ready: readyWhen({ form, rejoin: (server, signal) => servers.ping(server, signal) }),
     connect: (server, asked) => servers.connect(server, asked),
     status: redisStatus(ioredis, target, servers),
     operate(op, { connection, run, servers: all, signal }) {
@@ -203,12 +218,17 @@ function suggest(service: Service): Suggestion | undefined {
   const isNamed = /redis|valkey|keydb|dragonfly|kvrocks|garnet/.test(product);
   if (!isServer && (isTool || !(isNamed || ports.includes(6379) || ports.includes(26379)))) return undefined;
   const setting = settingsOf(service);
-  const port = Number(setting("port", "PORT_NUMBER")) || undefined;
+  const plainPort = setting("port", "PORT_NUMBER");
+  // Bitnami's image turns the plain port off, unless it has another number.
+  const isBitnamiTls = setting("tls-enabled", "TLS_ENABLED") === "yes" && plainPort === undefined;
+  const hasOnlyTls = plainPort === "0" || isBitnamiTls;
+  const port = Number(hasOnlyTls ? setting("tls-port", "TLS_PORT_NUMBER") : plainPort) || undefined;
+  const scheme = hasOnlyTls ? "rediss" : "redis";
   if (/-sentinel\b/.test(`${command} ${product}`) || (ports.includes(26379) && !isServer))
-    return { scheme: "redis+sentinel", port: port ?? 26379, password: setting("sentinel auth-pass \\S+", "MASTER_PASSWORD") };
+    return { scheme: `${scheme}+sentinel`, port: port ?? 26379, password: setting("sentinel auth-pass \\S+", "MASTER_PASSWORD") };
   const isCluster = setting("cluster-enabled") === "yes" || product.includes("-cluster");
   return {
-    scheme: isCluster ? "redis+cluster" : "redis",
+    scheme: isCluster ? `${scheme}+cluster` : scheme,
     port: port ?? (isServer || ports.includes(6379) ? 6379 : (ports[0] ?? 6379)),
     password: setting("requirepass", "PASSWORD"),
   };
@@ -217,8 +237,18 @@ function suggest(service: Service): Suggestion | undefined {
 export const redis: BuiltInClient<{ readonly ioredis: Driver }, Connection> = {
   name: "Redis",
   schemes: { redis: defaultPort, "redis+sentinel": 26379, "redis+cluster": defaultPort },
+  aliases: {
+    ...{ rediss: "redis?tls=true", valkey: "redis", valkeys: "redis?tls=true", "redis-sentinel": "redis+sentinel" },
+    ...{ "rediss+sentinel": "redis+sentinel?tls=true", "rediss+cluster": "redis+cluster?tls=true" },
+  },
+  takesLonePassword: true,
   modules: ["ioredis"],
-  options: { wait: ["on", "off"] },
+  options: { wait: ["on", "off"], sentinelUsername: "any", sentinelPassword: "any" },
+  ignoredOptions:
+    `family protocol client_name timeout socket_timeout socket_connect_timeout dial_timeout read_timeout write_timeout
+    pool_size max_retries health_check_interval decode_responses`.split(/\s+/),
+  needs,
+  greeting,
   workloads: ["set-full", "counter", "g-counter", "register", "key-value", "cells"],
   findProblem({ scheme, path }) {
     if (scheme === "redis+sentinel" || path === undefined || path === "0") return undefined;

@@ -1,14 +1,12 @@
 /** Finds out what responds on a port: another protocol, the node's own server, or another node's server through a proxy. */
 
-import { connect } from "node:net";
 import type { StatusContext } from "../common/define.ts";
 import type { Target } from "./client.ts";
+import { type Address, type Greeting, greet } from "./greetings.ts";
 import { scoped } from "./primaries.ts";
+import { isUnreachable, tlsOptionsFor } from "./tls.ts";
 
-export interface Address {
-  readonly host: string;
-  readonly port: number;
-}
+export type { Address, Greeting };
 
 /** What the responding server knows about itself and the connection. */
 export interface Identity {
@@ -22,14 +20,6 @@ export interface Identity {
   readonly id?: string | undefined;
 }
 
-/** A first exchange without credentials. It keeps them from other programs, and other programs' bytes from the driver's parser. */
-export interface Greeting {
-  /** Empty if the server speaks first. Each character of both texts is one byte. */
-  readonly request: string;
-  /** Gets all that has arrived so far. Returns undefined to wait for more. */
-  matches(response: string): boolean | undefined;
-}
-
 export interface Identifiable<Connection> {
   readonly greeting: Greeting;
   /** The connection is closed when the signal aborts, and never reconnects. */
@@ -40,41 +30,26 @@ export interface Identifiable<Connection> {
 /** Another node may have something on that port that never responds. */
 export const otherNodeTimeoutMs = 300;
 
-const maxGreetingBytes = 16_384;
-
 /** Returns the host of "db:5432", "[::1]:5432" or "http://db:2379". */
 export const hostIn = (address: string | undefined): string | undefined =>
   address?.replace(/^\w+:\/\/|:\d+\/?$/g, "").replace(/^\[|\]$/g, "");
 
 /** Whether an address speaks the protocol. `ready` has shown that for those of the connection string. */
 export async function speaks(
-  { request, matches }: Greeting,
+  greeting: Greeting,
   target: Target,
   address: Address,
   { servers, signal }: StatusContext,
 ): Promise<boolean> {
   signal.throwIfAborted();
   if (servers.includes(address.host) && address.port === target.portOf(address.host)) return true;
-  return scoped(signal, (until) => {
-    const socket = connect(address.port, address.host);
-    until.addEventListener("abort", () => socket.destroy());
-    if (request !== "") socket.write(request, "latin1");
-    return new Promise<boolean>((resolve, reject) => {
-      let response = "";
-      socket.on("data", (bytes) => {
-        response += bytes.toString("latin1");
-        const isMatch = matches(response);
-        if (isMatch !== undefined || response.length > maxGreetingBytes) resolve(isMatch === true);
-      });
-      socket.on("error", reject).on("close", () => resolve(false));
-    });
-  });
-}
-
-/** Returns a greeting that gets this path, and expects the pattern in the response. HTTP/1.0 makes the server close the connection. */
-export function httpGreeting(path: string, pattern: RegExp): Greeting {
-  const matches = (response: string) => (response.startsWith("HTTP/") ? pattern.test(response) || undefined : false);
-  return { request: `GET ${path} HTTP/1.0\r\n\r\n`, matches };
+  if (target.tls === undefined || greeting.precedesTls) return greet(greeting, address, signal);
+  try {
+    return await greet(greeting, address, signal, await tlsOptionsFor(target, greeting, address, signal));
+  } catch (error) {
+    if (signal.aborted || isUnreachable(error)) throw error;
+    return false;
+  }
 }
 
 /** Whether the server with this identity runs on the node through which it has responded. Undefined if nothing shows that. */

@@ -3,17 +3,21 @@
 import { createHash } from "node:crypto";
 import type { ServerStatus, StatusContext } from "../common/define.ts";
 import type { StatusFunction, Target } from "./client.ts";
-import { type Address, httpGreeting, type Identity } from "./routes.ts";
+import { httpGreeting } from "./greetings.ts";
+import { fetchWith } from "./https.ts";
+import type { Address, Identity } from "./routes.ts";
 import { remembered, statusThrough } from "./status.ts";
+import { tlsOptionsFor } from "./tls.ts";
 
-const greeting = httpGreeting("/", /x-amz-request-id|<Error>|<ListAllMyBucketsResult/i);
+export const greeting = httpGreeting("/", /x-amz-request-id|<Error>|<ListAllMyBucketsResult/i);
 
 /** These replace the header Server with their own names. */
 const webServers = /^(?:nginx|openresty|envoy|caddy|apache)/i;
 
 /** An anonymous request, which a server refuses without asking its peers. `fetch` keeps the connection, and closes it on an abort. */
-async function headersOf({ host, port }: Address, signal: AbortSignal): Promise<Headers> {
-  const response = await fetch(`http://${host}:${port}/`, { redirect: "manual", signal });
+async function headersOf(target: Target, { host, port }: Address, signal: AbortSignal): Promise<Headers> {
+  const tls = target.tls && (await tlsOptionsFor(target, greeting, { host, port }, signal));
+  const response = await fetchWith(tls, `${host}:${port}/`, { redirect: "manual", signal });
   await response.arrayBuffer();
   if (response.status > 501) throw new Error(`HTTP status ${response.status}`);
   return response.headers;
@@ -31,7 +35,7 @@ export function s3Status(
 
   /** In x-amz-id-2, MinIO sends the SHA-256 of its own "host:port". Without peers, that host is 127.0.0.1. */
   async function identify(address: Address, asked: StatusContext): Promise<Identity> {
-    const id = (await headersOf(address, asked.signal)).get("x-amz-id-2");
+    const id = (await headersOf(target, address, asked.signal)).get("x-amz-id-2");
     for (const host of [...asked.nodes(), "127.0.0.1"])
       for (const port of new Set([address.port, usualPort])) {
         if (createHash("sha256").update(`${host}:${port}`).digest("hex") !== id) continue;
@@ -43,7 +47,7 @@ export function s3Status(
 
   async function ask(address: Address, _address: Address, asked: StatusContext): Promise<ServerStatus | undefined> {
     const { host, port } = address;
-    const headers = await headersOf(address, asked.signal);
+    const headers = await headersOf(target, address, asked.signal);
     const server = headers.get("server") ?? "";
     // The server behind it may be on this node or on another.
     if (!identified.has(`${host}:${port}`) && (webServers.test(server) || headers.has("via"))) return undefined;

@@ -7,10 +7,12 @@ import type * as Aws from "@aws-sdk/client-s3";
 import { type Asked, NotDone } from "../common/define.ts";
 import type { BuiltInClient, ClientFunctions, Service, Suggestion, Target } from "./client.ts";
 import { from, readyWhen, scoped, sleep } from "./primaries.ts";
-import { s3Status } from "./s3-status.ts";
+import { needs } from "./s3-needs.ts";
+import { greeting, s3Status } from "./s3-status.ts";
 import { flag, imageName, portIn, variable } from "./services.ts";
 import { atPort } from "./status.ts";
 import { defaultWorkload, perform, plainWorkloads, type Store } from "./stores.ts";
+import { tlsOptionsFor } from "./tls.ts";
 
 interface Drivers {
   readonly "@aws-sdk/client-s3": Pick<typeof Aws, "S3">;
@@ -33,10 +35,13 @@ const hasConditionalWrites = ({ options }: Target): boolean => options["conditio
 const statusOf = (error: unknown): number | undefined => (error as Aws.S3ServiceException).$metadata?.httpStatusCode;
 
 /** The endpoint, region and credentials are explicit, so the SDK does not look for a configuration file or a metadata service. */
-function open(drivers: Drivers, target: Target, server: string, signal: AbortSignal): Aws.S3 {
+async function open(drivers: Drivers, target: Target, host: string, signal: AbortSignal): Promise<Aws.S3> {
   const { user, password, options } = target;
+  const port = target.portOf(host);
+  const tls = target.tls && (await tlsOptionsFor(target, greeting, { host, port }, signal));
+  const agent = { keepAlive: true, maxSockets: 64 };
   const s3 = new drivers["@aws-sdk/client-s3"].S3({
-    endpoint: `http://${server}:${target.portOf(server)}`,
+    endpoint: `${tls === undefined ? "http" : "https"}://${host}:${port}`,
     region: options["region"] ?? "us-east-1",
     credentials: { accessKeyId: user ?? "anonymous", secretAccessKey: password ?? "" },
     ...(user === undefined && { signer: { sign: async (request) => request } }),
@@ -47,7 +52,7 @@ function open(drivers: Drivers, target: Target, server: string, signal: AbortSig
     // Many compatible servers lack the newer checksums.
     requestChecksumCalculation: "WHEN_REQUIRED",
     responseChecksumValidation: "WHEN_REQUIRED",
-    requestHandler: { httpAgent: { keepAlive: true, maxSockets: 64 } },
+    requestHandler: tls === undefined ? { httpAgent: agent } : { httpsAgent: { ...agent, ...tls } },
   });
   signal.addEventListener("abort", () => s3.destroy());
   return s3;
@@ -214,12 +219,12 @@ class Bucket implements Store {
 
 function create(drivers: Drivers, target: Target): ClientFunctions<Aws.S3> {
   const records = new Records();
-  const bucketOn = (server: string, signal: AbortSignal): Bucket =>
-    new Bucket(open(drivers, target, server, signal), target, signal);
+  const bucketOn = async (server: string, signal: AbortSignal, own = target): Promise<Bucket> =>
+    new Bucket(await open(drivers, own, server, signal), target, signal);
 
   /** The cluster has formed when each server accepts a write, and the next one returns it. */
   async function form({ servers, signal }: Omit<Asked, "session">): Promise<void> {
-    const buckets = servers.map((server) => bucketOn(server, signal));
+    const buckets = await Promise.all(servers.map((server) => bucketOn(server, signal).catch(from(server))));
     await buckets[0]!.create().catch(from(servers[0]!));
     for (const [i, server] of servers.entries()) {
       const next = (i + 1) % servers.length;
@@ -234,15 +239,15 @@ function create(drivers: Drivers, target: Target): ClientFunctions<Aws.S3> {
 
   return {
     // A bucket that was lost is created again, so that the next read shows the loss.
-    ready: readyWhen({ form, rejoin: (server, signal) => bucketOn(server, signal).create() }),
-    connect: async (server, { signal }) => open(drivers, target, server, signal),
+    ready: readyWhen({ form, rejoin: async (server, signal) => (await bucketOn(server, signal)).create() }),
+    connect: (server, { signal }) => open(drivers, target, server, signal),
     operate(op, { connection, server, signal, run, isFinal }) {
       if (isFinal && !target.isEarly && !records.intact.has(server)) records.intact.set(server, new Set());
       const intact = isFinal ? records.intact.get(server) : undefined;
       return perform(new Bucket(connection, target, signal, records, intact), op, run!.workload);
     },
     status: s3Status(target, defaultPort, ({ host, port }, signal) =>
-      scoped(signal, (until) => new Bucket(open(drivers, atPort(target, port), host, until), target, until).exists()),
+      scoped(signal, async (until) => (await bucketOn(host, until, atPort(target, port))).exists()),
     ),
   };
 }
@@ -256,7 +261,14 @@ function suggest(service: Service): Suggestion | undefined {
       variable(service, ...names.map((name) => `${image.toUpperCase()}_${name}`));
     const port = portIn(flag(service, "--address") ?? setting("ADDRESS", "API_PORT_NUMBER")) ?? defaultPort;
     const user = setting("ROOT_USER", "ACCESS_KEY") ?? `${image}admin`;
-    return { scheme, port, user, password: setting("ROOT_PASSWORD", "SECRET_KEY") ?? `${image}admin` };
+    const hasTls = Object.keys(service.files ?? {}).some((path) => /\/(?:public\.crt|rustfs_cert\.pem)$/.test(path));
+    return {
+      scheme,
+      port,
+      ...(hasTls && { options: { tls: "true" } }),
+      user,
+      password: setting("ROOT_PASSWORD", "SECRET_KEY") ?? `${image}admin`,
+    };
   }
   if (image === "seaweedfs" && words.some((word) => /^(?:s3|mini|--?s3(?:=true)?)$/.test(word))) {
     const port = portIn(flag(service, words.includes("s3") ? "-port" : "-s3.port")) ?? 8333;
@@ -276,8 +288,12 @@ function suggest(service: Service): Suggestion | undefined {
 export const s3: BuiltInClient<Drivers, Aws.S3> = {
   name: "S3",
   schemes: { s3: defaultPort },
+  aliases: { "s3+http": "s3", "s3+https": "s3?tls=true" },
   modules: ["@aws-sdk/client-s3"],
   options: { region: "any", conditionalWrites: ["true", "false"] },
+  ignoredOptions: ["forcePathStyle", "s3ForcePathStyle", "use_path_style"],
+  needs,
+  greeting,
   workloads: plainWorkloads,
   unsupportedOperations: (target) => (hasConditionalWrites(target) ? {} : { cas: needOfCas }),
   defaults: () => defaultWorkload,

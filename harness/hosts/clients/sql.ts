@@ -13,6 +13,7 @@ import {
   type SqlIsolation,
 } from "../common/sql-lists.ts";
 import type { ClientFunctions, Target } from "./client.ts";
+import { PermanentError } from "./errors.ts";
 import { findPrimary, from, readyWhen, scoped, sleep } from "./primaries.ts";
 import type { Address } from "./routes.ts";
 import { perform, type Store } from "./stores.ts";
@@ -48,9 +49,13 @@ export interface SqlServer<Connection extends SqlConnection> {
   /** Begins a transaction. Returns false if the server is read-only. `hasSteps`: it is one of `list-append`. */
   begin(connection: Connection, hasSteps: boolean): Promise<boolean>;
   /** Whether a server that accepts writes is a replica all the same. It is asked only if there are several. */
-  isReplica?(connection: Connection): Promise<boolean>;
+  isReplica?(connection: Connection, server: string, signal: AbortSignal): Promise<boolean>;
+  /** Is told of each server that was found to be read-only. */
+  onReadOnly?(server: string): void;
   /** @throws NotDone if the transaction was certainly rolled back */
   commit(connection: Connection): Promise<void>;
+  /** Is called on the primary while the cluster forms. @throws PermanentError */
+  checkNeeds?(connection: Connection): Promise<void>;
   /** The clause that turns an insert of a known `name` into an update. */
   readonly onConflict: string;
   /** Describes each replica that the primary knows, as far as the user may see them. */
@@ -141,12 +146,25 @@ class SqlClient<Connection extends SqlConnection> {
   async form({ servers, nodes, signal }: Omit<Asked, "session">): Promise<void> {
     const primary = await this.connect(servers[0]!, { servers, signal }).catch(from(servers[0]!));
     const server = this.serverOf.get(primary)!;
+    if (!this.target.isEarly) await this.sql.checkNeeds?.(primary);
     await this.awaitReplicas(primary, nodes().length - servers.length, servers.length - 1);
     await this.createTables(primary).catch(from(server));
     await this.checkRollback(primary);
     const mark = await this.commitMark(primary).catch(from(server));
     const advice = " within a second; if it is delayed on purpose, leave it out of `connect`";
     for (const other of servers) if (other !== server) await this.catchUp(other, mark, signal, advice).catch(from(other));
+    if (!this.target.isEarly) for (const other of servers) if (other !== server) await this.checkWriter(other, servers, signal);
+  }
+
+  /** Clients write to every server that looks like a primary, so a write on each must reach all others. */
+  private async checkWriter(server: string, servers: readonly string[], signal: AbortSignal): Promise<void> {
+    await scoped(signal, async (until) => {
+      const writer = await this.openIfPrimary(server, until).catch(from(server));
+      if (writer === undefined) return;
+      const mark = await this.commitMark(writer).catch(from(server));
+      const advice = ` from ${server}, which also accepts writes and follows no other; make it read-only, or leave it out of \`connect\``;
+      for (const other of servers) if (other !== server) await this.catchUp(other, mark, until, advice);
+    });
   }
 
   /** A primary that has lost the tables gets new ones, so that the next read shows the loss. */
@@ -159,9 +177,9 @@ class SqlClient<Connection extends SqlConnection> {
     const connection = await this.sql.open(server, signal);
     this.serverOf.set(connection, server);
     // In a transaction, so that a proxy asks the server that will get the writes.
-    if (!(await this.sql.begin(connection, false))) return undefined;
+    if (!(await this.sql.begin(connection, false))) return void this.sql.onReadOnly?.(server);
     await connection.query("rollback");
-    return this.servers.size > 1 && (await this.sql.isReplica?.(connection)) ? undefined : connection;
+    return this.servers.size > 1 && (await this.sql.isReplica?.(connection, server, signal)) ? undefined : connection;
   }
 
   private async begin(connection: Connection, hasSteps = false): Promise<void> {
@@ -185,7 +203,9 @@ class SqlClient<Connection extends SqlConnection> {
     const mark = await this.insertMark(connection);
     await connection.query("rollback");
     if (await this.hasMark(connection, mark))
-      throw new Error("a rollback did not undo an insert; the client needs transactions, so use a storage engine that has them");
+      throw new PermanentError(
+        "a rollback did not undo an insert; the client needs transactions, so use a storage engine that has them",
+      );
   }
 
   /** Other nodes than the servers may be replicas behind a proxy. How many will attach is not known, so their state must stay the same for a while. */

@@ -94,6 +94,10 @@ export class Composition implements Platform {
     return new Map([...this.specs].map(([node, spec]) => [node, traitsOf(spec)]));
   }
 
+  initialFiles(): ReturnType<Platform["initialFiles"]> {
+    return new Map([...this.specs].map(([node, spec]) => [node, [spec]]));
+  }
+
   createRun(view: RunView): ComposeRun {
     return new ComposeRun(view, this.addressing);
   }

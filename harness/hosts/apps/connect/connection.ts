@@ -2,8 +2,7 @@
 
 import type { PlatformSettings } from "../../../scenario/values/platform.ts";
 import type { Variables } from "../../../text/secrets.ts";
-import { ConnectError, type ConnectionString, parseConnectionString } from "../../clients/connection-string.ts";
-import { splitCredentials } from "../../clients/credentials.ts";
+import { ConnectError, type ConnectionString, findPasswords, parseConnectionString } from "../../clients/connection-string.ts";
 import { threadData } from "../../common/thread-data.ts";
 import { namesIn } from "../../images/compose/sources.ts";
 import { pick } from "../../images/compose/values.ts";
@@ -11,7 +10,7 @@ import { ImageError } from "../../images/error.ts";
 import { connectableOf } from "../platforms.ts";
 
 export interface Connection extends ConnectionString {
-  /** The password, by the name under which reports show it. */
+  /** The passwords, by the names under which reports show them. */
   readonly secrets: readonly Variables[];
 }
 
@@ -31,11 +30,15 @@ export function connectionOf(written: string, settings: PlatformSettings | undef
   const key = `seedquake connect ${JSON.stringify([names, settings])}`;
   if (isFresh || !threadData.has(key)) threadData.set(key, readVariables(names, settings));
   const parsed = parseConnectionString(written, threadData.get(key) as Variables);
-  const { password, user, scheme, path, hosts } = parsed;
+  return { ...parsed, secrets: secretsOf(parsed, written) };
+}
+
+function secretsOf({ password, user, scheme, path, hosts, secretOptions, tls }: ConnectionString, written: string): Variables[] {
+  const others = Object.entries({ ...secretOptions, ...(tls?.passphrase && { sslpassword: tls.passphrase }) });
+  const secrets = others.map(([name, value]) => ({ [name]: value }));
   // Masking "postgres" in postgres://postgres:postgres@db would give the password away, and garble every path that has the word.
-  if (password === undefined || [user, scheme, path, ...hosts.map(({ name }) => name)].includes(password))
-    return { ...parsed, secrets: [] };
-  const variable = /^\$\{?(\w+)/.exec(splitCredentials(written)?.password ?? "")?.[1] ?? "";
+  if (password === undefined || [user, scheme, path, ...hosts.map(({ name }) => name)].includes(password)) return secrets;
+  const variable = (others.length === 0 && /^\$\{?(\w+)/.exec(findPasswords(written.trim())?.[0]?.text ?? "")?.[1]) || "";
   // A short value is masked only under a name that marks it as a secret.
-  return { ...parsed, secrets: [{ ...(variable && { [variable]: password }), PASSWORD: password }] };
+  return [{ ...(variable && { [variable]: password }), PASSWORD: password }, ...secrets];
 }

@@ -10,10 +10,11 @@ import { ConnectError } from "../../clients/connection-string.ts";
 import type { App } from "../../common/define.ts";
 import { BundleError, bundleProgram, type ProgramBundle } from "../../nodejs/modules/bundle.ts";
 import type { HostedApp } from "../hosted-app.ts";
-import { connectableOf } from "../platforms.ts";
+import { connectableOf, platformOf } from "../platforms.ts";
 import { type Connection, connectionOf } from "./connection.ts";
 import { findDrivers } from "./drivers.ts";
 import { findServers, type Servers } from "./servers.ts";
+import { prepareTls } from "./tls.ts";
 
 export interface AppSite {
   readonly app: App;
@@ -25,10 +26,11 @@ export interface AppSite {
 
 interface ConnectRequest extends AppSite, WrittenConnect {
   readonly roles: HostedApp["roles"];
+  readonly platform: HostedApp["platform"];
 }
 
 export interface PreparedClient {
-  /** Undefined if a driver is missing. */
+  /** Undefined if a driver is missing or too old. */
   readonly bundle: ProgramBundle | undefined;
   readonly hosted: Pick<HostedApp, "roles" | "connect" | "operates">;
   readonly system: Pick<System, "builtInClient" | "unavailable">;
@@ -61,29 +63,43 @@ function bundleClient(
   return bundleProgram(path, { root, from: dirname(path), replace, entryText });
 }
 
-/** @throws BundleError */
-function readRequest({ written, place, app, roles, settings }: ConnectRequest): [Connection, Servers] {
+/** @throws BundleError in place of a ConnectError */
+function atPlace<T>({ place }: ConnectRequest, work: () => T): T {
   try {
-    if (app.operate === undefined && (app.maintenance?.length ?? 0) > 0)
-      throw new ConnectError("a built-in client performs no `maintenance`; write `operate`, which gets the driver's connection");
-    const connection = connectionOf(written, settings, true);
-    const platform = settings && connectableOf(settings);
-    const defaultPort = connection.client.schemes[connection.scheme]!;
-    return [connection, findServers(connection.hosts, defaultPort, { roles, declared: Object.keys(app.roles), platform })];
+    return work();
   } catch (error) {
     throw error instanceof ConnectError ? new BundleError(`${place}: connect: ${error.message}`) : error;
   }
 }
 
+/** @throws ConnectError */
+function readRequest({ written, app, roles, settings }: ConnectRequest): [Connection, Servers] {
+  if (app.operate === undefined && (app.maintenance?.length ?? 0) > 0)
+    throw new ConnectError("a built-in client performs no `maintenance`; write `operate`, which gets the driver's connection");
+  const connection = connectionOf(written, settings, true);
+  const platform = settings && connectableOf(settings);
+  const defaultPort = connection.client.schemes[connection.scheme]!;
+  return [connection, findServers(connection.hosts, defaultPort, { roles, declared: Object.keys(app.roles), platform })];
+}
+
+/** @throws ConnectError */
+function findCertificates(request: ConnectRequest, connection: Connection, { roles }: Servers): ReturnType<typeof prepareTls> {
+  const containers = request.platform === undefined ? new Map() : platformOf(request.platform).initialFiles();
+  return prepareTls(connection, { ...request, folders: projectFoldersOf(request), servers: roles[0]!, containers });
+}
+
 /** @throws BundleError */
 export async function prepareClient(request: ConnectRequest): Promise<PreparedClient> {
-  const [{ client, hosts: _hosts, secrets, password, ...parts }, servers] = readRequest(request);
-  const plain = { ...parts, ports: servers.ports, port: servers.port ?? client.schemes[parts.scheme]! };
+  const [connection, servers] = atPlace(request, () => readRequest(request));
+  const { client, scheme, user, password, path, options, earlyReading, ignoredOptions, secrets } = connection;
+  const { ports, innerPorts, port = client.schemes[scheme]! } = servers;
+  const plain = { scheme, user, path, options, earlyReading, ports, innerPorts, port };
+  const tls = connection.tls && atPlace(request, () => findCertificates(request, connection, servers));
+  const ignored = ignoredOptions.length > 0 && `these options of \`connect\` have no effect: ${ignoredOptions.join(", ")}`;
   const target = targetOf({ ...plain, password });
   const problem = client.findProblem?.(target);
   if (problem !== undefined) throw new BundleError(`${request.place}: connect: ${problem}`);
-  const { files, install } = findDrivers(client, projectFoldersOf(request));
-  const reason = `the ${client.name} client needs a driver that is not installed; run: ${install}`;
+  const { files, problem: reason } = findDrivers(client, projectFoldersOf(request));
   const { mask } = new Secrets(secrets);
   // What an app's own `operate` asks for and performs is not known.
   const builtInClient = {
@@ -95,16 +111,16 @@ export async function prepareClient(request: ConnectRequest): Promise<PreparedCl
     guarantee: client.guarantee(target),
   };
   return {
-    bundle: install !== undefined ? undefined : await bundleClient(request, client.modules, files),
+    bundle: reason !== undefined ? undefined : await bundleClient(request, client.modules, files),
     hosted: {
       roles: servers.roles,
       operates: true,
-      connect: { written: request.written, settings: request.settings, target: plain },
+      connect: { written: request.written, settings: request.settings, target: plain, tlsId: tls?.id },
     },
     system: {
       ...(request.app.operate === undefined && { builtInClient }),
-      ...(install !== undefined && { unavailable: { reason, isError: true } }),
+      ...(reason !== undefined && { unavailable: { reason, isError: true } }),
     },
-    notes: servers.notes.map(mask),
+    notes: [...servers.notes, tls?.note || [], ignored || []].flat().map(mask),
   };
 }

@@ -16,6 +16,8 @@ export interface Servers {
   readonly ports: Readonly<Record<string, number>>;
   /** The port that it gives for all servers, if it gives one. */
   readonly port: number | undefined;
+  /** By node: the port in the container, where the string has the one under which that is published. */
+  readonly innerPorts?: Readonly<Record<string, number>>;
   readonly notes: readonly string[];
 }
 
@@ -96,8 +98,18 @@ export function findServers(
       ports.set(node, port);
     }
   }
+  const innerPorts: Record<string, number> = {};
+  for (const [node, given] of ports) {
+    const [name = "", inner] = platform?.publisherOf?.(given)?.split(":") ?? [];
+    if (Number(inner) !== given && platform?.nodesNamed(name).includes(node)) innerPorts[node] = Number(inner);
+  }
   const [port, otherPort] = new Set(ports.values());
   const further = [...ports.keys()].filter((node) => !roles.some((role) => nodesOf(role).includes(node)));
   const all = [...roles, ...further.map((name) => ({ ...containerRole, name, names: [name], nodes: 1 }))];
-  return { ...regroup([...ports.keys()], all, declared), ports: Object.fromEntries(ports), port: otherPort ? undefined : port };
+  return {
+    ...regroup([...ports.keys()], all, declared),
+    ports: Object.fromEntries(ports),
+    innerPorts,
+    port: otherPort ? undefined : port,
+  };
 }

@@ -7,6 +7,7 @@ import type { ContainerTraits } from "../../../worlds/world.ts";
 import type { Image } from "../../machine/disk/image.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
 import type { TcpStack } from "../../machine/network/tcp.ts";
+import type { ContainerSpec } from "./spec.ts";
 
 /** What a platform may know of its run. */
 export interface RunView {
@@ -57,6 +58,8 @@ export interface ContainerRun {
   foreignMountsOf?(node: NodeId): ForeignMount[];
 }
 
+export type InitialFiles = Pick<ContainerSpec, "image" | "tree" | "mounts">;
+
 /** The containers of one version of an app. Each thread builds this itself, because it holds secrets. */
 export interface Platform {
   /** The addresses and names at the start. */
@@ -73,6 +76,8 @@ export interface Platform {
   readonly traits: ReadonlyMap<NodeId, ContainerTraits>;
   /** What an upgrade from `old` leaves untested, or else why it cannot be simulated. */
   compareWith?(old: Platform): readonly string[] | string;
+  /** The files with which the containers of each node first start. @throws ImageError */
+  initialFiles(): ReadonlyMap<NodeId, readonly InitialFiles[]>;
   createRun(view: RunView): ContainerRun;
 }
 

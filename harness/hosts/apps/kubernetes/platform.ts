@@ -12,6 +12,7 @@ import type { Manifests, PodSpec, Probe, Service, Workload } from "./manifests/m
 import { readManifests } from "./manifests/read.ts";
 import { domainOf, labelOf } from "./network/cluster-dns.ts";
 import { PodImages } from "./pod-images.ts";
+import { identityOf } from "./pod-slot.ts";
 import { compareManifests } from "./versions.ts";
 
 /** What a container gets after its stop signal at least, and a sidecar after that. In ms. */
@@ -91,6 +92,14 @@ export class PodPlatform implements Platform {
     // A StatefulSet rolls out from its highest ordinal down.
     const inOrder = workloads.flatMap((workload) => workload.pods.toReversed().map((pod) => ({ pod, workload })));
     this.traits = new Map(inOrder.map(({ pod, workload }, place) => [pod.node, traitsOf(pod, workload, place)]));
+  }
+
+  initialFiles(): ReturnType<Platform["initialFiles"]> {
+    const filesOf = (pod: PodSpec, workload: Workload) => {
+      const identity = identityOf(pod, workload, 1, this.addressing.addresses.get(pod.node)!);
+      return [pod.node, pod.containers.map((container) => this.images.filesOf(pod, container, identity))] as const;
+    };
+    return new Map(this.manifests.workloads.flatMap((workload) => workload.pods.map((pod) => filesOf(pod, workload))));
   }
 
   createRun(view: RunView): ControlPlane {

@@ -1,0 +1,53 @@
+/** Gives a built-in client its certificates. The private keys reach the workers in memory, and are in no bundle. */
+
+import { createHash } from "node:crypto";
+import { resolve } from "node:path";
+import type { Variables } from "../../../text/secrets.ts";
+import type { ConnectionString } from "../../clients/connection-string.ts";
+import type { Tls } from "../../clients/tls.ts";
+import type { App } from "../../common/define.ts";
+import { threadData } from "../../common/thread-data.ts";
+import type { InitialFiles } from "../containers/platform.ts";
+import type { HostedApp } from "../hosted-app.ts";
+import { resolveTls } from "./certificates.ts";
+import { filesOfNode, filesOfRole, readSmallFile } from "./node-files.ts";
+
+export interface TlsSite {
+  readonly app: App;
+  /** The app's file, and the folder that it sees as /app. */
+  readonly path: string;
+  readonly root: string;
+  /** From these, a relative path counts. */
+  readonly folders: readonly string[];
+  /** The role that the string names. */
+  readonly servers: HostedApp["roles"][number];
+  readonly containers: ReadonlyMap<string, readonly InitialFiles[]>;
+}
+
+/** Returns the ID for `tlsWithId`, which changes with the certificates. @throws ConnectError */
+export function prepareTls({ tls: request, user, hosts }: ConnectionString, site: TlsSite): { id: string; note: string } {
+  const { app, folders, servers, containers } = site;
+  const names = ("names" in servers && servers.names) || [];
+  const nodes = [
+    ...[...containers].map(([node, files]) => filesOfNode(files, names.includes(node))),
+    ...Object.entries(app.roles).flatMap(([name, role]) =>
+      "files" in role ? filesOfRole(role, site, name === servers.name) : [],
+    ),
+  ];
+  const { tls, note } = resolveTls(request!, {
+    nodes: nodes.toSorted((a, b) => Number(b.isServer) - Number(a.isServer)),
+    readProjectFile: (path) => folders.map((folder) => readSmallFile(resolve(folder, path))).find((text) => text !== undefined),
+    user,
+    names: hosts.map(({ name }) => name),
+  });
+  const withoutKeys = JSON.stringify({ ...tls, pairs: tls.pairs.map((pair) => pair?.cert) });
+  const id = `seedquake tls ${createHash("sha256").update(withoutKeys).digest("hex")}`;
+  threadData.set(id, tls);
+  return { id, note };
+}
+
+/** `secrets`: the private keys, which reports must not show. */
+export function tlsWithId(id: string): { readonly tls: Tls; readonly secrets: readonly Variables[] } {
+  const tls = threadData.get(id) as Tls;
+  return { tls, secrets: tls.pairs.flatMap((pair) => (pair === null ? [] : { TLS_KEY: pair.key })) };
+}

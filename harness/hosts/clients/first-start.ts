@@ -1,0 +1,113 @@
+/** Explains why `ready` fails before it has ever succeeded, and marks the errors that waiting cannot cure. */
+
+import { connect } from "node:net";
+import type { Asked } from "../common/define.ts";
+import type { BuiltInClient, ClientFunctions, Target } from "./client.ts";
+import { chainOf, describeError, PermanentError } from "./errors.ts";
+import { type Address, type Greeting, greet, tlsGreeting } from "./greetings.ts";
+import { findNeed, lacking } from "./needs.ts";
+import { scoped, sleep } from "./primaries.ts";
+import { mayBeOfTls } from "./tls.ts";
+
+type Client = Pick<BuiltInClient, "needs" | "greeting">;
+
+/** A server that is only starting gets few extra connections. */
+const probeEveryMs = 5_000;
+const probeTimeoutMs = 300;
+const pauseMs = 250;
+/** A job may still cure a permanent error, so the client retries. It does that ever less often, because handshakes and log-ins cost much CPU time. */
+const maxBackOffMs = 8_000;
+
+const tlsNeeds = [
+  {
+    what: "a `date` on which the certificates are valid",
+    sign: /CERT_NOT_YET_VALID|CERT_HAS_EXPIRED|alert.certificate.expired/i,
+  },
+  {
+    what: "a host in `connect` that the server's certificate lists, or a string that does not ask to verify the name",
+    sign: /ERR_TLS_CERT_ALTNAME_INVALID|altnames|cert's CN/,
+  },
+  {
+    what: "the authority that has signed the server's certificate; name its file with cacert=PATH in `connect`, or add tlsInsecure=true",
+    sign: /SELF_SIGNED|self.signed|UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)|CERT_SIGNATURE_FAILURE|(?:issuer|first).certificate/,
+  },
+  {
+    what: "a certificate that the server accepts; name its files with cert=PATH and key=PATH in `connect`",
+    sign: /alert.(?:certificate|bad.certificate|unknown.ca|unsupported.certificate)/i,
+  },
+];
+
+/** Returns the error itself if waiting may cure it. */
+export function explainError({ needs }: Client, target: Target, error: unknown): unknown {
+  if (chainOf(error).some(({ isPermanent }) => isPermanent === true)) return Object.assign(error as Error, { isPermanent: true });
+  const need = findNeed([...Object.values(needs.server), ...(target.tls === undefined ? [] : tlsNeeds)], error);
+  return need === undefined ? error : lacking(need, error);
+}
+
+const responds = (greeting: Greeting, address: Address): Promise<boolean> =>
+  greet(greeting, address, AbortSignal.timeout(probeTimeoutMs)).catch(() => false);
+
+function listens({ host, port }: Address): Promise<boolean> {
+  const open = (signal: AbortSignal): Promise<boolean> =>
+    new Promise((resolve, reject) => {
+      const socket = connect(port, host, () => resolve(true)).on("error", reject);
+      signal.addEventListener("abort", () => socket.destroy());
+    });
+  return scoped(AbortSignal.timeout(probeTimeoutMs), open).catch(() => false);
+}
+
+/** Looks for what no error of a driver shows: a wrong port, and TLS on only one side. */
+async function findMismatch({ greeting }: Client, target: Target, host: string, checksTls: boolean): Promise<string | undefined> {
+  const address = { host, port: target.portOf(host) };
+  const inner = target.innerPorts?.[host];
+  if (inner !== undefined && !(await listens(address)) && (await listens({ host, port: inner })))
+    return `${host} listens on the port ${inner}, which the compose file publishes as ${address.port}; write ${host}:${inner} in \`connect\``;
+  if (!checksTls || greeting.precedesTls || (target.tls?.mode ?? "require") !== "require") return undefined;
+  const isPlain = await responds(greeting, address);
+  if (isPlain === (target.tls === undefined) || isPlain === (await responds(tlsGreeting, address))) return undefined;
+  return isPlain
+    ? `${host}:${address.port} does not speak TLS; remove TLS from \`connect\`, or write the port that has it`
+    : `${host}:${address.port} speaks only TLS; add the option tls=true to \`connect\``;
+}
+
+/** Errors after the first success stay as they are, since they may be part of a violation. */
+export function explainingStart(client: Client, target: Target, ready: ClientFunctions["ready"]): ClientFunctions["ready"] {
+  let isOver = false;
+  let mismatch: string | undefined;
+  let probedAtMs: number | undefined;
+  let permanent: unknown;
+  let [retryAtMs, backOffMs] = [0, pauseMs];
+
+  const isDue = (): boolean => performance.now() - probedAtMs! >= probeEveryMs;
+
+  async function probe(servers: readonly string[], checksTls: boolean): Promise<void> {
+    probedAtMs = performance.now();
+    const found = await Promise.all(servers.map((server) => findMismatch(client, target, server, checksTls)));
+    mismatch = found.find(Boolean);
+  }
+
+  return async (asked: Omit<Asked, "session">) => {
+    if (isOver) return ready(asked);
+    probedAtMs ??= performance.now();
+    // A probe may outlast the timeout of `ready`, so a later call reports what it has found.
+    if (mismatch !== undefined || performance.now() < retryAtMs) {
+      const error = mismatch === undefined ? permanent : new PermanentError(mismatch);
+      if (mismatch !== undefined && isDue()) void probe(asked.servers, true);
+      await sleep(pauseMs);
+      throw error;
+    }
+    try {
+      const result = await ready(asked);
+      isOver = true;
+      return result;
+    } catch (error) {
+      const isGarbled = mayBeOfTls(error) || /timeout|protocol|\b400\b|UnknownError/i.test(describeError(error));
+      const explained = explainError(client, target, error);
+      if (Object(explained).isPermanent === true) {
+        [permanent, retryAtMs] = [explained, performance.now() + backOffMs];
+        backOffMs = Math.min(2 * backOffMs, maxBackOffMs);
+      } else if (isDue()) void probe(asked.servers, isGarbled);
+      throw explained;
+    }
+  };
+}
