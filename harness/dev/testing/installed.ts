@@ -75,7 +75,9 @@ describe("the package", () => {
       ),
     );
     // The built-in clients are bundled with the user's drivers.
-    const clients = readdirSync(join(root, "harness/hosts/clients")).filter((name) => /^[^.]+\.ts$/.test(name));
+    const clients = readdirSync(join(root, "harness/hosts/clients"), { recursive: true, encoding: "utf8" }).filter((name) =>
+      /^(?!testing\/)[^.]+\.ts$/.test(name),
+    );
     others.push(...clients.map((name) => `harness/hosts/clients/${name.replace(/ts$/, "js")}`));
     expect(code.sort()).toEqual([...entries.map(({ file }) => file), ...others.map((path) => `dist/${path}`)].sort());
   });

@@ -1,5 +1,5 @@
 /**
- * What a built-in client is. Its files import only from this folder, `seedquake/app`, Node, and its driver's types.
+ * What a built-in client is. Its files import only from this folder and their own, `seedquake/app`, Node, and its driver's types.
  * So the command line can read a client's description without the driver, and only the simulated client process loads that.
  */
 

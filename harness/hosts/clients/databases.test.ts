@@ -5,10 +5,10 @@ import { MongoNetworkError, MongoServerError, MongoWriteConcernError } from "mon
 import { describe, expect, it } from "vitest";
 import { type Asked, NotDone, type Operation } from "../common/define.ts";
 import type { BuiltInClient, Target } from "./client.ts";
-import { isRefusal, mongodb } from "./mongodb.ts";
-import { mysql } from "./mysql.ts";
-import { postgres } from "./postgres.ts";
-import { s3 } from "./s3.ts";
+import { isRefusal, mongodb } from "./mongodb/client.ts";
+import { mysql } from "./mysql/client.ts";
+import { postgres } from "./postgres/client.ts";
+import { s3 } from "./s3/client.ts";
 
 const targetWith = (options: Target["options"] = {}): Target => ({
   scheme: "",

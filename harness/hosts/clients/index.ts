@@ -1,14 +1,14 @@
-/** All built-in clients: a new one is its files and a line here. */
+/** All built-in clients: a new one is its folder and a line here. */
 
 import type { BuiltInClient } from "./client.ts";
-import { etcd } from "./etcd.ts";
-import { kafka } from "./kafka.ts";
-import { mongodb } from "./mongodb.ts";
-import { mysql } from "./mysql.ts";
-import { nats } from "./nats.ts";
-import { postgres } from "./postgres.ts";
-import { redis } from "./redis.ts";
-import { s3 } from "./s3.ts";
+import { etcd } from "./etcd/client.ts";
+import { kafka } from "./kafka/client.ts";
+import { mongodb } from "./mongodb/client.ts";
+import { mysql } from "./mysql/client.ts";
+import { nats } from "./nats/client.ts";
+import { postgres } from "./postgres/client.ts";
+import { redis } from "./redis/client.ts";
+import { s3 } from "./s3/client.ts";
 
 export const builtInClients: readonly BuiltInClient[] = [
   // In the order in which messages list their schemes.

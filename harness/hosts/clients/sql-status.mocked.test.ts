@@ -1,9 +1,9 @@
 /** The roles, guarantees and advice of PostgreSQL and MySQL, from responses in the form that the real servers give. */
 
 import { describe, expect, it, vi } from "vitest";
-import { durabilityOf, type Variables } from "./mysql-durability.ts";
-import { mysqlStatus } from "./mysql-status.ts";
-import { postgresStatus } from "./postgres-status.ts";
+import { durabilityOf, type Variables } from "./mysql/durability.ts";
+import { mysqlStatus } from "./mysql/status.ts";
+import { postgresStatus } from "./postgres/status.ts";
 import type { OpenQuery, Row } from "./sql.ts";
 import { askerOf, clientAddress, rolesOf, targetWith } from "./testing/status.ts";
 

@@ -2,11 +2,11 @@
 
 import { createHash } from "node:crypto";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { etcdStatus } from "./etcd-status.ts";
-import { kafkaStatus } from "./kafka-status.ts";
-import { mongodbStatus } from "./mongodb-status.ts";
-import { natsStatus } from "./nats-status.ts";
-import { s3Status } from "./s3-status.ts";
+import { etcdStatus } from "./etcd/status.ts";
+import { kafkaStatus } from "./kafka/status.ts";
+import { mongodbStatus } from "./mongodb/status.ts";
+import { natsStatus } from "./nats/status.ts";
+import { s3Status } from "./s3/status.ts";
 import { askerOf, clientAddress, rolesOf, targetWith } from "./testing/status.ts";
 
 const network = vi.hoisted(() => ({ greeting: "" }));

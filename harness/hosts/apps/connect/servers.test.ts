@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { redis } from "../../clients/redis.ts";
+import { redis } from "../../clients/redis/client.ts";
 import { parseProject } from "../../images/compose/model.ts";
 import { hostsOfProject } from "../compose/connectable.ts";
 import { findDrivers } from "./drivers.ts";
