@@ -143,7 +143,7 @@ const lastFormatWith = {
   /** A final command that hangs is a violation even if a driver was killed before it. */
   blamedFinalCommands: 7,
   /**
-   * The built-in clients send what those of 0.9.0 did. They check nothing more at the start, never try TLS, and sample the last reads of S3.
+   * The built-in clients send what those of 0.9.0 did. They check nothing more at the start, and never try TLS.
    * That of Redis does not wait for a replica without a state, and takes the source of a replica for the primary.
    */
   earlyClients: 7,

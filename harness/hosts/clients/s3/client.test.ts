@@ -50,10 +50,10 @@ describe("a read of 100 records, of which one is empty", () => {
     return { store, read: (isFinal: boolean) => operate({ f: "read" }, { ...asked, isFinal } as never) };
   }
 
-  it("shows the damage if it is a last read, unless it replays an earlier format", async () => {
+  it("shows the damage if it is a last read, also in an earlier format", async () => {
     expect(await setUp().read(false)).toContain(77);
     expect(await setUp().read(true)).not.toContain(77);
-    expect(await setUp(true).read(true)).toContain(77);
+    expect(await setUp(true).read(true)).not.toContain(77);
   });
 
   it("goes on where a failed last read has stopped, and the next one starts anew", async () => {

@@ -242,7 +242,7 @@ function create(drivers: Drivers, target: Target): ClientFunctions<Aws.S3> {
     ready: readyWhen({ form, rejoin: async (server, signal) => (await bucketOn(server, signal)).create() }),
     connect: (server, { signal }) => open(drivers, target, server, signal),
     operate(op, { connection, server, signal, run, isFinal }) {
-      if (isFinal && !target.isEarly && !records.intact.has(server)) records.intact.set(server, new Set());
+      if (isFinal && !records.intact.has(server)) records.intact.set(server, new Set());
       const intact = isFinal ? records.intact.get(server) : undefined;
       return perform(new Bucket(connection, target, signal, records, intact), op, run!.workload);
     },
