@@ -52,6 +52,15 @@ it("counts an earlier write with the disruption that lost it", () => {
   expect(countsOf(1, 2, [1, 2], 3, 4, [4], [4])).toEqual(["0 of 2", "3 of 4"]);
 });
 
+it("does not trust another client's read from before the disruption", () => {
+  const history = historyOf(1, [1], 2, [2], 3, [2, 3], [2, 3]).map((one, i) => ({
+    ...one,
+    client: i === 1 ? "c2" : "c1",
+    invokedAtUs: i === 3 ? 25 : one.invokedAtUs,
+  }));
+  expect(complete(history).map(({ writes }) => writes?.lost)).toEqual([1, 0]);
+});
+
 it("takes a stale read for no loss", () => {
   expect(countsOf(1, 2, [], 3, 4, [1], [1, 2, 3, 4])).toEqual(["0 of 2", "0 of 2"]);
 });

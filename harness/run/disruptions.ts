@@ -7,12 +7,10 @@ import type { Workload } from "../workloads/workload.ts";
 import type { Findings } from "../worlds/scenario.ts";
 
 type FindLostWrites = Workload["findLostWrites"];
+type Losses = ReturnType<NonNullable<FindLostWrites>>;
 
 /** The lost writes of a whole run. Undefined unless it has read its data at the end, since an earlier read may be stale. */
-export function finalLosses(
-  findLostWrites: FindLostWrites,
-  history: readonly RecordedOperation[],
-): ReturnType<NonNullable<FindLostWrites>> {
+export function finalLosses(findLostWrites: FindLostWrites, history: readonly RecordedOperation[]): Losses {
   return history.some((one) => isFinalRequest(one) && one.outcome === "ok") ? findLostWrites?.(history) : undefined;
 }
 
@@ -26,7 +24,8 @@ export function completeDisruptions(
   const played = disruptions.flatMap((row) => (periods[row.name] === undefined ? [] : { row, ...periods[row.name]! }));
   const final = finalLosses(findLostWrites, history);
   const endsUs = played.map(({ toUs }) => toUs);
-  const counts = final === undefined ? [] : countWrites(endsUs, history, findLostWrites, final);
+  const lostUntil = (endUs: number): Losses => findLostWrites!(withClosingReads(history, endUs, isWrite));
+  const counts = final === undefined ? [] : countWrites(endsUs, history, lostUntil, final);
   const lost = final?.lost.length ?? 0;
   const uncountedLosses = counts.includes(undefined) ? counts.reduce((rest, one) => rest - (one?.lost ?? 0), lost) : 0;
   const last = played.at(-1);
@@ -42,6 +41,17 @@ export function completeDisruptions(
       return { ...row, resumption: { kind: "untested", reason: `writes resumed too late after "${last!.row.label}"` } };
     return { ...row, ...(writes && { writes }) };
   });
+}
+
+/** The writes until this time, and the reads after the last of them. An earlier read may precede the disruption, and have what that has lost. */
+function withClosingReads(
+  history: readonly RecordedOperation[],
+  endUs: number,
+  isWrite: (operation: RecordedOperation) => boolean,
+): RecordedOperation[] {
+  const begun = history.filter(({ invokedAtUs }) => invokedAtUs <= endUs);
+  const lastWrite = begun.findLastIndex(isWrite);
+  return begun.filter((one, i) => i > lastWrite || isWrite(one));
 }
 
 /** The final requests wait longer than a disruption does. Their success says nothing if some writes, such as those to other shards, never failed. */
@@ -64,12 +74,12 @@ function lateResumptionUs(
 function countWrites(
   endsUs: readonly number[],
   history: readonly RecordedOperation[],
-  findLostWrites: FindLostWrites,
-  final: NonNullable<ReturnType<typeof finalLosses>>,
+  lostUntil: (endUs: number) => Losses,
+  final: NonNullable<Losses>,
 ): Disruption["writes"][] {
   const last = endsUs.length - 1;
   const states = endsUs.map((endUs, i) => {
-    const found = i === last ? final : findLostWrites!(history.filter(({ invokedAtUs }) => invokedAtUs <= endUs));
+    const found = i === last ? final : lostUntil(endUs);
     return { covered: new Set(found?.acknowledged), lost: new Set(found?.lost) };
   });
   const counts: ({ acknowledged: number; lost: number } | undefined)[] = endsUs.map(() => ({ acknowledged: 0, lost: 0 }));

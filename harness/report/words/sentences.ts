@@ -2,6 +2,7 @@
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { fruitlessRuns } from "../../campaign/fruitless.ts";
+import { causesOf } from "../../run/failure/violation-shape.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import { describeBaselineEntry, describeRates } from "../baseline.ts";
 import type { Setting } from "../reporter.ts";
@@ -74,7 +75,7 @@ export function beyondLine({ exceeded, runs }: Campaign): string[] {
 export function bugsLine({ failures, invalid, coverage }: Campaign): string[] {
   if ((coverage?.findings ?? 0) > 0)
     return failures.length < 2 ? [] : [`${failures.length} distinct findings, the most serious first`];
-  const bugs = new Set(failures.map(({ signature }) => signature)).size;
+  const bugs = new Set(failures.map(({ signature, violation }) => [signature, ...causesOf(violation)].join())).size;
   if (invalid < 2 || bugs === 0) return [];
   return [`${failures.length < invalid ? "at least " : ""}${count(bugs, "distinct failure")} in ${invalid} failing seeds`];
 }
