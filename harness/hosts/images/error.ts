@@ -3,6 +3,20 @@
 /** The message names the file or the service, and says what to do. */
 export class ImageError extends Error {}
 
+/** A file uses what the simulation does not support. */
+export class UnsupportedError extends ImageError {
+  /** The entries of `ignore` that the message advises. */
+  readonly advised: readonly string[];
+  /** The refused keys for which it has other advice. */
+  readonly others: readonly string[];
+
+  constructor(message: string, advised: readonly string[], others: readonly string[] = []) {
+    super(message);
+    this.advised = advised;
+    this.others = others;
+  }
+}
+
 /** This computer lacks Compose or an image. */
 export class NotInstalledError extends ImageError {}
 

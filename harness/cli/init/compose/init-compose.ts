@@ -6,11 +6,12 @@ import { stringify } from "yaml";
 import { templatesFolder } from "../../../hosts/apps/commands/catalog.ts";
 import type { Project } from "../../../hosts/images/compose/model.ts";
 import { readCompose } from "../../../hosts/images/compose/read.ts";
+import type { UnsupportedError } from "../../../hosts/images/error.ts";
 import { argument } from "../../../report/words/names.ts";
 import { UsageError } from "../../usage.ts";
 import { type Started, writeAndDescribe } from "../generated.ts";
 import { folder as scenarios } from "../server.ts";
-import { advisedEntries, readIgnoring } from "../stores/ignoring.ts";
+import { readIgnoring } from "../stores/ignoring.ts";
 import { initStore, scenarioNames } from "../stores/init-store.ts";
 import { isFile, pathFrom } from "../stores/paths.ts";
 import { readCodebase } from "../survey/codebase.ts";
@@ -33,10 +34,7 @@ export function withComposeNote<Result extends Started>(project: string, result:
 }
 
 /** The keys that a refusal names. A service that has one may be left out. */
-const refusedKeys = (message: string): string[] => [
-  ...advisedEntries(message),
-  ...[...message.matchAll(/For `([\w.]+)`:/g)].map(([, key]) => key!),
-];
+const refusedKeys = ({ advised, others }: UnsupportedError): string[] => [...advised, ...others];
 
 /** `named`: the paths of compose files, from the project. @throws UsageError */
 export async function initCompose(project: string, named: readonly string[]): Promise<Started> {

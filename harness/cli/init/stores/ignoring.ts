@@ -1,6 +1,6 @@
 /** Reads a compose file or manifests without what the reader refuses. */
 
-import { ImageError } from "../../../hosts/images/error.ts";
+import { ImageError, UnsupportedError } from "../../../hosts/images/error.ts";
 
 export interface Ignoring<Result> {
   /** Undefined if no entry helps. */
@@ -12,16 +12,10 @@ export interface Ignoring<Result> {
   readonly problem: string | undefined;
 }
 
-/** The entries that a reader's message advises. */
-export function advisedEntries(message: string): string[] {
-  const list = /add ignore: (\[(?:"(?:[^"\\]|\\.)*",?)+\]) to the settings/.exec(message)?.[1];
-  return list === undefined ? [] : (JSON.parse(list) as string[]);
-}
-
 /** Calls `read` with more and more entries of `ignore`, as long as its errors name new ones. */
 export function readIgnoring<Result>(
   read: (ignore: readonly string[]) => Result,
-  entriesOf: (message: string) => string[] = advisedEntries,
+  entriesOf = (error: UnsupportedError): readonly string[] => error.advised,
 ): Ignoring<Result> {
   const added: string[] = [];
   for (let refusal: string | undefined; ; ) {
@@ -30,7 +24,7 @@ export function readIgnoring<Result>(
     } catch (error) {
       if (!(error instanceof ImageError)) throw error;
       refusal ??= error.message;
-      const entries = entriesOf(error.message).filter((entry) => !added.includes(entry));
+      const entries = (error instanceof UnsupportedError ? entriesOf(error) : []).filter((entry) => !added.includes(entry));
       if (entries.length === 0) return { result: undefined, added, refusal, problem: error.message };
       added.push(...entries);
     }

@@ -1,7 +1,7 @@
 /** The keys of a compose file that are simulated, in the form that `docker compose config` prints. Any other key is refused. */
 
 import { z } from "zod";
-import { ImageError } from "../error.ts";
+import { ImageError, UnsupportedError } from "../error.ts";
 
 const text = z.string().optional();
 const flag = z.boolean().optional();
@@ -166,7 +166,8 @@ function refusal(refused: ReadonlyMap<string, ReadonlySet<string>>): ImageError 
     advice.push(
       `If the test does not depend on ${others.join(", ")}, add ignore: ${JSON.stringify(others)} to the settings under \`compose\``,
     );
-  return new ImageError([`the simulation does not support ${uses.join("; ")}`, ...advice].join(". "));
+  const remedied = [...refused.keys()].filter((key) => !others.includes(key));
+  return new UnsupportedError([`the simulation does not support ${uses.join("; ")}`, ...advice].join(". "), others, remedied);
 }
 
 /** Docker forwards the names that it does not know to `dns`. That only matters if one of the services answers there. @throws ImageError */

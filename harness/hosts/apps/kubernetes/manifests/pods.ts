@@ -1,5 +1,6 @@
 /** Resolves a pod: its containers with their probes and hooks, and its resolver. */
 
+import { UnsupportedError } from "../../../images/error.ts";
 import { type DraftContainer, type PodDraft, placeholderOf } from "./draft.ts";
 import { expand, invocationOf, type Surroundings } from "./environment.ts";
 import { type Action, clusterDomain, dnsAddress, type PodContainer, type PodSpec, type Probe, type Volume } from "./model.ts";
@@ -96,11 +97,10 @@ function containerOf(around: Surroundings, container: DraftContainer, volumes: R
 function resolverLinesOf({ spec: { dnsPolicy, dnsConfig }, namespace, place }: PodDraft): string[] {
   const isOwn = dnsPolicy === "None";
   if (isOwn && dnsConfig.nameservers[0] !== dnsAddress)
-    throw place
-      .at("dnsPolicy")
-      .error(
-        `the simulation has only the cluster's name server, ${dnsAddress}; name it first, or add ignore: ["dnsPolicy"] to the settings under \`kubernetes\``,
-      );
+    throw new UnsupportedError(
+      `${place.at("dnsPolicy").text}: the simulation has only the cluster's name server, ${dnsAddress}; name it first, or add ignore: ["dnsPolicy"] to the settings under \`kubernetes\``,
+      ["dnsPolicy"],
+    );
   const usual = isOwn ? [] : [`${namespace}.svc.${clusterDomain}`, `svc.${clusterDomain}`, clusterDomain];
   const searches = [...new Set([...usual, ...dnsConfig.searches])];
   const options = new Map(isOwn ? [] : [["ndots", "ndots:5"]]);

@@ -1,7 +1,7 @@
 /** The messages about fields that are wrong or not supported. */
 
 import type { z } from "zod";
-import { ImageError } from "../../../images/error.ts";
+import { ImageError, UnsupportedError } from "../../../images/error.ts";
 import { isFields, type Path, type Written } from "./documents.ts";
 
 /** Names from a file may hold anything. */
@@ -72,10 +72,11 @@ export function refusalOf(refusals: readonly Refusal[]): ImageError {
   const lines = firsts
     .slice(0, maxShown)
     .map(({ place, remedy }) => `${place.text} is not supported${remedy ? `: ${remedy}` : ""}`);
-  const entries = JSON.stringify(firsts.map(({ entry }) => entry));
-  const advice = `If the test does not depend on ${firsts.length === 1 ? "it" : "them"}, add ignore: ${entries} to the settings under \`kubernetes\``;
-  return new ImageError(
+  const entries = firsts.map(({ entry }) => entry);
+  const advice = `If the test does not depend on ${firsts.length === 1 ? "it" : "them"}, add ignore: ${JSON.stringify(entries)} to the settings under \`kubernetes\``;
+  return new UnsupportedError(
     [...lines, ...(firsts.length > maxShown ? [`${firsts.length - maxShown} more are not supported`] : []), advice].join(". "),
+    entries,
   );
 }
 
