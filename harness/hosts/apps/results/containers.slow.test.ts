@@ -1,5 +1,6 @@
 /** What a command on a compose file does before its first seed, and what the next one can skip. */
 
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { composeProject, script } from "../containers/testing/compose-project.ts";
@@ -46,6 +47,17 @@ it("skips the dry run until something changes on which it depends, and makes the
   expect((await run({ PASSWORD: "another-long-password" })).starts).toBe(uncached.starts);
   write("conf", "two");
   expect((await run()).starts).toBe(uncached.starts);
+});
+
+it("finds its entries again for a scenario without an app file", async () => {
+  describe({ services: { test: script("true") } });
+  const entries = async (): Promise<string[]> => {
+    await run({ SEEDQUAKE_CACHE: join(folder, "generated") });
+    return readdirSync(join(folder, "generated/results"));
+  };
+  const first = await entries();
+  expect(first).not.toEqual([]);
+  expect(await entries()).toEqual(first);
 });
 
 const pause = "await new Promise((done) => setTimeout(done, 1_500));";

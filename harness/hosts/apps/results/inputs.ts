@@ -41,7 +41,8 @@ export function cacheOfApp({ ownBundle, description, programs, programOf, secret
   if (readsOutside.test(own)) return undefined;
   const hash = createHash("sha256").update(JSON.stringify([process.versions, process.platform, process.arch, description, own]));
   const files = readdirSync(new URL(".", ownBundle)).filter((name) => description.includes(name));
-  for (const file of [ourBuild, ...files.sort().map((name) => new URL(name, ownBundle))]) hash.update(readFileSync(file));
+  hash.update(readFileSync(ourBuild));
+  for (const name of files.sort()) hash.update(withoutTemporaryFolders(name, readFileSync(new URL(name, ownBundle))));
   const digest = hash.digest();
   return resultCache<Late>(join(ourCacheFolder(), "results"), {
     hash: digest.toString("hex"),
@@ -57,4 +58,9 @@ export function cacheOfApp({ ownBundle, description, programs, programOf, secret
       late.seen.every(isStillVisible) &&
       late.loads.every(([file, loads]) => loads.length === 0 || programOf(file).code().adopt(loads)),
   });
+}
+
+/** A scenario without an app file gets a generated one, in a folder with a random name. The bundled code records that, but no run sees it. */
+function withoutTemporaryFolders(name: string, bytes: Buffer): Buffer | string {
+  return name.endsWith(".code.json") ? bytes.toString().replaceAll(/seedquake-app-\w{6}/g, "") : bytes;
 }
