@@ -16,7 +16,6 @@ const longPages = {
   "reference/machine.md": 2_800,
   "reference/app-file.md": 2_950,
   "reference/report-files.md": 2_950,
-  "internals/measurements.md": 2_750,
 };
 
 /** Counts as `wc -w` does. */

@@ -1,6 +1,6 @@
 /**
  * The stand-ins against the real packages, which are installed from npm without their scripts. A driver whose native part does not load here
- * is only run, and not compared. To compare all, prepare a folder as docs/internals/measurements.md says, and name it in SEEDQUAKE_DRIVERS.
+ * is only run, and not compared. To compare all, prepare a folder as docs/internals/agreement.md says, and name it in SEEDQUAKE_DRIVERS.
  */
 
 import { spawnSync } from "node:child_process";

@@ -239,7 +239,7 @@ describe("a cluster that fails over after 3 s", () => {
   it("gets no further disruption while a replica is detached", () => {
     const { faults, results } = play(["pause", "kill"], { ...model, neverRejoins: true });
     expect(faults).toHaveLength(1);
-    expect(results[1]).toEqual({ kind: "untested", reason: 'the cluster did not recover after "primary is paused"' });
+    expect(results[1]).toEqual({ kind: "untested", reason: 'the cluster did not recover within 20s after "primary is paused"' });
   });
 });
 

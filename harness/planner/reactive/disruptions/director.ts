@@ -1,6 +1,7 @@
 /** Directs one run of the standard disruptions. Each begins when the cluster has recovered from the last. */
 
 import type { Disruption, DisruptionName } from "../../../check/disruptions.ts";
+import { formatUs } from "../../../text/units.ts";
 import type { DisruptionPlan, ReactivePlan } from "../../../worlds/scenario.ts";
 import type { Director } from "../../../worlds/stage.ts";
 import type { ClientFacts } from "../requests.ts";
@@ -79,5 +80,6 @@ function play(site: Site, name: DisruptionName, facts: ClientFacts): { row: Disr
   const row = { name, label, seed: plan.seed, servers: strike.servers, ...(isInferred && { isInferred }), resumption };
   stage.findings.periods = { ...stage.findings.periods, [name]: { fromUs, toUs: stage.nowUs } };
   if (hasRecovered) return { row };
-  return { row, obstacle: resumption.kind === "never" ? "writes never resumed" : `the cluster did not recover after "${label}"` };
+  const slowness = `the cluster did not recover within ${formatUs(list.recoveryUs)} after "${label}"`;
+  return { row, obstacle: resumption.kind === "never" ? "writes never resumed" : slowness };
 }
