@@ -22,6 +22,7 @@ import { type NearbySearch, type NearbyTask, searchNearby } from "../../run/fail
 import { type CutResult, type CutTask, tryCut } from "../../run/failure/shrink/cut-tasks.ts";
 import type { Watch } from "../../run/failure/shrink/search.ts";
 import { type UnfinishedTask, unfinishedFailure } from "../../run/failure/unfinished.ts";
+import { type Observation, type ObserveTask, observe } from "../../run/observe.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import type { Run, TracedRun, Violation } from "../../run/run.ts";
@@ -146,6 +147,7 @@ export type Task =
   | UnfinishedTask
   | SeedTask<"trace">
   | SeedTask<"history">
+  | ObserveTask
   | SurveyTask
   | TrialTask;
 
@@ -164,6 +166,7 @@ interface Results {
   readonly fingerprint: Fingerprint | undefined;
   readonly recurrence: Recurrence | undefined;
   readonly nearby: NearbySearch | undefined;
+  readonly observe: Observation;
   readonly survey: SurveyResult;
   readonly trial: Trial;
 }
@@ -229,6 +232,8 @@ export class TaskRunner {
         return tracedForReport(this.prepared(task.scenario), this.catalogue, task.seed, task.seeksNearest);
       case "history":
         return historyOf(this.prepared(task.scenario), task.seed);
+      case "observe":
+        return observe(this.prepared(task.scenario), () => isLate(task, outside));
       case "survey":
         return survey(this.prepared(task.scenario), task);
       case "trial":
@@ -309,7 +314,7 @@ function withDeadline(task: FailureTask | CutTask, outside: TaskObserver): Watch
   return { ...outside, interrupted: () => outside.interrupted?.() === true || isLate(task, outside) };
 }
 
-function isLate({ untilMs }: BatchTask | SearchTask | FailureTask | CutTask, { nowMs }: TaskObserver): boolean {
+function isLate({ untilMs }: BatchTask | SearchTask | FailureTask | CutTask | ObserveTask, { nowMs }: TaskObserver): boolean {
   return untilMs !== undefined && nowMs !== undefined && nowMs() >= untilMs;
 }
 

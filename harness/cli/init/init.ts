@@ -37,7 +37,7 @@ import { findDatabases, unsimulatedServices } from "./live/databases.ts";
 import { initCommand, initLiveNode } from "./live/init-live.ts";
 import { type Folder, planProject, projectName, withAdditions } from "./project.ts";
 import { findServer, namedServer } from "./server.ts";
-import { scenarioNames } from "./stores/init-store.ts";
+import { type StoreOptions, scenarioNames } from "./stores/init-store.ts";
 import { type Codebase, readCodebase } from "./survey/codebase.ts";
 import { findIntegrationTests } from "./survey/integration-tests.ts";
 import { serverFrameworks } from "./survey/programs.ts";
@@ -134,6 +134,10 @@ async function setUpBy({ app, command, trial, package: from, time }: Flags, fold
   };
 }
 
+function storeOptionsOf(project: string, limits: TimeLimits | undefined): StoreOptions {
+  return { project, limitMs: limits?.learningMs ?? defaultLearningMs, progress: complain };
+}
+
 const needsLive = ({ base }: Server): boolean => unsimulatedServices(base).length > 0;
 const initServer = (server: Server, progress?: (line: string) => void, limits?: TimeLimits): Promise<Written> =>
   needsLive(server) ? initLiveNode(server, progress, limits) : initApp(server, progress, { limits });
@@ -168,8 +172,8 @@ async function searchBriefly(project: string, [scenario, ...options]: readonly s
 /** Adds the files for the server with this entry, and changes nothing else. @throws UsageError */
 async function setUpNamed(entries: readonly string[], folder: string, limits: TimeLimits): Promise<Result> {
   const inputs = kubernetesInputsOf(folder, entries);
-  if (inputs !== undefined) return initKubernetes(folder, inputs);
-  if (entries.every((one) => /\.ya?ml$/.test(one))) return initCompose(folder, entries);
+  if (inputs !== undefined) return initKubernetes(inputs, storeOptionsOf(folder, limits));
+  if (entries.every((one) => /\.ya?ml$/.test(one))) return initCompose(entries, storeOptionsOf(folder, limits));
   if (entries.length > 1)
     throw new UsageError("--app can be repeated only for compose files, manifests, or a chart and its values", "init");
   const entry = entries[0]!;
@@ -216,7 +220,7 @@ async function setUp(
   const target = resolve(folder);
   if (statSync(target, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new UsageError(`${folder}: expected a folder, found a file; choose another name`, "init");
-  const other = await setUpOtherKind(folder, from);
+  const other = await setUpOtherKind(folder, from, storeOptionsOf(folder, limits));
   if (other !== undefined) return other;
   const staging = mkdtempSync(join(tmpdir(), "seedquake-init-"));
   try {
@@ -278,7 +282,7 @@ async function setUp(
 }
 
 /** Undefined for a Node.js project, and for a new one. */
-async function setUpOtherKind(folder: string, from: string | undefined): Promise<Result | undefined> {
+async function setUpOtherKind(folder: string, from: string | undefined, options: StoreOptions): Promise<Result | undefined> {
   if (isGoProject(folder)) return withComposeNote(folder, await initGo(folder));
   const isForeign = existsSync(folder) && !existsSync(join(folder, "package.json"));
   const built = isForeign ? initBuiltProgram(folder) : undefined;
@@ -291,9 +295,9 @@ async function setUpOtherKind(folder: string, from: string | undefined): Promise
       hasFailed: true,
     });
   const composeFile = findComposeFile(folder);
-  if (composeFile !== undefined && from === undefined && !hasOtherSubject(folder)) return initCompose(folder, [composeFile]);
+  if (composeFile !== undefined && from === undefined && !hasOtherSubject(folder)) return initCompose([composeFile], options);
   if (isChart(folder) && from === undefined && !hasOtherSubject(folder))
-    return initKubernetes(folder, { chart: resolve(folder) });
+    return initKubernetes({ chart: resolve(folder) }, options);
   return undefined;
 }
 

@@ -161,7 +161,16 @@ export class AppRun {
       ? [...Object.values(target.ports), target.port, ...Object.values(clientOf(target.scheme)!.schemes)]
       : [];
     const keepsConnection = target !== undefined;
-    return new StatusRun({ setup, cluster, readiness: this.readiness, runInfo: this.info, usualPorts, keepsConnection });
+    const expected = { ports: new Map(Object.entries(target?.ports ?? {})), hasTls: Object(target).tls !== undefined };
+    return new StatusRun({
+      setup,
+      cluster,
+      readiness: this.readiness,
+      runInfo: this.info,
+      usualPorts,
+      keepsConnection,
+      expected,
+    });
   }
 
   private createCommandRun(): CommandRun {

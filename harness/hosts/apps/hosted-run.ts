@@ -112,6 +112,8 @@ export class HostedRun {
     const { purpose } = this;
     const recovery = this.recovery!;
     run.boot();
+    const onSight = purpose.kind === "measure" ? purpose.onSight : undefined;
+    if (onSight !== undefined && this.status?.watchStart(onSight) === false) return run.record();
     this.awaitReadiness(run.cluster);
     this.mark("ready", run.cluster);
     switch (purpose.kind) {

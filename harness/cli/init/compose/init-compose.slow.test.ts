@@ -40,6 +40,30 @@ describe("a compose file with a server that a built-in client recognizes", () =>
   });
 });
 
+describe("a compose file whose settings mislead", () => {
+  const { folder, write, read, start } = project();
+
+  it("gets the port and the replica that a start shows, and runs without the services that the store does not need", async () => {
+    const server = (more: string): string => `[sh, -c, "exec redis-server --protected-mode no --port $((6999 + 1)) ${more}"]`;
+    write(
+      "compose.yaml",
+      "services:",
+      `  db: { image: "store:1", command: ${server("").replace("$", "$$$$")}, volumes: [/data] }`,
+      `  copy: { image: "store:1", command: ${server("--replicaof db 7000").replace("$", "$$$$")} }`,
+      '  router: { image: "absent:1", network_mode: host, volumes: ["/var/run/docker.sock:/var/run/docker.sock"] }',
+    );
+    await writeArchive(join(folder, "images.tar"), [
+      { name: "store:1", layers: [shellFiles(), installedFiles(["redis-server"])] },
+    ]);
+    const { status, said } = await start("init", "--no-search", "--time", "10m").ended;
+    expect(status, said).toBe(0);
+    expect(said).toMatch(/db \(primary\).*no server took over.*left out: router/);
+    expect(read("scenarios/services.yaml")).toMatch(
+      /connect: redis:\/\/copy:7000,db:7000\nsupports: \[persistence, recreation\] /,
+    );
+  });
+});
+
 describe("a compose file without test commands", () => {
   const { folder, write, read, start, run } = project();
   const check = () => run("scenarios", "--runs", "2", "--bail", "--workers", "1", "--shrink", "none");

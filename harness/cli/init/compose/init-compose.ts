@@ -12,7 +12,7 @@ import { UsageError } from "../../usage.ts";
 import { type Started, writeAndDescribe } from "../generated.ts";
 import { folder as scenarios } from "../server.ts";
 import { readIgnoring } from "../stores/ignoring.ts";
-import { initStore, scenarioNames } from "../stores/init-store.ts";
+import { initStore, type StoreOptions, scenarioNames } from "../stores/init-store.ts";
 import { isFile, pathFrom } from "../stores/paths.ts";
 import { readCodebase } from "../survey/codebase.ts";
 import { composeStackOf, pullCommand } from "./stack.ts";
@@ -37,7 +37,8 @@ export function withComposeNote<Result extends Started>(project: string, result:
 const refusedKeys = ({ advised, others }: UnsupportedError): string[] => [...advised, ...others];
 
 /** `named`: the paths of compose files, from the project. @throws UsageError */
-export async function initCompose(project: string, named: readonly string[]): Promise<Started> {
+export async function initCompose(named: readonly string[], options: StoreOptions): Promise<Started> {
+  const { project } = options;
   const absent = named.find((one) => !isFile(resolve(project, one)));
   if (absent !== undefined) throw new UsageError(`--app ${absent}: expected a compose file, found no such file`, "init");
   const path = resolve(project, named[0]!);
@@ -47,7 +48,7 @@ export async function initCompose(project: string, named: readonly string[]): Pr
   // Most problems are solved by a setting in the scenario, so that is written all the same.
   const { result: parsed, refusal: problem } = readIgnoring((ignore) => readCompose({ files, ignore }), refusedKeys);
   const isOwn = hasCommands(project, files);
-  const started = isOwn || parsed === undefined ? undefined : await initStore(project, composeStackOf(files, parsed));
+  const started = isOwn || parsed === undefined ? undefined : await initStore(composeStackOf(files, parsed), options);
   if (started !== undefined) return started;
   const folder = join(project, scenarios);
   mkdirSync(folder, { recursive: true });

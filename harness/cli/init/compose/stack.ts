@@ -69,6 +69,8 @@ export function composeStackOf(files: readonly string[], file: ComposeFile): Sta
     variables: [...Object.entries(variables), ...Object.entries(variablesOfServices(project))],
     secrets,
     roles,
+    nodesOf: (service) => instancesOf(project).flatMap(({ name, node }) => (name === service ? node : [])),
+    imagesOf: (service) => [imageNameOf(project, service)],
     describe: (images) => describeServices(project, images),
     hostsOf: (servers) => hostsAmong(roles, servers),
     select: (kept, folder) => select(files, file, kept, folder),

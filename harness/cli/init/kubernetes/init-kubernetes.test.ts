@@ -26,7 +26,11 @@ function write(name: string, text: string): string {
 
 async function initWith(...objects: object[]): Promise<{ said: string; text: string; scenario: Record<string, unknown> }> {
   write("m.yaml", objects.map((one) => JSON.stringify(one)).join("\n---\n"));
-  const { lines, next } = await initKubernetes(folder, kubernetesInputsOf(folder, ["m.yaml"])!);
+  const { lines, next } = await initKubernetes(kubernetesInputsOf(folder, ["m.yaml"])!, {
+    project: folder,
+    limitMs: 0,
+    progress() {},
+  });
   const path = join(folder, "scenarios/pods.yaml");
   const text = existsSync(path) ? readFileSync(path, "utf8") : "";
   return { said: [...lines, ...next].join("\n"), text, scenario: parse(text) };
@@ -67,6 +71,7 @@ it("keeps the store and its job, names the password, and lists only their images
   });
   expect(said.match(/(?<= {2}docker pull ).*/g)).toEqual(["redis:7", "seed:1"]);
   expect(said).toMatch(/left out: box, unrelated.*metrics.*shareProcessNamespace/s);
+  expect(said).toMatch(/are a guess, and are not checked.*add failover/);
   expect(said + text).not.toContain("correct-horse");
 });
 

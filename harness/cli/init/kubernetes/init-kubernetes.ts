@@ -1,7 +1,7 @@
 /** `init` for a Helm chart or manifests: writes a scenario for the store among their workloads. */
 
 import { dirname, relative } from "node:path";
-import type { Manifests } from "../../../hosts/apps/kubernetes/manifests/model.ts";
+import type { Manifests, PodSpec } from "../../../hosts/apps/kubernetes/manifests/model.ts";
 import { readManifests } from "../../../hosts/apps/kubernetes/manifests/read.ts";
 import { wantedImagesOf } from "../../../hosts/apps/kubernetes/prepare.ts";
 import { builtInClients } from "../../../hosts/clients/index.ts";
@@ -9,7 +9,7 @@ import { argument } from "../../../report/words/names.ts";
 import { type KubernetesSettings, mainPathOf, withKubernetesPaths } from "../../../scenario/values/kubernetes.ts";
 import type { Started } from "../generated.ts";
 import { ignoredNotes, readIgnoring } from "../stores/ignoring.ts";
-import { initStore } from "../stores/init-store.ts";
+import { initStore, type StoreOptions } from "../stores/init-store.ts";
 import { isFolder, pathFrom } from "../stores/paths.ts";
 import type { Selection, Stack } from "../stores/stack.ts";
 import { describeWorkloads, hostsIn } from "./workloads.ts";
@@ -59,6 +59,7 @@ function select(inputs: KubernetesSettings, all: Manifests, kept: readonly strin
 
 function stackOf(inputs: KubernetesSettings, manifests: Manifests): Stack {
   const main = mainPathOf(inputs);
+  const podsOf = (service: string): readonly PodSpec[] => manifests.workloads.find(({ name }) => name === service)!.pods;
   const settings = describeWorkloads(manifests, new Map()).map(({ command, env, files }) => ({
     ...env,
     ...files,
@@ -73,6 +74,8 @@ function stackOf(inputs: KubernetesSettings, manifests: Manifests): Stack {
     // A chart may put a password from its values anywhere.
     privateSettings: settings,
     roles: manifests.workloads.map(({ name, pods }) => ({ name, services: [name], nodes: pods.map(({ node }) => node) })),
+    nodesOf: (service) => podsOf(service).map(({ node }) => node),
+    imagesOf: (service) => podsOf(service)[0]!.containers.map(({ image }) => image),
     describe: (images) => describeWorkloads(manifests, images),
     hostsOf: (servers) => hostsIn(manifests, servers),
     select: (kept, folder) => select(inputs, manifests, kept, folder),
@@ -80,9 +83,9 @@ function stackOf(inputs: KubernetesSettings, manifests: Manifests): Stack {
 }
 
 /** `inputs`: with absolute paths. */
-export async function initKubernetes(project: string, inputs: KubernetesSettings): Promise<Started> {
+export async function initKubernetes(inputs: KubernetesSettings, options: StoreOptions): Promise<Started> {
   const { result: manifests, refusal, problem } = readIgnoring((more) => readManifests({ ...inputs, ignore: [...more] }));
-  const started = manifests && (await initStore(project, stackOf(inputs, manifests)));
+  const started = manifests && (await initStore(stackOf(inputs, manifests), options));
   if (started !== undefined) return started;
   const stores = builtInClients.map(({ name }) => name).join(", ");
   const unknown = `no workload was recognized as one of ${stores}; write a scenario with \`kubernetes\` and \`connect\`, or an app file with a client of your own`;

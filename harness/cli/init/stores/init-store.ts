@@ -5,83 +5,177 @@ import { join } from "node:path";
 import { findDrivers } from "../../../hosts/apps/connect/drivers.ts";
 import { builtInClients } from "../../../hosts/clients/index.ts";
 import { argument } from "../../../report/words/names.ts";
-import { type Started, writeAndDescribe } from "../generated.ts";
+import { formatUs } from "../../../text/units.ts";
+import { type Started, usersText, writeAndDescribe } from "../generated.ts";
 import { folder as scenarios } from "../server.ts";
-import { lookForImages } from "./images.ts";
+import { dateWithin, validitiesIn } from "./date.ts";
+import { connectOf } from "./entry.ts";
+import { type FoundImages, lookForImages } from "./images.ts";
 import { neededBy } from "./needed.ts";
+import { observerFor } from "./observing.ts";
 import { isFile, isFolder, pathFrom } from "./paths.ts";
 import { type Recognized, recognize } from "./recognize.ts";
 import { type Claim, scenarioTextOf } from "./scenario-text.ts";
-import type { DescribedService, Stack } from "./stack.ts";
+import { type Draft, type Settled, settle } from "./settle.ts";
+import type { DescribedService, Selection, Stack } from "./stack.ts";
 
 export const scenarioNames = { compose: "services.yaml", kubernetes: "pods.yaml" } as const;
+
+export interface StoreOptions {
+  readonly project: string;
+  /** How long the store may be observed, in ms. */
+  readonly limitMs: number;
+  progress(line: string): void;
+}
 
 const archiveNote = "`init` also reads an archive or an OCI layout named images.tar in the project's folder";
 const noClaimNote =
   "`supports` lacks persistence, because the store has no claim, so a new pod has none of its data; if it should have one, set that in the values or manifests";
 
-function claimsOf({ platform }: Stack, store: Recognized, kept: readonly DescribedService[]): Claim[] {
-  const hasVolume = kept.some((one) => one.hasVolume && !one.isJob && !store.proxies.includes(one.name));
-  return [
-    ...(platform === "compose" || hasVolume ? (["persistence"] as const) : []),
-    ...(platform === "compose" && hasVolume ? (["recreation"] as const) : []),
-    ...(store.hasPeers ? (["failover"] as const) : []),
-  ];
+/** The scenarios for one store. */
+class StoreSetUp {
+  readonly stack: Stack;
+  readonly services: readonly DescribedService[];
+  readonly store: Recognized;
+  private readonly others: readonly Recognized[];
+  private readonly folder: string;
+  private readonly archive: string | undefined;
+  /** Each takes a call of Compose. */
+  private readonly selections = new Map<string, Selection>();
+
+  constructor(
+    stack: Stack,
+    services: readonly DescribedService[],
+    [store, ...others]: readonly Recognized[],
+    paths: { readonly folder: string; readonly archive: string | undefined },
+  ) {
+    this.stack = stack;
+    this.services = services;
+    this.store = store!;
+    this.others = others;
+    this.folder = paths.folder;
+    this.archive = paths.archive;
+  }
+
+  /** If the store's own images are there, no service is waited for that only might be a job. */
+  guess({ problems }: FoundImages): Draft {
+    const { stack, services, store } = this;
+    const own = [...store.servers, ...store.proxies];
+    const lacksImage = (name: string): boolean => stack.imagesOf(name).some((image) => problems.has(image));
+    const canRun = !own.some(lacksImage);
+    const kept = neededBy(
+      own,
+      services.map((one) => (canRun && one.isJob === undefined && lacksImage(one.name) ? { ...one, isJob: false } : one)),
+    );
+    const texts = this.among(kept).flatMap(({ files }) => Object.values(files));
+    return { entry: store.entry, kept, date: dateWithin([...new Set(texts)].flatMap(validitiesIn)), hasFailover: false };
+  }
+
+  selectionOf({ kept }: Draft): Selection {
+    if (!this.selections.has(kept.join())) this.selections.set(kept.join(), this.stack.select(kept, this.folder));
+    return this.selections.get(kept.join())!;
+  }
+
+  textOf(draft: Draft): string {
+    return scenarioTextOf({
+      settings: this.selectionOf(draft).settings,
+      archive: this.archive && pathFrom(this.folder, this.archive),
+      connect: connectOf(draft.entry, this.stack),
+      others: this.others.map(({ entry }) => connectOf(entry, this.stack)),
+      supports: this.claimsOf(draft),
+      date: draft.date,
+    });
+  }
+
+  notesOf(draft: Draft): string[] {
+    const left = [...new Set(this.services.map(({ name }) => name))].filter((name) => !draft.kept.includes(name));
+    const remedy = this.stack.platform === "compose" ? "add it to `services`" : "remove it from `ignore`";
+    return [
+      ...(left.length === 0 ? [] : [`left out: ${left.join(", ")}; if the store needs one, ${remedy} in the scenario`]),
+      ...this.selectionOf(draft).notes,
+      ...(this.claimsOf(draft).includes("persistence") ? [] : [noClaimNote]),
+      ...(draft.date === undefined ? [] : [`\`date\` is ${draft.date}, since a certificate is not valid on the default date`]),
+    ];
+  }
+
+  private among(names: readonly string[]): DescribedService[] {
+    return this.services.filter(({ name }) => names.includes(name));
+  }
+
+  private claimsOf({ kept, hasFailover }: Draft): Claim[] {
+    const { store, stack } = this;
+    const hasVolume = this.among(kept).some(({ name, hasVolume, isJob }) => hasVolume && !isJob && !store.proxies.includes(name));
+    return [
+      ...(stack.platform === "compose" || hasVolume ? (["persistence"] as const) : []),
+      ...(stack.platform === "compose" && hasVolume ? (["recreation"] as const) : []),
+      ...(hasFailover ? (["failover"] as const) : []),
+    ];
+  }
 }
 
-function leftOutNotes({ platform }: Stack, services: readonly DescribedService[], kept: readonly string[]): string[] {
-  const names = [...new Set(services.map(({ name }) => name))].filter((name) => !kept.includes(name));
-  const remedy = platform === "compose" ? "add it to `services`" : "remove it from `ignore`";
-  return names.length === 0 ? [] : [`left out: ${names.join(", ")}; if the store needs one, ${remedy} in the scenario`];
+/** The steps without which the store cannot start, and the problems that need an explanation. */
+function obstaclesOf(setUp: StoreSetUp, draft: Draft, images: FoundImages): { steps: string[]; problems: string[] } {
+  const { stack, store } = setUp;
+  const selection = setUp.selectionOf(draft);
+  const [imageProblem] = selection.images.flatMap((image) => images.problems.get(image.name) ?? []);
+  const { install } = findDrivers(store.entry.client, [...stack.folders, process.cwd()]);
+  const isUnset = store.unset !== undefined && !process.env[store.unset];
+  return {
+    steps: [
+      ...(imageProblem === undefined ? [] : selection.pull),
+      ...(install === undefined ? [] : [install]),
+      ...(isUnset ? [`set ${store.unset} to the password, in the environment`] : []),
+    ],
+    problems: [selection.problem ?? [], imageProblem ?? []].flat(),
+  };
 }
 
-/** Undefined if no client recognizes a service. The scenario is tried unless something is missing. */
-export async function initStore(project: string, stack: Stack): Promise<Started | undefined> {
+function uncheckedNote({ stack, store }: StoreSetUp, why: string): string {
+  const hasSeveral = store.servers.flatMap((name) => stack.nodesOf(name)).length > 1;
+  const failover = hasSeveral ? ". If another server takes over from one that stays down, add failover to `supports`" : "";
+  return `note: \`connect\` and \`supports\` are a guess, and are not checked, ${why}${failover}`;
+}
+
+function observeStore(setUp: StoreSetUp, guess: Draft, file: string, { limitMs, progress }: StoreOptions): Promise<Settled> {
+  progress(`starting ${guess.kept.join(", ")} in the simulation to see how they behave, for up to ${formatUs(limitMs * 1_000)}`);
+  return settle(setUp, guess, observerFor(file, limitMs));
+}
+
+/** Undefined if no client recognizes a service. */
+export async function initStore(stack: Stack, options: StoreOptions): Promise<Started | undefined> {
+  const { project } = options;
   const archive = [...stack.folders, project].map((one) => join(one, "images.tar")).find((one) => isFile(one) || isFolder(one));
   const images = await lookForImages(stack.images, archive);
   const services = stack.describe(images.settings);
-  const [store, ...others] = recognize(services, stack, builtInClients);
-  if (store === undefined) return undefined;
-  const kept = neededBy([...store.servers, ...store.proxies], services);
-  const folder = join(project, scenarios);
-  const selection = stack.select(kept, folder);
-  const supports = claimsOf(
-    stack,
-    store,
-    services.filter(({ name }) => kept.includes(name)),
-  );
-  const name = scenarioNames[stack.platform];
-  const text = scenarioTextOf({
-    settings: selection.settings,
-    archive: archive && pathFrom(folder, archive),
-    connect: store.connect,
-    others: others.map(({ connect }) => connect),
-    supports,
-  });
-  const [imageProblem] = selection.images.flatMap((image) => images.problems.get(image.name) ?? []);
-  const { install } = findDrivers(store.client, [...stack.folders, process.cwd()]);
-  const missing = [
-    ...(imageProblem === undefined ? [] : selection.pull),
-    ...(install === undefined ? [] : [install]),
-    ...(store.unset === undefined ? [] : [`set ${store.unset} to the password, in the environment`]),
-  ];
-  const problems = [selection.problem ?? [], imageProblem ?? []].flat();
-  const notes = [
-    ...leftOutNotes(stack, services, kept),
-    ...selection.notes,
-    ...(supports.includes("persistence") ? [] : [noClaimNote]),
-    ...(imageProblem !== undefined && archive === undefined ? [archiveNote] : []),
-  ];
+  const stores = recognize(services, stack, builtInClients);
+  if (stores.length === 0) return undefined;
+  const [folder, name] = [join(project, scenarios), scenarioNames[stack.platform]];
+  const file = join(folder, name);
   mkdirSync(folder, { recursive: true });
+  const setUp = new StoreSetUp(stack, services, stores, { folder, archive });
+  const guess = setUp.guess(images);
+  const { steps, problems } = obstaclesOf(setUp, guess, images);
+  const [isBlocked, isUsers] = [steps.length + problems.length > 0, usersText(file) !== undefined];
+  const settled = isBlocked || isUsers ? undefined : await observeStore(setUp, guess, file, options);
+  const { draft = guess, outcome } = settled ?? {};
+  const lines = [
+    ...(settled?.lines ?? []),
+    ...(isBlocked ? [uncheckedNote(setUp, "since the store cannot start yet; run `init` again after the steps below")] : []),
+    ...(outcome === "late"
+      ? [uncheckedNote(setUp, "since the time was up during the start; run `init` again with --time 10m")]
+      : []),
+    ...setUp.notesOf(draft).map((note) => `note: ${note}`),
+  ];
   return {
     lines: [
-      `recognized ${store.client.name}`,
-      writeAndDescribe(join(folder, name), text),
+      `recognized ${draft.entry.client.name}`,
+      writeAndDescribe(file, setUp.textOf(draft)),
       ...problems.map((problem) => `still needed: ${problem}`),
-      ...notes.map((note) => `note: ${note}`),
+      ...(isUsers ? [] : lines),
+      ...(images.settings.size === 0 && archive === undefined ? [`note: ${archiveNote}`] : []),
     ],
-    next: ["next", ...[...missing, `npx seedquake run ${argument(join(folder, name))}`].map((step) => `  ${step}`)],
-    search: missing.length + problems.length > 0 ? undefined : [join(scenarios, name), "--runs", "3"],
-    hasFailed: selection.problem !== undefined,
+    next: ["next", ...[...steps, `npx seedquake run ${argument(file)}`].map((step) => `  ${step}`)],
+    search: outcome === "works" || (isUsers && !isBlocked) ? [join(scenarios, name), "--runs", "3"] : undefined,
+    hasFailed: outcome === "fails" || setUp.selectionOf(draft).problem !== undefined,
   };
 }

@@ -2,6 +2,9 @@
 
 import { type DescribedService, mentions } from "./stack.ts";
 
+/** Many programs that have nothing in common use these. */
+const webPorts = [80, 443, 8080];
+
 /**
  * `own`: the names of the store's servers and proxies. The result has those, what they depend on, the jobs that prepare them, and the
  * parts of the store that register with another part, as a storage node does with its master.
@@ -17,6 +20,8 @@ export function neededBy(own: readonly string[], services: readonly DescribedSer
     // It belongs to the application, if that must run first.
     if (service.isJob !== false && service.needs.some((name) => !names.has(name) && !isJob(name))) return false;
     if (service.isJob ?? service.ports.length === 0) return true;
+    // It may be a further server, which only a start can tell.
+    if (front.some(({ ports }) => ports.some((port) => service.ports.includes(port) && !webPorts.includes(port)))) return true;
     if (kept.some(({ image }) => image === service.image)) return true;
     return service.hasVolume === true && !used.some((one) => front.includes(one));
   };

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { builtInClients } from "../../../hosts/clients/index.ts";
 import { hostsAmong } from "../compose/stack.ts";
+import { connectOf } from "./entry.ts";
 import { recognize, type Surroundings } from "./recognize.ts";
 import type { DescribedService } from "./stack.ts";
 
@@ -18,14 +19,8 @@ function stringsOf(services: readonly DescribedService[], more: Partial<Surround
     const own = services.filter((one) => roleOf(one) === name).map((one) => one.name);
     return { name, services: own, nodes: own };
   });
-  const surroundings: Surroundings = {
-    roles,
-    variables: [],
-    secrets: [],
-    hostsOf: (servers) => hostsAmong(roles, servers),
-    ...more,
-  };
-  return recognize(services, surroundings, builtInClients).map(({ connect }) => connect);
+  const stores = recognize(services, { roles, variables: [], secrets: [], ...more }, builtInClients);
+  return stores.map(({ entry }) => connectOf(entry, { hostsOf: (servers) => hostsAmong(roles, servers) }));
 }
 
 it("names a whole role, and reads the configuration that a command names", () => {

@@ -1,21 +1,19 @@
-/** Chooses the servers of a stack that a user would connect to, and writes their connection string. */
+/** Chooses the servers of a stack that a user would connect to, and guesses how to reach them. */
 
 import type { BuiltInClient, Suggestion } from "../../../hosts/clients/client.ts";
+import type { Entry } from "./entry.ts";
 import { type DescribedService, mentions, type Stack } from "./stack.ts";
 
 export interface Recognized {
-  readonly client: BuiltInClient;
-  readonly connect: string;
+  readonly entry: Entry;
   /** The names of its services. */
   readonly servers: readonly string[];
   readonly proxies: readonly string[];
-  /** Whether at least three servers have one role, as those of a cluster with elections do. */
-  readonly hasPeers: boolean;
   /** A variable that the user must set, because the password is a secret that no variable holds. */
   readonly unset: string | undefined;
 }
 
-export type Surroundings = Pick<Stack, "roles" | "variables" | "secrets" | "privateSettings" | "hostsOf">;
+export type Surroundings = Pick<Stack, "roles" | "variables" | "secrets" | "privateSettings">;
 
 interface Server extends Suggestion {
   readonly service: DescribedService;
@@ -95,12 +93,6 @@ function proxiesOf(group: Group, proxies: readonly DescribedService[]): Group {
     });
 }
 
-function hostsOf(group: Group, surroundings: Surroundings): string {
-  const { client, scheme } = group[0]!;
-  const hosts = surroundings.hostsOf(group.map(({ service, port }) => ({ name: service.name, port })));
-  return hosts.map(({ name, port }) => (port === client.schemes[scheme] ? name : `${name}:${port}`)).join(",");
-}
-
 /** encodeURIComponent also hides the dollar sign, which would begin a variable. */
 function passwordText(password: string, group: Group, { variables, secrets, privateSettings = [] }: Surroundings): string {
   const names = variables.flatMap(([name, value]) => (value === password ? name : []));
@@ -131,17 +123,11 @@ function describe(group: Group, related: Group, proxies: Group, surroundings: Su
   } = [...group, ...related].find((server) => server.password !== undefined) ?? group[0]!;
   const secret = password === undefined ? "" : `:${passwordText(password, group, surroundings)}`;
   const credentials = user + secret === "" ? "" : `${userText(user, surroundings)}${secret}@`;
-  const query = String(new URLSearchParams(options));
-  const ending = `${path === undefined ? "" : `/${encodeURIComponent(path)}`}${query === "" ? "" : `?${query}`}`;
-  const names = group.map(({ service }) => service.name);
+  const hosts = (proxies.length > 0 ? proxies : group).map(({ service, port }) => ({ name: service.name, port }));
   return {
-    client,
-    connect: `${scheme}://${credentials}${hostsOf(proxies.length > 0 ? proxies : group, surroundings)}${ending}`,
+    entry: { client, scheme, credentials, hosts, path, options },
     servers: [...new Set([...group, ...related].map(({ service }) => service.name))],
     proxies: proxies.map(({ service }) => service.name),
-    hasPeers: surroundings.roles.some(
-      ({ services, nodes }) => nodes.length >= 3 && names.every((name) => services.includes(name)),
-    ),
     unset: secret.includes(passwordVariable) ? passwordVariable : undefined,
   };
 }

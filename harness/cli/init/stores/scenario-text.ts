@@ -11,6 +11,7 @@ export interface StoreScenario {
   /** The connection strings of other stores. */
   readonly others: readonly string[];
   readonly supports: readonly Claim[];
+  readonly date: string | undefined;
 }
 
 const meanings = {
@@ -31,7 +32,7 @@ function yamlOf(fields: Readonly<Record<string, unknown>>): string {
   return document.toString({ lineWidth: 0, flowCollectionPadding: false }).trimEnd();
 }
 
-export function scenarioTextOf({ settings, archive, connect, others, supports }: StoreScenario): string {
+export function scenarioTextOf({ settings, archive, connect, others, supports, date }: StoreScenario): string {
   const claims = `supports: [${supports.join(", ")}] # the servers ${supports.map((claim) => meanings[claim]).join(", and ")}`;
   const lines = [
     yamlOf(settings),
@@ -41,6 +42,7 @@ export function scenarioTextOf({ settings, archive, connect, others, supports }:
     yamlOf({ connect }),
     ...others.map((other) => `# connect: ${other}`),
     ...(supports.length === 0 ? [] : [claims]),
+    ...(date === undefined ? [] : [`date: ${date} # within the validity of the certificates`]),
     "faults: [tolerated]",
     "runs: 10",
   ];

@@ -56,6 +56,9 @@ export interface Stack {
   describe(images: ReadonlyMap<string, ImageSettings>): DescribedService[];
   /** The services of each role that seedquake would form, and its nodes. */
   readonly roles: readonly { readonly name: string; readonly services: readonly string[]; readonly nodes: readonly string[] }[];
+  nodesOf(service: string): string[];
+  /** The names of its images. */
+  imagesOf(service: string): string[];
   /** The hosts by which a connection string names these services. */
   hostsOf(servers: readonly Address[]): Address[];
   /** `kept`: the names of services. Paths count from `folder`. */

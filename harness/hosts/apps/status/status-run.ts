@@ -4,6 +4,7 @@ import type { Context, NodeId } from "../../../protocol.ts";
 import { clientFactsOf } from "../../../run/client-facts.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { HealthyStatuses } from "../../../sim/model/roles.ts";
+import type { Sight } from "../../../sim/model/sight.ts";
 import { shortened } from "../../../text/data.ts";
 import type { Setup } from "../../../worlds/world.ts";
 import type { Operation, RunInfo } from "../../common/define.ts";
@@ -17,6 +18,7 @@ import { KeptConnection } from "./kept-connection.ts";
 import { type ClientProcess, StatusMachine, statusClientId } from "./machine.ts";
 import { RolePoller } from "./poller.ts";
 import { awaitReplication } from "./replication.ts";
+import { type Expected, exchangeOver, type Listeners, look, type Start, watchStart } from "./sight.ts";
 
 /** Far beyond the rounds of the final requests, so that no value is written twice. */
 const firstWriteRound = 900;
@@ -32,6 +34,7 @@ export interface StatusRunOptions {
   readonly usualPorts: readonly number[];
   /** Whether a connection is kept too. A small server of the user's own may serve only one at a time. */
   readonly keepsConnection: boolean;
+  readonly expected: Expected;
 }
 
 export class StatusRun {
@@ -67,6 +70,30 @@ export class StatusRun {
       );
     const found = this.perform((client) => discover(this.askerOf(client), ports, () => sleep(client.proc, 1_000)));
     return found !== undefined && Object.keys(found).length > 0 ? found : undefined;
+  }
+
+  /** See the function of this name. */
+  watchStart(onSight: (sight: Sight, isReady: boolean) => void): boolean {
+    const { cluster, readiness, expected } = this.options;
+    const listeners = (): Listeners =>
+      new Map([...readiness.machines].map(([id, { tcp, isFinished }]) => [id, { ports: [...tcp.ports], isFinished }]));
+    const start: Start = {
+      expected,
+      listeners,
+      nowUs: () => cluster.nowUs,
+      isReady: () => readiness.areClientsReady,
+      hasStarted: () => readiness.containerProblem === undefined,
+      advance() {
+        cluster.runWhile(cluster.nowUs + 500_000, () => !readiness.areClientsReady);
+        return cluster.stop === undefined && cluster.nowUs < 4_000 * readiness.longestStartMs;
+      },
+      look: (isReady) =>
+        this.perform((client) => {
+          const exchange = exchangeOver(this.machine!.tcp, () => sleep(client.proc, 300));
+          return look({ ask: this.askerOf(client), exchange }, listeners(), isReady);
+        }),
+    };
+    return watchStart(start, onSight);
   }
 
   /** Before the faults: learns the roles, opens the connection that is kept, and begins to poll. */

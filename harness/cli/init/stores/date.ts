@@ -1,0 +1,44 @@
+/** Chooses a simulated date on which the certificates of a store are valid. */
+
+import { X509Certificate } from "node:crypto";
+import { defaultEpochMs, wallClockAtStartUs } from "../../../sim/index.ts";
+
+const dayMs = 86_400_000;
+/** A file with more is a bundle of public authorities, some of which have expired. */
+const maxChain = 5;
+
+/** In ms since 1970. */
+export interface Validity {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+export function validitiesIn(text: string): Validity[] {
+  const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  return (blocks.length > maxChain ? [] : blocks).flatMap((pem) => {
+    try {
+      const { validFrom, validTo } = new X509Certificate(pem);
+      return { fromMs: Date.parse(validFrom), toMs: Date.parse(validTo) };
+    } catch {
+      return [];
+    }
+  });
+}
+
+/** The value of `date` at which the most are valid. Undefined if the default is as good. */
+export function dateWithin(validities: readonly Validity[]): string | undefined {
+  const usualMs = defaultEpochMs + wallClockAtStartUs / 1_000;
+  // Clocks may be set back, so a run begins well after the start of a validity.
+  const candidates = validities.map(({ fromMs, toMs }) =>
+    toMs - fromMs > 3 * dayMs ? (Math.floor(fromMs / dayMs) + 2) * dayMs : Math.floor((fromMs + toMs) / 2_000) * 1_000,
+  );
+  const countAt = (ms: number): number => validities.filter(({ fromMs, toMs }) => fromMs <= ms && ms < toMs).length;
+  const [best] = [usualMs, ...candidates.sort((a, b) => b - a)].sort((a, b) => countAt(b) - countAt(a));
+  return best === usualMs
+    ? undefined
+    : new Date(best!).toISOString().replace(/(?:T00:00:00)?\.000Z$/, (end) => (end === ".000Z" ? "Z" : ""));
+}
+
+/** A failed start advises a date if a server has read a certificate that is not valid yet. */
+export const dateAdvisedIn = (problem: readonly string[] = []): string | undefined =>
+  /"date: ([\d-]{10})"/.exec(problem.join("\n"))?.[1];

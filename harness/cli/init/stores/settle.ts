@@ -1,0 +1,107 @@
+/** Turns a guess about a store into what a start has shown. */
+
+import type { Observation } from "../../../run/observe.ts";
+import { hasCopy } from "../../../sim/model/sight.ts";
+import { corrected, type SeenServices, seenServicesOf } from "./corrections.ts";
+import { dateAdvisedIn } from "./date.ts";
+import { connectOf, type Entry } from "./entry.ts";
+import { neededBy } from "./needed.ts";
+import type { Observer } from "./observing.ts";
+import type { Recognized } from "./recognize.ts";
+import type { DescribedService, Stack } from "./stack.ts";
+
+/** What varies between the scenarios for one store. */
+export interface Draft {
+  readonly entry: Entry;
+  /** The names of the services that run. */
+  readonly kept: readonly string[];
+  readonly date: string | undefined;
+  readonly hasFailover: boolean;
+}
+
+export interface Settled {
+  readonly draft: Draft;
+  /** What was seen, and what is still needed. */
+  readonly lines: readonly string[];
+  /** "late": the time was up before the clients were ready. */
+  readonly outcome: "works" | "fails" | "late";
+}
+
+export interface Subject {
+  readonly stack: Pick<Stack, "hostsOf" | "nodesOf">;
+  readonly services: readonly DescribedService[];
+  readonly store: Pick<Recognized, "servers" | "proxies">;
+  textOf(draft: Draft): string;
+}
+
+/** Each further start follows a correction of the port, of TLS or of the date. */
+const maxStarts = 3;
+
+/** A service that might have been a job, and has turned out to be a server of something else, is left out. */
+function keptAfter({ services, store }: Subject, { entry, kept }: Draft, seen: SeenServices): string[] {
+  const responding = [...seen].flatMap(([name, { ports }]) => (ports.some(({ role }) => role !== undefined) ? name : []));
+  const known = services.flatMap((service): DescribedService[] => {
+    if (!kept.includes(service.name)) return [];
+    const { ports = [], isFinished = false } = seen.get(service.name) ?? {};
+    return [{ ...service, isJob: service.isJob ?? (isFinished || (ports.length > 0 ? false : undefined)) }];
+  });
+  return neededBy([...store.servers, ...responding, ...entry.hosts.map(({ name }) => name)], known);
+}
+
+function describeRoles({ sight }: Observation): string[] {
+  const byRole = new Map<string, string[]>();
+  for (const [node, { ports }] of Object.entries(sight)) {
+    const roles = ports.flatMap(({ role, isSentinel }) => (isSentinel ? "Sentinel" : role === "none" ? "no copy" : (role ?? [])));
+    for (const role of new Set(roles)) byRole.set(role, [...(byRole.get(role) ?? []), node]);
+  }
+  return byRole.size === 0 ? [] : [`saw ${[...byRole].map(([role, nodes]) => `${nodes.join(", ")} (${role})`).join("; ")}`];
+}
+
+function describeTakeover({ sight, hasTakeover, isLate }: Observation): string[] {
+  if (hasTakeover === true) return ["saw writes go on while the leader was cut off, so `supports` has failover"];
+  if (Object.values(sight).filter(({ ports }) => ports.some(hasCopy)).length < 2) return [];
+  const why =
+    hasTakeover === false
+      ? "no server took over while the leader was cut off"
+      : isLate
+        ? "the time was up before a takeover was seen"
+        : "no takeover could be tried";
+  return [`note: ${why}; if one should happen, add failover to \`supports\``];
+}
+
+function failureLines({ sight, problem: [first, ...rest] = [] }: Observation): string[] {
+  const listening = Object.entries(sight).flatMap(([node, { ports }]) =>
+    ports.length === 0
+      ? []
+      : `${node} listens on ${ports.map(({ port, isTls }) => `${port}${isTls ? " (TLS)" : ""}`).join(", ")}`,
+  );
+  return [
+    `still needed: correct \`connect\` or the set-up, since ${first ?? "the servers do not listen where `connect` says"}`,
+    ...[...rest, ...listening].map((line) => `  ${line}`),
+  ];
+}
+
+/** One start is enough unless it shows that the guess cannot work. */
+export async function settle(subject: Subject, guess: Draft, observe: Observer): Promise<Settled> {
+  const { stack, store } = subject;
+  const tried = new Set<string>();
+  const keyOf = ({ entry, date }: Draft): string => `${connectOf(entry, stack)} ${date}`;
+  for (let draft = guess; ; ) {
+    tried.add(keyOf(draft));
+    const observation = await observe(subject.textOf(draft));
+    if ("refusal" in observation) return { draft, lines: [`still needed: ${observation.refusal}`], outcome: "fails" };
+    const { sight, isReady, isLate, problem, hasTakeover: hasFailover = false } = observation;
+    if (isLate && !isReady) return { draft, lines: [], outcome: "late" };
+    const seen = seenServicesOf(sight, draft.kept, stack);
+    const entry = corrected(draft.entry, store.proxies, seen, observation);
+    const next = { ...draft, entry, date: dateAdvisedIn(problem) ?? draft.date };
+    if (isReady && problem === undefined) {
+      // Any of the services may have brought the takeover about.
+      const kept = hasFailover ? draft.kept : keptAfter(subject, next, seen);
+      const lines = [...describeRoles(observation), ...describeTakeover(observation)];
+      return { draft: { ...next, kept, hasFailover }, lines, outcome: "works" };
+    }
+    if (tried.has(keyOf(next)) || tried.size === maxStarts) return { draft, lines: failureLines(observation), outcome: "fails" };
+    draft = next;
+  }
+}

@@ -1,0 +1,115 @@
+/** Looks at every port of every server while a system starts, so that `init` can correct its guess of a connection string. */
+
+import type { NodeId } from "../../../protocol.ts";
+import type { SeenNode, SeenPort, Sight } from "../../../sim/model/sight.ts";
+import type { TcpStack } from "../../machine/network/tcp.ts";
+import type { AskStatus } from "./ask.ts";
+
+/** A minimal ClientHello. A server with TLS responds with a handshake or an alert, whatever the date and the certificates. */
+const clientHello = `\x16\x03\x01\0\x2f\x01\0\0\x2b\x03\x03${"seedquake\r\n".padEnd(32, ".")}\0\0\x04\xc0\x2b\xc0\x2f\x01\0`;
+/** That of a Sentinel, which tells nothing about itself without its password. */
+const usualSentinelPort = 26_379;
+const maxResponseBytes = 16_384;
+
+/** How long the ports must have stayed the same before each look at a system that is not ready, in µs. */
+const quietUs = { first: 5_000_000, second: 30_000_000, further: 60_000_000 } as const;
+
+export interface Eyes {
+  readonly ask: AskStatus;
+  /** Returns what arrives within a short time. Each character of both texts is one byte. */
+  exchange(server: NodeId, port: number, request: string): Promise<string>;
+}
+
+/** By server: its ports, and whether it has finished. */
+export type Listeners = ReadonlyMap<NodeId, { readonly ports: readonly number[]; readonly isFinished: boolean }>;
+
+/** `wait`: gives the server time to respond. */
+export function exchangeOver(tcp: TcpStack, wait: () => Promise<void>): Eyes["exchange"] {
+  return async (server, port, request) => {
+    let response = "";
+    const connection = tcp.connect(server, port, {
+      connected: () => void connection.write(Buffer.from(request, "latin1")),
+      data(bytes) {
+        if (response.length < maxResponseBytes) response += bytes.toString("latin1");
+      },
+      ended() {},
+      failed() {},
+      drained() {},
+    });
+    await wait();
+    connection.close();
+    return response;
+  };
+}
+
+/** `isReady`: whether the clients work, so that no port need be tried with TLS. */
+export async function look({ ask, exchange }: Eyes, listeners: Listeners, isReady: boolean): Promise<Sight> {
+  async function lookAtPort(server: NodeId, port: number): Promise<SeenPort> {
+    const { role } = (await ask({ server, port, needsDetails: false })) ?? {};
+    if (role === "none")
+      return {
+        port,
+        role,
+        isSentinel: port === usualSentinelPort || /^\*2\r\n\$8\r\nsentinel/.test(await exchange(server, port, "ROLE\r\n")),
+      };
+    if (role !== undefined || isReady) return { port, role };
+    return { port, isTls: ["\x15\x03", "\x16\x03"].includes((await exchange(server, port, clientHello)).slice(0, 2)) };
+  }
+  const nodes = [...listeners].map(async ([server, { ports, isFinished }]): Promise<[NodeId, SeenNode]> => {
+    const seen: SeenPort[] = [];
+    for (const port of ports) seen.push(await lookAtPort(server, port));
+    return [server, { ports: seen, isFinished }];
+  });
+  return Object.fromEntries(await Promise.all(nodes));
+}
+
+/** What the clients expect. */
+export interface Expected {
+  /** By server. */
+  readonly ports: ReadonlyMap<NodeId, number>;
+  readonly hasTls: boolean;
+}
+
+/** Whether waiting cannot help. `isSettled`: nothing has changed for long, and no container is still starting. */
+export function contradicts(sight: Sight, { ports, hasTls }: Expected, isSettled: boolean): boolean {
+  const isAnswered = Object.values(sight).some((node) => node.ports.some(({ role }) => role !== undefined));
+  return [...ports].some(([server, port]) => {
+    const { ports: seen = [], isFinished = false } = sight[server] ?? {};
+    const own = seen.find((one) => one.port === port);
+    if (own !== undefined) return own.isTls === true && !hasTls;
+    return isSettled && (isFinished ? isAnswered : seen.some(({ role, isTls }) => role !== undefined || isTls));
+  });
+}
+
+/** A system that starts. */
+export interface Start {
+  readonly expected: Expected;
+  nowUs(): number;
+  /** Lets a little time pass. Returns false once the run has ended, or has lasted too long. */
+  advance(): boolean;
+  isReady(): boolean;
+  /** Whether the first start of every container is over. */
+  hasStarted(): boolean;
+  listeners(): Listeners;
+  /** Undefined if the run ends meanwhile. */
+  look(isReady: boolean): Sight | undefined;
+}
+
+/** Runs until the clients are ready, and returns whether they are. `onSight` gets each look, of which the last is the best. */
+export function watchStart(start: Start, onSight: (sight: Sight, isReady: boolean) => void): boolean {
+  let [state, changedUs, dueUs] = ["", 0, Number(quietUs.first)];
+  while (!start.isReady()) {
+    if (!start.advance()) return false;
+    const now = JSON.stringify([start.hasStarted(), ...start.listeners()]);
+    if (now !== state) [state, changedUs, dueUs] = [now, start.nowUs(), quietUs.first];
+    if (start.nowUs() - changedUs < dueUs) continue;
+    const sight = start.look(false);
+    if (sight === undefined) return false;
+    onSight(sight, false);
+    if (!start.isReady() && contradicts(sight, start.expected, dueUs > quietUs.first && start.hasStarted())) return false;
+    dueUs = dueUs === quietUs.first ? quietUs.second : dueUs + quietUs.further;
+  }
+  const sight = start.look(true);
+  if (sight !== undefined) onSight(sight, true);
+  return true;
+}

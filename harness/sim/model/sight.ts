@@ -1,0 +1,23 @@
+/** What can be seen of servers from outside: where they listen, and what responds there. Plain data. */
+
+import type { NodeId } from "../../protocol.ts";
+import type { ServerRole } from "./roles.ts";
+
+export interface SeenPort {
+  readonly port: number;
+  /** Set if the client's `status` gets a response. */
+  readonly role?: ServerRole | undefined;
+  /** Whether it has responded to the beginning of a TLS handshake. */
+  readonly isTls?: boolean;
+  readonly isSentinel?: boolean;
+}
+
+export interface SeenNode {
+  readonly ports: readonly SeenPort[];
+  /** Whether its program has done its work and exited. */
+  readonly isFinished: boolean;
+}
+
+export type Sight = Readonly<Record<NodeId, SeenNode>>;
+
+export const hasCopy = ({ role }: SeenPort): boolean => role !== undefined && role !== "none" && role !== "proxy";
