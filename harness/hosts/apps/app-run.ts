@@ -161,7 +161,10 @@ export class AppRun {
       ? [...Object.values(target.ports), target.port, ...Object.values(clientOf(target.scheme)!.schemes)]
       : [];
     const keepsConnection = target !== undefined;
-    const expected = { ports: new Map(Object.entries(target?.ports ?? {})), hasTls: Object(target).tls !== undefined };
+    const expected = {
+      ports: new Map(Object.entries(target?.ports ?? {})),
+      hasTls: this.app.hosted.connect?.tlsId !== undefined,
+    };
     return new StatusRun({
       setup,
       cluster,

@@ -2,11 +2,10 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import type { SeenNode, SeenPort, Sight } from "../../../sim/model/sight.ts";
+import { tlsGreeting } from "../../clients/greetings.ts";
 import type { TcpStack } from "../../machine/network/tcp.ts";
 import type { AskStatus } from "./ask.ts";
 
-/** A minimal ClientHello. A server with TLS responds with a handshake or an alert, whatever the date and the certificates. */
-const clientHello = `\x16\x03\x01\0\x2f\x01\0\0\x2b\x03\x03${"seedquake\r\n".padEnd(32, ".")}\0\0\x04\xc0\x2b\xc0\x2f\x01\0`;
 /** That of a Sentinel, which tells nothing about itself without its password. */
 const usualSentinelPort = 26_379;
 const maxResponseBytes = 16_384;
@@ -53,7 +52,8 @@ export async function look({ ask, exchange }: Eyes, listeners: Listeners, isRead
         isSentinel: port === usualSentinelPort || /^\*2\r\n\$8\r\nsentinel/.test(await exchange(server, port, "ROLE\r\n")),
       };
     if (role !== undefined || isReady) return { port, role };
-    return { port, isTls: ["\x15\x03", "\x16\x03"].includes((await exchange(server, port, clientHello)).slice(0, 2)) };
+    // A server responds to this whatever the date and its certificates are.
+    return { port, isTls: tlsGreeting.matches(await exchange(server, port, tlsGreeting.request)) === true };
   }
   const nodes = [...listeners].map(async ([server, { ports, isFinished }]): Promise<[NodeId, SeenNode]> => {
     const seen: SeenPort[] = [];
