@@ -164,6 +164,7 @@ export class AppRun {
     const expected = {
       ports: new Map(Object.entries(target?.ports ?? {})),
       hasTls: this.app.hosted.connect?.tlsId !== undefined,
+      scheme: target?.scheme,
     };
     return new StatusRun({
       setup,

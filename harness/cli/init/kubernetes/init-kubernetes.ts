@@ -18,14 +18,14 @@ const pullCommandsOf = (manifests: Manifests): string[] =>
   wantedImagesOf(manifests).map(({ name }) => `docker pull ${argument(name)}`);
 const shown = (path: string): string => argument(relative(".", path) || ".");
 
-/** The sidecars that only publish metrics. Their images need not be pulled, so nothing but the name can tell. */
-function exportersIn({ workloads }: Manifests, kept: readonly string[]): string[] {
+/** The sidecars that only publish metrics or reload a changed configuration. Their images need not be pulled, so nothing but the name can tell. */
+function helpersIn({ workloads }: Manifests, kept: readonly string[]): string[] {
   const containers = workloads.flatMap(({ name, pods }) =>
     kept.includes(name) ? pods[0]!.containers.map((one) => ({ ...one, isDefault: one.name === pods[0]!.defaultContainer })) : [],
   );
-  const isExporter = (name: string): boolean =>
-    containers.every((one) => one.name !== name || (!one.isDefault && /exporter[^/]*$/.test(one.image)));
-  return [...new Set(containers.map(({ name }) => name))].filter(isExporter);
+  const isHelper = (name: string): boolean =>
+    containers.every((one) => one.name !== name || (!one.isDefault && /(?:exporter|reloader)[^/]*$/.test(one.image)));
+  return [...new Set(containers.map(({ name }) => name))].filter(isHelper);
 }
 
 function valuesNotes({ chart, values }: KubernetesSettings): string[] {
@@ -35,10 +35,10 @@ function valuesNotes({ chart, values }: KubernetesSettings): string[] {
 }
 
 function select(inputs: KubernetesSettings, all: Manifests, kept: readonly string[], folder: string): Selection {
-  const exporters = exportersIn(all, kept);
+  const helpers = helpersIn(all, kept);
   const unneeded = [
     ...all.workloads.flatMap(({ kind, name }) => (kept.includes(name) ? [] : `${kind}/${name}`)),
-    ...exporters.map((name) => `Container/${name}`),
+    ...helpers.map((name) => `Container/${name}`),
   ];
   const { result = all, added, problem } = readIgnoring((more) => readManifests({ ...inputs, ignore: [...unneeded, ...more] }));
   const ignore = [...unneeded, ...added];
@@ -49,7 +49,7 @@ function select(inputs: KubernetesSettings, all: Manifests, kept: readonly strin
     images: wantedImagesOf(result),
     pull: pullCommandsOf(result),
     notes: [
-      ...(exporters.length === 0 ? [] : [`left out, as exporters of metrics: the containers ${exporters.join(", ")}`]),
+      ...(helpers.length === 0 ? [] : [`left out, as exporters or reloaders: the containers ${helpers.join(", ")}`]),
       ...ignoredNotes(added),
       ...valuesNotes(inputs),
     ],

@@ -6,11 +6,15 @@ import type { ImageSettings } from "../../../hosts/images/archive.ts";
 import { environmentOf } from "../stores/environment.ts";
 import type { Address, DescribedService } from "../stores/stack.ts";
 
+/** Its files are the simulation's own. */
+const accountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
+
 const servicesOf = ({ pods }: Workload, { services }: Manifests): Service[] =>
   services.filter((service) => pods.some(({ node }) => service.pods.includes(node)));
 
 function filesOf({ mounts }: PodContainer, { volumes }: PodSpec): Record<string, string> {
-  const entries = mounts.flatMap(({ volume: name, target, subPath }) => {
+  const own = mounts.filter(({ target }) => target !== accountFolder);
+  const entries = own.flatMap(({ volume: name, target, subPath }) => {
     const volume = volumes.get(name)!;
     const all = volume.kind === "files" ? volume.files : [];
     const mounted = all.filter(({ path }) => subPath === "" || `${path}/`.startsWith(`${subPath}/`));

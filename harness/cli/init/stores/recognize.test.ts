@@ -52,6 +52,10 @@ it("prefers a proxy in front of the servers, and no other", () => {
   expect(stringsOf([...others, service("entry", "haproxy:2", "", { files })])).toEqual(["redis://entry:5000"]);
 });
 
+it("writes TLS as an option", () => {
+  expect(stringsOf([service("db", "redis", "redis-server --port 0 --tls-port 6379")])).toEqual(["redis://db?tls=true"]);
+});
+
 it("never writes a secret", () => {
   const services = [service("db", "redis", "redis-server --requirepass hunter22")];
   const secrets = [{ URL: "redis://:hunter22@db" }];

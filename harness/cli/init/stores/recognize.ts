@@ -1,6 +1,7 @@
 /** Chooses the servers of a stack that a user would connect to, and guesses how to reach them. */
 
 import type { BuiltInClient, Suggestion } from "../../../hosts/clients/client.ts";
+import { resolveScheme } from "../../../hosts/clients/index.ts";
 import type { Entry } from "./entry.ts";
 import { type DescribedService, mentions, type Stack } from "./stack.ts";
 
@@ -26,6 +27,12 @@ type Group = readonly Server[];
 const proxyPrograms =
   /\b(?:haproxy|nginx|envoy|traefik|twemproxy|nutcracker|pgbouncer|pgpool|pgcat|proxysql|maxscale|mysql-?router|mongos)\b/;
 const passwordVariable = "SEEDQUAKE_PASSWORD";
+
+/** Replaces an alias such as "rediss", so that TLS is an option under every client. */
+function withOwnScheme(suggestion: Suggestion): Suggestion {
+  const { scheme, query } = resolveScheme(suggestion.scheme)!;
+  return { ...suggestion, scheme, options: { ...suggestion.options, ...Object.fromEntries(new URLSearchParams(query)) } };
+}
 
 function isProxy({ image, command }: DescribedService): boolean {
   return proxyPrograms.test([image.split("/").at(-1), ...command.slice(0, 3)].join(" "));
@@ -143,7 +150,7 @@ export function recognize(
     if (isProxy(service)) return [];
     const suggested = clients.flatMap((client) => {
       const suggestion = client.suggest(service);
-      return suggestion === undefined ? [] : { ...suggestion, service, client };
+      return suggestion === undefined ? [] : { ...withOwnScheme(suggestion), service, client };
     });
     return suggested.slice(0, 1);
   });

@@ -33,7 +33,10 @@ function yamlOf(fields: Readonly<Record<string, unknown>>): string {
 }
 
 export function scenarioTextOf({ settings, archive, connect, others, supports, date }: StoreScenario): string {
-  const claims = `supports: [${supports.join(", ")}] # the servers ${supports.map((claim) => meanings[claim]).join(", and ")}`;
+  const claims = `supports: [${supports.join(", ")}] # the servers ${supports
+    .map((claim) => meanings[claim])
+    .join(", ")
+    .replace(/, (?!.*, )/, ", and ")}`;
   const lines = [
     yamlOf(settings),
     archive === undefined

@@ -12,16 +12,22 @@ it("tells a store, a Sentinel, TLS and other programs apart", async () => {
       return responses[port]!;
     },
   };
-  const listeners = new Map([["db", { ports: [1, 2, 3, 4], isFinished: false }]]);
-  expect((await look(eyes, listeners, false))["db"]!.ports).toEqual([
+  const listeners = new Map([
+    ["db", { ports: [1, 2, 5], isFinished: false }],
+    ["secure", { ports: [3, 4], isFinished: false }],
+  ]);
+  expect(
+    Object.values(await look(eyes, listeners, { isReady: false, hasSentinels: true })).flatMap(({ ports }) => ports),
+  ).toEqual([
     { port: 1, role: "primary" },
     { port: 2, role: "none", isSentinel: true },
+    { port: 5 },
     { port: 3, isTls: true },
     { port: 4, isTls: false },
   ]);
-  sent.length = 0;
-  await look(eyes, listeners, true);
-  expect(sent).toEqual([2]);
+  expect(sent.splice(0).sort()).toEqual([2, 3, 4]);
+  await look(eyes, listeners, { isReady: true, hasSentinels: false });
+  expect(sent).toEqual([]);
 });
 
 /** The clients expect port 1 of db. Returns whether they got ready, and the second at which the watch ended. */

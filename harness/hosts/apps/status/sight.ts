@@ -22,6 +22,13 @@ export interface Eyes {
 /** By server: its ports, and whether it has finished. */
 export type Listeners = ReadonlyMap<NodeId, { readonly ports: readonly number[]; readonly isFinished: boolean }>;
 
+export interface Doubts {
+  /** Whether the clients work. */
+  readonly isReady: boolean;
+  /** Whether the protocol is that of Redis. */
+  readonly hasSentinels: boolean;
+}
+
 /** `wait`: gives the server time to respond. */
 export function exchangeOver(tcp: TcpStack, wait: () => Promise<void>): Eyes["exchange"] {
   return async (server, port, request) => {
@@ -41,24 +48,24 @@ export function exchangeOver(tcp: TcpStack, wait: () => Promise<void>): Eyes["ex
   };
 }
 
-/** `isReady`: whether the clients work, so that no port need be tried with TLS. */
-export async function look({ ask, exchange }: Eyes, listeners: Listeners, isReady: boolean): Promise<Sight> {
-  async function lookAtPort(server: NodeId, port: number): Promise<SeenPort> {
-    const { role } = (await ask({ server, port, needsDetails: false })) ?? {};
-    if (role === "none")
-      return {
-        port,
-        role,
-        isSentinel: port === usualSentinelPort || /^\*2\r\n\$8\r\nsentinel/.test(await exchange(server, port, "ROLE\r\n")),
-      };
-    if (role !== undefined || isReady) return { port, role };
-    // A server responds to this whatever the date and its certificates are.
+/** Servers log what they do not understand, so a port gets other requests than `status` only where that leaves a doubt. */
+export async function look({ ask, exchange }: Eyes, listeners: Listeners, { isReady, hasSentinels }: Doubts): Promise<Sight> {
+  async function askPort(server: NodeId, port: number): Promise<SeenPort> {
+    // Without details, a client may take a Sentinel for the store beside it.
+    const { role } = (await ask({ server, port, needsDetails: true })) ?? {};
+    if (role !== "none" || !hasSentinels) return { port, role };
+    const isSentinel = port === usualSentinelPort || (await exchange(server, port, "ROLE\r\n")).includes("\r\nsentinel\r\n");
+    return { port, role, isSentinel };
+  }
+  // A server responds to this whatever the date and its certificates are.
+  async function tryTls(server: NodeId, port: number): Promise<SeenPort> {
     return { port, isTls: tlsGreeting.matches(await exchange(server, port, tlsGreeting.request)) === true };
   }
   const nodes = [...listeners].map(async ([server, { ports, isFinished }]): Promise<[NodeId, SeenNode]> => {
-    const seen: SeenPort[] = [];
-    for (const port of ports) seen.push(await lookAtPort(server, port));
-    return [server, { ports: seen, isFinished }];
+    const asked: SeenPort[] = [];
+    for (const port of ports) asked.push(await askPort(server, port));
+    const isKnown = isReady || asked.some(({ role }) => role !== undefined);
+    return [server, { ports: isKnown ? asked : await Promise.all(ports.map((port) => tryTls(server, port))), isFinished }];
   });
   return Object.fromEntries(await Promise.all(nodes));
 }
@@ -68,6 +75,7 @@ export interface Expected {
   /** By server. */
   readonly ports: ReadonlyMap<NodeId, number>;
   readonly hasTls: boolean;
+  readonly scheme?: string | undefined;
 }
 
 /** Whether waiting cannot help. `isSettled`: nothing has changed for long, and no container is still starting. */

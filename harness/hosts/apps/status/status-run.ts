@@ -77,6 +77,7 @@ export class StatusRun {
     const { cluster, readiness, expected } = this.options;
     const listeners = (): Listeners =>
       new Map([...readiness.machines].map(([id, { tcp, isFinished }]) => [id, { ports: [...tcp.ports], isFinished }]));
+    const hasSentinels = expected.scheme?.startsWith("redis") === true;
     const start: Start = {
       expected,
       listeners,
@@ -90,7 +91,7 @@ export class StatusRun {
       look: (isReady) =>
         this.perform((client) => {
           const exchange = exchangeOver(this.machine!.tcp, () => sleep(client.proc, 300));
-          return look({ ask: this.askerOf(client), exchange }, listeners(), isReady);
+          return look({ ask: this.askerOf(client), exchange }, listeners(), { isReady, hasSentinels });
         }),
     };
     return watchStart(start, onSight);
