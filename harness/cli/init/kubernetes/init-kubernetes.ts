@@ -95,6 +95,7 @@ export async function initKubernetes(inputs: KubernetesSettings, options: StoreO
       "nothing was written",
       ...[...problems].map((one) => `still needed: ${one}`),
       ...valuesNotes(inputs).map((note) => `note: ${note}`),
+      ...(problem === undefined ? [] : ["note: repeat --app to add values, or manifests such as a Secret"]),
     ],
     next:
       manifests === undefined || refusal !== undefined
