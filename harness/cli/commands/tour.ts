@@ -159,7 +159,9 @@ async function runCommand(args: readonly string[]): Promise<number> {
 
 /** What a full run adds. Apps and programs are not counted, as some cannot be loaded without optional packages. */
 async function describeFullSuite(folder: string): Promise<string> {
-  const files = findScenarioFiles([folder]).filter((file) => !/scenarios[\\/](?:apps|compose|go|live|maelstrom)[\\/]/.test(file));
+  const files = findScenarioFiles([folder]).filter(
+    (file) => !/scenarios[\\/](?:apps|compose|go|kubernetes|live|maelstrom)[\\/]/.test(file),
+  );
   const { scenarios } = readScenarios(files, await catalogueFor(registry, files));
   const runs = scenarios.reduce((sum, scenario) => sum + scenario.runs, 0);
   const protocols = new Set(scenarios.map(({ protocol }) => protocol)).size;

@@ -16,7 +16,7 @@ const released = join(import.meta.dirname, "released");
 const registry = new URL("../../../protocols/index.ts", import.meta.url).href;
 // Apps and programs came later, and have tests of their own.
 const files = findScenarioFiles([join(root, "scenarios")]).filter(
-  (file) => !/scenarios\/(?:apps|compose|go|live|maelstrom)\//.test(file),
+  (file) => !/scenarios\/(?:apps|compose|go|kubernetes|live|maelstrom)\//.test(file),
 );
 const catalogue = await catalogueFor(registry, files);
 

@@ -14,7 +14,7 @@ const place = new URL("../../../protocols/", import.meta.url);
 const root = new URL("../../../", import.meta.url);
 
 const scenarios = readdirSync(new URL("scenarios", root), { recursive: true, encoding: "utf8" })
-  .filter((name) => name.endsWith(".yaml") && !/^(?:apps|compose|go|live|maelstrom)\b/.test(name))
+  .filter((name) => name.endsWith(".yaml") && !/^(?:apps|compose|go|kubernetes|live|maelstrom)\b/.test(name))
   .toSorted()
   .flatMap((name) => {
     const file = `scenarios/${name.replaceAll("\\", "/")}`;

@@ -31,7 +31,9 @@ const choose = (text: string, count: number): number => (finish(hashText(text)) 
 
 /** The scenario files of protocols, without those that were written for one mutant. */
 export const scenarioFiles = (): readonly string[] =>
-  findScenarioFiles(["scenarios"]).filter((file) => !/^scenarios.(apps|compose|go|live|maelstrom|mutants)\b/.test(file));
+  findScenarioFiles(["scenarios"]).filter(
+    (file) => !/^scenarios.(apps|compose|go|kubernetes|live|maelstrom|mutants)\b/.test(file),
+  );
 
 /** Every mutant in its protocol's general scenario, and some in another correct scenario. */
 export function plantBugs(catalogue: Catalogue): HiddenBug[] {
