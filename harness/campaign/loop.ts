@@ -162,27 +162,20 @@ function lacksRuns(made: number, { count }: Seeds, { shard, interrupted, gather 
   return gather === true && count !== unlimited;
 }
 
+/** `startedAt`: from `performance.now()`. */
+function startLimitOf({ timeMs, searchMs = timeMs }: CampaignOptions, startedAt: number): { startUntilMs?: number } {
+  return timeMs === undefined ? {} : { startUntilMs: performance.timeOrigin + startedAt + Math.max(minStartMs, searchMs!) };
+}
+
 /** Adds the runs that the journal lacks to `totals`, in order. If one of them ends the campaign, returns the index behind it. */
 function* runBatches(
   dispatch: Dispatch,
   prepared: Prepared,
   { baseSeed, count, bail }: Seeds,
   totals: CampaignTotals,
-  {
-    shard,
-    turn = 0,
-    hasLongSlices,
-    journal,
-    timeMs,
-    searchMs,
-    twice = false,
-    slice = false,
-    shrink,
-    interrupted,
-    onProgress,
-    onRun,
-  }: CampaignOptions,
+  options: CampaignOptions,
 ): Steps<number | undefined> {
+  const { shard, turn = 0, hasLongSlices, journal, timeMs, twice = false, slice = false, shrink, interrupted } = options;
   const startedAt = performance.now();
   const elapsed = (): number => performance.now() - startedAt;
   const { scenario } = prepared;
@@ -207,8 +200,7 @@ function* runBatches(
   const sizes = areRunsLong && hasLongSlices !== true ? shortSlices : longSlices;
   const todo = stretches(count, () => (submitted < opening ? opening : pace.size(standing())), isOwn, recorded, sizes);
   const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + startedAt + timeMs;
-  const limitsStart = timeMs !== undefined && areRunsLong && seesAllRuns && tally === undefined;
-  const startUntilMs = limitsStart ? performance.timeOrigin + startedAt + Math.max(minStartMs, searchMs ?? timeMs) : undefined;
+  const startLimit = areRunsLong && seesAllRuns && tally === undefined && startLimitOf(options, startedAt);
   // The first result should not wait for a repetition, so the second batch makes that, if there is one.
   const defers = prepared.world.policy.defersRepetition && tally === undefined;
   // However short the time is, the batches up to this run are made.
@@ -222,7 +214,7 @@ function* runBatches(
       once: once && !(defers && submitted === 1),
       ...(defers && submitted === 0 && { defersRepetition: true }),
       maxRepeatedMs: shrink === "none" ? maxRepeatedMs : undefined,
-      ...(limitsStart && { startUntilMs }),
+      ...startLimit,
       untilMs: submitted <= lastCertain ? undefined : untilMs,
     };
     const task = { kind: "batch", scenario, ...seeds, ...time, bail, twice } as const;
@@ -248,7 +240,7 @@ function* runBatches(
         const isBroken = made.brokenSetUp !== undefined && totals.runs + resumed === 0;
         const run = isBroken ? asBrokenSetUp(made) : made;
         totals.add(run);
-        onRun?.(run);
+        options.onRun?.(run);
         if (isBroken || isFruitlessEnd(run) || isLastRun(scenario, run, bail) || isEnough()) end = from + i + 1;
         writer?.add(from + i, run, end !== undefined);
         if (end !== undefined) break;
@@ -262,14 +254,8 @@ function* runBatches(
     }
     writer?.flushIfDue(performance.now());
     const time = timeMs === undefined ? {} : { time: { elapsed: elapsed(), of: timeMs } };
-    onProgress?.({
-      phase: "run",
-      runs: totals.runs + resumed,
-      of: count,
-      violations: totals.counts.invalid + failed,
-      resumed,
-      ...time,
-    });
+    const violations = totals.counts.invalid + failed;
+    options.onProgress?.({ phase: "run", runs: totals.runs + resumed, of: count, violations, resumed, ...time });
   }
   writer?.flush();
   if (dispatch.dropBatches !== undefined) yield* wait(dispatch.dropBatches());

@@ -91,12 +91,7 @@ export function makeScope(
     Reflect: like(Reflect, {}),
     performance,
     crypto: webCrypto(),
-    fetch: makeFetch(
-      http,
-      proc.host.isClient,
-      (send) => publishing(send, () => builtin("diagnostics_channel") as never),
-      makeEncryption(proc, builtin),
-    ),
+    fetch: fetchOf(proc, http, builtin),
     AbortSignal: signals,
     WeakRef: StrongRef,
     FinalizationRegistry: SilentRegistry,
@@ -181,4 +176,11 @@ function messageChannel(later: (run: () => void) => unknown): unknown {
       this.port2.other = this.port1;
     }
   };
+}
+
+type Modules = ReturnType<typeof makeModules>;
+
+function fetchOf(proc: AppProcess, http: Modules["http"], builtin: Modules["builtin"]): ReturnType<typeof makeFetch> {
+  const channels = (): never => builtin("diagnostics_channel") as never;
+  return makeFetch(http, proc.host.isClient, (send) => publishing(send, channels), makeEncryption(proc, builtin));
 }

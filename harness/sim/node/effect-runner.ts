@@ -150,8 +150,7 @@ export class EffectRunner {
           if (deps.loop.stop !== undefined) return;
           break;
         case effectKind.log:
-          if (numbers[i] === logKind.flood)
-            this.logInFlood(node, subjects[i] as string, cause, details[i] as ContainerOutput | undefined);
+          if (numbers[i] === logKind.flood) this.logInFlood(node, subjects[i] as string, cause, details[i] as ContainerOutput);
           else this.log(node, subjects[i] as string, details[i], hash, cause, site, numbers[i] === logKind.event);
           break;
         case effectKind.done:

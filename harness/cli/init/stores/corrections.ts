@@ -70,8 +70,10 @@ function withHosts(entry: Entry, seen: SeenServices, proxies: readonly string[],
 /** Some protocols agree on TLS after a greeting in plain text, so that only the client's error shows it. */
 function withTls(entry: Entry, seen: SeenServices, error: string): Entry {
   const { tls, ...plain } = entry.options;
-  if (tls !== undefined) return /does not speak TLS/.test(error) ? { ...entry, options: plain } : entry;
-  const isSeen = entry.hosts.some(({ name, port }) => seen.get(name)?.ports.some((one) => one.port === port && one.isTls));
+  const ports = entry.hosts.map(({ name, port }) => seen.get(name)?.ports.find((one) => one.port === port));
+  const isPlain = !entry.client.greeting.precedesTls && ports.every((port) => port?.isTls === false);
+  if (tls !== undefined) return isPlain ? { ...entry, options: plain } : entry;
+  const isSeen = ports.some((port) => port?.isTls);
   const isDemanded = /\b(?:TLS|SSL)\b|secure.transport|no encryption/i.test(error);
   return isSeen || isDemanded ? { ...entry, options: { ...plain, tls: "true" } } : entry;
 }

@@ -72,6 +72,13 @@ it("starts again with the port that responds, without a job, and without a mute 
     });
 });
 
+it("turns TLS off again where a port does not respond to its handshake", async () => {
+  const [tls, plain] = [true, false].map((isTls) => seeing({ a: [{ port: 6379, isTls }] }, failed));
+  const { tried } = await settled(["a"], tls!, plain!, seeing({ a: [primary] }));
+  expect(tried.map((one) => one.includes("tls=true")).slice(0, 2)).toEqual([false, true]);
+  expect(tried.slice(2).join()).not.toContain("tls=true");
+});
+
 it("turns TLS on, and then takes the date that a server needs", async () => {
   const tls = { a: [{ port: 6380, isTls: true }] };
   const early = seeing(tls, {

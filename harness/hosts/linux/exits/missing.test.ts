@@ -50,7 +50,9 @@ describe("the table", () => {
     };
     try {
       features.check(
-        { kernel: { unsupported, absent: (_tid: number, _what: string, error: ErrorName) => fail(error) } } as unknown as Task,
+        {
+          kernel: { legacy: {}, unsupported, absent: (_tid: number, _what: string, error: ErrorName) => fail(error) },
+        } as unknown as Task,
         value,
       );
       return "supported";
