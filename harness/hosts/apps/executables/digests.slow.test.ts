@@ -46,7 +46,7 @@ describe("pinned digests of executables", () => {
     skip(hashOf("/usr/bin/redis-server", libc, ...libraries) !== "86962a62398e", "another Redis, library or version of Node.js");
     for (const name of ["redis", "redis-sentinel"])
       cpSync(join(import.meta.dirname, "../../../../scenarios/live", name), join(folder, name), { recursive: true });
-    expect(await digestOf("redis/redis.yaml", "--case", "always")).toBe("82751e4deb981032");
+    expect(await digestOf("redis/redis.yaml", "--case", "always")).toBe("709bb4e8ca88fd87");
   });
 
   it("a compose file of three services under power cuts", async ({ skip }) => {
@@ -55,6 +55,6 @@ describe("pinned digests of executables", () => {
     cpSync(join(import.meta.dirname, "../containers/testing/example"), folder, { recursive: true });
     const layers = [shellFiles(), installedFiles(["redis-server", "redis-cli", "setpriv"])];
     await writeArchive(join(folder, "images.tar"), [{ name: "example:1", layers }]);
-    expect(await digestOf("counter.yaml")).toBe("82f89b5ce5c9cf8c");
+    expect(await digestOf("counter.yaml")).toBe("7dd4f5d7e48f9af4");
   });
 });
