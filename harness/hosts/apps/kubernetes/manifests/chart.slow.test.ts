@@ -15,7 +15,7 @@ import { NotInstalledError } from "../../../images/error.ts";
 import { findHelm } from "./helm.ts";
 import type { Manifests } from "./model.ts";
 import { readManifests } from "./read.ts";
-import { firstContainerOf, pod } from "./testing/samples.ts";
+import { controller, firstContainerOf, pod } from "./testing/samples.ts";
 
 let folder: string;
 beforeEach(() => {
@@ -38,7 +38,7 @@ function chartWith(expressions: Readonly<Record<string, string>>): string {
     ([key, expression]) => `  ${key}: {{ ${expression} | toString | b64enc | quote }}`,
   );
   write("--chart/templates/secret.yaml", `apiVersion: v1\nkind: Secret\nmetadata: { name: s }\ndata:\n${lines.join("\n")}\n`);
-  write("--chart/templates/pod.yaml", JSON.stringify(pod(), null, 1));
+  write("--chart/templates/pod.yaml", JSON.stringify(controller("Deployment", "p"), null, 1));
   return dirname(write("--chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n"));
 }
 
