@@ -51,11 +51,8 @@ export class ControlPlane implements ContainerRun {
   pending(): [NodeId, string][] {
     const pending: [NodeId, string][] = [];
     for (const [node, slot] of this.slots) {
-      const isJob = slot.workload.kind === "Job";
-      // A pod is of no use to clients before they can find it.
-      if (slot.hasCompleted || (!isJob && this.addressing.endpoints.of(node)?.isServing === true)) this.started.add(node);
-      if (!this.started.has(node) && !isJob && this.isStandby(slot)) this.started.add(node);
-      if (!this.started.has(node)) pending.push([node, `${node} is ${slot.problem() ?? "still running"}`]);
+      if (this.started.has(node) || this.isStartOver(slot)) this.started.add(node);
+      else pending.push([node, `${node} is ${slot.problem() ?? "still running"}`]);
     }
     return pending.sort(([a], [b]) => Number(this.isWaiting(a)) - Number(this.isWaiting(b)));
   }
@@ -79,6 +76,12 @@ export class ControlPlane implements ContainerRun {
         `with OrderedReady, ${workload.name} replaces no pod while one with a lower ordinal stays down; the test assumed that an operator steps in`,
       );
     return undefined;
+  }
+
+  private isStartOver(slot: PodSlot): boolean {
+    if (slot.hasCompleted || slot.workload.kind === "Job") return slot.hasCompleted;
+    // A pod is of no use to clients before they can find it.
+    return this.addressing.endpoints.of(slot.node)?.isServing === true || this.isStandby(slot);
   }
 
   /** Some charts keep all pods but the primary unready, so that a Service leads only to that. */

@@ -80,12 +80,12 @@ export interface Expected {
 
 /** Whether waiting cannot help. `isSettled`: nothing has changed for long, and no container is still starting. */
 export function contradicts(sight: Sight, { ports, hasTls }: Expected, isSettled: boolean): boolean {
-  const isAnswered = Object.values(sight).some((node) => node.ports.some(({ role }) => role !== undefined));
+  const hasResponder = Object.values(sight).some((node) => node.ports.some(({ role }) => role !== undefined));
   return [...ports].some(([server, port]) => {
     const { ports: seen = [], isFinished = false } = sight[server] ?? {};
     const own = seen.find((one) => one.port === port);
     if (own !== undefined) return own.isTls === true && !hasTls;
-    return isSettled && (isFinished ? isAnswered : seen.some(({ role, isTls }) => role !== undefined || isTls));
+    return isSettled && (isFinished ? hasResponder : seen.some(({ role, isTls }) => role !== undefined || isTls));
   });
 }
 

@@ -56,7 +56,7 @@ describe("a read of 100 records, of which one is empty", () => {
     expect(await setUp(true).read(true)).not.toContain(77);
   });
 
-  it("goes on where a failed last read has stopped, and the next one starts anew", async () => {
+  it("goes on where a failed last read has stopped, and the next one starts from the beginning", async () => {
     const { store, read } = setUp();
     store.downloadsLeft = 60;
     await expect(read(true)).rejects.toThrow("timeout");

@@ -1,5 +1,5 @@
 /**
- * The sets of System V semaphores, and the threads that wait for them. As on Linux, whoever changes a value also performs the operations
+ * The sets of System V semaphores, and the threads that wait for them. As on Linux, the thread that changes a value also performs the operations
  * that have waited for it, so no other thread can come in between.
  */
 

@@ -47,7 +47,7 @@ export class IcmpStack {
   readonly receivers = new Set<(message: Buffer, from: string, to: string) => void>();
   private readonly network: IcmpNetwork;
   /** The requests that were answered while the process stood still. */
-  private readonly answered = new WeakSet<Segment>();
+  private readonly responded = new WeakSet<Segment>();
 
   constructor(network: IcmpNetwork) {
     this.network = network;
@@ -58,7 +58,7 @@ export class IcmpStack {
   }
 
   receive(from: NodeId, datagram: Datagram): void {
-    if (!this.answered.delete(datagram)) this.respond(from, datagram);
+    if (!this.responded.delete(datagram)) this.respond(from, datagram);
     const { network } = this;
     this.deliver(Buffer.from(datagram.bytes, "latin1"), network.address(from), network.address(network.id));
   }
@@ -73,7 +73,7 @@ export class IcmpStack {
   /** For any segment that arrives while the process stands still. An ICMP message is passed to `receive` later all the same. */
   receiveInKernel(from: NodeId, segment: Segment): void {
     if (segment.kind !== "datagram" || segment.type !== icmpType) return;
-    this.answered.add(segment);
+    this.responded.add(segment);
     this.respond(from, segment);
   }
 

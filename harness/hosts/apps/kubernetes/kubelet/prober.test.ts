@@ -46,7 +46,7 @@ describe("a readiness probe", () => {
     expect(node.pod.problem).toContain("timed out after 3s");
   });
 
-  it("begins anew in a restarted container, without the result that the old one had pending", () => {
+  it("starts again in a restarted container, without the result that the old one had pending", () => {
     const node = podOf({ readinessProbe: probe("ready") }, { run: () => ({ afterMs: 900 }) });
     node.runUntil(1_000).kill().pod.release();
     expect(node.runUntil(11_000).since(1_001, /runs|serving/)).toEqual([
