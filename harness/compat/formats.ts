@@ -156,6 +156,8 @@ const lastFormatWith = {
   fixedGrace: 7,
   /** The health checks of a compose file never run throughout a run. */
   healthOnlyAtStart: 7,
+  /** The wall clocks of executables on different machines agree to the nanosecond. */
+  identicalWallClocks: 7,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -13,6 +13,9 @@ export interface Timer {
 /** The simulator counts in whole microseconds, so a time that is this close has come. */
 export const toleranceMs = 0.001;
 
+/** Programs seed their random numbers with the time. Servers that all read the same time would choose the same election timeouts forever. */
+const maxWallOffsetNs = 100_000;
+
 const isWallClock = (id: number): boolean => id === CLOCK_REALTIME || id === CLOCK_REALTIME_COARSE || id === CLOCK_TAI;
 
 export class Clock {
@@ -23,12 +26,15 @@ export class Clock {
   /** CLOCK_REALTIME is ahead of CLOCK_MONOTONIC by the sum of these two. One number could not hold it exactly. */
   epochSeconds = 0;
   wallAheadNs = 0;
+  /** How far CLOCK_REALTIME is ahead of the simulator's time. */
+  private readonly wallOffsetNs: number;
   private readonly host: ProcessHost;
   private readonly timers = new Set<Timer>();
 
   constructor(host: ProcessHost, bootNs: number) {
     this.host = host;
     this.bootNs = bootNs;
+    this.wallOffsetNs = host.ctx.legacy.identicalWallClocks ? 0 : bootNs % maxWallOffsetNs;
   }
 
   get monotonicNs(): number {
@@ -46,7 +52,8 @@ export class Clock {
     const [elapsedMs, wallMs] = [host.elapsed(), host.ctx.now()];
     this.nowMs = Math.max(this.nowMs, elapsedMs);
     this.epochSeconds = Math.round((host.now() - wallMs) / 1_000);
-    this.wallAheadNs = (Math.round(wallMs * 1_000) - Math.round(elapsedMs * 1_000)) * 1_000 - this.bootNs;
+    const aheadUs = Math.round(wallMs * 1_000) - Math.round(elapsedMs * 1_000);
+    this.wallAheadNs = aheadUs * 1_000 - this.bootNs + this.wallOffsetNs;
   }
 
   /** What a clock shows. The clocks of CPU time follow the monotonic one. */
