@@ -71,6 +71,19 @@ export function leadsOrFollows(status: Pick<ServerStatus, "role"> | undefined): 
   return status?.role === "primary" || status?.role === "replica";
 }
 
+/** Whether one of `servers` has only once reported that it follows. A replica that its source rejects looks attached for a moment at each attempt. */
+export function hasUnconfirmedReplica(roles: Roles, servers: readonly NodeId[]): boolean {
+  return servers.some((node) => {
+    const known = roles.of(node);
+    return known?.role === "replica" && known.atUs > known.askedUs;
+  });
+}
+
+/** Whether replication is as it is without faults, by the requests from `sinceUs` on, and each replica has said so twice. */
+export function isReplicating(roles: Roles, servers: readonly NodeId[], sinceUs: number): boolean {
+  return replicationProblems(roles, servers, sinceUs).length === 0 && !hasUnconfirmedReplica(roles, servers);
+}
+
 export type ReplicationProblem =
   /** `known` is absent if the server has not been asked recently enough. */
   | { readonly kind: "unattached"; readonly node: NodeId; readonly known: KnownRole | undefined }

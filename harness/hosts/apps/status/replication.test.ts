@@ -58,3 +58,29 @@ it("goes on waiting until a replica has reported its new role twice", () => {
   };
   expect([waitsWith(10), waitsWith(30)]).toEqual([true, false]);
 });
+
+it("does not trust a replica's first report at the deadline", () => {
+  const initial = { a: { role: "primary", port: 1 }, b: { role: "replica", port: 1 } } as const;
+  const blamedAfterSecondReport = (role: string): string[] => {
+    let replica = { node: "b", role: "replica", atUs: 20, askedUs: 10 };
+    const of = (node: string) => (node === "b" ? replica : { node, role: "primary", atUs: 0, askedUs: 10 });
+    const roles = { healthy: initial, initial, polled: ["a", "b"], log: { initial, changes: [] }, of, hurry() {} };
+    const blamed: string[] = [];
+    const cluster = {
+      nowUs: 0,
+      damagedServers: new Set(),
+      isGone: () => false,
+      runWhile(untilUs: number, isWaiting: () => boolean) {
+        if (!isWaiting()) return;
+        if (cluster.nowUs > 0) replica = { ...replica, role, askedUs: 30 };
+        cluster.nowUs = untilUs;
+      },
+      role: () => "db",
+      stateFact: (node: string) => blamed.push(node),
+    };
+    awaitReplication({ scenario: { settleUs: 20 }, invariants: [starts] } as never, cluster as never, roles as never);
+    return blamed;
+  };
+  expect(blamedAfterSecondReport("detached")).toEqual(["b"]);
+  expect(blamedAfterSecondReport("replica")).toEqual([]);
+});

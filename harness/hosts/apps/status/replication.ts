@@ -3,7 +3,13 @@
 import { failoversIn } from "../../../check/failovers.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
-import { type ReplicationProblem, replicationProblems, type ServerRole } from "../../../sim/model/roles.ts";
+import {
+  hasUnconfirmedReplica,
+  isReplicating,
+  type ReplicationProblem,
+  replicationProblems,
+  type ServerRole,
+} from "../../../sim/model/roles.ts";
 import { countOf } from "../../../text/count.ts";
 import { formatUs } from "../../../text/units.ts";
 import { noteExpiry, waitLimitUs } from "../../../worlds/short-wait.ts";
@@ -15,19 +21,22 @@ import type { RolePoller } from "./poller.ts";
 
 type Polled = Pick<RolePoller, "healthy" | "initial" | "polled" | "log" | "of" | "hurry">;
 
+/** The extra time for the second report of a replica that has attached just before the deadline, in µs. */
+const confirmationUs = 5_000_000;
+
 /** Returns whether replication has recovered. */
 export function awaitReplication(setup: Setup, cluster: Cluster, roles: Polled): boolean {
   const fromUs = cluster.nowUs;
   const limitUs = waitLimitUs(setup, setup.scenario.settleUs, cluster.earlierWaitUs);
   const servers = roles.polled.filter((node) => !staysAway(cluster, node));
   roles.hurry();
-  // A replica that its source rejects at every attempt looks attached for a moment, so a new role must be reported twice.
-  const isNew = (node: NodeId): boolean => (roles.of(node)?.atUs ?? 0) > (roles.of(node)?.askedUs ?? 0);
-  const isWaiting = (): boolean =>
-    replicationProblems(roles, servers, fromUs).length > 0 ||
-    servers.some((node) => roles.of(node)?.role === "replica" && isNew(node));
-  cluster.runWhile(fromUs + limitUs, isWaiting);
-  if (cluster.nowUs >= fromUs + limitUs) noteExpiry(setup);
+  cluster.runWhile(fromUs + limitUs, () => !isReplicating(roles, servers, fromUs));
+  if (cluster.nowUs >= fromUs + limitUs) {
+    noteExpiry(setup);
+    const isUndecided = (): boolean =>
+      replicationProblems(roles, servers, fromUs).length === 0 && hasUnconfirmedReplica(roles, servers);
+    cluster.runWhile(cluster.nowUs + confirmationUs, isUndecided);
+  }
   const problems = replicationProblems(roles, servers, fromUs);
   if (cluster.stop !== undefined) return false;
   const away = roles.polled.filter((node) => !servers.includes(node));

@@ -3,7 +3,7 @@
 import type { Resumption } from "../../../check/disruptions.ts";
 import type { Params } from "../../../faults/fault.ts";
 import type { NodeId } from "../../../protocol.ts";
-import { replicationProblems } from "../../../sim/model/roles.ts";
+import { isReplicating } from "../../../sim/model/roles.ts";
 import type { PlannedOperation } from "../../../workloads/workload.ts";
 import type { DisruptionPlan, ReactivePlan } from "../../../worlds/scenario.ts";
 import type { Stage } from "../../../worlds/stage.ts";
@@ -160,7 +160,7 @@ export class Site {
     const { stage, members } = this;
     if (!this.running.every((node) => !members.includes(node) || stage.isReady(node))) return false;
     const polled = stage.roles?.polled.filter((node) => stage.standingOf(node) === "member") ?? [];
-    return stage.roles === undefined || replicationProblems(stage.roles, polled, sinceUs).length === 0;
+    return stage.roles === undefined || isReplicating(stage.roles, polled, sinceUs);
   }
 
   private idOf(word: string): string {
