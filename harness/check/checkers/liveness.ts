@@ -1,5 +1,6 @@
 /** Liveness: after all faults have healed, every client must get a response again. */
 
+import type { NodeId } from "../../protocol.ts";
 import { shortened } from "../../text/data.ts";
 import { formatUs } from "../../text/units.ts";
 import { isFinalRequest } from "../final-requests.ts";
@@ -8,13 +9,16 @@ import type { RecordedOperation, Recording, Settled } from "./recording.ts";
 
 /** `settleUs`: the time that clients have after the heal. `timeoutMs`: how long a client waits for one operation. */
 export function liveness(settleUs: number, timeoutMs: number): Checker {
-  const describe = ({ unanswered, fromUs }: Settled, healAtUs: number, errors: string): string => {
+  const describe = ({ unanswered, fromUs }: Settled, { history, healAtUs }: Recording, errors: string): string => {
     const who = unanswered
       .map(({ client, asking, server }) => `${client} (asking${server === undefined ? "" : ` ${server}`}: ${asking})`)
       .join(", ");
     const sentence = `${who} ${unanswered.length === 1 ? "was" : "were"} not answered within ${formatUs(settleUs)} after everything had healed at ${formatUs(healAtUs)}`;
     // A client that still waits for an operation from before the heal has less time than the scenario gives: the protocol may be right.
-    const short = unanswered.find(({ sinceUs }) => sinceUs === undefined || sinceUs - (fromUs ?? healAtUs) > settleUs / 2);
+    const halfwayUs = (fromUs ?? healAtUs) + settleUs / 2;
+    const short = unanswered.find(
+      ({ client, sinceUs }) => (sinceUs ?? Number.POSITIVE_INFINITY) > halfwayUs && wasBusy(history, client, halfwayUs),
+    );
     if (short === undefined) return sentence + errors;
     const { client, sinceUs } = short;
     const when =
@@ -24,10 +28,11 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
   return {
     name: "liveness",
     demands: "After all faults have ended, every client gets a response within the settle time.",
-    judge({ history, settled, exceeded, healAtUs, endUs }) {
+    judge(recording) {
+      const { history, settled, exceeded, endUs } = recording;
       if (settled === undefined || settled.unanswered.length === 0) return valid;
       const advice = settled.failedRequest === undefined ? adviceOnRefusals(settled, history) : undefined;
-      const waiting = describe(settled, healAtUs, advice === undefined ? describeErrors(settled, history) : "");
+      const waiting = describe(settled, recording, advice === undefined ? describeErrors(settled, history) : "");
       const sentence = describeFailedRequest(settled, history) ?? `${waiting}${advice === undefined ? "" : `. ${advice}`}`;
       const node = settled.unanswered[0]!.server;
       if (exceeded === undefined)
@@ -49,6 +54,11 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
       };
     },
   };
+}
+
+/** Whether one of the client's planned operations had not ended by this time, in µs. */
+function wasBusy(history: readonly RecordedOperation[], client: NodeId, atUs: number): boolean {
+  return history.some((one) => one.client === client && !isFinalRequest(one) && (one.infoAtUs ?? one.returnedAtUs) > atUs);
 }
 
 /** Whether every operation failed or timed out, including the final requests after the faults. */
