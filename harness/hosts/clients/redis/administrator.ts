@@ -3,32 +3,11 @@
 import type { Redis } from "ioredis";
 import { type MaintenanceContext, UnavailableError } from "../maintenance.ts";
 import type { Address } from "../routes.ts";
+import { type ClusterNode, parseClusterNodes } from "./cluster-nodes.ts";
 import { type Command, type Connection, type Driver, isForbidden, isUnknownCommand, parseInfo, replicasIn } from "./protocol.ts";
 import { Servers } from "./servers.ts";
 
 export type Context = MaintenanceContext<{ readonly ioredis: Driver }, Connection>;
-
-/** A line of CLUSTER NODES. */
-export interface ClusterNode extends Address {
-  readonly id: string;
-  /** The id of its primary, or "-". */
-  readonly follows: string;
-  readonly hasSlots: boolean;
-  readonly hasFailed: boolean;
-}
-
-function parseClusterNode(line: string, ownHost: string): ClusterNode {
-  const [id = "", address = "", flags = "", follows = "-", ...rest] = line.trim().split(" ");
-  const [, host, port] = /^([^@,]*):(\d+)/.exec(address)!;
-  return {
-    id,
-    host: host || ownHost,
-    port: Number(port),
-    follows,
-    hasSlots: rest.length > 4,
-    hasFailed: flags.split(",").some((flag) => ["fail", "fail?", "noaddr", "handshake"].includes(flag)),
-  };
-}
 
 /** A server may have renamed the command to disable it. @throws UnavailableError */
 export async function administer(redis: Redis, ...[name, ...args]: Command): Promise<unknown> {
@@ -64,12 +43,8 @@ export class Administrator {
   /** As the server that the operation is meant for sees them. */
   async clusterNodes(): Promise<ClusterNode[]> {
     const address = this.servers.addressOf(this.asked.server);
-    const text = String(await this.at(address, (redis) => administer(redis, "CLUSTER", "NODES")));
-    return text
-      .trim()
-      .split("\n")
-      .sort()
-      .map((line) => parseClusterNode(line, address.host));
+    const response = await this.at(address, (redis) => administer(redis, "CLUSTER", "NODES"));
+    return parseClusterNodes(response, address.host);
   }
 
   async clusterPrimaries(): Promise<ClusterNode[]> {

@@ -7,6 +7,7 @@ import { PermanentError } from "../errors.ts";
 import { findPrimary } from "../primaries.ts";
 import { type Address, otherNodeTimeoutMs } from "../routes.ts";
 import { tlsOptionsFor } from "../tls.ts";
+import { parseClusterNodes } from "./cluster-nodes.ts";
 import {
   type Connection,
   type Credentials,
@@ -91,7 +92,11 @@ export class Servers {
     const { role, master_host: host, master_port: port } = parseInfo(response);
     if (role !== "slave") return redis;
     redis.disconnect();
-    return this.openPrimary({ host: host!, port: Number(port) }, signal, maxHops - 1);
+    return this.openPrimary({ host: host!, port: Number(port) }, signal, maxHops - 1).catch((error: NodeJS.ErrnoException) => {
+      // The error is reported as one of the server that the client has asked first.
+      if (error.syscall !== undefined) error.message += `, which ${address.host} follows`;
+      throw error;
+    });
   }
 
   /** INFO is in the ACL category @dangerous. Every user may send HELLO, which has the role, but not the source of a replica. */
@@ -234,15 +239,8 @@ export class Servers {
     return this.ask(this.addressOf(server), signal, async (redis) => {
       const { cluster_state: state } = parseInfo(await redis.call("CLUSTER", "INFO"));
       if (state !== "ok") throw new Error(`${server} has the cluster_state ${state}`);
-      const lines = String(await redis.call("CLUSTER", "NODES"))
-        .trim()
-        .split("\n")
-        .sort();
-      return lines.map((line) => {
-        const [, host, port, primary] = /^\S+ (\S*):(\d+)\S* \S+ (\S+)/.exec(line)!;
-        // A node that has met no other does not know its own address.
-        return { host: host || server, port: Number(port), primary: primary! };
-      });
+      const nodes = parseClusterNodes(await redis.call("CLUSTER", "NODES"), server);
+      return nodes.map(({ host, port, follows }) => ({ host, port, primary: follows }));
     });
   }
 }

@@ -3,7 +3,8 @@
 import type { Redis } from "ioredis";
 import { NotDone } from "../../common/define.ts";
 import { pick, UnavailableError } from "../maintenance.ts";
-import { type Administrator, administer, type ClusterNode } from "./administrator.ts";
+import { type Administrator, administer } from "./administrator.ts";
+import type { ClusterNode } from "./cluster-nodes.ts";
 
 const migrateTimeoutMs = 10_000;
 const keysPerBatch = 100;
