@@ -97,6 +97,8 @@ describe("roles", () => {
     const servers = { a: node(0, primary), b: node(1, replica("up")), c: node(2, "role:master") };
     const { ask } = setUp(servers, { scheme: "redis+cluster" });
     expect(await rolesOf(ask, ["a", "b", "c"])).toBe("a primary, b replica of a, c none");
+    servers.a = node(0, "role:master", ["A a:1@2 master - 0 0 1 connected 0 5-6 8-9"]);
+    expect(await rolesOf(ask, ["a"])).toBe("a none");
     servers.a = node(0, "role:master", ["A a:1@2 master - 0 0 1 connected"]);
     expect(await rolesOf(ask, ["a"])).toBe("a detached");
   });

@@ -56,14 +56,16 @@ function roleOf(info: Info): ServerStatus | undefined {
   return { role: link === "up" ? "replica" : "detached", follows };
 }
 
-/** Whether a node of Redis Cluster, or else its primary, owns one of these slots. `nodes`: its response to CLUSTER NODES. */
-function servesSlots(nodes: string, slots: readonly number[]): boolean {
+/** The first and last slot of each range that a node of Redis Cluster, or else its primary, owns. `nodes`: its response to CLUSTER NODES. */
+function slotRangesOf(nodes: string): [number, number][] {
   const lines = nodes.split("\n").map((line) => line.trim().split(" "));
   const own = lines.find(([, , flags]) => flags?.split(",").includes("myself"));
   const owner = lines.find(([id]) => id === own?.[3]) ?? own;
-  return (owner?.slice(8) ?? []).some((range) => {
+  // A slot that is being moved is also listed in brackets.
+  const ranges = (owner?.slice(8) ?? []).filter((range) => !range.startsWith("["));
+  return ranges.map((range) => {
     const [first, last = first] = range.split("-").map(Number);
-    return slots.some((slot) => slot >= first! && slot <= last!);
+    return [first!, last!];
   });
 }
 
@@ -201,7 +203,10 @@ class RedisRoles {
     const slots = await this.slots("", () =>
       Promise.all(setKeys.map(async (key) => Number(await redis.call("cluster", "keyslot", key)))),
     );
-    if (!servesSlots(String(await redis.call("cluster", "nodes")), slots)) return { role: wasMember ? "detached" : "none" };
+    const ranges = slotRangesOf(String(await redis.call("cluster", "nodes")));
+    const isMember = ranges.some(([first, last]) => slots.some((slot) => slot >= first && slot <= last));
+    // A primary that has only given the test's slots to another shard has not failed.
+    if (!isMember) return { role: wasMember && ranges.length === 0 ? "detached" : "none" };
     this.members.set(host, true);
     return status;
   }
