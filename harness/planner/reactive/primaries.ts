@@ -1,7 +1,7 @@
 /** The primaries of the test's data, by what the servers say themselves. */
 
 import type { NodeId } from "../../protocol.ts";
-import { type HealthyStatuses, leadsOrFollows, type Roles } from "../../sim/model/roles.ts";
+import { type HealthyStatuses, hasGainedCopy, leadsOrFollows, type Roles } from "../../sim/model/roles.ts";
 
 /** The one that has become a primary last comes first, since a deposed one may not know it yet. `stores`: see `storesOf`. */
 export function primariesOf(roles: Roles | undefined, stores: readonly NodeId[] = []): NodeId[] {
@@ -14,7 +14,7 @@ export function primariesOf(roles: Roles | undefined, stores: readonly NodeId[] 
 
 /** Adds the servers that had no copy of the data in the dry run, but have one in this run. */
 export function currentStores(roles: Roles | undefined, stores: readonly NodeId[] = []): NodeId[] {
-  const added = roles?.polled.filter((node) => roles.healthy[node]!.role === "none" && leadsOrFollows(roles.initial[node]));
+  const added = roles?.polled.filter((node) => hasGainedCopy(roles, node));
   return [...stores, ...(added ?? [])];
 }
 

@@ -67,8 +67,15 @@ export interface Roles {
   of(node: NodeId): KnownRole | undefined;
 }
 
-export function leadsOrFollows(status: Pick<ServerStatus, "role"> | undefined): boolean {
+export function leadsOrFollows(status: { readonly role: ServerRole | undefined } | undefined): boolean {
   return status?.role === "primary" || status?.role === "replica";
+}
+
+/** Whether a server had no copy of the test's data in the dry run, but has one in this run: from its start, or since maintenance has moved it. */
+export function hasGainedCopy(roles: Roles, node: NodeId): boolean {
+  if (roles.healthy[node]?.role !== "none") return false;
+  const known = roles.of(node);
+  return leadsOrFollows(roles.initial[node]) || leadsOrFollows(known) || known?.role === "detached";
 }
 
 /** Whether one of `servers` has only once reported that it follows. A replica that its source rejects looks attached for a moment at each attempt. */
@@ -91,14 +98,14 @@ export type ReplicationProblem =
   | { readonly kind: "primaries"; readonly primaries: readonly NodeId[]; readonly usual: number };
 
 /**
- * What keeps replication from being as it is without faults: each of `servers` that led or followed then does so again, and there are no more
- * primaries. Only requests from `sinceUs` on count.
+ * What keeps replication from being as it is without faults: each of `servers` that led or followed then, or has gained a copy, leads or follows,
+ * and there are no more primaries. Only requests from `sinceUs` on count.
  */
 export function replicationProblems(roles: Roles, servers: readonly NodeId[], sinceUs: number): ReplicationProblem[] {
   const { healthy } = roles;
   const replicating = servers.filter((node) => leadsOrFollows(healthy[node]) || leadsOrFollows(roles.initial[node]));
   const problems: ReplicationProblem[] = [];
-  for (const node of replicating) {
+  for (const node of servers.filter((one) => replicating.includes(one) || hasGainedCopy(roles, one))) {
     const known = roles.of(node);
     if (known === undefined || known.askedUs < sinceUs) problems.push({ kind: "unattached", node, known: undefined });
     else if (known.role === undefined || known.role === "detached") problems.push({ kind: "unattached", node, known });
