@@ -9,7 +9,11 @@ import type { RecordedOperation, Recording, Settled } from "./recording.ts";
 
 /** `settleUs`: the time that clients have after the heal. `timeoutMs`: how long a client waits for one operation. */
 export function liveness(settleUs: number, timeoutMs: number): Checker {
-  const describe = ({ unanswered, fromUs }: Settled, { history, healAtUs }: Recording, errors: string): string => {
+  const describe = (
+    { unanswered, fromUs }: Settled,
+    { history, maintenance = [], healAtUs }: Recording,
+    errors: string,
+  ): string => {
     const who = unanswered
       .map(({ client, asking, server }) => `${client} (asking${server === undefined ? "" : ` ${server}`}: ${asking})`)
       .join(", ");
@@ -17,7 +21,8 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
     // A client that still waits for an operation from before the heal has less time than the scenario gives: the protocol may be right.
     const halfwayUs = (fromUs ?? healAtUs) + settleUs / 2;
     const short = unanswered.find(
-      ({ client, sinceUs }) => (sinceUs ?? Number.POSITIVE_INFINITY) > halfwayUs && wasBusy(history, client, halfwayUs),
+      ({ client, sinceUs }) =>
+        (sinceUs ?? Number.POSITIVE_INFINITY) > halfwayUs && wasBusy([...history, ...maintenance], client, halfwayUs),
     );
     if (short === undefined) return sentence + errors;
     const { client, sinceUs } = short;

@@ -36,10 +36,7 @@ export function switchOver(site: Site): Strike | string {
   if (leader === undefined) return noLeader;
   const hasTakenOver = takeoverOf(site, leader);
   let response = administer(site, directedOperation("switchover"));
-  // A refusal that has the same reason twice will not change.
-  for (let left = switchoverAttempts.count - 1, earlier: string | undefined; left > 0; left--) {
-    if (response.outcome !== "fail" || response.reason === earlier) break;
-    earlier = response.reason;
+  for (let left = switchoverAttempts.count - 1; left > 0 && response.outcome === "fail"; left--) {
     load.writeUntil(() => false, stage.nowUs + switchoverAttempts.pauseUs);
     response = administer(site, directedOperation("switchover"));
   }

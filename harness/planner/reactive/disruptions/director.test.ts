@@ -325,13 +325,13 @@ describe("the disruptions of an administrator", () => {
     ]);
   });
 
-  it("retry a switchover that is refused, until the reason repeats", () => {
-    const reasons = ["no candidate yet"];
+  it("retry a switchover that is refused, up to five times", () => {
+    const reasons = ["no candidate yet", "no candidate yet"];
     const later = play(["switchover"], { administer: () => (reasons.length > 0 ? refused(reasons.pop()!) : "moves") });
     expect(later.results).toEqual([{ kind: "uninterrupted" }]);
     let attempts = 0;
     const never = play(["switchover"], { administer: () => ({ ...refused("no right"), output: attempts++ }) });
-    expect([attempts, never.results]).toEqual([2, [{ kind: "untested", reason: "no right" }]]);
+    expect([attempts, never.results]).toEqual([5, [{ kind: "untested", reason: "no right" }]]);
   });
 
   it("perform the routine first, recycle the log while the replica is down, and ask for a copy when it is back", () => {
