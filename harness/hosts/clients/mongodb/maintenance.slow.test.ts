@@ -17,6 +17,12 @@ describe.skipIf(lacks("mongod"))("MongoDB", () => {
     expect(said).toContain("a snapshot or a full copy, because oplogSizeMB is 990 MB");
   });
 
+  it("loses a secondary if the oplog is small", async () => {
+    const { status, said } = await runLastDisruptions("mongodb", ['env: { OPLOG: "4", SYNCDELAY: "5" }']);
+    expect(status, said).toBe(1);
+    expect(said).toMatch(/too stale/i);
+  });
+
   it("lists what a user may not do", async () => {
     const { status, said } = await run("mongodb-guest", ["workload: { records: { operations: 10, within: 1s } }", "runs: 2"]);
     expect(status, said).toBe(0);
