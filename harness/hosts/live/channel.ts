@@ -3,23 +3,15 @@
  * Named pipes allow that. They also notify the supervisor when this side is gone, however it ended.
  */
 
-import { type ChildProcess, execFileSync, type IOType, spawn } from "node:child_process";
-import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { type ChildProcess, type IOType, spawn } from "node:child_process";
+import { closeSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { openPipes, readPipe } from "../common/named-pipes.ts";
 import { classified } from "../nodejs/diagnostics/observations.ts";
 import { helperFile } from "./helpers.ts";
 import { checkIsolation } from "./isolation/availability.ts";
 import { startIsolated } from "./isolation/sandbox.ts";
 import type { News, RunSpec, Turn } from "./orders.ts";
-
-/** Opening one end of a named pipe waits for the other, unless a reader that does not wait holds it meanwhile. */
-function openPipe(path: string): { readonly reads: number; readonly writes: number } {
-  const holder = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
-  const ends = { writes: openSync(path, constants.O_WRONLY), reads: openSync(path, constants.O_RDONLY) };
-  closeSync(holder);
-  return ends;
-}
 
 /** In a session of its own, where no Ctrl-C reaches it. @throws if the app cannot be isolated */
 function startSupervisor({ system, old }: RunSpec, stdio: (IOType | number)[]): ChildProcess {
@@ -52,23 +44,16 @@ export class Channel {
   private failure = "the process that supervises this run has ended";
 
   constructor(spec: RunSpec) {
-    const folder = mkdtempSync(join(tmpdir(), "seedquake-pipes-"));
+    const [orders, news] = openPipes();
+    [this.writes, this.reads] = [orders.writes, news.reads];
     try {
-      const paths = [join(folder, "orders"), join(folder, "news")] as const;
-      execFileSync("mkfifo", paths);
-      const [orders, news] = [openPipe(paths[0]), openPipe(paths[1])];
-      [this.writes, this.reads] = [orders.writes, news.reads];
-      try {
-        startSupervisor(spec, ["ignore", "ignore", "inherit", orders.reads, news.writes]).unref();
-      } catch (error) {
-        this.failure = (error as Error).message;
-        return;
-      } finally {
-        closeSync(orders.reads);
-        closeSync(news.writes);
-      }
+      startSupervisor(spec, ["ignore", "ignore", "inherit", orders.reads, news.writes]).unref();
+    } catch (error) {
+      this.failure = (error as Error).message;
+      return;
     } finally {
-      rmSync(folder, { recursive: true });
+      closeSync(orders.reads);
+      closeSync(news.writes);
     }
     try {
       writeFileSync(
@@ -90,7 +75,7 @@ export class Channel {
     }
     const parts: Buffer[] = [];
     while (parts.at(-1)?.at(-1) !== 10) {
-      const length = this.read();
+      const length = readPipe(this.reads, this.buffer);
       if (length === 0) return gone;
       parts.push(Buffer.from(this.buffer.subarray(0, length)));
     }
@@ -102,15 +87,5 @@ export class Channel {
     this.exchange({ orders: [], waitMs: 0, ends: true });
     closeSync(this.writes);
     closeSync(this.reads);
-  }
-
-  private read(): number {
-    for (;;) {
-      try {
-        return readSync(this.reads, this.buffer);
-      } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== "EINTR") throw error;
-      }
-    }
   }
 }

@@ -27,7 +27,7 @@ export class Warnings {
   }
 }
 
-/** The result is kept on the disk, since addr2line reads all debug information each time. */
+/** The result is kept on the disk, since addr2line takes seconds to load a large program. */
 export function cachedFor<Value>(file: CodeFile, inputs: readonly unknown[], make: () => Value): Value {
   return cached(join(ourCacheFolder(), "executables"), [hashOfContents(file.elf.contents), ...inputs], make);
 }
