@@ -8,6 +8,7 @@ import type { NodeId } from "../protocol.ts";
 import type { Healthy } from "../sim/model/health.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import type { Stage } from "../worlds/stage.ts";
+import type { System } from "../worlds/world.ts";
 import { clientFactsOf } from "./client-facts.ts";
 import type { Prepared } from "./prepared.ts";
 
@@ -65,6 +66,7 @@ export function measureFailover(
     groups,
     roles: new Map(scenario.servers.map(({ id, role }) => [id, role])),
     asked: scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : [])),
+    findsOtherServers: (prepared.protocol as System).builtInClient !== undefined,
     stores: storesAmong(groups.flat(), counts),
     longestOutageUs: scenario.longestOutageUs,
     toleratesFailover,

@@ -21,6 +21,7 @@ it("names the servers that cannot be lost, but never a primary with a replica", 
     groups: [["proxy"], ["db1", "db2", "shard"], ["lock"]],
     entries: ["proxy"],
     asked: ["proxy"],
+    findsOtherServers: true,
     statuses,
     stores: ["db1", "db2", "shard"],
     outages: new Map([
@@ -34,4 +35,21 @@ it("names the servers that cannot be lost, but never a primary with a replica", 
     shard: "it has no replica",
     lock: "writes failed while it was cut off",
   });
+});
+
+it("may lose a primary that has got every request, if the clients can turn to its replica", () => {
+  const servers = ["db1", "db2"];
+  const evidence = {
+    groups: [servers],
+    entries: ["db1"],
+    asked: servers,
+    statuses,
+    stores: servers,
+    outages: new Map(),
+    losses: [],
+  };
+  const spared = { db1: "clients connect only through it" };
+  expect(findIndispensable(servers, { ...evidence, findsOtherServers: true })).toEqual({});
+  expect(findIndispensable(servers, { ...evidence, findsOtherServers: false })).toEqual(spared);
+  expect(findIndispensable(servers, { ...evidence, findsOtherServers: true, asked: ["db1"] })).toEqual(spared);
 });

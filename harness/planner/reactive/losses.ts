@@ -37,6 +37,8 @@ export function findLosses(writer: Writer, { groups, roles, holders, entries, li
 export interface Evidence extends Pick<LossFacts, "groups" | "entries"> {
   /** The servers that clients are given. */
   readonly asked: readonly NodeId[];
+  /** Whether they are known to turn to any of those, even if they have used only one so far. */
+  readonly findsOtherServers: boolean;
   readonly statuses: HealthyStatuses;
   /** The primaries and replicas of the test's data. */
   readonly stores: readonly NodeId[];
@@ -47,9 +49,10 @@ export interface Evidence extends Pick<LossFacts, "groups" | "entries"> {
 
 /** Those of `servers` that the system cannot lose, each with the reason. A primary with replicas is never among them: that is the claim. */
 export function findIndispensable(servers: readonly NodeId[], evidence: Evidence): Record<NodeId, string> {
-  const { groups, entries, asked, statuses, stores, outages, losses } = evidence;
+  const { groups, entries, asked, findsOtherServers, statuses, stores, outages, losses } = evidence;
+  const ways = findsOtherServers ? [asked] : [asked, entries];
   const reasonOf = (node: NodeId): string | undefined => {
-    if ([asked, entries].some((nodes) => nodes.length === 1 && nodes[0] === node)) return "clients connect only through it";
+    if (ways.some((nodes) => nodes.length === 1 && nodes[0] === node)) return "clients connect only through it";
     if (stores.includes(node) && statuses[node]!.role === "primary") {
       const hasReplica = stores.some(
         (other) => statuses[other]!.role === "replica" && (statuses[other]!.follows ?? node) === node,

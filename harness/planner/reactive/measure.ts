@@ -22,6 +22,8 @@ export interface MeasureOptions {
   readonly roles: ReadonlyMap<NodeId, string>;
   /** The servers to which clients send. */
   readonly asked: readonly NodeId[];
+  /** See `Evidence`. */
+  readonly findsOtherServers: boolean;
   /** The servers that keep data on disk. */
   readonly stores: readonly NodeId[];
   readonly longestOutageUs?: number | undefined;
@@ -83,7 +85,8 @@ export function measureReplication(
   const leaderOutageUs = outages.get(leader!);
   const hasPeers = Object.values(statuses).some(({ role }) => role === "peer");
   const losses = isReplicated && options.toleratesFailover ? findLosses(writer, lossFacts) : [];
-  const evidence = { ...lossFacts, groups, asked: options.asked, statuses, stores, outages, losses };
+  const { asked, findsOtherServers } = options;
+  const evidence = { ...lossFacts, groups, asked, findsOtherServers, statuses, stores, outages, losses };
   return {
     leader,
     hasShards: primaries.length > 1 || (leader !== undefined && !holdersOfAll.includes(leader)),
