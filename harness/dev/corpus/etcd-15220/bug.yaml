@@ -1,7 +1,6 @@
 title: progress is reported before its changes
 system: etcd
 origin: published
-notShown: the search has found it, but no counterexample was saved
 tier: full
 setAside: false
 faulty: { version: "3.5.6" }

@@ -2,7 +2,6 @@
 title: a watch goes back in time after a snapshot
 system: etcd
 origin: published
-notShown: the search has found it, but no counterexample was saved
 tier: full
 setAside: false
 faulty: { version: "3.5.6" }

@@ -1,7 +1,6 @@
 title: lost updates under REPEATABLE READ
 system: mariadb
 origin: published
-notShown: the search has found it, but no counterexample was saved
 tier: full
 setAside: false
 faulty: { version: "10.11" }

@@ -1,13 +1,26 @@
 title: a flipped bit in a snapshot deletes a stream
 system: nats
 origin: published
-notShown: no recorded run has shown it
 tier: full
 setAside: true
 faulty: { version: "2.12.1" }
 general:
   extends: nats.yaml
   supports: [persistence, damaged-files]
+aimed:
+  # A shutdown writes the snapshot, and an election adds to the log after it. nats1 then loses the snapshot, is elected, and sends its own to nats3.
+  extends: nats.yaml
+  supports: [persistence, damaged-files]
+  workload: { records: { operations: 20, within: 110s } }
+  faults:
+    - { terminate: nats1, at: 8s, back-after: 100ms }
+    - { kill: nats2, at: 10s, back-after: 10ms }
+    - { kill: nats3, at: 10s, back-after: 85s }
+    - { bit-rot: nats1, record: _meta_/snapshots/snap, how: flip, restart: true, at: 25s }
+    - { pause: nats2, at: 27s, for: 10s }
+  strategy: random
+  runs: 10
 symptom: '^(?!deadlock)'
-evidence: '/snapshots/snap\S+ '
+# The deadlock of nats-7458 can also violate liveness.
+evidence: '^(?!.*has a deadlock).*/snapshots/snap\S+ '
 story: ['snapshot']

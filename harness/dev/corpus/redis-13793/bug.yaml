@@ -1,7 +1,6 @@
 title: WAITAOF returns before the sync
 system: redis-replicas
 origin: published
-notShown: the search has found it, but no counterexample was saved
 tier: full
 setAside: false
 faulty: { version: "7.4.0" }

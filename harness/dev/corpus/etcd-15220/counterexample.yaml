@@ -1,0 +1,382 @@
+# watches is violated: early-progress: The watch c3's "watch #25 with progress from revision 180 -> ok" was told in c3's "poll #25 -> progress 190, 180, 181, ..., 190, 191, 192" that it had all up to revision 190, but lacked revision 180, k3 = 489, which c1's "put k3 = 489 -> revision 180" shows.
+format: 8
+description: "etcd is linearizable, and its revisions are consistent, under every fault that it tolerates"
+app: "./small-segments.app.ts"
+program-hash: "sha256:fc99058a3612ce8d"
+nodes: [etcd1, etcd2, etcd3]
+clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
+workload:
+  watch: { operations: 300, within: 5s, keys: 3, mix: { put: 4, delete: 2, watch: 1, poll: 4 } }
+network: { latency: 1ms..5ms, loss: 0%, duplicate: 0%, stream-timeout: 15m }
+start: warm
+settle: 20s
+check: [watches, invariants]
+invariants:
+  - { agree: change.what, per: revision }
+  - { only-grows: seen.revision }
+  - { never: key-outlives-lease }
+expect: valid
+seed: 1
+heal: 51.972764s
+faults:
+  - { name: tolerated-isolation.1, partition: [etcd3 -> etcd1, etcd3 -> etcd2, etcd1 -> etcd3, etcd2 -> etcd3], at: 3.780011s, for: 2.750021s }
+  - { name: tolerated-pause.2, pause: etcd2, at: 11.593397s, for: 30s }
+  - { name: tolerated-kill.3, kill: etcd3, between: handlers, at: 46.709397s, for: 100.002ms }
+plan:
+  - { id: o15, client: c1, at: 2.880001s, via: etcd3, f: put, key: k1, value: 15 }
+  - { id: o18, client: c2, at: 2.980002s, via: etcd1, f: put, key: k3, value: 18 }
+  - { id: o4, client: c3, at: 3.080003s, via: etcd2, f: put, key: k3, value: 4 }
+  - { id: o16, client: c1, at: 3.180004s, via: etcd3, f: delete, key: k1 }
+  - { id: o21, client: c2, at: 3.280005s, via: etcd1, f: put, key: k1, value: 21 }
+  - { id: o3, client: c3, at: 3.380006s, via: etcd2, f: poll, progress: false }
+  - { id: o19, client: c1, at: 3.380007s, via: etcd3, f: put, key: k1, value: 19 }
+  - { id: o25, client: c2, at: 3.480008s, via: etcd1, f: delete, key: k3 }
+  - { id: o9, client: c3, at: 3.580009s, via: etcd2, f: put, key: k2, value: 9 }
+  - { id: o23, client: c1, at: 3.68001s, via: etcd3, f: put, key: k3, value: 23 }
+  - { id: o32, client: c2, at: 3.780012s, via: etcd1, f: delete, key: k2 }
+  - { id: o11, client: c3, at: 3.946679s, via: etcd2, f: watch, start: 2, progress: true }
+  - { id: o30, client: c1, at: 4.113346s, via: etcd3, f: delete, key: k2 }
+  - { id: o38, client: c2, at: 4.230015s, via: etcd2, f: put, key: k1, value: 38 }
+  - { id: o12, client: c3, at: 4.330016s, via: etcd2, f: put, key: k1, value: 12 }
+  - { id: o42, client: c1, at: 4.496683s, via: etcd3, f: put, key: k2, value: 42 }
+  - { id: o40, client: c2, at: 4.66335s, via: etcd2, f: put, key: k1, value: 40 }
+  - { id: o14, client: c3, at: 4.780019s, via: etcd1, f: put, key: k3, value: 14 }
+  - { id: o47, client: c1, at: 4.88002s, via: etcd3, f: delete, key: k2 }
+  - { id: o41, client: c2, at: 5.046687s, via: etcd2, f: put, key: k2, value: 41 }
+  - { id: o48, client: c1, at: 5.213354s, via: etcd3, f: put, key: k2, value: 48 }
+  - { id: o22, client: c3, at: 5.313355s, via: etcd2, f: put, key: k3, value: 22 }
+  - { id: o43, client: c2, at: 5.480022s, via: etcd2, f: delete, key: k3 }
+  - { id: o49, client: c1, at: 5.646689s, via: etcd3, f: put, key: k2, value: 49 }
+  - { id: o24, client: c3, at: 5.763358s, via: etcd1, f: watch, start: 2, progress: false }
+  - { id: o52, client: c2, at: 5.863359s, via: etcd2, f: put, key: k1, value: 52 }
+  - { id: o51, client: c1, at: 5.96336s, via: etcd3, f: delete, key: k1 }
+  - { id: o37, client: c3, at: 6.063361s, via: etcd1, f: watch, start: resume, progress: true }
+  - { id: o53, client: c2, at: 6.163362s, via: etcd2, f: put, key: k3, value: 53 }
+  - { id: o1, client: c1, at: 6.263363s, via: etcd3, f: poll, progress: false }
+  - { id: o39, client: c3, at: 6.263364s, via: etcd1, f: put, key: k2, value: 39 }
+  - { id: o56, client: c2, at: 6.430031s, via: etcd2, f: put, key: k1, value: 56 }
+  - { id: o54, client: c1, at: 6.530033s, via: etcd3, f: delete, key: k1 }
+  - { id: o61, client: c2, at: 6.6967s, via: etcd2, f: delete, key: k3 }
+  - { id: o57, client: c3, at: 6.796701s, via: etcd2, f: put, key: k1, value: 57 }
+  - { id: o68, client: c1, at: 6.896702s, via: etcd3, f: delete, key: k1 }
+  - { id: o66, client: c2, at: 6.996703s, via: etcd2, f: put, key: k1, value: 66 }
+  - { id: o58, client: c3, at: 7.096704s, via: etcd2, f: watch, start: 2, progress: false }
+  - { id: o73, client: c1, at: 7.196705s, via: etcd3, f: put, key: k2, value: 73 }
+  - { id: o2, client: c2, at: 7.296706s, via: etcd2, f: poll, progress: true }
+  - { id: o59, client: c3, at: 7.296707s, via: etcd2, f: put, key: k3, value: 59 }
+  - { id: o77, client: c1, at: 7.396708s, via: etcd3, f: put, key: k1, value: 77 }
+  - { id: o69, client: c2, at: 7.496709s, via: etcd2, f: put, key: k2, value: 69 }
+  - { id: o60, client: c3, at: 7.59671s, via: etcd2, f: delete, key: k3 }
+  - { id: o79, client: c1, at: 7.696711s, via: etcd3, f: delete, key: k2 }
+  - { id: o8, client: c2, at: 7.796712s, via: etcd2, f: poll, progress: true }
+  - { id: o63, client: c3, at: 7.796713s, via: etcd2, f: put, key: k3, value: 63 }
+  - { id: o81, client: c1, at: 7.896714s, via: etcd3, f: delete, key: k3 }
+  - { id: o71, client: c2, at: 7.996715s, via: etcd2, f: put, key: k3, value: 71 }
+  - { id: o65, client: c3, at: 8.096716s, via: etcd2, f: put, key: k1, value: 65 }
+  - { id: o89, client: c1, at: 8.196717s, via: etcd3, f: put, key: k3, value: 89 }
+  - { id: o13, client: c2, at: 8.300885s, via: etcd2, f: poll, progress: true }
+  - { id: o74, client: c3, at: 8.300886s, via: etcd2, f: put, key: k1, value: 74 }
+  - { id: o93, client: c1, at: 8.411565s, via: etcd3, f: put, key: k3, value: 93 }
+  - { id: o78, client: c2, at: 8.529161s, via: etcd2, f: put, key: k3, value: 78 }
+  - { id: o75, client: c3, at: 8.654107s, via: etcd2, f: put, key: k1, value: 75 }
+  - { id: o105, client: c1, at: 8.786862s, via: etcd3, f: put, key: k1, value: 105 }
+  - { id: o26, client: c2, at: 8.927914s, via: etcd2, f: poll, progress: false }
+  - { id: o82, client: c3, at: 8.927915s, via: etcd2, f: delete, key: k2 }
+  - { id: o117, client: c1, at: 9.077783s, via: etcd3, f: put, key: k1, value: 117 }
+  - { id: o85, client: c2, at: 9.237018s, via: etcd2, f: watch, start: 1, progress: false }
+  - { id: o97, client: c3, at: 9.406205s, via: etcd2, f: put, key: k3, value: 97 }
+  - { id: o119, client: c1, at: 9.585966s, via: etcd3, f: put, key: k2, value: 119 }
+  - { id: o34, client: c2, at: 9.776962s, via: etcd2, f: poll, progress: false }
+  - { id: o106, client: c3, at: 9.776963s, via: etcd2, f: put, key: k3, value: 106 }
+  - { id: o124, client: c1, at: 9.979897s, via: etcd3, f: put, key: k2, value: 124 }
+  - { id: o92, client: c2, at: 10.195514s, via: etcd2, f: put, key: k2, value: 92 }
+  - { id: o107, client: c3, at: 10.424607s, via: etcd2, f: watch, start: 2, progress: true }
+  - { id: o130, client: c1, at: 10.668018s, via: etcd3, f: put, key: k3, value: 130 }
+  - { id: o36, client: c2, at: 10.926643s, via: etcd2, f: poll, progress: false }
+  - { id: o122, client: c3, at: 10.926644s, via: etcd2, f: put, key: k2, value: 122 }
+  - { id: o136, client: c1, at: 11.201433s, via: etcd3, f: put, key: k2, value: 136 }
+  - { id: o95, client: c2, at: 11.493396s, via: etcd2, f: put, key: k1, value: 95 }
+  - { id: o150, client: c3, at: 11.593398s, via: etcd3, f: delete, key: k2 }
+  - { id: o139, client: c1, at: 11.760065s, via: etcd3, f: put, key: k3, value: 139 }
+  - { id: o96, client: c2, at: 11.926732s, via: etcd3, f: put, key: k3, value: 96 }
+  - { id: o161, client: c3, at: 12.043401s, via: etcd1, f: delete, key: k3 }
+  - { id: o147, client: c1, at: 12.210068s, via: etcd1, f: put, key: k3, value: 147 }
+  - { id: o100, client: c2, at: 12.376735s, via: etcd1, f: put, key: k2, value: 100 }
+  - { id: o162, client: c3, at: 12.543402s, via: etcd1, f: put, key: k2, value: 162 }
+  - { id: o153, client: c1, at: 12.643403s, via: etcd1, f: delete, key: k1 }
+  - { id: o169, client: c3, at: 12.81007s, via: etcd1, f: put, key: k2, value: 169 }
+  - { id: o101, client: c2, at: 12.910071s, via: etcd3, f: delete, key: k2 }
+  - { id: o158, client: c1, at: 13.076738s, via: etcd1, f: put, key: k2, value: 158 }
+  - { id: o172, client: c3, at: 13.243405s, via: etcd1, f: delete, key: k2 }
+  - { id: o109, client: c2, at: 13.360074s, via: etcd1, f: put, key: k1, value: 109 }
+  - { id: o170, client: c1, at: 13.526741s, via: etcd1, f: delete, key: k3 }
+  - { id: o173, client: c3, at: 13.693408s, via: etcd1, f: watch, start: now, progress: true }
+  - { id: o113, client: c2, at: 13.810077s, via: etcd3, f: put, key: k3, value: 113 }
+  - { id: o171, client: c1, at: 13.976744s, via: etcd1, f: put, key: k2, value: 171 }
+  - { id: o178, client: c3, at: 14.143411s, via: etcd1, f: put, key: k1, value: 178 }
+  - { id: o115, client: c2, at: 14.26008s, via: etcd1, f: put, key: k3, value: 115 }
+  - { id: o181, client: c1, at: 14.426747s, via: etcd1, f: put, key: k2, value: 181 }
+  - { id: o184, client: c3, at: 14.593414s, via: etcd1, f: watch, start: 10, progress: true }
+  - { id: o116, client: c2, at: 14.710083s, via: etcd3, f: put, key: k2, value: 116 }
+  - { id: o183, client: c1, at: 14.87675s, via: etcd1, f: put, key: k3, value: 183 }
+  - { id: o189, client: c3, at: 15.043417s, via: etcd1, f: delete, key: k1 }
+  - { id: o126, client: c2, at: 15.160086s, via: etcd1, f: delete, key: k3 }
+  - { id: o185, client: c1, at: 15.326753s, via: etcd1, f: put, key: k1, value: 185 }
+  - { id: o190, client: c3, at: 15.49342s, via: etcd1, f: delete, key: k1 }
+  - { id: o128, client: c2, at: 15.610089s, via: etcd3, f: put, key: k2, value: 128 }
+  - { id: o199, client: c1, at: 15.776756s, via: etcd1, f: delete, key: k3 }
+  - { id: o192, client: c3, at: 15.943423s, via: etcd1, f: delete, key: k2 }
+  - { id: o131, client: c2, at: 16.060092s, via: etcd1, f: put, key: k3, value: 131 }
+  - { id: o204, client: c1, at: 16.226759s, via: etcd1, f: delete, key: k3 }
+  - { id: o198, client: c3, at: 16.393426s, via: etcd1, f: put, key: k2, value: 198 }
+  - { id: o137, client: c2, at: 16.510095s, via: etcd3, f: put, key: k3, value: 137 }
+  - { id: o207, client: c1, at: 16.676762s, via: etcd1, f: put, key: k1, value: 207 }
+  - { id: o208, client: c3, at: 16.843429s, via: etcd1, f: put, key: k1, value: 208 }
+  - { id: o140, client: c2, at: 16.960098s, via: etcd1, f: put, key: k2, value: 140 }
+  - { id: o212, client: c1, at: 17.126765s, via: etcd1, f: delete, key: k3 }
+  - { id: o217, client: c3, at: 17.293432s, via: etcd1, f: put, key: k3, value: 217 }
+  - { id: o143, client: c2, at: 17.410101s, via: etcd3, f: put, key: k2, value: 143 }
+  - { id: o213, client: c1, at: 17.576768s, via: etcd1, f: put, key: k1, value: 213 }
+  - { id: o222, client: c3, at: 17.743435s, via: etcd1, f: delete, key: k1 }
+  - { id: o144, client: c2, at: 17.860104s, via: etcd1, f: delete, key: k2 }
+  - { id: o214, client: c1, at: 18.026771s, via: etcd1, f: put, key: k3, value: 214 }
+  - { id: o226, client: c3, at: 18.193438s, via: etcd1, f: delete, key: k1 }
+  - { id: o146, client: c2, at: 18.310107s, via: etcd3, f: watch, start: now, progress: false }
+  - { id: o235, client: c1, at: 18.476774s, via: etcd1, f: put, key: k1, value: 235 }
+  - { id: o227, client: c3, at: 18.643441s, via: etcd1, f: put, key: k2, value: 227 }
+  - { id: o148, client: c2, at: 18.76011s, via: etcd1, f: put, key: k3, value: 148 }
+  - { id: o238, client: c1, at: 18.926777s, via: etcd1, f: put, key: k1, value: 238 }
+  - { id: o240, client: c3, at: 19.093444s, via: etcd1, f: delete, key: k2 }
+  - { id: o149, client: c2, at: 19.210113s, via: etcd3, f: put, key: k3, value: 149 }
+  - { id: o242, client: c1, at: 19.37678s, via: etcd1, f: delete, key: k1 }
+  - { id: o245, client: c3, at: 19.543447s, via: etcd1, f: delete, key: k1 }
+  - { id: o154, client: c2, at: 19.660116s, via: etcd1, f: put, key: k2, value: 154 }
+  - { id: o243, client: c1, at: 19.826783s, via: etcd1, f: put, key: k3, value: 243 }
+  - { id: o251, client: c3, at: 19.99345s, via: etcd1, f: watch, start: resume, progress: true }
+  - { id: o156, client: c2, at: 20.110119s, via: etcd3, f: put, key: k2, value: 156 }
+  - { id: o248, client: c1, at: 20.276786s, via: etcd1, f: put, key: k1, value: 248 }
+  - { id: o268, client: c3, at: 20.443453s, via: etcd1, f: watch, start: 0, progress: true }
+  - { id: o157, client: c2, at: 20.560122s, via: etcd1, f: put, key: k3, value: 157 }
+  - { id: o253, client: c1, at: 20.726789s, via: etcd1, f: delete, key: k2 }
+  - { id: o271, client: c3, at: 20.893456s, via: etcd1, f: put, key: k1, value: 271 }
+  - { id: o160, client: c2, at: 21.010125s, via: etcd3, f: put, key: k3, value: 160 }
+  - { id: o254, client: c1, at: 21.176792s, via: etcd1, f: delete, key: k2 }
+  - { id: o275, client: c3, at: 21.343459s, via: etcd1, f: delete, key: k2 }
+  - { id: o165, client: c2, at: 21.460128s, via: etcd1, f: put, key: k1, value: 165 }
+  - { id: o257, client: c1, at: 21.626795s, via: etcd1, f: put, key: k1, value: 257 }
+  - { id: o278, client: c3, at: 21.793462s, via: etcd1, f: watch, start: resume, progress: true }
+  - { id: o177, client: c2, at: 21.910131s, via: etcd3, f: delete, key: k3 }
+  - { id: o258, client: c1, at: 22.076798s, via: etcd1, f: put, key: k2, value: 258 }
+  - { id: o281, client: c3, at: 22.243465s, via: etcd1, f: put, key: k1, value: 281 }
+  - { id: o182, client: c2, at: 22.360134s, via: etcd1, f: delete, key: k2 }
+  - { id: o261, client: c1, at: 22.526801s, via: etcd1, f: put, key: k1, value: 261 }
+  - { id: o286, client: c3, at: 22.693468s, via: etcd1, f: delete, key: k2 }
+  - { id: o186, client: c2, at: 22.810137s, via: etcd3, f: put, key: k2, value: 186 }
+  - { id: o263, client: c1, at: 22.976804s, via: etcd1, f: put, key: k1, value: 263 }
+  - { id: o293, client: c3, at: 23.143471s, via: etcd1, f: put, key: k1, value: 293 }
+  - { id: o188, client: c2, at: 23.26014s, via: etcd1, f: delete, key: k2 }
+  - { id: o280, client: c1, at: 23.426807s, via: etcd1, f: put, key: k2, value: 280 }
+  - { id: o298, client: c3, at: 23.593474s, via: etcd1, f: watch, start: now, progress: true }
+  - { id: o216, client: c2, at: 23.710143s, via: etcd3, f: watch, start: 10, progress: false }
+  - { id: o284, client: c1, at: 23.87681s, via: etcd1, f: put, key: k2, value: 284 }
+  - { id: o301, client: c3, at: 24.043477s, via: etcd1, f: put, key: k1, value: 301 }
+  - { id: o219, client: c2, at: 24.160146s, via: etcd1, f: watch, start: 0, progress: false }
+  - { id: o289, client: c1, at: 24.326813s, via: etcd1, f: put, key: k2, value: 289 }
+  - { id: o303, client: c3, at: 24.49348s, via: etcd1, f: watch, start: now, progress: true }
+  - { id: o220, client: c2, at: 24.610149s, via: etcd3, f: delete, key: k1 }
+  - { id: o292, client: c1, at: 24.776816s, via: etcd1, f: delete, key: k2 }
+  - { id: o306, client: c3, at: 24.943483s, via: etcd1, f: put, key: k3, value: 306 }
+  - { id: o223, client: c2, at: 25.060152s, via: etcd1, f: watch, start: 0, progress: false }
+  - { id: o297, client: c1, at: 25.226819s, via: etcd1, f: put, key: k1, value: 297 }
+  - { id: o310, client: c3, at: 25.393486s, via: etcd1, f: watch, start: now, progress: true }
+  - { id: o224, client: c2, at: 25.510155s, via: etcd3, f: put, key: k2, value: 224 }
+  - { id: o302, client: c1, at: 25.676822s, via: etcd1, f: delete, key: k1 }
+  - { id: o311, client: c3, at: 25.843489s, via: etcd1, f: delete, key: k3 }
+  - { id: o249, client: c2, at: 25.960158s, via: etcd1, f: put, key: k2, value: 249 }
+  - { id: o304, client: c1, at: 26.126825s, via: etcd1, f: delete, key: k1 }
+  - { id: o314, client: c3, at: 26.293492s, via: etcd1, f: put, key: k3, value: 314 }
+  - { id: o256, client: c2, at: 26.410161s, via: etcd3, f: watch, start: 10, progress: false }
+  - { id: o305, client: c1, at: 26.576828s, via: etcd1, f: put, key: k2, value: 305 }
+  - { id: o318, client: c3, at: 26.743495s, via: etcd1, f: put, key: k3, value: 318 }
+  - { id: o259, client: c2, at: 26.860164s, via: etcd1, f: put, key: k2, value: 259 }
+  - { id: o308, client: c1, at: 27.026831s, via: etcd1, f: put, key: k3, value: 308 }
+  - { id: o319, client: c3, at: 27.193498s, via: etcd1, f: delete, key: k2 }
+  - { id: o269, client: c2, at: 27.310167s, via: etcd3, f: delete, key: k3 }
+  - { id: o309, client: c1, at: 27.476834s, via: etcd1, f: put, key: k3, value: 309 }
+  - { id: o330, client: c3, at: 27.643501s, via: etcd1, f: watch, start: 10, progress: false }
+  - { id: o272, client: c2, at: 27.76017s, via: etcd1, f: put, key: k3, value: 272 }
+  - { id: o315, client: c1, at: 27.926837s, via: etcd1, f: put, key: k1, value: 315 }
+  - { id: o337, client: c3, at: 28.093504s, via: etcd1, f: put, key: k2, value: 337 }
+  - { id: o274, client: c2, at: 28.210173s, via: etcd3, f: put, key: k2, value: 274 }
+  - { id: o321, client: c1, at: 28.37684s, via: etcd1, f: put, key: k2, value: 321 }
+  - { id: o339, client: c3, at: 28.543507s, via: etcd1, f: watch, start: 2, progress: true }
+  - { id: o279, client: c2, at: 28.660176s, via: etcd1, f: delete, key: k2 }
+  - { id: o322, client: c1, at: 28.826843s, via: etcd1, f: put, key: k3, value: 322 }
+  - { id: o343, client: c3, at: 28.99351s, via: etcd1, f: watch, start: 2, progress: true }
+  - { id: o285, client: c2, at: 29.110179s, via: etcd3, f: watch, start: resume, progress: false }
+  - { id: o329, client: c1, at: 29.276846s, via: etcd1, f: put, key: k2, value: 329 }
+  - { id: o345, client: c3, at: 29.443513s, via: etcd1, f: delete, key: k3 }
+  - { id: o291, client: c2, at: 29.560182s, via: etcd1, f: put, key: k3, value: 291 }
+  - { id: o333, client: c1, at: 29.726849s, via: etcd1, f: put, key: k2, value: 333 }
+  - { id: o346, client: c3, at: 29.893516s, via: etcd1, f: delete, key: k3 }
+  - { id: o294, client: c2, at: 30.010185s, via: etcd3, f: put, key: k1, value: 294 }
+  - { id: o338, client: c1, at: 30.176852s, via: etcd1, f: put, key: k2, value: 338 }
+  - { id: o349, client: c3, at: 30.343519s, via: etcd1, f: delete, key: k1 }
+  - { id: o328, client: c2, at: 30.460188s, via: etcd1, f: put, key: k2, value: 328 }
+  - { id: o344, client: c1, at: 30.626855s, via: etcd1, f: put, key: k1, value: 344 }
+  - { id: o351, client: c3, at: 30.793522s, via: etcd1, f: watch, start: 0, progress: true }
+  - { id: o331, client: c2, at: 30.910191s, via: etcd3, f: put, key: k3, value: 331 }
+  - { id: o350, client: c1, at: 31.076858s, via: etcd1, f: put, key: k3, value: 350 }
+  - { id: o353, client: c3, at: 31.243525s, via: etcd1, f: put, key: k2, value: 353 }
+  - { id: o334, client: c2, at: 31.360194s, via: etcd1, f: watch, start: 5, progress: true }
+  - { id: o352, client: c1, at: 31.526861s, via: etcd1, f: put, key: k1, value: 352 }
+  - { id: o358, client: c3, at: 31.693528s, via: etcd1, f: watch, start: 0, progress: true }
+  - { id: o335, client: c2, at: 31.810197s, via: etcd3, f: watch, start: 0, progress: true }
+  - { id: o354, client: c1, at: 31.976864s, via: etcd1, f: put, key: k3, value: 354 }
+  - { id: o360, client: c3, at: 32.143531s, via: etcd1, f: put, key: k2, value: 360 }
+  - { id: o340, client: c2, at: 32.2602s, via: etcd1, f: delete, key: k1 }
+  - { id: o356, client: c1, at: 32.426867s, via: etcd1, f: put, key: k1, value: 356 }
+  - { id: o361, client: c3, at: 32.593534s, via: etcd1, f: delete, key: k2 }
+  - { id: o341, client: c2, at: 32.710203s, via: etcd3, f: put, key: k1, value: 341 }
+  - { id: o369, client: c1, at: 32.87687s, via: etcd1, f: delete, key: k3 }
+  - { id: o363, client: c3, at: 33.043537s, via: etcd1, f: put, key: k3, value: 363 }
+  - { id: o342, client: c2, at: 33.160206s, via: etcd1, f: delete, key: k1 }
+  - { id: o372, client: c1, at: 33.326873s, via: etcd1, f: put, key: k2, value: 372 }
+  - { id: o366, client: c3, at: 33.49354s, via: etcd1, f: put, key: k3, value: 366 }
+  - { id: o357, client: c2, at: 33.610209s, via: etcd3, f: put, key: k2, value: 357 }
+  - { id: o374, client: c1, at: 33.776876s, via: etcd1, f: put, key: k2, value: 374 }
+  - { id: o367, client: c3, at: 33.943543s, via: etcd1, f: put, key: k3, value: 367 }
+  - { id: o378, client: c2, at: 34.060212s, via: etcd1, f: delete, key: k1 }
+  - { id: o377, client: c1, at: 34.226879s, via: etcd1, f: delete, key: k1 }
+  - { id: o370, client: c3, at: 34.393546s, via: etcd1, f: put, key: k2, value: 370 }
+  - { id: o380, client: c2, at: 34.510215s, via: etcd3, f: put, key: k1, value: 380 }
+  - { id: o379, client: c1, at: 34.676882s, via: etcd1, f: put, key: k3, value: 379 }
+  - { id: o371, client: c3, at: 34.843549s, via: etcd1, f: put, key: k1, value: 371 }
+  - { id: o395, client: c2, at: 34.960218s, via: etcd1, f: put, key: k2, value: 395 }
+  - { id: o384, client: c1, at: 35.126885s, via: etcd1, f: put, key: k3, value: 384 }
+  - { id: o376, client: c3, at: 35.293552s, via: etcd1, f: delete, key: k3 }
+  - { id: o397, client: c2, at: 35.410221s, via: etcd3, f: put, key: k2, value: 397 }
+  - { id: o385, client: c1, at: 35.576888s, via: etcd1, f: delete, key: k1 }
+  - { id: o383, client: c3, at: 35.743555s, via: etcd1, f: put, key: k3, value: 383 }
+  - { id: o406, client: c2, at: 35.860224s, via: etcd1, f: delete, key: k3 }
+  - { id: o391, client: c1, at: 36.026891s, via: etcd1, f: put, key: k2, value: 391 }
+  - { id: o388, client: c3, at: 36.193558s, via: etcd1, f: put, key: k2, value: 388 }
+  - { id: o410, client: c2, at: 36.310227s, via: etcd3, f: delete, key: k1 }
+  - { id: o400, client: c1, at: 36.476894s, via: etcd1, f: put, key: k1, value: 400 }
+  - { id: o393, client: c3, at: 36.643561s, via: etcd1, f: watch, start: resume, progress: true }
+  - { id: o417, client: c2, at: 36.76023s, via: etcd1, f: put, key: k2, value: 417 }
+  - { id: o424, client: c1, at: 36.926897s, via: etcd1, f: put, key: k1, value: 424 }
+  - { id: o403, client: c3, at: 37.093564s, via: etcd1, f: put, key: k1, value: 403 }
+  - { id: o419, client: c2, at: 37.210233s, via: etcd3, f: delete, key: k2 }
+  - { id: o429, client: c1, at: 37.3769s, via: etcd1, f: put, key: k2, value: 429 }
+  - { id: o411, client: c3, at: 37.543567s, via: etcd1, f: delete, key: k2 }
+  - { id: o422, client: c2, at: 37.660236s, via: etcd1, f: put, key: k3, value: 422 }
+  - { id: o435, client: c1, at: 37.826903s, via: etcd1, f: put, key: k3, value: 435 }
+  - { id: o414, client: c3, at: 37.99357s, via: etcd1, f: delete, key: k1 }
+  - { id: o428, client: c2, at: 38.110239s, via: etcd3, f: delete, key: k2 }
+  - { id: o440, client: c1, at: 38.276906s, via: etcd1, f: put, key: k3, value: 440 }
+  - { id: o425, client: c3, at: 38.443573s, via: etcd1, f: watch, start: 10, progress: true }
+  - { id: o432, client: c2, at: 38.560242s, via: etcd1, f: delete, key: k2 }
+  - { id: o447, client: c1, at: 38.726909s, via: etcd1, f: put, key: k2, value: 447 }
+  - { id: o426, client: c3, at: 38.893576s, via: etcd1, f: watch, start: 2, progress: true }
+  - { id: o438, client: c2, at: 39.010245s, via: etcd3, f: delete, key: k2 }
+  - { id: o454, client: c1, at: 39.176912s, via: etcd1, f: put, key: k3, value: 454 }
+  - { id: o427, client: c3, at: 39.343579s, via: etcd1, f: watch, start: 5, progress: false }
+  - { id: o442, client: c2, at: 39.460248s, via: etcd1, f: watch, start: 1, progress: true }
+  - { id: o456, client: c1, at: 39.626915s, via: etcd1, f: put, key: k2, value: 456 }
+  - { id: o430, client: c3, at: 39.793582s, via: etcd1, f: delete, key: k2 }
+  - { id: o449, client: c2, at: 39.910251s, via: etcd3, f: put, key: k1, value: 449 }
+  - { id: o467, client: c1, at: 40.076918s, via: etcd1, f: put, key: k1, value: 467 }
+  - { id: o431, client: c3, at: 40.243585s, via: etcd1, f: put, key: k1, value: 431 }
+  - { id: o453, client: c2, at: 40.360254s, via: etcd1, f: watch, start: resume, progress: true }
+  - { id: o471, client: c1, at: 40.526921s, via: etcd1, f: put, key: k3, value: 471 }
+  - { id: o437, client: c3, at: 40.693588s, via: etcd1, f: delete, key: k1 }
+  - { id: o462, client: c2, at: 40.810257s, via: etcd3, f: put, key: k3, value: 462 }
+  - { id: o472, client: c1, at: 40.976924s, via: etcd1, f: delete, key: k3 }
+  - { id: o443, client: c3, at: 41.143591s, via: etcd1, f: watch, start: 2, progress: false }
+  - { id: o473, client: c2, at: 41.26026s, via: etcd1, f: put, key: k3, value: 473 }
+  - { id: o474, client: c1, at: 41.426927s, via: etcd1, f: put, key: k2, value: 474 }
+  - { id: o446, client: c3, at: 41.593398s, via: etcd1, f: delete, key: k3 }
+  - { id: o484, client: c2, at: 41.710263s, via: etcd2, f: put, key: k2, value: 484 }
+  - { id: o478, client: c1, at: 41.810264s, via: etcd1, f: put, key: k1, value: 478 }
+  - { id: o448, client: c3, at: 41.910265s, via: etcd1, f: delete, key: k1 }
+  - { id: o485, client: c2, at: 42.010266s, via: etcd2, f: delete, key: k1 }
+  - { id: o479, client: c1, at: 42.110267s, via: etcd1, f: put, key: k3, value: 479 }
+  - { id: o20, client: c3, at: 42.210268s, via: etcd1, f: poll, progress: true }
+  - { id: o490, client: c2, at: 42.210269s, via: etcd2, f: put, key: k3, value: 490 }
+  - { id: o480, client: c1, at: 42.31027s, via: etcd1, f: put, key: k3, value: 480 }
+  - { id: o452, client: c3, at: 42.410271s, via: etcd1, f: put, key: k3, value: 452 }
+  - { id: o491, client: c2, at: 42.510272s, via: etcd2, f: put, key: k1, value: 491 }
+  - { id: o481, client: c1, at: 42.610273s, via: etcd1, f: put, key: k3, value: 481 }
+  - { id: o27, client: c3, at: 42.710274s, via: etcd1, f: poll, progress: true }
+  - { id: o493, client: c2, at: 42.710275s, via: etcd2, f: put, key: k3, value: 493 }
+  - { id: o489, client: c1, at: 42.810276s, via: etcd1, f: put, key: k3, value: 489 }
+  - { id: o460, client: c3, at: 42.910277s, via: etcd1, f: put, key: k3, value: 460 }
+  - { id: o500, client: c2, at: 43.010278s, via: etcd2, f: put, key: k1, value: 500 }
+  - { id: o495, client: c1, at: 43.110279s, via: etcd1, f: put, key: k3, value: 495 }
+  - { id: o28, client: c3, at: 43.21028s, via: etcd1, f: poll, progress: false }
+  - { id: o507, client: c2, at: 43.210281s, via: etcd2, f: put, key: k1, value: 507 }
+  - { id: o501, client: c1, at: 43.311337s, via: etcd1, f: put, key: k3, value: 501 }
+  - { id: o468, client: c3, at: 43.418709s, via: etcd1, f: put, key: k3, value: 468 }
+  - { id: o508, client: c2, at: 43.532791s, via: etcd2, f: put, key: k3, value: 508 }
+  - { id: o505, client: c1, at: 43.654004s, via: etcd1, f: put, key: k1, value: 505 }
+  - { id: o31, client: c3, at: 43.782792s, via: etcd1, f: poll, progress: false }
+  - { id: o510, client: c2, at: 43.782793s, via: etcd2, f: put, key: k2, value: 510 }
+  - { id: o506, client: c1, at: 43.919631s, via: etcd1, f: put, key: k1, value: 506 }
+  - { id: o477, client: c3, at: 44.065021s, via: etcd1, f: watch, start: 10, progress: true }
+  - { id: o514, client: c2, at: 44.219498s, via: etcd2, f: delete, key: k2 }
+  - { id: o511, client: c1, at: 44.38363s, via: etcd1, f: put, key: k1, value: 511 }
+  - { id: o46, client: c3, at: 44.55802s, via: etcd1, f: poll, progress: false }
+  - { id: o515, client: c2, at: 44.558021s, via: etcd2, f: delete, key: k2 }
+  - { id: o513, client: c1, at: 44.74331s, via: etcd1, f: delete, key: k1 }
+  - { id: o483, client: c3, at: 44.94018s, via: etcd1, f: delete, key: k1 }
+  - { id: o517, client: c2, at: 45.149354s, via: etcd2, f: delete, key: k3 }
+  - { id: o520, client: c1, at: 45.371602s, via: etcd1, f: put, key: k2, value: 520 }
+  - { id: o50, client: c3, at: 45.60774s, via: etcd1, f: poll, progress: false }
+  - { id: o519, client: c2, at: 45.607741s, via: etcd2, f: put, key: k1, value: 519 }
+  - { id: o521, client: c1, at: 45.858638s, via: etcd1, f: put, key: k2, value: 521 }
+  - { id: o487, client: c3, at: 46.125216s, via: etcd1, f: delete, key: k3 }
+  - { id: o524, client: c2, at: 46.408455s, via: etcd2, f: put, key: k2, value: 524 }
+  - { id: o525, client: c1, at: 46.709398s, via: etcd1, f: put, key: k3, value: 525 }
+  - { id: o488, client: c3, at: 46.8094s, via: etcd1, f: watch, start: 5, progress: true }
+  - { id: o528, client: c2, at: 46.909401s, via: etcd2, f: put, key: k1, value: 528 }
+  - { id: o496, client: c3, at: 47.076068s, via: etcd1, f: put, key: k3, value: 496 }
+  - { id: o530, client: c1, at: 47.176069s, via: etcd2, f: put, key: k3, value: 530 }
+  - { id: o531, client: c2, at: 47.27607s, via: etcd2, f: put, key: k3, value: 531 }
+  - { id: o497, client: c3, at: 47.376071s, via: etcd1, f: put, key: k2, value: 497 }
+  - { id: o533, client: c1, at: 47.476072s, via: etcd2, f: put, key: k2, value: 533 }
+  - { id: o540, client: c2, at: 47.576073s, via: etcd2, f: put, key: k2, value: 540 }
+  - { id: o62, client: c3, at: 47.676074s, via: etcd1, f: poll, progress: true }
+  - { id: o542, client: c1, at: 47.676075s, via: etcd2, f: put, key: k1, value: 542 }
+  - { id: o550, client: c2, at: 47.776076s, via: etcd2, f: put, key: k1, value: 550 }
+  - { id: o498, client: c3, at: 47.876077s, via: etcd1, f: put, key: k2, value: 498 }
+  - { id: o546, client: c1, at: 47.976078s, via: etcd2, f: put, key: k2, value: 546 }
+  - { id: o561, client: c2, at: 48.076079s, via: etcd2, f: delete, key: k3 }
+  - { id: o70, client: c3, at: 48.17608s, via: etcd1, f: poll, progress: false }
+  - { id: o552, client: c1, at: 48.176081s, via: etcd2, f: put, key: k2, value: 552 }
+  - { id: o562, client: c2, at: 48.276082s, via: etcd2, f: delete, key: k3 }
+  - { id: o502, client: c3, at: 48.376083s, via: etcd1, f: delete, key: k2 }
+  - { id: o572, client: c1, at: 48.476084s, via: etcd2, f: put, key: k3, value: 572 }
+  - { id: o566, client: c2, at: 48.576085s, via: etcd2, f: put, key: k1, value: 566 }
+  - { id: o76, client: c3, at: 48.680253s, via: etcd1, f: poll, progress: true }
+  - { id: o579, client: c1, at: 48.680254s, via: etcd2, f: delete, key: k1 }
+  - { id: o570, client: c2, at: 48.790933s, via: etcd2, f: put, key: k1, value: 570 }
+  - { id: o512, client: c3, at: 48.908529s, via: etcd1, f: delete, key: k2 }
+  - { id: o583, client: c1, at: 49.033475s, via: etcd2, f: put, key: k1, value: 583 }
+  - { id: o581, client: c2, at: 49.16623s, via: etcd2, f: put, key: k1, value: 581 }
+  - { id: o84, client: c3, at: 49.307282s, via: etcd1, f: poll, progress: false }
+  - { id: o584, client: c1, at: 49.307283s, via: etcd2, f: put, key: k3, value: 584 }
+  - { id: o588, client: c2, at: 49.457151s, via: etcd2, f: put, key: k2, value: 588 }
+  - { id: o518, client: c3, at: 49.616386s, via: etcd1, f: delete, key: k1 }
+  - { id: o608, client: c1, at: 49.785573s, via: etcd2, f: put, key: k3, value: 608 }
+  - { id: o589, client: c2, at: 49.965334s, via: etcd2, f: delete, key: k2 }
+  - { id: o86, client: c3, at: 50.15633s, via: etcd1, f: poll, progress: false }
+  - { id: o616, client: c1, at: 50.156331s, via: etcd2, f: put, key: k1, value: 616 }
+  - { id: o590, client: c2, at: 50.359265s, via: etcd2, f: put, key: k2, value: 590 }
+  - { id: o522, client: c3, at: 50.574882s, via: etcd1, f: watch, start: 1000, progress: true }
+  - { id: o618, client: c1, at: 50.803975s, via: etcd2, f: put, key: k3, value: 618 }
+  - { id: o592, client: c2, at: 51.047386s, via: etcd2, f: delete, key: k2 }
+  - { id: o87, client: c3, at: 51.306011s, via: etcd1, f: poll, progress: false }
+  - { id: o622, client: c1, at: 51.306012s, via: etcd2, f: put, key: k2, value: 622 }
+  - { id: o594, client: c2, at: 51.580801s, via: etcd2, f: put, key: k1, value: 594 }
+  - { id: o532, client: c3, at: 51.872764s, via: etcd1, f: put, key: k2, value: 532 }

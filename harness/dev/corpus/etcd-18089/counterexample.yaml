@@ -1,0 +1,1149 @@
+# watches is violated: gap: The watch c3's "watch #8 from revision 94 -> ok" got revision 95 in c3's "poll #8 -> 95, 96, 97, ..., 103, 104, 105", but never revision 94, the deletion of k2, which c3's "delete k2 -> revision 94" shows.
+format: 8
+description: "etcd is linearizable, and its revisions are consistent, under every fault that it tolerates"
+app: "./small-segments.app.ts"
+program-hash: "sha256:fc99058a3612ce8d"
+nodes: [etcd1, etcd2, etcd3]
+clients: { names: [c1, c2, c3], target: sticky, try: 500ms, timeout: 500ms, retry: false }
+workload:
+  watch: { operations: 300, within: 5s, keys: 3, mix: { put: 4, delete: 2, watch: 1, poll: 4 } }
+network: { latency: 1ms..5ms, loss: 0%, duplicate: 0% }
+start: warm
+settle: 20s
+check: [watches, invariants]
+invariants:
+  - { agree: change.what, per: revision }
+  - { only-grows: seen.revision }
+  - { never: key-outlives-lease }
+expect: valid
+seed: 10
+heal: 7.88s
+faults:
+  - { name: tolerated-delay-all.1, delay-goroutine: [etcd1, etcd2, etcd3], count: 2, pick: 594554, extra: 4ms, at: 2.88s, for: 5s }
+plan:
+  - { id: o3, client: c2, at: 2.88s, f: put, key: k2, value: 3 }
+  - { id: m1, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o10, client: c2, at: 2.88s, f: put, key: k3, value: 10 }
+  - { id: o28, client: c3, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m2, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o31, client: c1, at: 2.88s, f: watch, start: 10, progress: false }
+  - { id: o40, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m3, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: o41, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: m4, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o49, client: c3, at: 2.88s, f: put, key: k1, value: 49 }
+  - { id: m5, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o51, client: c1, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: o56, client: c3, at: 2.88s, f: put, key: k1, value: 56 }
+  - { id: o65, client: c2, at: 2.88s, f: put, key: k3, value: 65 }
+  - { id: m6, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m7, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o71, client: c2, at: 2.88s, f: put, key: k2, value: 71 }
+  - { id: m8, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o72, client: c1, at: 2.88s, f: watch, start: 3, progress: false }
+  - { id: o79, client: c3, at: 2.88s, f: put, key: k3, value: 79 }
+  - { id: m9, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: o85, client: c1, at: 2.88s, f: watch, start: 3, progress: false }
+  - { id: m10, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o86, client: c2, at: 2.88s, f: put, key: k1, value: 86 }
+  - { id: m11, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m12, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o89, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m13, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o93, client: c2, at: 2.88s, f: put, key: k1, value: 93 }
+  - { id: m14, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o101, client: c3, at: 2.88s, f: put, key: k2, value: 101 }
+  - { id: m15, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o110, client: c2, at: 2.88s, f: put, key: k3, value: 110 }
+  - { id: m16, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o114, client: c2, at: 2.88s, f: put, key: k1, value: 114 }
+  - { id: o116, client: c1, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: o123, client: c3, at: 2.88s, f: put, key: k2, value: 123 }
+  - { id: m17, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o124, client: c2, at: 2.88s, f: put, key: k2, value: 124 }
+  - { id: o140, client: c2, at: 2.88s, f: put, key: k1, value: 140 }
+  - { id: o142, client: c2, at: 2.88s, f: put, key: k3, value: 142 }
+  - { id: m18, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o158, client: c2, at: 2.88s, f: put, key: k1, value: 158 }
+  - { id: m19, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o174, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m20, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o187, client: c1, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: o191, client: c3, at: 2.88s, f: delete, key: k1 }
+  - { id: m21, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o192, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o202, client: c2, at: 2.88s, f: put, key: k3, value: 202 }
+  - { id: o203, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: m22, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o213, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o217, client: c2, at: 2.88s, f: put, key: k2, value: 217 }
+  - { id: m23, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m24, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m25, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m26, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o235, client: c2, at: 2.88s, f: put, key: k2, value: 235 }
+  - { id: o236, client: c1, at: 2.88s, f: watch, start: 10, progress: false }
+  - { id: o240, client: c3, at: 2.88s, f: put, key: k1, value: 240 }
+  - { id: m27, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o245, client: c3, at: 2.88s, f: delete, key: k1 }
+  - { id: m28, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o250, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m29, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m30, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o259, client: c2, at: 2.88s, f: put, key: k2, value: 259 }
+  - { id: m31, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m32, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m33, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o264, client: c3, at: 2.88s, f: put, key: k1, value: 264 }
+  - { id: m34, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m35, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o265, client: c3, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: o269, client: c3, at: 2.88s, f: put, key: k2, value: 269 }
+  - { id: o287, client: c2, at: 2.88s, f: put, key: k2, value: 287 }
+  - { id: m36, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m37, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m38, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o297, client: c2, at: 2.88s, f: put, key: k2, value: 297 }
+  - { id: m39, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o302, client: c3, at: 2.88s, f: put, key: k3, value: 302 }
+  - { id: m40, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o304, client: c2, at: 2.88s, f: put, key: k3, value: 304 }
+  - { id: o309, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: m41, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o317, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o320, client: c2, at: 2.88s, f: put, key: k3, value: 320 }
+  - { id: m42, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o321, client: c2, at: 2.88s, f: put, key: k2, value: 321 }
+  - { id: o326, client: c3, at: 2.88s, f: put, key: k1, value: 326 }
+  - { id: o328, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: m43, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o329, client: c3, at: 2.88s, f: put, key: k1, value: 329 }
+  - { id: m44, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o334, client: c3, at: 2.88s, f: put, key: k2, value: 334 }
+  - { id: m45, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m46, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m47, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o352, client: c3, at: 2.88s, f: put, key: k2, value: 352 }
+  - { id: m48, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m49, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m50, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m51, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m52, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o356, client: c1, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: m53, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o358, client: c2, at: 2.88s, f: put, key: k1, value: 358 }
+  - { id: m54, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m55, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m56, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o361, client: c2, at: 2.88s, f: put, key: k2, value: 361 }
+  - { id: m57, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m58, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o371, client: c2, at: 2.88s, f: put, key: k2, value: 371 }
+  - { id: m59, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m60, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o372, client: c2, at: 2.88s, f: put, key: k1, value: 372 }
+  - { id: m61, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m62, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o383, client: c3, at: 2.88s, f: put, key: k3, value: 383 }
+  - { id: o400, client: c2, at: 2.88s, f: put, key: k1, value: 400 }
+  - { id: m63, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o406, client: c1, at: 2.88s, f: watch, start: 1000, progress: false }
+  - { id: m64, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m65, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o408, client: c2, at: 2.88s, f: put, key: k3, value: 408 }
+  - { id: m66, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m67, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o420, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o424, client: c2, at: 2.88s, f: put, key: k3, value: 424 }
+  - { id: o427, client: c3, at: 2.88s, f: put, key: k3, value: 427 }
+  - { id: o435, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m68, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o437, client: c3, at: 2.88s, f: delete, key: k1 }
+  - { id: m69, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m70, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m71, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o447, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: m72, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o448, client: c2, at: 2.88s, f: put, key: k1, value: 448 }
+  - { id: m73, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m74, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m75, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o451, client: c1, at: 2.88s, f: watch, start: 1000, progress: false }
+  - { id: o454, client: c2, at: 2.88s, f: put, key: k3, value: 454 }
+  - { id: m76, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o456, client: c2, at: 2.88s, f: put, key: k1, value: 456 }
+  - { id: m77, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m78, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m79, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o467, client: c2, at: 2.88s, f: put, key: k1, value: 467 }
+  - { id: o482, client: c3, at: 2.88s, f: put, key: k1, value: 482 }
+  - { id: m80, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m81, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o488, client: c1, at: 2.88s, f: watch, start: 10, progress: false }
+  - { id: m82, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m83, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o490, client: c1, at: 2.88s, f: watch, start: 5, progress: false }
+  - { id: m84, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o498, client: c2, at: 2.88s, f: put, key: k3, value: 498 }
+  - { id: m85, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o499, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: m86, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o500, client: c2, at: 2.88s, f: put, key: k1, value: 500 }
+  - { id: m87, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m88, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m89, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m90, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m91, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o510, client: c1, at: 2.88s, f: watch, start: 1, progress: false }
+  - { id: o516, client: c1, at: 2.88s, f: watch, start: 1000, progress: false }
+  - { id: m92, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m93, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m94, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o541, client: c3, at: 2.88s, f: put, key: k1, value: 541 }
+  - { id: m95, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o550, client: c2, at: 2.88s, f: put, key: k1, value: 550 }
+  - { id: o562, client: c3, at: 2.88s, f: delete, key: k1 }
+  - { id: m96, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m97, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m98, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o569, client: c2, at: 2.88s, f: put, key: k2, value: 569 }
+  - { id: m99, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o571, client: c3, at: 2.88s, f: put, key: k3, value: 571 }
+  - { id: o582, client: c1, at: 2.88s, f: watch, start: 5, progress: false }
+  - { id: m100, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m101, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o606, client: c2, at: 2.88s, f: put, key: k2, value: 606 }
+  - { id: o623, client: c2, at: 2.88s, f: put, key: k1, value: 623 }
+  - { id: m102, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m103, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m104, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o628, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m105, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m106, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m107, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o633, client: c1, at: 2.88s, f: watch, start: 3, progress: false }
+  - { id: m108, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m109, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m110, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o635, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m111, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o651, client: c3, at: 2.88s, f: put, key: k2, value: 651 }
+  - { id: o652, client: c2, at: 2.88s, f: put, key: k1, value: 652 }
+  - { id: m112, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o671, client: c2, at: 2.88s, f: put, key: k3, value: 671 }
+  - { id: o675, client: c2, at: 2.88s, f: put, key: k1, value: 675 }
+  - { id: m113, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m114, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o680, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m115, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m116, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m117, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m118, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o685, client: c1, at: 2.88s, f: watch, start: 5, progress: false }
+  - { id: o691, client: c2, at: 2.88s, f: put, key: k3, value: 691 }
+  - { id: m119, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o709, client: c2, at: 2.88s, f: put, key: k1, value: 709 }
+  - { id: m120, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o713, client: c3, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: o745, client: c2, at: 2.88s, f: put, key: k2, value: 745 }
+  - { id: m121, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m122, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o757, client: c2, at: 2.88s, f: put, key: k2, value: 757 }
+  - { id: m123, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m124, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o759, client: c3, at: 2.88s, f: put, key: k3, value: 759 }
+  - { id: o774, client: c2, at: 2.88s, f: put, key: k3, value: 774 }
+  - { id: o777, client: c1, at: 2.88s, f: watch, start: 1000, progress: false }
+  - { id: o778, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m125, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o784, client: c2, at: 2.88s, f: put, key: k2, value: 784 }
+  - { id: m126, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m127, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m128, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o786, client: c2, at: 2.88s, f: put, key: k3, value: 786 }
+  - { id: m129, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o787, client: c2, at: 2.88s, f: put, key: k3, value: 787 }
+  - { id: m130, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o788, client: c3, at: 2.88s, f: delete, key: k1 }
+  - { id: o794, client: c1, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: m131, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o800, client: c3, at: 2.88s, f: put, key: k3, value: 800 }
+  - { id: o810, client: c2, at: 2.88s, f: put, key: k3, value: 810 }
+  - { id: m132, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m133, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o823, client: c2, at: 2.88s, f: put, key: k2, value: 823 }
+  - { id: m134, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o827, client: c2, at: 2.88s, f: put, key: k2, value: 827 }
+  - { id: m135, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: o829, client: c3, at: 2.88s, f: watch, start: 5, progress: false }
+  - { id: m136, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o831, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m137, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m138, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o832, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o837, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: m139, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o845, client: c3, at: 2.88s, f: put, key: k3, value: 845 }
+  - { id: m140, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m141, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m142, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o856, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m143, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o858, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: o877, client: c2, at: 2.88s, f: put, key: k1, value: 877 }
+  - { id: m144, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m145, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m146, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o882, client: c1, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: m147, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m148, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m149, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o893, client: c2, at: 2.88s, f: put, key: k3, value: 893 }
+  - { id: o900, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: o914, client: c2, at: 2.88s, f: put, key: k1, value: 914 }
+  - { id: m150, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m151, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m152, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o919, client: c2, at: 2.88s, f: put, key: k3, value: 919 }
+  - { id: m153, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m154, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m155, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m156, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o926, client: c3, at: 2.88s, f: put, key: k3, value: 926 }
+  - { id: m157, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m158, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o930, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o932, client: c3, at: 2.88s, f: put, key: k2, value: 932 }
+  - { id: o938, client: c3, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: m159, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m160, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m161, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m162, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o947, client: c2, at: 2.88s, f: put, key: k1, value: 947 }
+  - { id: o952, client: c1, at: 2.88s, f: watch, start: 2, progress: false }
+  - { id: m163, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o954, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m164, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m165, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m166, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m167, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o956, client: c2, at: 2.88s, f: put, key: k2, value: 956 }
+  - { id: m168, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m169, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o958, client: c2, at: 2.88s, f: put, key: k3, value: 958 }
+  - { id: m170, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: o976, client: c2, at: 2.88s, f: put, key: k1, value: 976 }
+  - { id: o981, client: c2, at: 2.88s, f: put, key: k3, value: 981 }
+  - { id: m171, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m172, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o996, client: c2, at: 2.88s, f: put, key: k1, value: 996 }
+  - { id: m173, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1000, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: m174, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1011, client: c2, at: 2.88s, f: put, key: k3, value: 1011 }
+  - { id: m175, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m176, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m177, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1038, client: c2, at: 2.88s, f: put, key: k3, value: 1038 }
+  - { id: o1046, client: c2, at: 2.88s, f: put, key: k1, value: 1046 }
+  - { id: o1050, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m178, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1055, client: c2, at: 2.88s, f: put, key: k3, value: 1055 }
+  - { id: o1056, client: c1, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: o1057, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: m179, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1058, client: c2, at: 2.88s, f: put, key: k3, value: 1058 }
+  - { id: m180, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m181, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m182, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1059, client: c1, at: 2.88s, f: watch, start: 1000, progress: false }
+  - { id: m183, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1062, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m184, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1065, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m185, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m186, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1069, client: c2, at: 2.88s, f: put, key: k2, value: 1069 }
+  - { id: m187, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1085, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: m188, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m189, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1098, client: c3, at: 2.88s, f: put, key: k1, value: 1098 }
+  - { id: o1101, client: c2, at: 2.88s, f: put, key: k3, value: 1101 }
+  - { id: o1102, client: c1, at: 2.88s, f: watch, start: 2, progress: false }
+  - { id: m190, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m191, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m192, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1113, client: c1, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: m193, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m194, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1120, client: c2, at: 2.88s, f: put, key: k2, value: 1120 }
+  - { id: m195, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m196, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1121, client: c2, at: 2.88s, f: put, key: k2, value: 1121 }
+  - { id: m197, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1129, client: c3, at: 2.88s, f: put, key: k2, value: 1129 }
+  - { id: m198, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1130, client: c1, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: m199, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m200, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m201, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m202, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m203, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1131, client: c2, at: 2.88s, f: put, key: k2, value: 1131 }
+  - { id: m204, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1134, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o1140, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: m205, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m206, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1148, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m207, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m208, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m209, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m210, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1151, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m211, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1173, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m212, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1187, client: c2, at: 2.88s, f: put, key: k1, value: 1187 }
+  - { id: m213, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m214, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1188, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m215, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m216, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1189, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m217, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1190, client: c1, at: 2.88s, f: watch, start: 10, progress: false }
+  - { id: m218, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m219, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1199, client: c2, at: 2.88s, f: put, key: k2, value: 1199 }
+  - { id: m220, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m221, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1201, client: c2, at: 2.88s, f: put, key: k3, value: 1201 }
+  - { id: o1209, client: c1, at: 2.88s, f: watch, start: 1000, progress: false }
+  - { id: m222, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1224, client: c2, at: 2.88s, f: put, key: k1, value: 1224 }
+  - { id: m223, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1226, client: c2, at: 2.88s, f: put, key: k3, value: 1226 }
+  - { id: o1233, client: c2, at: 2.88s, f: put, key: k1, value: 1233 }
+  - { id: m224, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1235, client: c3, at: 2.88s, f: put, key: k3, value: 1235 }
+  - { id: m225, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m226, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m227, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m228, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1238, client: c3, at: 2.88s, f: put, key: k3, value: 1238 }
+  - { id: o1249, client: c3, at: 2.88s, f: put, key: k3, value: 1249 }
+  - { id: m229, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1256, client: c3, at: 2.88s, f: put, key: k2, value: 1256 }
+  - { id: m230, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1258, client: c2, at: 2.88s, f: put, key: k1, value: 1258 }
+  - { id: m231, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m232, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1260, client: c3, at: 2.88s, f: put, key: k2, value: 1260 }
+  - { id: m233, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1266, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m234, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m235, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1271, client: c2, at: 2.88s, f: put, key: k3, value: 1271 }
+  - { id: o1284, client: c1, at: 2.88s, f: watch, start: 3, progress: false }
+  - { id: m236, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1293, client: c2, at: 2.88s, f: put, key: k3, value: 1293 }
+  - { id: o1297, client: c3, at: 2.88s, f: put, key: k1, value: 1297 }
+  - { id: m237, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m238, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1307, client: c2, at: 2.88s, f: put, key: k2, value: 1307 }
+  - { id: o1308, client: c2, at: 2.88s, f: put, key: k2, value: 1308 }
+  - { id: m239, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1311, client: c3, at: 2.88s, f: put, key: k2, value: 1311 }
+  - { id: m240, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1313, client: c2, at: 2.88s, f: put, key: k2, value: 1313 }
+  - { id: m241, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m242, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1315, client: c2, at: 2.88s, f: put, key: k3, value: 1315 }
+  - { id: o1317, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o1333, client: c1, at: 2.88s, f: watch, start: 5, progress: false }
+  - { id: m243, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m244, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1335, client: c2, at: 2.88s, f: put, key: k1, value: 1335 }
+  - { id: m245, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1346, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m246, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1347, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m247, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m248, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m249, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m250, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1362, client: c2, at: 2.88s, f: put, key: k2, value: 1362 }
+  - { id: o1364, client: c2, at: 2.88s, f: put, key: k3, value: 1364 }
+  - { id: m251, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m252, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1370, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: o1374, client: c1, at: 2.88s, f: watch, start: 2, progress: false }
+  - { id: m253, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m254, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1398, client: c2, at: 2.88s, f: put, key: k2, value: 1398 }
+  - { id: o1403, client: c2, at: 2.88s, f: put, key: k1, value: 1403 }
+  - { id: m255, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1416, client: c2, at: 2.88s, f: put, key: k1, value: 1416 }
+  - { id: m256, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1418, client: c3, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m257, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m258, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m259, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m260, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1420, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m261, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1422, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m262, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1427, client: c2, at: 2.88s, f: put, key: k3, value: 1427 }
+  - { id: o1430, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m263, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m264, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1433, client: c3, at: 2.88s, f: put, key: k3, value: 1433 }
+  - { id: m265, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1435, client: c3, at: 2.88s, f: watch, start: 5, progress: false }
+  - { id: m266, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1438, client: c3, at: 2.88s, f: put, key: k1, value: 1438 }
+  - { id: m267, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m268, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1441, client: c3, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: o1445, client: c1, at: 2.88s, f: watch, start: 1, progress: false }
+  - { id: m269, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m270, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1447, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m271, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m272, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m273, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1455, client: c2, at: 2.88s, f: put, key: k1, value: 1455 }
+  - { id: m274, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m275, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m276, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m277, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1464, client: c3, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: m278, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1472, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m279, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m280, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m281, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1480, client: c2, at: 2.88s, f: put, key: k3, value: 1480 }
+  - { id: m282, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1497, client: c1, at: 2.88s, f: watch, start: 1000, progress: false }
+  - { id: m283, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1510, client: c2, at: 2.88s, f: put, key: k2, value: 1510 }
+  - { id: m284, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1515, client: c2, at: 2.88s, f: put, key: k3, value: 1515 }
+  - { id: m285, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m286, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1522, client: c2, at: 2.88s, f: put, key: k1, value: 1522 }
+  - { id: o1528, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o1530, client: c3, at: 2.88s, f: put, key: k3, value: 1530 }
+  - { id: m287, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1552, client: c1, at: 2.88s, f: watch, start: 10, progress: false }
+  - { id: m288, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1563, client: c1, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: m289, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1566, client: c1, at: 2.88s, f: watch, start: 1, progress: false }
+  - { id: m290, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1570, client: c2, at: 2.88s, f: put, key: k1, value: 1570 }
+  - { id: o1581, client: c2, at: 2.88s, f: put, key: k3, value: 1581 }
+  - { id: m291, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1583, client: c2, at: 2.88s, f: put, key: k1, value: 1583 }
+  - { id: m292, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m293, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1586, client: c2, at: 2.88s, f: put, key: k2, value: 1586 }
+  - { id: m294, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1587, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m295, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m296, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1598, client: c2, at: 2.88s, f: put, key: k3, value: 1598 }
+  - { id: m297, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1602, client: c2, at: 2.88s, f: put, key: k2, value: 1602 }
+  - { id: m298, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m299, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1603, client: c2, at: 2.88s, f: put, key: k1, value: 1603 }
+  - { id: m300, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1605, client: c1, at: 2.88s, f: watch, start: 10, progress: false }
+  - { id: m301, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1607, client: c1, at: 2.88s, f: watch, start: 2, progress: false }
+  - { id: m302, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1611, client: c3, at: 2.88s, f: put, key: k1, value: 1611 }
+  - { id: m303, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m304, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m305, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1612, client: c2, at: 2.88s, f: put, key: k1, value: 1612 }
+  - { id: m306, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1621, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o1625, client: c2, at: 2.88s, f: put, key: k2, value: 1625 }
+  - { id: o1628, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m307, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m308, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m309, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1631, client: c2, at: 2.88s, f: put, key: k1, value: 1631 }
+  - { id: m310, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1633, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: m311, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m312, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m313, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1636, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: o1637, client: c2, at: 2.88s, f: put, key: k2, value: 1637 }
+  - { id: o1644, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m314, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1646, client: c2, at: 2.88s, f: put, key: k3, value: 1646 }
+  - { id: m315, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1647, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m316, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1653, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m317, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m318, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1658, client: c2, at: 2.88s, f: put, key: k1, value: 1658 }
+  - { id: m319, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m320, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1659, client: c3, at: 2.88s, f: put, key: k2, value: 1659 }
+  - { id: m321, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m322, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1660, client: c2, at: 2.88s, f: put, key: k1, value: 1660 }
+  - { id: m323, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m324, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1670, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: m325, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m326, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1672, client: c1, at: 2.88s, f: watch, start: 5, progress: false }
+  - { id: m327, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1681, client: c3, at: 2.88s, f: put, key: k2, value: 1681 }
+  - { id: m328, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m329, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1684, client: c2, at: 2.88s, f: put, key: k1, value: 1684 }
+  - { id: m330, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m331, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m332, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1687, client: c2, at: 2.88s, f: put, key: k2, value: 1687 }
+  - { id: m333, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m334, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m335, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m336, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1698, client: c2, at: 2.88s, f: put, key: k3, value: 1698 }
+  - { id: m337, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1705, client: c1, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: m338, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m339, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1717, client: c1, at: 2.88s, f: watch, start: 1000, progress: false }
+  - { id: o1735, client: c2, at: 2.88s, f: put, key: k2, value: 1735 }
+  - { id: o1738, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m340, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m341, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m342, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1757, client: c2, at: 2.88s, f: put, key: k3, value: 1757 }
+  - { id: m343, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: o1759, client: c2, at: 2.88s, f: put, key: k1, value: 1759 }
+  - { id: m344, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m345, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1770, client: c1, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: m346, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1771, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m347, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1772, client: c3, at: 2.88s, f: put, key: k1, value: 1772 }
+  - { id: m348, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1775, client: c2, at: 2.88s, f: put, key: k2, value: 1775 }
+  - { id: m349, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1797, client: c3, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: o1799, client: c2, at: 2.88s, f: put, key: k3, value: 1799 }
+  - { id: m350, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1812, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: o1815, client: c3, at: 2.88s, f: put, key: k2, value: 1815 }
+  - { id: m351, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1822, client: c2, at: 2.88s, f: put, key: k1, value: 1822 }
+  - { id: m352, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m353, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1849, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m354, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m355, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1852, client: c2, at: 2.88s, f: put, key: k3, value: 1852 }
+  - { id: m356, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1854, client: c1, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: m357, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1861, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o1862, client: c3, at: 2.88s, f: delete, key: k1 }
+  - { id: m358, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m359, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1865, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m360, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1881, client: c1, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: m361, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m362, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1897, client: c3, at: 2.88s, f: put, key: k3, value: 1897 }
+  - { id: m363, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1899, client: c1, at: 2.88s, f: watch, start: 1000, progress: false }
+  - { id: m364, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m365, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m366, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m367, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1903, client: c2, at: 2.88s, f: put, key: k3, value: 1903 }
+  - { id: o1911, client: c3, at: 2.88s, f: delete, key: k1 }
+  - { id: o1915, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m368, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1916, client: c2, at: 2.88s, f: put, key: k1, value: 1916 }
+  - { id: o1918, client: c2, at: 2.88s, f: put, key: k1, value: 1918 }
+  - { id: m369, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1926, client: c3, at: 2.88s, f: delete, key: k1 }
+  - { id: o1931, client: c2, at: 2.88s, f: put, key: k3, value: 1931 }
+  - { id: m370, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1933, client: c2, at: 2.88s, f: put, key: k3, value: 1933 }
+  - { id: o1934, client: c2, at: 2.88s, f: put, key: k1, value: 1934 }
+  - { id: m371, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m372, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1944, client: c1, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: m373, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m374, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o1961, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o1968, client: c2, at: 2.88s, f: put, key: k2, value: 1968 }
+  - { id: m375, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m376, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m377, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1971, client: c2, at: 2.88s, f: put, key: k1, value: 1971 }
+  - { id: m378, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1972, client: c2, at: 2.88s, f: put, key: k3, value: 1972 }
+  - { id: m379, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1974, client: c2, at: 2.88s, f: put, key: k3, value: 1974 }
+  - { id: m380, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m381, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1976, client: c1, at: 2.88s, f: watch, start: 3, progress: false }
+  - { id: o1978, client: c2, at: 2.88s, f: put, key: k2, value: 1978 }
+  - { id: m382, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m383, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1980, client: c1, at: 2.88s, f: watch, start: 2, progress: false }
+  - { id: m384, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m385, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m386, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m387, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o1991, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o1993, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: m388, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o1999, client: c2, at: 2.88s, f: put, key: k2, value: 1999 }
+  - { id: m389, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m390, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m391, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2000, client: c2, at: 2.88s, f: put, key: k3, value: 2000 }
+  - { id: m392, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m393, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2001, client: c2, at: 2.88s, f: put, key: k2, value: 2001 }
+  - { id: m394, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m395, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m396, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2011, client: c2, at: 2.88s, f: put, key: k2, value: 2011 }
+  - { id: m397, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2017, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o2018, client: c2, at: 2.88s, f: put, key: k2, value: 2018 }
+  - { id: m398, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m399, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2020, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m400, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2021, client: c2, at: 2.88s, f: put, key: k2, value: 2021 }
+  - { id: o2026, client: c3, at: 2.88s, f: put, key: k3, value: 2026 }
+  - { id: m401, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2034, client: c2, at: 2.88s, f: put, key: k1, value: 2034 }
+  - { id: m402, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m403, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m404, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m405, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m406, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2039, client: c2, at: 2.88s, f: put, key: k1, value: 2039 }
+  - { id: m407, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2045, client: c1, at: 2.88s, f: watch, start: 1, progress: false }
+  - { id: m408, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m409, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2058, client: c3, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: m410, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2061, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m411, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2070, client: c2, at: 2.88s, f: put, key: k3, value: 2070 }
+  - { id: o2072, client: c2, at: 2.88s, f: put, key: k1, value: 2072 }
+  - { id: m412, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2075, client: c2, at: 2.88s, f: put, key: k3, value: 2075 }
+  - { id: m413, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m414, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m415, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2088, client: c2, at: 2.88s, f: put, key: k2, value: 2088 }
+  - { id: m416, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2089, client: c3, at: 2.88s, f: delete, key: k1 }
+  - { id: m417, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m418, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2094, client: c1, at: 2.88s, f: watch, start: 1000, progress: false }
+  - { id: o2102, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: m419, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m420, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2114, client: c1, at: 2.88s, f: watch, start: 5, progress: false }
+  - { id: m421, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m422, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2116, client: c1, at: 2.88s, f: watch, start: 3, progress: false }
+  - { id: m423, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m424, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m425, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2123, client: c1, at: 2.88s, f: watch, start: 1000, progress: false }
+  - { id: m426, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2127, client: c2, at: 2.88s, f: put, key: k3, value: 2127 }
+  - { id: m427, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m428, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2134, client: c3, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: o2138, client: c1, at: 2.88s, f: watch, start: 2, progress: false }
+  - { id: m429, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m430, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2151, client: c3, at: 2.88s, f: put, key: k2, value: 2151 }
+  - { id: m431, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2157, client: c1, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: o2158, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m432, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m433, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m434, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m435, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2167, client: c1, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: o2179, client: c2, at: 2.88s, f: put, key: k3, value: 2179 }
+  - { id: o2180, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m436, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m437, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2186, client: c1, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: m438, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2197, client: c2, at: 2.88s, f: put, key: k1, value: 2197 }
+  - { id: m439, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m440, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2201, client: c3, at: 2.88s, f: put, key: k1, value: 2201 }
+  - { id: o2202, client: c2, at: 2.88s, f: put, key: k2, value: 2202 }
+  - { id: m441, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m442, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2204, client: c3, at: 2.88s, f: put, key: k2, value: 2204 }
+  - { id: m443, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2205, client: c2, at: 2.88s, f: put, key: k3, value: 2205 }
+  - { id: m444, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m445, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m446, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2214, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: m447, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m448, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2216, client: c2, at: 2.88s, f: put, key: k1, value: 2216 }
+  - { id: m449, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m450, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2221, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m451, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m452, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m453, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2225, client: c2, at: 2.88s, f: put, key: k3, value: 2225 }
+  - { id: m454, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m455, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2229, client: c3, at: 2.88s, f: delete, key: k1 }
+  - { id: m456, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m457, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2230, client: c3, at: 2.88s, f: put, key: k2, value: 2230 }
+  - { id: m458, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m459, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m460, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m461, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2232, client: c2, at: 2.88s, f: put, key: k3, value: 2232 }
+  - { id: m462, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m463, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m464, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2234, client: c3, at: 2.88s, f: put, key: k1, value: 2234 }
+  - { id: m465, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2238, client: c1, at: 2.88s, f: watch, start: 10, progress: false }
+  - { id: m466, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2245, client: c2, at: 2.88s, f: put, key: k2, value: 2245 }
+  - { id: o2256, client: c2, at: 2.88s, f: put, key: k3, value: 2256 }
+  - { id: m467, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2258, client: c3, at: 2.88s, f: put, key: k1, value: 2258 }
+  - { id: o2261, client: c1, at: 2.88s, f: watch, start: 10, progress: false }
+  - { id: m468, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m469, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2268, client: c2, at: 2.88s, f: put, key: k1, value: 2268 }
+  - { id: m470, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m471, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2277, client: c2, at: 2.88s, f: put, key: k1, value: 2277 }
+  - { id: o2286, client: c1, at: 2.88s, f: watch, start: 10, progress: false }
+  - { id: m472, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: o2294, client: c3, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: o2295, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: m473, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2308, client: c3, at: 2.88s, f: put, key: k2, value: 2308 }
+  - { id: m474, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m475, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m476, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2318, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: m477, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m478, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m479, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2320, client: c3, at: 2.88s, f: put, key: k3, value: 2320 }
+  - { id: m480, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2322, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m481, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m482, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m483, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2332, client: c3, at: 2.88s, f: put, key: k1, value: 2332 }
+  - { id: o2346, client: c2, at: 2.88s, f: put, key: k3, value: 2346 }
+  - { id: m484, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2353, client: c2, at: 2.88s, f: put, key: k1, value: 2353 }
+  - { id: m485, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m486, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m487, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2371, client: c2, at: 2.88s, f: put, key: k2, value: 2371 }
+  - { id: m488, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2377, client: c3, at: 2.88s, f: put, key: k3, value: 2377 }
+  - { id: m489, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m490, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2383, client: c2, at: 2.88s, f: put, key: k1, value: 2383 }
+  - { id: m491, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m492, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m493, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m494, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2387, client: c2, at: 2.88s, f: put, key: k1, value: 2387 }
+  - { id: o2393, client: c1, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: m495, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2394, client: c1, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: m496, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m497, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2398, client: c3, at: 2.88s, f: watch, start: 3, progress: false }
+  - { id: m498, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2400, client: c2, at: 2.88s, f: put, key: k1, value: 2400 }
+  - { id: m499, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m500, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2401, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m501, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2403, client: c2, at: 2.88s, f: put, key: k3, value: 2403 }
+  - { id: m502, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2406, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o2408, client: c1, at: 2.88s, f: watch, start: 3, progress: false }
+  - { id: o2409, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: o2411, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: m503, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m504, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m505, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m506, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2420, client: c2, at: 2.88s, f: put, key: k1, value: 2420 }
+  - { id: m507, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: m508, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m509, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2430, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: o2432, client: c3, at: 2.88s, f: put, key: k1, value: 2432 }
+  - { id: m510, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m511, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m512, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m513, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m514, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m515, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2450, client: c1, at: 2.88s, f: watch, start: 1, progress: false }
+  - { id: o2459, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: o2461, client: c2, at: 2.88s, f: put, key: k3, value: 2461 }
+  - { id: m516, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2477, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m517, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2479, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m518, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m519, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m520, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2480, client: c3, at: 2.88s, f: put, key: k1, value: 2480 }
+  - { id: m521, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m522, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2490, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: o2505, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m523, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m524, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2508, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m525, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m526, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2513, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m527, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2514, client: c1, at: 2.88s, f: watch, start: 2, progress: false }
+  - { id: m528, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2520, client: c3, at: 2.88s, f: put, key: k3, value: 2520 }
+  - { id: m529, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m530, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m531, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2528, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o2530, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m532, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m533, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m534, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2533, client: c3, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: m535, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2552, client: c3, at: 2.88s, f: put, key: k2, value: 2552 }
+  - { id: m536, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m537, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2566, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m538, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m539, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2571, client: c2, at: 2.88s, f: put, key: k1, value: 2571 }
+  - { id: m540, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m541, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2583, client: c3, at: 2.88s, f: watch, start: 2, progress: false }
+  - { id: m542, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2590, client: c2, at: 2.88s, f: put, key: k3, value: 2590 }
+  - { id: m543, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m544, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2594, client: c2, at: 2.88s, f: put, key: k1, value: 2594 }
+  - { id: o2596, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: o2603, client: c2, at: 2.88s, f: put, key: k3, value: 2603 }
+  - { id: m545, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m546, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2612, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: m547, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2617, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o2618, client: c3, at: 2.88s, f: put, key: k3, value: 2618 }
+  - { id: m548, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m549, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m550, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2621, client: c2, at: 2.88s, f: put, key: k1, value: 2621 }
+  - { id: m551, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: o2643, client: c2, at: 2.88s, f: put, key: k1, value: 2643 }
+  - { id: m552, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m553, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m554, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2647, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m555, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m556, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m557, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2651, client: c2, at: 2.88s, f: put, key: k3, value: 2651 }
+  - { id: m558, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m559, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2653, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m560, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m561, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m562, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m563, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m564, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m565, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2654, client: c3, at: 2.88s, f: delete, key: k1 }
+  - { id: o2655, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m566, client: c2, at: 2.88s, f: compact, maintenance: true }
+  - { id: m567, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2668, client: c2, at: 2.88s, f: put, key: k1, value: 2668 }
+  - { id: m568, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2671, client: c2, at: 2.88s, f: put, key: k1, value: 2671 }
+  - { id: m569, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2677, client: c3, at: 2.88s, f: put, key: k2, value: 2677 }
+  - { id: o2679, client: c3, at: 2.88s, f: put, key: k3, value: 2679 }
+  - { id: m570, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2686, client: c3, at: 2.88s, f: put, key: k3, value: 2686 }
+  - { id: m571, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m572, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2687, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m573, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m574, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2709, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m575, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m576, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2710, client: c2, at: 2.88s, f: put, key: k1, value: 2710 }
+  - { id: m577, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m578, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m579, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m580, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2712, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m581, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2717, client: c1, at: 2.88s, f: watch, start: now, progress: false }
+  - { id: o2720, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m582, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2721, client: c3, at: 2.88s, f: watch, start: 3, progress: false }
+  - { id: m583, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m584, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m585, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2722, client: c2, at: 2.88s, f: put, key: k2, value: 2722 }
+  - { id: o2726, client: c2, at: 2.88s, f: put, key: k2, value: 2726 }
+  - { id: m586, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2736, client: c1, at: 2.88s, f: watch, start: 1000, progress: false }
+  - { id: m587, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m588, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m589, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2739, client: c3, at: 2.88s, f: put, key: k1, value: 2739 }
+  - { id: o2746, client: c2, at: 2.88s, f: put, key: k1, value: 2746 }
+  - { id: m590, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m591, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2747, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o2752, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m592, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2762, client: c2, at: 2.88s, f: put, key: k1, value: 2762 }
+  - { id: o2763, client: c2, at: 2.88s, f: put, key: k1, value: 2763 }
+  - { id: m593, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2765, client: c3, at: 2.88s, f: put, key: k2, value: 2765 }
+  - { id: o2768, client: c2, at: 2.88s, f: put, key: k3, value: 2768 }
+  - { id: m594, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m595, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2773, client: c2, at: 2.88s, f: put, key: k2, value: 2773 }
+  - { id: m596, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2796, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m597, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2800, client: c3, at: 2.88s, f: put, key: k1, value: 2800 }
+  - { id: o2813, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o2814, client: c3, at: 2.88s, f: put, key: k3, value: 2814 }
+  - { id: m598, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m599, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2822, client: c2, at: 2.88s, f: put, key: k1, value: 2822 }
+  - { id: m600, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m601, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m602, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2824, client: c2, at: 2.88s, f: put, key: k3, value: 2824 }
+  - { id: o2825, client: c2, at: 2.88s, f: put, key: k2, value: 2825 }
+  - { id: m603, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m604, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2826, client: c2, at: 2.88s, f: put, key: k1, value: 2826 }
+  - { id: o2839, client: c1, at: 2.88s, f: watch, start: resume, progress: false }
+  - { id: o2840, client: c1, at: 2.88s, f: watch, start: 1, progress: false }
+  - { id: m605, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m606, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m607, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2841, client: c2, at: 2.88s, f: put, key: k3, value: 2841 }
+  - { id: m608, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2843, client: c1, at: 2.88s, f: watch, start: 3, progress: false }
+  - { id: m609, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2844, client: c3, at: 2.88s, f: put, key: k3, value: 2844 }
+  - { id: m610, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2845, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: m611, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m612, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2848, client: c2, at: 2.88s, f: put, key: k2, value: 2848 }
+  - { id: o2852, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o2855, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m613, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2860, client: c2, at: 2.88s, f: put, key: k2, value: 2860 }
+  - { id: m614, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2865, client: c1, at: 2.88s, f: watch, start: 0, progress: false }
+  - { id: m615, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2866, client: c2, at: 2.88s, f: put, key: k3, value: 2866 }
+  - { id: o2871, client: c2, at: 2.88s, f: put, key: k3, value: 2871 }
+  - { id: o2875, client: c1, at: 2.88s, f: watch, start: 2, progress: false }
+  - { id: o2876, client: c2, at: 2.88s, f: put, key: k2, value: 2876 }
+  - { id: m616, client: c3, at: 2.88s, f: compact, maintenance: true }
+  - { id: o2887, client: c1, at: 2.88s, f: watch, start: 1, progress: false }
+  - { id: m617, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m618, client: c1, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2894, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: m619, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m620, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: m621, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2899, client: c2, at: 2.88s, f: put, key: k3, value: 2899 }
+  - { id: m622, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2900, client: c3, at: 2.88s, f: put, key: k2, value: 2900 }
+  - { id: o2903, client: c3, at: 2.88s, f: delete, key: k2 }
+  - { id: m623, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2904, client: c3, at: 2.88s, f: poll, progress: false }
+  - { id: o2913, client: c2, at: 2.88s, f: put, key: k1, value: 2913 }
+  - { id: m624, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2915, client: c2, at: 2.88s, f: put, key: k1, value: 2915 }
+  - { id: o2932, client: c1, at: 2.88s, f: watch, start: 10, progress: false }
+  - { id: o2934, client: c3, at: 2.88s, f: delete, key: k1 }
+  - { id: m625, client: c2, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m626, client: c2, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2942, client: c2, at: 2.88s, f: put, key: k1, value: 2942 }
+  - { id: o2944, client: c3, at: 2.88s, f: put, key: k2, value: 2944 }
+  - { id: m627, client: c1, at: 2.88s, f: compact, maintenance: true }
+  - { id: m628, client: c1, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2946, client: c2, at: 2.88s, f: put, key: k3, value: 2946 }
+  - { id: o2951, client: c2, at: 2.88s, f: put, key: k1, value: 2951 }
+  - { id: m629, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2955, client: c2, at: 2.88s, f: put, key: k2, value: 2955 }
+  - { id: m630, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m631, client: c3, at: 2.88s, f: transfer-leadership, maintenance: true }
+  - { id: o2958, client: c3, at: 2.88s, f: delete, key: k3 }
+  - { id: m632, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m633, client: c1, at: 2.88s, f: defragment, maintenance: true }
+  - { id: m634, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m635, client: c2, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: m636, client: c3, at: 2.88s, f: snapshot, maintenance: true }
+  - { id: o2977, client: c3, at: 2.88s, f: put, key: k3, value: 2977 }
+  - { id: m637, client: c3, at: 2.88s, f: defragment, maintenance: true }
+  - { id: o2982, client: c2, at: 2.88s, f: put, key: k3, value: 2982 }

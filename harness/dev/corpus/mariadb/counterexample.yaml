@@ -1,0 +1,321 @@
+# snapshot-isolation is violated: lost-update: c9's "txn read k3, append k3 261, read k4, read k1 -> k3 = [], k4 = [], k1 = [171, 291, 292, 82, 300]" and c5's "txn read k5, read k3, append k3 502 -> k5 = [], k3 = []" both read k3 = []; then c9's txn appended 261 to k3 and c5's txn appended 502 to k3, and both committed.
+format: 8
+description: "MariaDB's REPEATABLE READ is snapshot isolation"
+app: "./mariadb.app.ts"
+nodes: [db]
+clients: { names: [c1, c2, c3, c4, c5, c6, c7, c8, c9, c10], target: any, try: 2s, timeout: 2s, retry: false }
+workload:
+  list-append: { writes-per-key: 16, operations: 300, within: 2s, keys: 3, steps: 4 }
+network: { latency: 1ms..5ms, loss: 0%, duplicate: 0% }
+start: warm
+settle: 20s
+check: [snapshot-isolation]
+expect: valid
+seed: 2
+heal: 2.16s
+faults:
+  - { name: tolerated-late-packets.1, slow-lane: db, share: 9.171%, extra: 24.731ms, at: 160ms }
+  - { name: varied-latency, bias: db, toward: early, at: 160ms }
+plan:
+  - { id: o1, client: c3, at: 160ms, f: txn, value: [[r, k1, null], [append, k1, 11], [append, k2, 12], [append, k2, 13]] }
+  - { id: o2, client: c10, at: 160ms, f: txn, value: [[append, k2, 20], [r, k3, null]] }
+  - { id: o3, client: c8, at: 160ms, f: txn, value: [[r, k1, null]] }
+  - { id: o4, client: c3, at: 160ms, f: txn, value: [[append, k2, 40], [append, k2, 41]] }
+  - { id: o5, client: c9, at: 160ms, f: txn, value: [[append, k2, 50], [r, k2, null], [r, k2, null]] }
+  - { id: o6, client: c4, at: 160ms, f: txn, value: [[append, k2, 60], [append, k2, 61], [r, k2, null]] }
+  - { id: o7, client: c8, at: 160ms, f: txn, value: [[append, k2, 70], [append, k2, 71]] }
+  - { id: o8, client: c6, at: 160ms, f: txn, value: [[append, k2, 80], [append, k2, 81], [append, k1, 82]] }
+  - { id: o9, client: c2, at: 160ms, f: txn, value: [[append, k3, 90], [append, k2, 91], [append, k2, 92], [r, k3, null]] }
+  - { id: o10, client: c6, at: 160ms, f: txn, value: [[r, k2, null]] }
+  - { id: o11, client: c4, at: 160ms, f: txn, value: [[r, k3, null], [r, k2, null]] }
+  - { id: o12, client: c2, at: 160ms, f: txn, value: [[r, k2, null], [append, k2, 121], [r, k3, null]] }
+  - { id: o13, client: c3, at: 160ms, f: txn, value: [[append, k2, 130], [r, k4, null]] }
+  - { id: o14, client: c6, at: 160ms, f: txn, value: [[append, k4, 140], [append, k1, 141]] }
+  - { id: o15, client: c8, at: 160ms, f: txn, value: [[append, k1, 150], [r, k4, null], [append, k4, 152], [append, k4, 153]] }
+  - { id: o16, client: c2, at: 160ms, f: txn, value: [[r, k4, null], [append, k1, 161]] }
+  - { id: o17, client: c1, at: 160ms, f: txn, value: [[r, k3, null], [append, k1, 171]] }
+  - { id: o18, client: c1, at: 160ms, f: txn, value: [[r, k3, null], [r, k3, null]] }
+  - { id: o19, client: c8, at: 160ms, f: txn, value: [[append, k3, 190], [append, k1, 191], [append, k1, 192]] }
+  - { id: o20, client: c10, at: 160ms, f: txn, value: [[r, k3, null], [append, k1, 201]] }
+  - { id: o21, client: c6, at: 160ms, f: txn, value: [[r, k4, null]] }
+  - { id: o22, client: c10, at: 160ms, f: txn, value: [[r, k4, null]] }
+  - { id: o23, client: c4, at: 160ms, f: txn, value: [[append, k4, 230]] }
+  - { id: o24, client: c4, at: 160ms, f: txn, value: [[append, k1, 240], [append, k3, 241]] }
+  - { id: o25, client: c3, at: 160ms, f: txn, value: [[append, k1, 250], [append, k1, 251], [append, k4, 252]] }
+  - { id: o26, client: c9, at: 160ms, f: txn, value: [[r, k3, null], [append, k3, 261], [r, k4, null], [r, k1, null]] }
+  - { id: o27, client: c10, at: 160ms, f: txn, value: [[r, k1, null]] }
+  - { id: o28, client: c4, at: 160ms, f: txn, value: [[append, k1, 280], [r, k4, null], [append, k3, 282], [append, k4, 283]] }
+  - { id: o29, client: c5, at: 160ms, f: txn, value: [[r, k3, null], [append, k1, 291], [append, k1, 292]] }
+  - { id: o30, client: c5, at: 160ms, f: txn, value: [[append, k1, 300]] }
+  - { id: o31, client: c10, at: 160ms, f: txn, value: [[r, k3, null], [append, k4, 311], [append, k5, 312]] }
+  - { id: o32, client: c3, at: 160ms, f: txn, value: [[r, k3, null], [r, k3, null], [append, k4, 322], [append, k5, 323]] }
+  - { id: o33, client: c10, at: 160ms, f: txn, value: [[r, k3, null]] }
+  - { id: o34, client: c1, at: 160ms, f: txn, value: [[r, k5, null]] }
+  - { id: o35, client: c3, at: 160ms, f: txn, value: [[r, k4, null]] }
+  - { id: o36, client: c4, at: 160ms, f: txn, value: [[r, k3, null], [r, k5, null]] }
+  - { id: o37, client: c3, at: 160ms, f: txn, value: [[r, k5, null], [append, k3, 371]] }
+  - { id: o38, client: c7, at: 160ms, f: txn, value: [[append, k3, 380], [append, k3, 381], [r, k4, null], [append, k5, 383]] }
+  - { id: o39, client: c4, at: 160ms, f: txn, value: [[r, k3, null], [r, k5, null]] }
+  - { id: o40, client: c4, at: 160ms, f: txn, value: [[append, k5, 400], [r, k4, null], [r, k4, null], [append, k4, 403]] }
+  - { id: o41, client: c4, at: 160ms, f: txn, value: [[r, k4, null]] }
+  - { id: o42, client: c1, at: 160ms, f: txn, value: [[r, k5, null], [append, k5, 421]] }
+  - { id: o43, client: c7, at: 160ms, f: txn, value: [[append, k3, 430]] }
+  - { id: o44, client: c1, at: 160ms, f: txn, value: [[r, k3, null]] }
+  - { id: o45, client: c10, at: 160ms, f: txn, value: [[r, k4, null], [r, k5, null]] }
+  - { id: o46, client: c7, at: 160ms, f: txn, value: [[append, k5, 460], [append, k3, 461], [r, k3, null], [append, k3, 463]] }
+  - { id: o47, client: c7, at: 160ms, f: txn, value: [[r, k5, null], [append, k4, 471], [append, k3, 472], [append, k4, 473]] }
+  - { id: o48, client: c7, at: 160ms, f: txn, value: [[r, k3, null]] }
+  - { id: o49, client: c6, at: 160ms, f: txn, value: [[r, k3, null]] }
+  - { id: o50, client: c5, at: 160ms, f: txn, value: [[r, k5, null], [r, k3, null], [append, k3, 502]] }
+  - { id: o51, client: c1, at: 160ms, f: txn, value: [[append, k4, 510], [append, k3, 511]] }
+  - { id: o52, client: c9, at: 160ms, f: txn, value: [[r, k5, null], [append, k3, 521], [append, k4, 522], [r, k3, null]] }
+  - { id: o53, client: c4, at: 160ms, f: txn, value: [[append, k5, 530], [append, k4, 531], [r, k5, null], [append, k3, 533]] }
+  - { id: o54, client: c9, at: 160ms, f: txn, value: [[append, k5, 540], [r, k5, null]] }
+  - { id: o55, client: c9, at: 160ms, f: txn, value: [[r, k4, null], [append, k6, 551]] }
+  - { id: o56, client: c1, at: 160ms, f: txn, value: [[r, k4, null], [append, k5, 561], [append, k4, 562], [append, k6, 563]] }
+  - { id: o57, client: c3, at: 160ms, f: txn, value: [[r, k5, null]] }
+  - { id: o58, client: c9, at: 160ms, f: txn, value: [[append, k4, 580], [r, k7, null], [append, k6, 582], [append, k5, 583]] }
+  - { id: o59, client: c4, at: 160ms, f: txn, value: [[append, k7, 590], [r, k5, null], [append, k7, 592], [append, k5, 593]] }
+  - { id: o60, client: c1, at: 160ms, f: txn, value: [[r, k6, null], [append, k7, 601]] }
+  - { id: o61, client: c8, at: 160ms, f: txn, value: [[r, k7, null], [append, k6, 611], [r, k7, null], [append, k7, 613]] }
+  - { id: o62, client: c7, at: 160ms, f: txn, value: [[r, k5, null], [r, k6, null]] }
+  - { id: o63, client: c6, at: 160ms, f: txn, value: [[append, k6, 630], [r, k5, null], [r, k7, null], [r, k7, null]] }
+  - { id: o64, client: c6, at: 160ms, f: txn, value: [[r, k5, null], [r, k6, null], [append, k7, 642], [r, k5, null]] }
+  - { id: o65, client: c10, at: 160ms, f: txn, value: [[r, k7, null], [append, k6, 651], [r, k5, null], [r, k7, null]] }
+  - { id: o66, client: c10, at: 160ms, f: txn, value: [[r, k7, null], [r, k5, null], [r, k5, null], [r, k5, null]] }
+  - { id: o67, client: c2, at: 160ms, f: txn, value: [[append, k7, 670], [append, k5, 671], [r, k6, null]] }
+  - { id: o68, client: c8, at: 160ms, f: txn, value: [[append, k6, 680]] }
+  - { id: o69, client: c9, at: 160ms, f: txn, value: [[r, k7, null], [append, k7, 691]] }
+  - { id: o70, client: c3, at: 160ms, f: txn, value: [[append, k7, 700], [r, k5, null], [r, k7, null]] }
+  - { id: o71, client: c8, at: 160ms, f: txn, value: [[append, k6, 710], [append, k5, 711], [append, k7, 712], [append, k7, 713]] }
+  - { id: o72, client: c10, at: 160ms, f: txn, value: [[r, k6, null], [r, k7, null], [r, k7, null], [r, k5, null]] }
+  - { id: o73, client: c1, at: 160ms, f: txn, value: [[append, k6, 730], [append, k5, 731], [append, k6, 732]] }
+  - { id: o74, client: c4, at: 160ms, f: txn, value: [[append, k7, 740], [append, k5, 741]] }
+  - { id: o75, client: c8, at: 160ms, f: txn, value: [[r, k7, null], [r, k7, null], [append, k6, 752]] }
+  - { id: o76, client: c2, at: 160ms, f: txn, value: [[append, k5, 760], [append, k6, 761], [r, k8, null]] }
+  - { id: o77, client: c6, at: 160ms, f: txn, value: [[append, k6, 770]] }
+  - { id: o78, client: c10, at: 160ms, f: txn, value: [[r, k7, null], [append, k8, 781], [r, k6, null]] }
+  - { id: o79, client: c7, at: 160ms, f: txn, value: [[r, k7, null], [append, k8, 791], [append, k8, 792], [r, k7, null]] }
+  - { id: o80, client: c10, at: 160ms, f: txn, value: [[r, k7, null], [r, k7, null], [r, k8, null]] }
+  - { id: o81, client: c6, at: 160ms, f: txn, value: [[r, k6, null], [r, k8, null], [append, k8, 812]] }
+  - { id: o82, client: c6, at: 160ms, f: txn, value: [[append, k8, 820]] }
+  - { id: o83, client: c9, at: 160ms, f: txn, value: [[r, k8, null]] }
+  - { id: o84, client: c1, at: 160ms, f: txn, value: [[r, k7, null], [r, k8, null]] }
+  - { id: o85, client: c3, at: 160ms, f: txn, value: [[append, k6, 850], [r, k8, null]] }
+  - { id: o86, client: c3, at: 160ms, f: txn, value: [[append, k6, 860], [append, k6, 861], [append, k8, 862]] }
+  - { id: o87, client: c1, at: 160ms, f: txn, value: [[r, k7, null], [r, k8, null], [append, k7, 872], [append, k7, 873]] }
+  - { id: o88, client: c5, at: 160ms, f: txn, value: [[r, k8, null], [append, k7, 881]] }
+  - { id: o89, client: c5, at: 160ms, f: txn, value: [[r, k7, null]] }
+  - { id: o90, client: c4, at: 160ms, f: txn, value: [[r, k8, null], [r, k7, null]] }
+  - { id: o91, client: c10, at: 160ms, f: txn, value: [[r, k8, null]] }
+  - { id: o92, client: c3, at: 160ms, f: txn, value: [[append, k9, 920], [r, k9, null], [r, k8, null]] }
+  - { id: o93, client: c4, at: 160ms, f: txn, value: [[append, k8, 930]] }
+  - { id: o94, client: c3, at: 160ms, f: txn, value: [[r, k7, null], [r, k8, null], [append, k9, 942], [r, k7, null]] }
+  - { id: o95, client: c9, at: 160ms, f: txn, value: [[append, k8, 950], [append, k7, 951], [r, k9, null], [append, k8, 953]] }
+  - { id: o96, client: c2, at: 160ms, f: txn, value: [[append, k9, 960], [r, k7, null], [append, k9, 962], [append, k7, 963]] }
+  - { id: o97, client: c2, at: 160ms, f: txn, value: [[r, k9, null], [r, k9, null], [r, k9, null]] }
+  - { id: o98, client: c5, at: 160ms, f: txn, value: [[append, k10, 980], [r, k8, null]] }
+  - { id: o99, client: c2, at: 160ms, f: txn, value: [[r, k8, null], [append, k8, 991], [append, k10, 992]] }
+  - { id: o100, client: c7, at: 160ms, f: txn, value: [[append, k8, 1000], [r, k10, null], [append, k8, 1002]] }
+  - { id: o101, client: c8, at: 160ms, f: txn, value: [[r, k10, null], [r, k10, null], [append, k8, 1012]] }
+  - { id: o102, client: c4, at: 160ms, f: txn, value: [[append, k9, 1020], [r, k9, null], [r, k10, null]] }
+  - { id: o103, client: c1, at: 160ms, f: txn, value: [[r, k8, null], [append, k9, 1031], [append, k8, 1032], [r, k9, null]] }
+  - { id: o104, client: c7, at: 160ms, f: txn, value: [[r, k8, null], [r, k9, null], [r, k9, null], [append, k9, 1043]] }
+  - { id: o105, client: c5, at: 160ms, f: txn, value: [[r, k8, null], [r, k9, null], [append, k8, 1052]] }
+  - { id: o106, client: c1, at: 160ms, f: txn, value: [[r, k10, null]] }
+  - { id: o107, client: c3, at: 160ms, f: txn, value: [[r, k9, null], [r, k9, null], [r, k9, null]] }
+  - { id: o108, client: c10, at: 160ms, f: txn, value: [[r, k8, null], [r, k8, null]] }
+  - { id: o109, client: c10, at: 160ms, f: txn, value: [[r, k10, null], [r, k9, null], [r, k8, null], [append, k10, 1093]] }
+  - { id: o110, client: c3, at: 160ms, f: txn, value: [[r, k9, null]] }
+  - { id: o111, client: c5, at: 160ms, f: txn, value: [[append, k10, 1110]] }
+  - { id: o112, client: c2, at: 160ms, f: txn, value: [[append, k10, 1120], [append, k8, 1121]] }
+  - { id: o113, client: c4, at: 160ms, f: txn, value: [[r, k10, null]] }
+  - { id: o114, client: c10, at: 160ms, f: txn, value: [[append, k10, 1140]] }
+  - { id: o115, client: c8, at: 160ms, f: txn, value: [[r, k10, null], [r, k11, null], [append, k9, 1152]] }
+  - { id: o116, client: c1, at: 160ms, f: txn, value: [[r, k9, null], [r, k11, null]] }
+  - { id: o117, client: c5, at: 160ms, f: txn, value: [[r, k11, null], [append, k11, 1171], [append, k11, 1172]] }
+  - { id: o118, client: c6, at: 160ms, f: txn, value: [[r, k9, null], [append, k10, 1181], [append, k11, 1182], [append, k10, 1183]] }
+  - { id: o119, client: c4, at: 160ms, f: txn, value: [[r, k10, null]] }
+  - { id: o120, client: c1, at: 160ms, f: txn, value: [[append, k10, 1200], [r, k11, null], [append, k10, 1202]] }
+  - { id: o121, client: c10, at: 160ms, f: txn, value: [[r, k9, null], [r, k10, null], [r, k9, null]] }
+  - { id: o122, client: c10, at: 160ms, f: txn, value: [[append, k11, 1220]] }
+  - { id: o123, client: c2, at: 160ms, f: txn, value: [[r, k10, null]] }
+  - { id: o124, client: c1, at: 160ms, f: txn, value: [[r, k9, null], [r, k11, null], [r, k11, null], [append, k10, 1243]] }
+  - { id: o125, client: c1, at: 160ms, f: txn, value: [[r, k10, null]] }
+  - { id: o126, client: c7, at: 160ms, f: txn, value: [[append, k10, 1260], [r, k9, null]] }
+  - { id: o127, client: c1, at: 160ms, f: txn, value: [[append, k9, 1270], [append, k11, 1271]] }
+  - { id: o128, client: c10, at: 160ms, f: txn, value: [[r, k10, null]] }
+  - { id: o129, client: c9, at: 160ms, f: txn, value: [[r, k11, null], [r, k9, null], [r, k9, null], [r, k11, null]] }
+  - { id: o130, client: c2, at: 160ms, f: txn, value: [[append, k10, 1300], [append, k11, 1301], [r, k9, null], [append, k9, 1303]] }
+  - { id: o131, client: c10, at: 160ms, f: txn, value: [[append, k9, 1310]] }
+  - { id: o132, client: c1, at: 160ms, f: txn, value: [[r, k11, null]] }
+  - { id: o133, client: c10, at: 160ms, f: txn, value: [[append, k11, 1330], [r, k11, null], [append, k10, 1332], [append, k10, 1333]] }
+  - { id: o134, client: c7, at: 160ms, f: txn, value: [[append, k9, 1340]] }
+  - { id: o135, client: c9, at: 160ms, f: txn, value: [[append, k9, 1350], [r, k11, null], [r, k11, null]] }
+  - { id: o136, client: c2, at: 160ms, f: txn, value: [[r, k9, null], [r, k10, null], [append, k11, 1362], [append, k10, 1363]] }
+  - { id: o137, client: c2, at: 160ms, f: txn, value: [[r, k9, null]] }
+  - { id: o138, client: c7, at: 160ms, f: txn, value: [[r, k12, null], [append, k12, 1381], [append, k12, 1382], [append, k12, 1383]] }
+  - { id: o139, client: c9, at: 160ms, f: txn, value: [[r, k12, null], [append, k9, 1391], [append, k9, 1392], [append, k11, 1393]] }
+  - { id: o140, client: c6, at: 160ms, f: txn, value: [[r, k9, null], [r, k9, null], [append, k9, 1402]] }
+  - { id: o141, client: c2, at: 160ms, f: txn, value: [[r, k11, null]] }
+  - { id: o142, client: c2, at: 160ms, f: txn, value: [[append, k11, 1420], [append, k12, 1421], [append, k13, 1422], [r, k13, null]] }
+  - { id: o143, client: c10, at: 160ms, f: txn, value: [[append, k11, 1430], [r, k12, null]] }
+  - { id: o144, client: c5, at: 160ms, f: txn, value: [[append, k13, 1440]] }
+  - { id: o145, client: c9, at: 160ms, f: txn, value: [[r, k11, null], [r, k12, null], [append, k12, 1452], [append, k12, 1453]] }
+  - { id: o146, client: c4, at: 160ms, f: txn, value: [[append, k13, 1460], [r, k13, null], [append, k12, 1462]] }
+  - { id: o147, client: c9, at: 160ms, f: txn, value: [[r, k11, null], [r, k12, null]] }
+  - { id: o148, client: c6, at: 160ms, f: txn, value: [[r, k13, null], [r, k12, null], [append, k13, 1482]] }
+  - { id: o149, client: c6, at: 160ms, f: txn, value: [[append, k13, 1490]] }
+  - { id: o150, client: c1, at: 160ms, f: txn, value: [[append, k11, 1500], [append, k12, 1501], [r, k11, null], [append, k11, 1503]] }
+  - { id: o151, client: c6, at: 160ms, f: txn, value: [[append, k13, 1510]] }
+  - { id: o152, client: c3, at: 160ms, f: txn, value: [[r, k13, null]] }
+  - { id: o153, client: c8, at: 160ms, f: txn, value: [[append, k12, 1530], [append, k12, 1531], [r, k11, null], [append, k12, 1533]] }
+  - { id: o154, client: c6, at: 160ms, f: txn, value: [[append, k13, 1540]] }
+  - { id: o155, client: c3, at: 160ms, f: txn, value: [[append, k12, 1550], [append, k11, 1551]] }
+  - { id: o156, client: c3, at: 160ms, f: txn, value: [[append, k12, 1560]] }
+  - { id: o157, client: c4, at: 160ms, f: txn, value: [[r, k13, null], [append, k11, 1571], [r, k12, null], [r, k11, null]] }
+  - { id: o158, client: c5, at: 160ms, f: txn, value: [[r, k11, null]] }
+  - { id: o159, client: c5, at: 160ms, f: txn, value: [[r, k11, null], [append, k13, 1591]] }
+  - { id: o160, client: c2, at: 160ms, f: txn, value: [[append, k11, 1600], [append, k14, 1601], [r, k14, null], [append, k12, 1603]] }
+  - { id: o161, client: c3, at: 160ms, f: txn, value: [[append, k14, 1610], [append, k13, 1611], [append, k12, 1612], [r, k14, null]] }
+  - { id: o162, client: c10, at: 160ms, f: txn, value: [[append, k14, 1620], [r, k13, null], [r, k12, null], [r, k12, null]] }
+  - { id: o163, client: c1, at: 160ms, f: txn, value: [[append, k12, 1630]] }
+  - { id: o164, client: c1, at: 160ms, f: txn, value: [[append, k14, 1640], [append, k13, 1641]] }
+  - { id: o165, client: c7, at: 160ms, f: txn, value: [[append, k14, 1650]] }
+  - { id: o166, client: c9, at: 160ms, f: txn, value: [[r, k13, null], [r, k13, null], [append, k14, 1662], [append, k13, 1663]] }
+  - { id: o167, client: c6, at: 160ms, f: txn, value: [[append, k13, 1670], [r, k13, null]] }
+  - { id: o168, client: c7, at: 160ms, f: txn, value: [[append, k13, 1680], [append, k13, 1681]] }
+  - { id: o169, client: c4, at: 160ms, f: txn, value: [[append, k13, 1690]] }
+  - { id: o170, client: c7, at: 160ms, f: txn, value: [[append, k14, 1700], [r, k14, null], [append, k14, 1702]] }
+  - { id: o171, client: c6, at: 160ms, f: txn, value: [[append, k13, 1710]] }
+  - { id: o172, client: c5, at: 160ms, f: txn, value: [[append, k16, 1720]] }
+  - { id: o173, client: c8, at: 160ms, f: txn, value: [[r, k15, null]] }
+  - { id: o174, client: c1, at: 160ms, f: txn, value: [[r, k16, null], [append, k14, 1741], [r, k16, null], [append, k14, 1743]] }
+  - { id: o175, client: c6, at: 160ms, f: txn, value: [[append, k15, 1750]] }
+  - { id: o176, client: c8, at: 160ms, f: txn, value: [[append, k14, 1760], [r, k14, null], [r, k15, null]] }
+  - { id: o177, client: c7, at: 160ms, f: txn, value: [[r, k14, null], [append, k14, 1771], [append, k14, 1772], [append, k14, 1773]] }
+  - { id: o178, client: c10, at: 160ms, f: txn, value: [[r, k15, null]] }
+  - { id: o179, client: c2, at: 160ms, f: txn, value: [[append, k15, 1790]] }
+  - { id: o180, client: c7, at: 160ms, f: txn, value: [[append, k15, 1800]] }
+  - { id: o181, client: c10, at: 160ms, f: txn, value: [[append, k14, 1810], [r, k14, null], [append, k14, 1812]] }
+  - { id: o182, client: c7, at: 160ms, f: txn, value: [[append, k16, 1820], [r, k15, null]] }
+  - { id: o183, client: c7, at: 160ms, f: txn, value: [[append, k17, 1830]] }
+  - { id: o184, client: c10, at: 160ms, f: txn, value: [[r, k16, null], [r, k15, null], [r, k17, null]] }
+  - { id: o185, client: c5, at: 160ms, f: txn, value: [[append, k15, 1850], [append, k16, 1851], [append, k15, 1852], [append, k15, 1853]] }
+  - { id: o186, client: c1, at: 160ms, f: txn, value: [[append, k17, 1860], [r, k16, null]] }
+  - { id: o187, client: c9, at: 160ms, f: txn, value: [[r, k16, null], [append, k17, 1871], [r, k17, null]] }
+  - { id: o188, client: c10, at: 160ms, f: txn, value: [[append, k16, 1880]] }
+  - { id: o189, client: c6, at: 160ms, f: txn, value: [[r, k17, null], [r, k16, null], [append, k16, 1892]] }
+  - { id: o190, client: c1, at: 160ms, f: txn, value: [[r, k17, null]] }
+  - { id: o191, client: c5, at: 160ms, f: txn, value: [[r, k16, null], [append, k16, 1911], [append, k16, 1912]] }
+  - { id: o192, client: c8, at: 160ms, f: txn, value: [[r, k16, null], [append, k17, 1921], [append, k15, 1922], [r, k17, null]] }
+  - { id: o193, client: c3, at: 160ms, f: txn, value: [[append, k15, 1930], [r, k17, null]] }
+  - { id: o194, client: c1, at: 160ms, f: txn, value: [[append, k15, 1940]] }
+  - { id: o195, client: c6, at: 160ms, f: txn, value: [[r, k16, null], [append, k17, 1951], [append, k16, 1952], [append, k17, 1953]] }
+  - { id: o196, client: c7, at: 160ms, f: txn, value: [[append, k15, 1960]] }
+  - { id: o197, client: c7, at: 160ms, f: txn, value: [[r, k16, null], [r, k17, null], [append, k15, 1972], [append, k16, 1973]] }
+  - { id: o198, client: c4, at: 160ms, f: txn, value: [[append, k17, 1980]] }
+  - { id: o199, client: c9, at: 160ms, f: txn, value: [[append, k15, 1990], [append, k16, 1991]] }
+  - { id: o200, client: c9, at: 160ms, f: txn, value: [[r, k16, null], [r, k16, null], [r, k15, null]] }
+  - { id: o201, client: c3, at: 160ms, f: txn, value: [[append, k17, 2010], [r, k17, null]] }
+  - { id: o202, client: c10, at: 160ms, f: txn, value: [[append, k15, 2020]] }
+  - { id: o203, client: c7, at: 160ms, f: txn, value: [[append, k15, 2030], [r, k17, null], [append, k16, 2032], [r, k17, null]] }
+  - { id: o204, client: c10, at: 160ms, f: txn, value: [[r, k15, null], [append, k16, 2041], [append, k16, 2042], [r, k16, null]] }
+  - { id: o205, client: c3, at: 160ms, f: txn, value: [[r, k17, null], [append, k17, 2051], [append, k16, 2052], [append, k16, 2053]] }
+  - { id: o206, client: c2, at: 160ms, f: txn, value: [[r, k16, null], [r, k17, null]] }
+  - { id: o207, client: c10, at: 160ms, f: txn, value: [[r, k16, null], [append, k17, 2071]] }
+  - { id: o208, client: c5, at: 160ms, f: txn, value: [[append, k17, 2080]] }
+  - { id: o209, client: c1, at: 160ms, f: txn, value: [[r, k15, null], [r, k15, null], [r, k15, null]] }
+  - { id: o210, client: c6, at: 160ms, f: txn, value: [[append, k16, 2100], [append, k18, 2101], [r, k15, null], [append, k15, 2103]] }
+  - { id: o211, client: c10, at: 160ms, f: txn, value: [[append, k15, 2110], [append, k18, 2111], [append, k17, 2112], [r, k17, null]] }
+  - { id: o212, client: c1, at: 160ms, f: txn, value: [[append, k19, 2120], [r, k18, null], [r, k19, null], [r, k17, null]] }
+  - { id: o213, client: c10, at: 160ms, f: txn, value: [[r, k17, null]] }
+  - { id: o214, client: c3, at: 160ms, f: txn, value: [[r, k17, null]] }
+  - { id: o215, client: c1, at: 160ms, f: txn, value: [[append, k19, 2150], [r, k18, null], [append, k17, 2152]] }
+  - { id: o216, client: c9, at: 160ms, f: txn, value: [[r, k19, null], [append, k18, 2161], [append, k19, 2162]] }
+  - { id: o217, client: c2, at: 160ms, f: txn, value: [[r, k17, null], [r, k17, null], [r, k17, null], [append, k17, 2173]] }
+  - { id: o218, client: c9, at: 160ms, f: txn, value: [[append, k17, 2180], [append, k17, 2181], [r, k19, null]] }
+  - { id: o219, client: c5, at: 160ms, f: txn, value: [[append, k19, 2190], [r, k18, null], [append, k20, 2192], [append, k20, 2193]] }
+  - { id: o220, client: c4, at: 160ms, f: txn, value: [[r, k19, null]] }
+  - { id: o221, client: c5, at: 160ms, f: txn, value: [[append, k19, 2210], [r, k19, null]] }
+  - { id: o222, client: c5, at: 160ms, f: txn, value: [[r, k18, null], [r, k18, null], [append, k18, 2222]] }
+  - { id: o223, client: c7, at: 160ms, f: txn, value: [[r, k19, null], [append, k20, 2231], [r, k19, null], [r, k18, null]] }
+  - { id: o224, client: c5, at: 160ms, f: txn, value: [[append, k19, 2240], [r, k19, null], [append, k20, 2242], [r, k18, null]] }
+  - { id: o225, client: c8, at: 160ms, f: txn, value: [[append, k20, 2250]] }
+  - { id: o226, client: c9, at: 160ms, f: txn, value: [[r, k19, null], [append, k19, 2261]] }
+  - { id: o227, client: c4, at: 160ms, f: txn, value: [[append, k20, 2270], [r, k18, null]] }
+  - { id: o228, client: c6, at: 160ms, f: txn, value: [[append, k20, 2280], [r, k20, null]] }
+  - { id: o229, client: c2, at: 160ms, f: txn, value: [[append, k20, 2290], [append, k19, 2291]] }
+  - { id: o230, client: c3, at: 160ms, f: txn, value: [[append, k20, 2300], [append, k19, 2301], [append, k19, 2302], [append, k20, 2303]] }
+  - { id: o231, client: c3, at: 160ms, f: txn, value: [[r, k18, null], [append, k18, 2311]] }
+  - { id: o232, client: c7, at: 160ms, f: txn, value: [[append, k18, 2320], [append, k20, 2321], [r, k19, null], [append, k19, 2323]] }
+  - { id: o233, client: c8, at: 160ms, f: txn, value: [[r, k18, null], [append, k18, 2331], [r, k19, null]] }
+  - { id: o234, client: c2, at: 160ms, f: txn, value: [[r, k18, null], [r, k19, null], [append, k20, 2342], [r, k19, null]] }
+  - { id: o235, client: c6, at: 160ms, f: txn, value: [[append, k20, 2350], [append, k19, 2351], [append, k19, 2352]] }
+  - { id: o236, client: c9, at: 160ms, f: txn, value: [[append, k20, 2360], [r, k19, null]] }
+  - { id: o237, client: c4, at: 160ms, f: txn, value: [[append, k19, 2370], [append, k19, 2371]] }
+  - { id: o238, client: c7, at: 160ms, f: txn, value: [[append, k18, 2380], [r, k20, null], [append, k18, 2382], [r, k19, null]] }
+  - { id: o239, client: c7, at: 160ms, f: txn, value: [[append, k18, 2390], [r, k20, null], [r, k20, null]] }
+  - { id: o240, client: c7, at: 160ms, f: txn, value: [[r, k18, null], [append, k18, 2401]] }
+  - { id: o241, client: c6, at: 160ms, f: txn, value: [[r, k20, null]] }
+  - { id: o242, client: c2, at: 160ms, f: txn, value: [[r, k18, null]] }
+  - { id: o243, client: c4, at: 160ms, f: txn, value: [[r, k19, null]] }
+  - { id: o244, client: c10, at: 160ms, f: txn, value: [[append, k20, 2440], [r, k18, null], [r, k19, null], [r, k20, null]] }
+  - { id: o245, client: c7, at: 160ms, f: txn, value: [[append, k20, 2450]] }
+  - { id: o246, client: c5, at: 160ms, f: txn, value: [[r, k19, null], [append, k19, 2461], [append, k21, 2462], [r, k22, null]] }
+  - { id: o247, client: c9, at: 160ms, f: txn, value: [[append, k22, 2470], [r, k21, null], [r, k22, null]] }
+  - { id: o248, client: c3, at: 160ms, f: txn, value: [[append, k22, 2480]] }
+  - { id: o249, client: c1, at: 160ms, f: txn, value: [[append, k21, 2490], [append, k21, 2491], [r, k18, null], [append, k21, 2493]] }
+  - { id: o250, client: c8, at: 160ms, f: txn, value: [[append, k18, 2500], [append, k18, 2501]] }
+  - { id: o251, client: c5, at: 160ms, f: txn, value: [[append, k21, 2510], [r, k22, null], [append, k22, 2512], [r, k22, null]] }
+  - { id: o252, client: c4, at: 160ms, f: txn, value: [[r, k21, null], [append, k18, 2521], [r, k21, null]] }
+  - { id: o253, client: c3, at: 160ms, f: txn, value: [[r, k21, null], [r, k22, null], [r, k18, null], [r, k21, null]] }
+  - { id: o254, client: c8, at: 160ms, f: txn, value: [[r, k18, null]] }
+  - { id: o255, client: c5, at: 160ms, f: txn, value: [[r, k22, null], [append, k18, 2551], [append, k21, 2552], [append, k18, 2553]] }
+  - { id: o256, client: c7, at: 160ms, f: txn, value: [[r, k21, null], [r, k22, null], [r, k23, null], [append, k22, 2563]] }
+  - { id: o257, client: c9, at: 160ms, f: txn, value: [[append, k23, 2570], [r, k22, null]] }
+  - { id: o258, client: c2, at: 160ms, f: txn, value: [[append, k21, 2580]] }
+  - { id: o259, client: c9, at: 160ms, f: txn, value: [[r, k23, null], [append, k23, 2591], [append, k22, 2592]] }
+  - { id: o260, client: c2, at: 160ms, f: txn, value: [[r, k22, null], [append, k23, 2601]] }
+  - { id: o261, client: c10, at: 160ms, f: txn, value: [[append, k22, 2610]] }
+  - { id: o262, client: c10, at: 160ms, f: txn, value: [[r, k23, null]] }
+  - { id: o263, client: c3, at: 160ms, f: txn, value: [[r, k21, null]] }
+  - { id: o264, client: c9, at: 160ms, f: txn, value: [[append, k23, 2640], [append, k21, 2641]] }
+  - { id: o265, client: c6, at: 160ms, f: txn, value: [[append, k22, 2650], [r, k23, null], [append, k21, 2652]] }
+  - { id: o266, client: c6, at: 160ms, f: txn, value: [[append, k21, 2660]] }
+  - { id: o267, client: c5, at: 160ms, f: txn, value: [[append, k22, 2670], [append, k21, 2671]] }
+  - { id: o268, client: c1, at: 160ms, f: txn, value: [[append, k22, 2680], [r, k23, null], [append, k21, 2682]] }
+  - { id: o269, client: c6, at: 160ms, f: txn, value: [[r, k22, null]] }
+  - { id: o270, client: c5, at: 160ms, f: txn, value: [[r, k22, null], [r, k23, null], [r, k22, null], [r, k21, null]] }
+  - { id: o271, client: c8, at: 160ms, f: txn, value: [[append, k21, 2710], [r, k21, null]] }
+  - { id: o272, client: c2, at: 160ms, f: txn, value: [[r, k21, null], [r, k22, null], [append, k23, 2722], [r, k21, null]] }
+  - { id: o273, client: c9, at: 160ms, f: txn, value: [[append, k22, 2730]] }
+  - { id: o274, client: c10, at: 160ms, f: txn, value: [[r, k23, null], [r, k22, null], [r, k23, null]] }
+  - { id: o275, client: c6, at: 160ms, f: txn, value: [[r, k22, null], [append, k22, 2751], [append, k21, 2752], [append, k21, 2753]] }
+  - { id: o276, client: c9, at: 160ms, f: txn, value: [[r, k21, null]] }
+  - { id: o277, client: c5, at: 160ms, f: txn, value: [[append, k21, 2770], [append, k24, 2771]] }
+  - { id: o278, client: c10, at: 160ms, f: txn, value: [[append, k23, 2780], [append, k22, 2781], [r, k23, null], [r, k24, null]] }
+  - { id: o279, client: c2, at: 160ms, f: txn, value: [[append, k23, 2790], [append, k24, 2791], [r, k23, null]] }
+  - { id: o280, client: c7, at: 160ms, f: txn, value: [[r, k22, null], [r, k24, null], [append, k24, 2802], [append, k24, 2803]] }
+  - { id: o281, client: c10, at: 160ms, f: txn, value: [[append, k24, 2810]] }
+  - { id: o282, client: c8, at: 160ms, f: txn, value: [[append, k23, 2820]] }
+  - { id: o283, client: c10, at: 160ms, f: txn, value: [[r, k22, null], [append, k23, 2831]] }
+  - { id: o284, client: c2, at: 160ms, f: txn, value: [[append, k22, 2840], [append, k23, 2841]] }
+  - { id: o285, client: c6, at: 160ms, f: txn, value: [[r, k24, null], [append, k22, 2851], [r, k24, null]] }
+  - { id: o286, client: c6, at: 160ms, f: txn, value: [[append, k22, 2860], [r, k23, null]] }
+  - { id: o287, client: c7, at: 160ms, f: txn, value: [[r, k23, null]] }
+  - { id: o288, client: c8, at: 160ms, f: txn, value: [[append, k22, 2880]] }
+  - { id: o289, client: c7, at: 160ms, f: txn, value: [[r, k25, null], [append, k25, 2891], [append, k23, 2892], [r, k23, null]] }
+  - { id: o290, client: c2, at: 160ms, f: txn, value: [[append, k23, 2900]] }
+  - { id: o291, client: c7, at: 160ms, f: txn, value: [[r, k24, null]] }
+  - { id: o292, client: c9, at: 160ms, f: txn, value: [[r, k23, null], [r, k23, null], [append, k23, 2922], [append, k23, 2923]] }
+  - { id: o293, client: c6, at: 160ms, f: txn, value: [[r, k24, null], [r, k23, null], [r, k24, null], [r, k25, null]] }
+  - { id: o294, client: c6, at: 160ms, f: txn, value: [[r, k25, null], [r, k25, null], [r, k23, null], [r, k24, null]] }
+  - { id: o295, client: c1, at: 160ms, f: txn, value: [[append, k23, 2950], [append, k25, 2951]] }
+  - { id: o296, client: c1, at: 160ms, f: txn, value: [[append, k23, 2960], [r, k24, null], [r, k26, null]] }
+  - { id: o297, client: c7, at: 160ms, f: txn, value: [[append, k25, 2970]] }
+  - { id: o298, client: c8, at: 160ms, f: txn, value: [[append, k26, 2980]] }
+  - { id: o299, client: c7, at: 160ms, f: txn, value: [[append, k25, 2990]] }
+  - { id: o300, client: c7, at: 160ms, f: txn, value: [[r, k26, null], [append, k24, 3001]] }
+  - { id: o301, client: c10, at: 160ms, f: txn, value: [[append, k26, 3010], [r, k25, null]] }
+  - { id: o302, client: c3, at: 160ms, f: txn, value: [[r, k25, null], [r, k25, null], [append, k24, 3022]] }

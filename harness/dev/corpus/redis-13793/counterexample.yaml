@@ -1,0 +1,289 @@
+# records-kept is violated: lost: c3 added 52 and was acknowledged, but c1's "read -> [4,12,13,14,20,7,21,8,15,16,26,17,27,29,40,44,39,46,50,41,48,60,67]" lacks it.
+format: 8
+description: redis-13793-general
+app: "./waitaof.app.ts"
+nodes: [redis1, redis2]
+clients: { names: [c1, c2, c3], target: any, try: 2.5s, timeout: 2.5s, retry: false }
+workload:
+  records: { operations: 60, within: 10s }
+network: { latency: 1ms..5ms, loss: 0%, duplicate: 0% }
+start: warm
+settle: 20s
+check: [records-kept, invariants]
+expect: valid
+seed: 35
+heal: 11.28s
+faults:
+  - { name: tolerated-kill.1, kill: redis1, between: handlers, before: { step: rare, by: redis1, nth: 1, from: 3.265092s }, for: 4.676ms }
+  - { name: tolerated-power-cut-mid-send.4, power-cut: redis1, clients: reset, between: handlers, before: { step: any, by: redis1, nth: 2, from: 1.28s }, for: 699us }
+  - { name: tolerated-power-cut-mid-write.3, power-cut: redis1, clients: reset, between: handlers, before: { step: rare, by: redis1, nth: 1, from: 7.782471s }, for: 2.163ms }
+  - { name: tolerated-power-cut.2, power-cut: redis1, clients: reset, between: handlers, before: { step: rare, by: redis1, nth: 1, from: 4.006182s }, for: 4.32ms }
+  - { name: tolerated-terminate.6, terminate: redis1, grace: 1.660955s, at: 6.244532s, for: 2.547ms }
+  - { name: tolerated-terminate.5, terminate: redis1, grace: 926.523ms, at: 7.30338s, for: 1.109ms }
+  - { name: tolerated-power-cut-mid-send.7, power-cut: redis1, clients: reset, between: handlers, at: 9.473969s, for: 699us }
+plan:
+  - { id: o1, client: c1, at: 1.41429s, f: read }
+  - { id: o2, client: c3, at: 1.46353s, f: read }
+  - { id: m1, client: c1, at: 1.46353s, f: rewrite, maintenance: true }
+  - { id: o3, client: c2, at: 1.47781s, f: read }
+  - { id: o4, client: c3, at: 1.535621s, f: append, value: 4 }
+  - { id: m2, client: c3, at: 1.535621s, f: rewrite, maintenance: true }
+  - { id: o5, client: c2, at: 1.580513s, f: read }
+  - { id: o6, client: c1, at: 1.582972s, f: read }
+  - { id: o7, client: c3, at: 1.601011s, f: append, value: 7 }
+  - { id: o8, client: c3, at: 1.617846s, f: append, value: 8 }
+  - { id: o9, client: c3, at: 1.618265s, f: read }
+  - { id: o10, client: c2, at: 1.625301s, f: read }
+  - { id: o11, client: c3, at: 1.626121s, f: read }
+  - { id: o12, client: c1, at: 1.730175s, f: append, value: 12 }
+  - { id: o13, client: c2, at: 1.742077s, f: append, value: 13 }
+  - { id: o14, client: c2, at: 1.770116s, f: append, value: 14 }
+  - { id: o15, client: c2, at: 1.782199s, f: append, value: 15 }
+  - { id: o16, client: c2, at: 1.798562s, f: append, value: 16 }
+  - { id: o17, client: c3, at: 1.832371s, f: append, value: 17 }
+  - { id: o18, client: c3, at: 1.835682s, f: read }
+  - { id: o19, client: c1, at: 1.848547s, f: read }
+  - { id: o20, client: c1, at: 1.894379s, f: append, value: 20 }
+  - { id: o21, client: c1, at: 2.055507s, f: append, value: 21 }
+  - { id: o22, client: c1, at: 2.180874s, f: read }
+  - { id: o23, client: c2, at: 2.20515s, f: read }
+  - { id: o24, client: c2, at: 2.218358s, f: read }
+  - { id: o25, client: c1, at: 2.285043s, f: read }
+  - { id: o26, client: c1, at: 2.351967s, f: append, value: 26 }
+  - { id: o27, client: c1, at: 2.443558s, f: append, value: 27 }
+  - { id: o28, client: c2, at: 2.467632s, f: read }
+  - { id: o29, client: c3, at: 2.475021s, f: append, value: 29 }
+  - { id: o30, client: c1, at: 2.479532s, f: append, value: 30 }
+  - { id: o31, client: c3, at: 2.508899s, f: append, value: 31 }
+  - { id: o32, client: c3, at: 2.605305s, f: read }
+  - { id: o33, client: c3, at: 2.679778s, f: read }
+  - { id: o34, client: c1, at: 2.690798s, f: read }
+  - { id: o35, client: c2, at: 2.692262s, f: read }
+  - { id: o36, client: c2, at: 2.709501s, f: read }
+  - { id: o37, client: c3, at: 2.746896s, f: read }
+  - { id: o38, client: c2, at: 2.804196s, f: read }
+  - { id: o39, client: c3, at: 2.826625s, f: append, value: 39 }
+  - { id: o40, client: c2, at: 2.828498s, f: append, value: 40 }
+  - { id: o41, client: c3, at: 2.943658s, f: append, value: 41 }
+  - { id: o42, client: c1, at: 3.015719s, f: append, value: 42 }
+  - { id: o43, client: c2, at: 3.115658s, f: append, value: 43 }
+  - { id: m3, client: c1, at: 3.115658s, f: rewrite, maintenance: true }
+  - { id: o44, client: c2, at: 3.117647s, f: append, value: 44 }
+  - { id: o45, client: c3, at: 3.183433s, f: read }
+  - { id: m4, client: c2, at: 3.183433s, f: rewrite, maintenance: true }
+  - { id: o46, client: c2, at: 3.183992s, f: append, value: 46 }
+  - { id: m5, client: c3, at: 3.183992s, f: rewrite, maintenance: true }
+  - { id: m6, client: c1, at: 3.183992s, f: rewrite, maintenance: true }
+  - { id: o47, client: c2, at: 3.261424s, f: read }
+  - { id: o48, client: c2, at: 3.277312s, f: append, value: 48 }
+  - { id: o49, client: c2, at: 3.296794s, f: read }
+  - { id: o50, client: c1, at: 3.306105s, f: append, value: 50 }
+  - { id: o51, client: c2, at: 3.309382s, f: read }
+  - { id: o52, client: c3, at: 3.337321s, f: append, value: 52 }
+  - { id: o53, client: c1, at: 3.338824s, f: read }
+  - { id: m7, client: c3, at: 3.338824s, f: rewrite, maintenance: true }
+  - { id: o54, client: c2, at: 3.34709s, f: read }
+  - { id: o55, client: c3, at: 3.361904s, f: read }
+  - { id: o56, client: c3, at: 3.369965s, f: read }
+  - { id: o57, client: c3, at: 3.379787s, f: append, value: 57 }
+  - { id: o58, client: c3, at: 3.493008s, f: read }
+  - { id: o59, client: c2, at: 3.505268s, f: read }
+  - { id: o60, client: c1, at: 3.570016s, f: append, value: 60 }
+  - { id: m8, client: c1, at: 3.570016s, f: rewrite, maintenance: true }
+  - { id: o61, client: c2, at: 3.585488s, f: append, value: 61 }
+  - { id: o62, client: c3, at: 3.616811s, f: append, value: 62 }
+  - { id: o63, client: c2, at: 3.631251s, f: read }
+  - { id: o64, client: c1, at: 3.632267s, f: read }
+  - { id: o65, client: c1, at: 3.714627s, f: append, value: 65 }
+  - { id: m9, client: c2, at: 3.714627s, f: rewrite, maintenance: true }
+  - { id: o66, client: c1, at: 3.788365s, f: read }
+  - { id: o67, client: c2, at: 3.812589s, f: append, value: 67 }
+  - { id: o68, client: c1, at: 3.814342s, f: read }
+  - { id: o69, client: c2, at: 3.842472s, f: read }
+  - { id: o70, client: c3, at: 3.880199s, f: append, value: 70 }
+  - { id: o71, client: c2, at: 3.958317s, f: append, value: 71 }
+  - { id: o72, client: c3, at: 4.030143s, f: read }
+  - { id: o73, client: c2, at: 4.067043s, f: append, value: 73 }
+  - { id: o74, client: c3, at: 4.070253s, f: read }
+  - { id: o75, client: c1, at: 4.129656s, f: append, value: 75 }
+  - { id: o76, client: c1, at: 4.140764s, f: read }
+  - { id: o77, client: c1, at: 4.153732s, f: append, value: 77 }
+  - { id: m10, client: c2, at: 4.153732s, f: rewrite, maintenance: true }
+  - { id: o78, client: c1, at: 4.17179s, f: append, value: 78 }
+  - { id: o79, client: c1, at: 4.185008s, f: append, value: 79 }
+  - { id: o80, client: c2, at: 4.21426s, f: append, value: 80 }
+  - { id: o81, client: c2, at: 4.315446s, f: append, value: 81 }
+  - { id: o82, client: c2, at: 4.32741s, f: read }
+  - { id: m11, client: c2, at: 4.32741s, f: rewrite, maintenance: true }
+  - { id: o83, client: c3, at: 4.473218s, f: read }
+  - { id: o84, client: c3, at: 4.504685s, f: read }
+  - { id: o85, client: c3, at: 4.574875s, f: read }
+  - { id: m12, client: c2, at: 4.574875s, f: rewrite, maintenance: true }
+  - { id: o86, client: c3, at: 4.632177s, f: append, value: 86 }
+  - { id: o87, client: c1, at: 4.667762s, f: append, value: 87 }
+  - { id: o88, client: c1, at: 4.717824s, f: append, value: 88 }
+  - { id: o89, client: c2, at: 4.72647s, f: read }
+  - { id: o90, client: c1, at: 4.795741s, f: read }
+  - { id: o91, client: c1, at: 4.815647s, f: append, value: 91 }
+  - { id: o92, client: c3, at: 4.825377s, f: read }
+  - { id: o93, client: c3, at: 4.828047s, f: append, value: 93 }
+  - { id: m13, client: c3, at: 4.828047s, f: rewrite, maintenance: true }
+  - { id: o94, client: c3, at: 4.880833s, f: read }
+  - { id: o95, client: c1, at: 4.912223s, f: read }
+  - { id: o96, client: c2, at: 4.948782s, f: read }
+  - { id: o97, client: c2, at: 4.95215s, f: append, value: 97 }
+  - { id: o98, client: c2, at: 4.987845s, f: read }
+  - { id: o99, client: c2, at: 4.988152s, f: read }
+  - { id: o100, client: c3, at: 5.0142s, f: read }
+  - { id: o101, client: c2, at: 5.020245s, f: append, value: 101 }
+  - { id: o102, client: c3, at: 5.081109s, f: append, value: 102 }
+  - { id: o103, client: c2, at: 5.090453s, f: read }
+  - { id: o104, client: c3, at: 5.122004s, f: append, value: 104 }
+  - { id: o105, client: c2, at: 5.137257s, f: read }
+  - { id: o106, client: c1, at: 5.146233s, f: append, value: 106 }
+  - { id: o107, client: c1, at: 5.157873s, f: append, value: 107 }
+  - { id: o108, client: c1, at: 5.335144s, f: read }
+  - { id: m14, client: c2, at: 5.335144s, f: rewrite, maintenance: true }
+  - { id: o109, client: c1, at: 5.402521s, f: read }
+  - { id: o110, client: c1, at: 5.432148s, f: append, value: 110 }
+  - { id: o111, client: c1, at: 5.474132s, f: append, value: 111 }
+  - { id: o112, client: c1, at: 5.474477s, f: append, value: 112 }
+  - { id: o113, client: c1, at: 5.480566s, f: append, value: 113 }
+  - { id: o114, client: c1, at: 5.542872s, f: append, value: 114 }
+  - { id: o115, client: c2, at: 5.644044s, f: read }
+  - { id: o116, client: c2, at: 5.66288s, f: append, value: 116 }
+  - { id: o117, client: c2, at: 5.749477s, f: read }
+  - { id: o118, client: c1, at: 5.91429s, f: read }
+  - { id: o119, client: c1, at: 6.119209s, f: append, value: 119 }
+  - { id: m15, client: c2, at: 6.119209s, f: rewrite, maintenance: true }
+  - { id: o120, client: c3, at: 6.172428s, f: read }
+  - { id: o121, client: c2, at: 6.388286s, f: read }
+  - { id: o122, client: c2, at: 6.397808s, f: append, value: 122 }
+  - { id: o123, client: c1, at: 6.405442s, f: append, value: 123 }
+  - { id: o124, client: c2, at: 6.507329s, f: read }
+  - { id: o125, client: c1, at: 6.542929s, f: read }
+  - { id: o126, client: c2, at: 6.637237s, f: read }
+  - { id: o127, client: c3, at: 6.691477s, f: append, value: 127 }
+  - { id: o128, client: c2, at: 6.732318s, f: append, value: 128 }
+  - { id: o129, client: c3, at: 6.734281s, f: read }
+  - { id: o130, client: c1, at: 6.740275s, f: read }
+  - { id: o131, client: c2, at: 6.748165s, f: append, value: 131 }
+  - { id: o132, client: c3, at: 6.761234s, f: read }
+  - { id: o133, client: c2, at: 6.809396s, f: read }
+  - { id: o134, client: c3, at: 6.813399s, f: append, value: 134 }
+  - { id: o135, client: c2, at: 6.816839s, f: append, value: 135 }
+  - { id: o136, client: c2, at: 6.831872s, f: read }
+  - { id: o137, client: c3, at: 6.899175s, f: append, value: 137 }
+  - { id: o138, client: c1, at: 6.914105s, f: append, value: 138 }
+  - { id: o139, client: c2, at: 6.941588s, f: read }
+  - { id: o140, client: c3, at: 6.942346s, f: append, value: 140 }
+  - { id: o141, client: c3, at: 6.94276s, f: append, value: 141 }
+  - { id: o142, client: c1, at: 6.949131s, f: append, value: 142 }
+  - { id: o143, client: c3, at: 7.034302s, f: read }
+  - { id: o144, client: c2, at: 7.037266s, f: read }
+  - { id: o145, client: c2, at: 7.093682s, f: read }
+  - { id: o146, client: c2, at: 7.143253s, f: append, value: 146 }
+  - { id: m16, client: c2, at: 7.143253s, f: rewrite, maintenance: true }
+  - { id: o147, client: c1, at: 7.212782s, f: read }
+  - { id: o148, client: c2, at: 7.352726s, f: append, value: 148 }
+  - { id: o149, client: c1, at: 7.432986s, f: append, value: 149 }
+  - { id: o150, client: c1, at: 7.477796s, f: read }
+  - { id: o151, client: c2, at: 7.629346s, f: append, value: 151 }
+  - { id: o152, client: c1, at: 7.646313s, f: read }
+  - { id: o153, client: c1, at: 7.664681s, f: append, value: 153 }
+  - { id: o154, client: c2, at: 7.716273s, f: append, value: 154 }
+  - { id: o155, client: c3, at: 7.759078s, f: read }
+  - { id: o156, client: c1, at: 7.779771s, f: read }
+  - { id: o157, client: c3, at: 7.847931s, f: append, value: 157 }
+  - { id: o158, client: c1, at: 8.015498s, f: read }
+  - { id: o159, client: c2, at: 8.150498s, f: append, value: 159 }
+  - { id: o160, client: c1, at: 8.245355s, f: append, value: 160 }
+  - { id: o161, client: c3, at: 8.332383s, f: append, value: 161 }
+  - { id: o162, client: c3, at: 8.353843s, f: append, value: 162 }
+  - { id: o163, client: c1, at: 8.405308s, f: append, value: 163 }
+  - { id: o164, client: c1, at: 8.467463s, f: read }
+  - { id: o165, client: c1, at: 8.467917s, f: read }
+  - { id: o166, client: c3, at: 8.495357s, f: read }
+  - { id: o167, client: c1, at: 8.502068s, f: append, value: 167 }
+  - { id: o168, client: c3, at: 8.503651s, f: append, value: 168 }
+  - { id: o169, client: c1, at: 8.513478s, f: read }
+  - { id: o170, client: c3, at: 8.525112s, f: read }
+  - { id: o171, client: c3, at: 8.560072s, f: read }
+  - { id: o172, client: c2, at: 8.660031s, f: read }
+  - { id: o173, client: c1, at: 8.670937s, f: append, value: 173 }
+  - { id: o174, client: c1, at: 8.681982s, f: read }
+  - { id: o175, client: c3, at: 8.805679s, f: append, value: 175 }
+  - { id: o176, client: c2, at: 8.811348s, f: append, value: 176 }
+  - { id: o177, client: c2, at: 8.871567s, f: append, value: 177 }
+  - { id: o178, client: c1, at: 8.946972s, f: read }
+  - { id: o179, client: c2, at: 8.948085s, f: append, value: 179 }
+  - { id: o180, client: c1, at: 8.979335s, f: append, value: 180 }
+  - { id: o181, client: c1, at: 9.055946s, f: append, value: 181 }
+  - { id: o182, client: c1, at: 9.144587s, f: append, value: 182 }
+  - { id: o183, client: c1, at: 9.183454s, f: read }
+  - { id: o184, client: c2, at: 9.308158s, f: read }
+  - { id: o185, client: c3, at: 9.352348s, f: read }
+  - { id: o186, client: c3, at: 9.354342s, f: append, value: 186 }
+  - { id: o187, client: c2, at: 9.402563s, f: append, value: 187 }
+  - { id: m25, client: c3, at: 9.473951s, f: rewrite, maintenance: true }
+  - { id: o188, client: c2, at: 9.490448s, f: read }
+  - { id: o189, client: c1, at: 9.5441s, f: append, value: 189 }
+  - { id: o190, client: c1, at: 9.619579s, f: read }
+  - { id: o191, client: c3, at: 9.666543s, f: read }
+  - { id: m17, client: c1, at: 9.666543s, f: rewrite, maintenance: true }
+  - { id: o192, client: c3, at: 9.705252s, f: append, value: 192 }
+  - { id: o193, client: c1, at: 9.803509s, f: read }
+  - { id: o194, client: c1, at: 9.804403s, f: append, value: 194 }
+  - { id: o195, client: c1, at: 9.812271s, f: append, value: 195 }
+  - { id: o196, client: c3, at: 9.823894s, f: append, value: 196 }
+  - { id: o197, client: c3, at: 9.831008s, f: read }
+  - { id: o198, client: c1, at: 9.890632s, f: read }
+  - { id: m18, client: c3, at: 9.890632s, f: rewrite, maintenance: true }
+  - { id: o199, client: c2, at: 9.894439s, f: read }
+  - { id: o200, client: c2, at: 9.932614s, f: append, value: 200 }
+  - { id: o201, client: c1, at: 9.934119s, f: read }
+  - { id: o202, client: c1, at: 9.942609s, f: read }
+  - { id: o203, client: c3, at: 10.062409s, f: read }
+  - { id: o204, client: c2, at: 10.154174s, f: append, value: 204 }
+  - { id: o205, client: c1, at: 10.167735s, f: read }
+  - { id: m19, client: c1, at: 10.167735s, f: rewrite, maintenance: true }
+  - { id: o206, client: c2, at: 10.181108s, f: read }
+  - { id: m20, client: c1, at: 10.181108s, f: rewrite, maintenance: true }
+  - { id: o207, client: c1, at: 10.222241s, f: append, value: 207 }
+  - { id: o208, client: c1, at: 10.249689s, f: read }
+  - { id: o209, client: c2, at: 10.269993s, f: read }
+  - { id: o210, client: c2, at: 10.288105s, f: read }
+  - { id: o211, client: c3, at: 10.307245s, f: append, value: 211 }
+  - { id: o212, client: c1, at: 10.320967s, f: append, value: 212 }
+  - { id: o213, client: c3, at: 10.351979s, f: append, value: 213 }
+  - { id: o214, client: c3, at: 10.382872s, f: append, value: 214 }
+  - { id: o215, client: c2, at: 10.398106s, f: append, value: 215 }
+  - { id: o216, client: c3, at: 10.410602s, f: append, value: 216 }
+  - { id: m21, client: c1, at: 10.410602s, f: rewrite, maintenance: true }
+  - { id: o217, client: c2, at: 10.416041s, f: append, value: 217 }
+  - { id: m22, client: c1, at: 10.416041s, f: rewrite, maintenance: true }
+  - { id: o218, client: c2, at: 10.420854s, f: append, value: 218 }
+  - { id: o219, client: c3, at: 10.455937s, f: append, value: 219 }
+  - { id: o220, client: c3, at: 10.482619s, f: append, value: 220 }
+  - { id: o221, client: c1, at: 10.580166s, f: read }
+  - { id: m23, client: c2, at: 10.580166s, f: rewrite, maintenance: true }
+  - { id: o222, client: c3, at: 10.616541s, f: append, value: 222 }
+  - { id: o223, client: c1, at: 10.679947s, f: read }
+  - { id: o224, client: c3, at: 10.716114s, f: append, value: 224 }
+  - { id: o225, client: c3, at: 10.761797s, f: read }
+  - { id: o226, client: c3, at: 10.805288s, f: append, value: 226 }
+  - { id: o227, client: c3, at: 10.805737s, f: read }
+  - { id: o228, client: c1, at: 10.864876s, f: read }
+  - { id: o229, client: c1, at: 10.891828s, f: read }
+  - { id: o230, client: c1, at: 10.924932s, f: append, value: 230 }
+  - { id: o231, client: c1, at: 10.950407s, f: append, value: 231 }
+  - { id: o232, client: c3, at: 10.965633s, f: append, value: 232 }
+  - { id: o233, client: c3, at: 11.084278s, f: read }
+  - { id: m24, client: c3, at: 11.084278s, f: rewrite, maintenance: true }
+  - { id: o234, client: c3, at: 11.147012s, f: append, value: 234 }
+  - { id: o235, client: c3, at: 11.148564s, f: read }
+  - { id: o236, client: c1, at: 11.192638s, f: append, value: 236 }
+  - { id: o237, client: c2, at: 11.201578s, f: read }
+  - { id: o238, client: c2, at: 11.22376s, f: read }
+  - { id: o239, client: c1, at: 11.26123s, f: read }
+  - { id: o240, client: c1, at: 11.274067s, f: append, value: 240 }
