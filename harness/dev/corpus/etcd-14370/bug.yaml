@@ -1,7 +1,6 @@
 title: a single member loses an acknowledged write in a power cut
 system: etcd
 origin: published
-notShown: the search has found it, but its counterexample has the app without maintenance
 tier: full
 setAside: true
 faulty: { version: "3.5.4" }
@@ -9,10 +8,14 @@ general:
   extends: etcd.yaml
   nodes: 1
 aimed:
+  # The only member responds before it has synced its log.
   extends: etcd.yaml
-  app: ./no-maintenance.app.ts
   nodes: 1
-  runs: 200
+  workload: { lin-kv: { operations: 40, within: 1s, keys: 2 } }
+  faults:
+    - { slow-sync: etcd, extra: 100ms }
+    - { power-cut: etcd, when: { reply: ok, from: 300ms, nth: 1..5 }, back-after: 10ms }
+  runs: 20
 symptom: '^(only-grows|agree|linearizable)'
 evidence: '\.wal .{0,120}synced; lost'
 story: ['loses power']
