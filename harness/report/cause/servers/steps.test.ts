@@ -323,6 +323,14 @@ it("blames the server of the last failed operation, even if the client only conn
   expect(text.replace(/\s+/g, " ")).toContain("kv3 has sent no data to c1.");
 });
 
+it("blames the replica that a failed read was meant for, although the client also used the primary", () => {
+  const connect = (to: string) => ({ ...respond, node: "c1", to, tcp: "connect" });
+  const read = { ...invoke("o1", "get"), input: { f: "get", replica: "kv3" } };
+  const records = [read, connect("kv3"), connect("kv1"), { kind: "return", node: "c1", op: "o1", outcome: "fail" }];
+  const text = storyText(records, [], { violation: { check: "liveness", atUs: 50_000, sentence: "" } });
+  expect(text.replace(/\s+/g, " ")).toContain("kv3 has sent no data to c1.");
+});
+
 it("does not count the time in which a client asked nothing as its wait", () => {
   const records = [{ kind: "heal", node: "" }, ...many(4, () => [log("idle")]), invoke("o1", "get")];
   const text = storyText(records, [], { violation: { check: "liveness", atUs: 80_000, sentence: "" } });

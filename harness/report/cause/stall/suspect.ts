@@ -42,8 +42,9 @@ function askedServer({ run: { trace, history }, down }: Activity, [open]: readon
   // The last operation may have only just begun, on a server that works.
   const ended = history.findLast((one) => one.client === open?.client && Number.isFinite(endOf(one)));
   const failed = ended?.outcome === "ok" ? undefined : ended;
-  const ofFailure = failed && requests.findLast(({ atUs }) => failed.invokedAtUs <= atUs && atUs < endOf(failed));
-  const request = ofFailure ?? requests.at(-1);
+  const ofFailure = requests.filter(({ atUs }) => failed !== undefined && failed.invokedAtUs <= atUs && atUs < endOf(failed));
+  // The read of one replica may also use the primary, to see how far that replica has got.
+  const request = ofFailure.findLast(({ to }) => to === failed?.input["replica"]) ?? ofFailure.at(-1) ?? requests.at(-1);
   if (request === undefined || down.has(request.to)) return undefined;
   const { node: client, to: node } = request;
   const response = data.findLast((record) => record.node === node && record.to === client);
