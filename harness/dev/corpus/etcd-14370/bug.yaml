@@ -8,14 +8,10 @@ general:
   extends: etcd.yaml
   nodes: 1
 aimed:
-  # The only member responds before it has synced its log.
   extends: etcd.yaml
+  app: ./no-maintenance.app.ts
   nodes: 1
-  workload: { lin-kv: { operations: 40, within: 1s, keys: 2 } }
-  faults:
-    - { slow-sync: etcd, extra: 100ms }
-    - { power-cut: etcd, when: { reply: ok, from: 300ms, nth: 1..5 }, back-after: 10ms }
-  runs: 20
+  runs: 200
 symptom: '^(only-grows|agree|linearizable)'
 evidence: '\.wal .{0,120}synced; lost'
 story: ['loses power']
