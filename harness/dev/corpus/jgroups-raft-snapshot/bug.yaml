@@ -1,7 +1,6 @@
 title: a server cannot start after a kill during its first snapshot
 system: jgroups-raft
 origin: discovered
-notShown: its counterexample has another limit on the log
 tier: full
 setAside: false
 faulty: { version: "1.1.4.Final" }
@@ -11,7 +10,7 @@ general:
 aimed:
   description: jgroups-raft starts again after a kill
   app: ./records.app.ts
-  env: { MAX_LOG_SIZE: "100" }
+  env: { MAX_LOG_SIZE: "40" }
   workload: { records: { operations: 60, within: 1s } }
   faults:
     - { kill: any, before: { step: "raft: write state_snapshot.raft after create state_snapshot.raft" }, back-after: 100ms }
