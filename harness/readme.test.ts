@@ -14,13 +14,14 @@ it("gives only bugs and figures that the manual has", () => {
   const software = section("Bugs found").match(/(?<=^\| \[)[^\]]+/gm)!;
   expect(software.filter((name) => !readPage("docs/bugs-found.md").includes(name))).toEqual([]);
   const figures = section("How well it works").match(/\b\d+ of \d+\b/g)!;
-  const measured = readPage("docs/internals/measurements.md") + readPage("docs/internals/corpus.md");
+  const measured = ["measurements", "measurements-web", "corpus"].map((name) => readPage(`docs/internals/${name}.md`)).join("");
   expect(figures.filter((figure) => !measured.includes(`**${figure}**`))).toEqual([]);
 });
 
 it.each([
   "README.md",
   "docs/internals/measurements.md",
+  "docs/internals/measurements-web.md",
   "docs/internals/corpus.md",
 ])("%s names no release of seedquake outside its method", (page) => {
   const releases = readPage("CHANGELOG.md").match(/(?<=^## )\d+\.\d+\.\d+$/gm)!;
