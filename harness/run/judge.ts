@@ -8,6 +8,7 @@ import type { Checker, Evidence, Finding, Judgement } from "../check/checkers/ch
 import { deadlock } from "../check/checkers/deadlock.ts";
 import { contract, invariants } from "../check/checkers/invariants.ts";
 import { liveness, nothingSucceeded, withoutSuccess } from "../check/checkers/liveness.ts";
+import { unlessMalformed } from "../check/checkers/malformed.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { responses, responsesCheck } from "../check/checkers/responses.ts";
@@ -51,7 +52,7 @@ export function judgeRun(
   const remarks = [...(recording.remarks ?? [])];
   let searched: Finding | undefined;
   const own = verdictOf(prepared, plan, recording, (checker) => {
-    const found = findingOf(checker);
+    const found = unlessMalformed(checker, findingOf);
     if (found.stalenessUs !== undefined) staleness.push(found.stalenessUs);
     notes.push(...(found.notes ?? []));
     remarks.push(...(found.remarks ?? []));
@@ -184,7 +185,8 @@ function functionGoals({ scenario: { reach }, world }: Prepared, { activity }: R
 
 /** For a run that is reported, every checker is asked, and gives its evidence. */
 export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, recording: Recording, reruns: Reruns): TracedRun {
-  const findings = new Map(historyCheckers(prepared).map((checker) => [checker, checker.judge(recording, reruns)]));
+  const judge = (checker: Checker): Finding => checker.judge(recording, reruns);
+  const findings = new Map(historyCheckers(prepared).map((checker) => [checker, unlessMalformed(checker, judge)]));
   const run = judgeRun(prepared, seed, plan, recording, reruns, (checker) => findings.get(checker) ?? checker.judge(recording));
   const judgements = [...findings].flatMap(([{ name }, finding]): Judgement[] => {
     const sentence = finding.verdict === "invalid" ? finding.violation.sentence : (finding.sentence ?? "");
