@@ -40,6 +40,15 @@ export function demangle(symbols: readonly string[]): readonly string[] {
   throw new BinutilsError(`c++filt has failed (${error?.message ?? stderr.trim().split("\n")[0]})`);
 }
 
+/** @throws BinutilsError */
+function openPipesOrFail(): ReturnType<typeof openPipes> {
+  try {
+    return openPipes();
+  } catch (error) {
+    throw new BinutilsError(`the pipes to addr2line cannot be made (${(error as Error).message})`);
+  }
+}
+
 /** A running addr2line. It takes seconds to load a large program, and a report needs thousands of stacks. It ends with its input. */
 class Reader {
   private readonly requests: number;
@@ -48,7 +57,7 @@ class Reader {
 
   /** Returns when the file has been opened. @throws BinutilsError */
   constructor(path: string) {
-    const [requests, responses] = openPipes();
+    const [requests, responses] = openPipesOrFail();
     [this.requests, this.responses] = [requests.writes, responses.reads];
     const args = ["--addresses", "--functions", "--inlines", "--demangle", "--exe", path];
     const child = spawn("addr2line", args, { env, stdio: [requests.reads, responses.writes, "ignore"] });
@@ -127,7 +136,8 @@ function keep(contents: Contents, reader: Reader): void {
 
 /** For each address of the file, the functions there, the innermost first. @throws BinutilsError */
 export function sourceFramesAt(contents: Contents, addresses: readonly number[]): SourceFrame[][] {
-  const reader = readers.get(contents) ?? withRealFile(contents, (path) => new Reader(path));
+  const kept = readers.get(contents);
+  const reader = kept ?? withRealFile(contents, (path) => new Reader(path));
   readers.delete(contents);
   const found: SourceFrame[][] = [];
   try {
@@ -135,6 +145,8 @@ export function sourceFramesAt(contents: Contents, addresses: readonly number[])
       found.push(...parseFrames(reader.linesFor(addresses.slice(from, from + addressesPerRequest))));
   } catch (error) {
     reader.close();
+    // One that was idle may have been killed meanwhile.
+    if (kept !== undefined) return sourceFramesAt(contents, addresses);
     throw error;
   }
   // A pass over the whole program is made only once, and leaves all of its debug information in memory.
