@@ -52,4 +52,5 @@ it("may lose a primary that has got every request, if the clients can turn to it
   expect(findIndispensable(servers, { ...evidence, findsOtherServers: true })).toEqual({});
   expect(findIndispensable(servers, { ...evidence, findsOtherServers: false })).toEqual(spared);
   expect(findIndispensable(servers, { ...evidence, findsOtherServers: true, asked: ["db1"] })).toEqual(spared);
+  expect(findIndispensable(servers, { ...evidence, findsOtherServers: true, stores: [...servers, "db3"] })).toEqual(spared);
 });

@@ -50,7 +50,9 @@ export interface Evidence extends Pick<LossFacts, "groups" | "entries"> {
 /** Those of `servers` that the system cannot lose, each with the reason. A primary with replicas is never among them: that is the claim. */
 export function findIndispensable(servers: readonly NodeId[], evidence: Evidence): Record<NodeId, string> {
   const { groups, entries, asked, findsOtherServers, statuses, stores, outages, losses } = evidence;
-  const ways = findsOtherServers ? [asked] : [asked, entries];
+  // A server that clients are not given may be the one that takes over.
+  const followsFailover = findsOtherServers && stores.every((node) => asked.includes(node));
+  const ways = followsFailover ? [asked] : [asked, entries];
   const reasonOf = (node: NodeId): string | undefined => {
     if (ways.some((nodes) => nodes.length === 1 && nodes[0] === node)) return "clients connect only through it";
     if (stores.includes(node) && statuses[node]!.role === "primary") {

@@ -24,3 +24,10 @@ it("requires a server that has gained a copy to follow", () => {
 it("allows a further primary if a part of the data has moved to its shard", () => {
   expect(problemsWith({ a: "primary", b: "replica", c: "primary" })).toEqual([]);
 });
+
+it("still requires that of a server which has then stopped responding", () => {
+  const roles = rolesWith({ a: "primary", b: "none" });
+  const silent = (lastRole: ServerRole): Roles => ({ ...roles, of: (node) => ({ ...roles.of(node)!, lastRole }) });
+  expect(replicationProblems(silent("replica"), ["a", "b", "c"], 0)).toMatchObject([{ kind: "unattached", node: "c" }]);
+  expect(replicationProblems(silent("none"), ["a", "b", "c"], 0)).toEqual([]);
+});

@@ -55,6 +55,8 @@ export type HealthyStatuses = Readonly<Record<NodeId, ServerStatus & { readonly 
 export interface KnownRole extends RoleChange {
   /** When the latest request for it was sent. */
   readonly askedUs: number;
+  /** If it has stopped responding: the role that it reported last. */
+  readonly lastRole?: ServerRole | undefined;
 }
 
 /** The roles of a run that is under way. */
@@ -75,7 +77,8 @@ export function leadsOrFollows(status: { readonly role: ServerRole | undefined }
 export function hasGainedCopy(roles: Roles, node: NodeId): boolean {
   if (roles.healthy[node]?.role !== "none") return false;
   const known = roles.of(node);
-  return leadsOrFollows(roles.initial[node]) || leadsOrFollows(known) || known?.role === "detached";
+  const role = known?.role ?? known?.lastRole;
+  return leadsOrFollows(roles.initial[node]) || leadsOrFollows({ role }) || role === "detached";
 }
 
 /** Whether one of `servers` has only once reported that it follows. A replica that its source rejects looks attached for a moment at each attempt. */

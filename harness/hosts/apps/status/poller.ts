@@ -95,7 +95,7 @@ export class RolePoller implements Roles {
     }
     const change = { atUs: this.run.nowUs(), node, role, ...(follows !== undefined && { follows }) };
     this.changes.push(change);
-    this.known.set(node, { ...change, askedUs });
+    this.known.set(node, { ...change, askedUs, ...(role === undefined && { lastRole: before?.role }) });
     this.changedUs = change.atUs;
   }
 }
