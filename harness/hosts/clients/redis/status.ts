@@ -6,6 +6,7 @@ import type { StatusFunction, Target } from "../client.ts";
 import { scoped } from "../primaries.ts";
 import { type Address, hostIn, type Identity } from "../routes.ts";
 import { adviceOf, counted, remembered, statusThrough } from "../status.ts";
+import { type ClusterNode, parseClusterNodes, type SlotRange } from "./cluster-nodes.ts";
 import {
   type Command,
   type Credentials,
@@ -56,17 +57,11 @@ function roleOf(info: Info): ServerStatus | undefined {
   return { role: link === "up" ? "replica" : "detached", follows };
 }
 
-/** The first and last slot of each range that a node of Redis Cluster, or else its primary, owns. `nodes`: its response to CLUSTER NODES. */
-function slotRangesOf(nodes: string): [number, number][] {
-  const lines = nodes.split("\n").map((line) => line.trim().split(" "));
-  const own = lines.find(([, , flags]) => flags?.split(",").includes("myself"));
-  const owner = lines.find(([id]) => id === own?.[3]) ?? own;
-  // A slot that is being moved is also listed in brackets.
-  const ranges = (owner?.slice(8) ?? []).filter((range) => !range.startsWith("["));
-  return ranges.map((range) => {
-    const [first, last = first] = range.split("-").map(Number);
-    return [first!, last!];
-  });
+/** The slots that the responding node of Redis Cluster, or else its primary, owns. */
+function slotRangesOf(nodes: readonly ClusterNode[]): readonly SlotRange[] {
+  const own = nodes.find(({ isMyself }) => isMyself);
+  const owner = nodes.find(({ id }) => id === own?.follows) ?? own;
+  return owner?.slotRanges ?? [];
 }
 
 /** The primary to which the client writes, and the host at which it is reached. */
@@ -203,7 +198,7 @@ class RedisRoles {
     const slots = await this.slots("", () =>
       Promise.all(setKeys.map(async (key) => Number(await redis.call("cluster", "keyslot", key)))),
     );
-    const ranges = slotRangesOf(String(await redis.call("cluster", "nodes")));
+    const ranges = slotRangesOf(parseClusterNodes(await redis.call("cluster", "nodes"), host));
     const isMember = ranges.some(([first, last]) => slots.some((slot) => slot >= first && slot <= last));
     // A primary that has only given the test's slots to another shard has not failed.
     if (!isMember) return { role: wasMember && ranges.length === 0 ? "detached" : "none" };

@@ -26,7 +26,7 @@ const minCallPoints = 64;
 const countedPass = 3;
 /** Recursion and coroutines give one point any number of call sites. Further ones count as one. */
 const maxCallSites = 128;
-/** In a program with source lines, only so many call sites get stacks, since each new one has addr2line read all debug information. */
+/** In a program with source lines, only so many call sites get stacks, since each new one needs a lookup by addr2line. */
 const maxSlowStacks = 24;
 
 const never = (): boolean => false;
