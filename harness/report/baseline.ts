@@ -133,7 +133,7 @@ function findingsOf(campaign: Campaign): readonly Finding[] {
       const limits = scenario.limits
         .filter((limit) => (figures[limitName(limit)] ?? 0) > limit.most)
         .map((limit) => ({ ...own, verdict, check: `limit ${limitName(limit)}` }));
-      return found.length > 0 ? found : limits;
+      return [...found, ...limits];
     }
     case "not found":
       return [{ ...own, verdict, ...(scenario.expect.kind === "violation" ? { check: scenario.expect.check } : {}) }];
@@ -279,9 +279,10 @@ function statusesOf(
 
 /** An exceeded limit is no failure with a report of its own, so a remark names the new ones if others are known. */
 function remarksOnLimits(campaign: Campaign, entries: readonly BaselineEntry[]): string[] {
-  const limits = findingsOf(campaign).filter(({ failure }) => failure === undefined);
-  const added = limits.filter((found) => !entries.some((entry) => covers(entry, found)));
-  return added.length === limits.length ? [] : added.map(({ scenario, check }) => `${scenario}: ${check} is new`);
+  const findings = findingsOf(campaign);
+  const added = findings.filter((found) => !entries.some((entry) => covers(entry, found)));
+  if (added.length === findings.length) return [];
+  return added.filter(({ failure }) => failure === undefined).map(({ scenario, check }) => `${scenario}: ${check} is new`);
 }
 
 /**

@@ -25,7 +25,7 @@ const expected: Readonly<Record<string, readonly [RegExp, RegExp]>> = {
   markdown: [/\| Two nodes lead\. \|\n.*one leader is violated \(new\)/s, /\(new\).*linearizable is violated \(known\)/s],
   junit: [/<failure type="one leader".*\(new\)\nseed 409/, /\(known\)\nseed 408/],
   "gitlab-junit": [/<failure type="one leader".*\(new\)\nseed 409/, /\(known\)\nseed 408/],
-  tap: [/baseline: new\n +seed: 409/, /baseline: known\n +seed: 408/],
+  tap: [/message: "Two nodes lead\.".*baseline: new\n +seed: 409/s, /baseline: known\n +seed: 408/],
   github: [/^::error .*one leader is violated::Two nodes lead\. \(new\)/, /told so\. \(known\)/],
   gitlab: [/lead\. \(new\)",[^}]*"critical"/, /told so\. \(known\)",[^}]*"info"/],
   json: [/"seed": 409,(?:(?!"seed").)*"baseline": "new"/s, /"seed": 408,(?:(?!"seed").)*"baseline": "known"/s],
@@ -69,4 +69,13 @@ it("a new exceeded limit is named beside a known one", () => {
   const [first, second] = failuresOf(slow);
   expect(compare(slow, [first!]).remarks).toEqual([expect.stringMatching(/: limit latency is new$/)]);
   expect(compare(slow, [first!, second!]).remarks).toBeUndefined();
+});
+
+it("a known failure does not hide a limit that is newly exceeded", () => {
+  const limits = [{ figure: "latency", quantile: "max", most: 1 }] as const;
+  const slow: Campaign = { ...violated, scenario: { ...violated.scenario, limits }, failures: [known], figures: { latency: 2 } };
+  const { known: accepted, remarks } = compare(slow, entries);
+  expect(accepted.size).toBe(0);
+  expect(remarks).toContainEqual(expect.stringMatching(/: limit latency is new$/));
+  expect(compare(slow, failuresOf(slow)).known.size).toBe(1);
 });

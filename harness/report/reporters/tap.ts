@@ -7,7 +7,7 @@ import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { baselineStatusOf, isExpectedFind, runsUntil, standing } from "../words/sentences.ts";
+import { baselineStatusOf, gateReason, isExpectedFind, runsUntil, standing } from "../words/sentences.ts";
 import { withoutCampaign } from "../words/skipped.ts";
 import { testedLines } from "../words/tested.ts";
 import { visible } from "../words/text.ts";
@@ -26,7 +26,7 @@ function diagnostics(
   setting: Setting,
 ): string[] {
   const { out } = setting;
-  const { scenario, verdict, reason, failures, baseSeed, runs, digest } = campaign;
+  const { scenario, verdict, failures, baseSeed, runs, digest } = campaign;
   const found = failures.flatMap((failure) => [
     `  - check: ${quoteYaml(failure.violation.check)}`,
     `    sentence: ${quoteYaml(failure.violation.sentence)}`,
@@ -39,7 +39,7 @@ function diagnostics(
   ]);
   return [
     "---",
-    `message: ${quoteYaml(reason)}`,
+    `message: ${quoteYaml(gateReason(campaign, setting))}`,
     `severity: ${isExpectedFind(campaign) ? "comment" : "fail"}`,
     `verdict: ${quoteYaml(verdict)}`,
     "at:",
