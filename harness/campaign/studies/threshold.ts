@@ -43,12 +43,12 @@ const beyond: Readonly<Record<"above" | "below", readonly (readonly [number, num
 /** Yields one value after another and receives the outcome of each. Values are whole numbers from 0. */
 export function* search(space: SearchSpace): Generator<number, Threshold, ThresholdOutcome> {
   const seen = new Map<number, ThresholdOutcome>();
-  function* probe(value: number): Generator<number, ThresholdOutcome, ThresholdOutcome> {
+  function* test(value: number): Generator<number, ThresholdOutcome, ThresholdOutcome> {
     const known = seen.get(value) ?? (yield value);
     seen.set(value, known);
     return known;
   }
-  const ends = yield* bracket(space, probe);
+  const ends = yield* bracket(space, test);
   const tried = (): number[] => [...seen].filter(([, outcome]) => outcome !== "refused").map(([value]) => value);
   if (ends === undefined) {
     const all = tried();
@@ -66,18 +66,18 @@ export function* search(space: SearchSpace): Generator<number, Threshold, Thresh
       const step = round125(space.precision ?? Math.max(holds, fails) / 100);
       if (Math.abs(fails - holds) <= step) break;
       const middle = between(holds, fails, step);
-      const outcome = yield* probe(middle);
+      const outcome = yield* test(middle);
       if (outcome === "holds") holds = middle;
       else fails = middle;
     }
-    for (const value of farther(space, up ? holds : fails, up ? fails : holds)) yield* probe(value);
+    for (const value of farther(space, up ? holds : fails, up ? fails : holds)) yield* test(value);
     // What fails although less (or more) of it held is nearer to where it begins: from there it goes on.
     const strays = [...seen].flatMap(([value, outcome]) =>
       outcome === "fails" && (up ? value < holds : value > holds) ? [value] : [],
     );
     if (strays.length === 0 || round === maxRounds) break;
     const stray = up ? Math.min(...strays) : Math.max(...strays);
-    const good = yield* findHoldingValue(stray, up, space, seen, probe);
+    const good = yield* findHoldingValue(stray, up, space, seen, test);
     if (good === undefined) break;
     [holds, fails] = [good, stray];
   }
@@ -107,7 +107,7 @@ function* findHoldingValue(
   up: boolean,
   { from = 0, to }: SearchSpace,
   seen: ReadonlyMap<number, ThresholdOutcome>,
-  probe: Probe,
+  test: ValueTest,
 ): Generator<number, number | undefined, ThresholdOutcome> {
   const known = [...seen].flatMap(([value, outcome]) =>
     outcome === "holds" && (up ? value < stray : value > stray) ? [value] : [],
@@ -117,21 +117,21 @@ function* findHoldingValue(
   for (let i = 0; i < maxSteps; i++) {
     const next = up ? Math.max(from, Math.floor(at / 2)) : Math.min(to ?? at * 2, at * 2);
     if (next === at) return undefined;
-    if ((yield* probe(next)) === "holds") return next;
+    if ((yield* test(next)) === "holds") return next;
     at = next;
   }
   return undefined;
 }
 
-type Probe = (value: number) => Generator<number, ThresholdOutcome, ThresholdOutcome>;
+type ValueTest = (value: number) => Generator<number, ThresholdOutcome, ThresholdOutcome>;
 
 /** Two values of which one holds and one fails; undefined when none are found. */
 function* bracket(
   { start, from, to }: SearchSpace,
-  probe: Probe,
+  test: ValueTest,
 ): Generator<number, { holds: number; fails: number } | undefined, ThresholdOutcome> {
   const first = Math.min(Math.max(start, from ?? 0), to ?? start);
-  const own = yield* probe(first);
+  const own = yield* test(first);
   const parted = (
     a: number,
     one: ThresholdOutcome,
@@ -151,7 +151,7 @@ function* bracket(
     for (let i = 0; i < maxSteps; i++) {
       const value = next(at);
       if (value === undefined) return undefined;
-      const outcome = yield* probe(value);
+      const outcome = yield* test(value);
       if (outcome === "refused") return yield* lastTaken(at, value);
       const ends = parted(at, own, value, outcome);
       if (ends !== undefined) return ends;
@@ -167,7 +167,7 @@ function* bracket(
     let [good, bad] = [taken, refused];
     for (let i = 0; i < 4 && Math.abs(bad - good) > 1; i++) {
       const middle = between(good, bad, 1);
-      const outcome = yield* probe(middle);
+      const outcome = yield* test(middle);
       const ends = parted(good, own, middle, outcome);
       if (ends !== undefined) return ends;
       if (outcome === "refused") bad = middle;

@@ -12,8 +12,8 @@ import { mayBeOfTls } from "./tls.ts";
 type Client = Pick<BuiltInClient, "needs" | "greeting">;
 
 /** A server that is only starting gets few extra connections. */
-const probeEveryMs = 5_000;
-const probeTimeoutMs = 300;
+const diagnoseEveryMs = 5_000;
+const diagnosisTimeoutMs = 300;
 const pauseMs = 250;
 /** A job may still cure a permanent error, so the client retries. It does that ever less often, because handshakes and log-ins cost much CPU time. */
 const maxBackOffMs = 8_000;
@@ -53,7 +53,7 @@ export function explainError({ needs }: Client, target: Target, error: unknown):
 }
 
 const responds = (greeting: Greeting, address: Address): Promise<boolean> =>
-  greet(greeting, address, AbortSignal.timeout(probeTimeoutMs)).catch(() => false);
+  greet(greeting, address, AbortSignal.timeout(diagnosisTimeoutMs)).catch(() => false);
 
 function listens({ host, port }: Address): Promise<boolean> {
   const open = (signal: AbortSignal): Promise<boolean> =>
@@ -61,7 +61,7 @@ function listens({ host, port }: Address): Promise<boolean> {
       const socket = connect(port, host, () => resolve(true)).on("error", reject);
       signal.addEventListener("abort", () => socket.destroy());
     });
-  return scoped(AbortSignal.timeout(probeTimeoutMs), open).catch(() => false);
+  return scoped(AbortSignal.timeout(diagnosisTimeoutMs), open).catch(() => false);
 }
 
 /** Looks for what no error of a driver shows: a wrong port, and TLS on only one side. */
@@ -82,25 +82,25 @@ async function findMismatch({ greeting }: Client, target: Target, host: string, 
 export function explainingStart(client: Client, target: Target, ready: ClientFunctions["ready"]): ClientFunctions["ready"] {
   let isOver = false;
   let mismatch: string | undefined;
-  let probedAtMs: number | undefined;
+  let diagnosedAtMs: number | undefined;
   let permanent: unknown;
   let [retryAtMs, backOffMs] = [0, pauseMs];
 
-  const isDue = (): boolean => performance.now() - probedAtMs! >= probeEveryMs;
+  const isDue = (): boolean => performance.now() - diagnosedAtMs! >= diagnoseEveryMs;
 
-  async function probe(servers: readonly string[], checksTls: boolean): Promise<void> {
-    probedAtMs = performance.now();
+  async function diagnose(servers: readonly string[], checksTls: boolean): Promise<void> {
+    diagnosedAtMs = performance.now();
     const found = await Promise.all(servers.map((server) => findMismatch(client, target, server, checksTls)));
     mismatch = found.find(Boolean);
   }
 
   return async (asked: Omit<Asked, "session">) => {
     if (isOver) return ready(asked);
-    probedAtMs ??= performance.now();
-    // A probe may outlast the timeout of `ready`, so a later call reports what it has found.
+    diagnosedAtMs ??= performance.now();
+    // A diagnosis may outlast the timeout of `ready`, so a later call reports what it has found.
     if (mismatch !== undefined || performance.now() < retryAtMs) {
       const error = mismatch === undefined ? permanent : new PermanentError(mismatch);
-      if (mismatch !== undefined && isDue()) void probe(asked.servers, true);
+      if (mismatch !== undefined && isDue()) void diagnose(asked.servers, true);
       await sleep(pauseMs);
       throw error;
     }
@@ -114,7 +114,7 @@ export function explainingStart(client: Client, target: Target, ready: ClientFun
       if (Object(explained).isPermanent === true) {
         [permanent, retryAtMs] = [explained, retryTime(performance.now(), backOffMs)];
         backOffMs = Math.min(2 * backOffMs, maxBackOffMs);
-      } else if (isDue()) void probe(asked.servers, isGarbled);
+      } else if (isDue()) void diagnose(asked.servers, isGarbled);
       throw explained;
     }
   };

@@ -140,7 +140,7 @@ async function checkCluster(target: Target, { servers, signal }: Omit<Asked, "se
   const value = encode(servers[0]);
   for (const server of servers) {
     const gateway = await new Gateway(target, server).open(signal);
-    const key = gateway.probeKey;
+    const key = gateway.readyKey;
     if (server === servers[0]) await gateway.call("kv/put", { key, value }, signal);
     const { kvs } = await gateway.call("kv/range", { key }, signal);
     if (kvs?.[0]?.value !== value)
@@ -203,7 +203,7 @@ export const etcd: BuiltInClient<object, Gateway> = {
         form: (asked) => checkCluster(target, asked),
         async rejoin(server, signal) {
           const gateway = await new Gateway(target, server).open(signal);
-          await gateway.call("kv/range", { key: gateway.probeKey }, signal);
+          await gateway.call("kv/range", { key: gateway.readyKey }, signal);
         },
       }),
       connect(server, { signal }) {

@@ -142,7 +142,7 @@ export class Gateway {
   }
 
   /** The key with which `ready` tests the cluster. */
-  get probeKey(): string {
+  get readyKey(): string {
     return toBase64(`${this.prefix}ready`);
   }
 

@@ -1,12 +1,12 @@
 /**
  * Tells the workers of a server from the commands that its start script merely tries. A script may poll with a command that fails in any
- * way until a peer is ready, so a programming error counts only in a process that is no such probe.
+ * way until a peer is ready, so a programming error counts only in a process that is no such attempt.
  */
 
 import type { Kernel } from "../../linux/kernel.ts";
 import type { LinuxProcess, ProcessTable, Thread } from "../tasks/tasks.ts";
 
-/** A probe ends sooner. */
+/** An attempt ends sooner. */
 const minWorkerMs = 1_000;
 /** How long the start of a server without a port may take. */
 const portlessStartMs = 60_000;

@@ -24,9 +24,9 @@ export async function claimPorts(count: number, reserved: readonly number[] = []
     if (reserved.some((port) => port >= start && port < start + range.size)) continue;
     if (!(await serve(createServer(), start).catch(() => false))) continue;
     for (let port = start + 1; port < start + range.size; port++) {
-      const probe = createServer();
-      if (await serve(probe, port).catch(() => false)) ports.push(port);
-      await new Promise((done) => probe.close(done));
+      const listener = createServer();
+      if (await serve(listener, port).catch(() => false)) ports.push(port);
+      await new Promise((done) => listener.close(done));
     }
   }
   if (ports.length < count) throw new Error(`the run needs ${count} free ports on loopback, and found ${ports.length}`);

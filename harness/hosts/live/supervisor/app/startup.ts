@@ -94,9 +94,9 @@ export class Startup {
 
   private async openWhenListening(member: Member, [port, real]: readonly [number, number]): Promise<void> {
     for (const { pid } = member.child; pid !== undefined && member.child.pid === pid; await sleep(lookEveryMs)) {
-      const probe = dial(real);
-      const isOpen = await new Promise((done) => probe.on("connect", () => done(true)).on("error", () => done(false)));
-      probe.destroy();
+      const socket = dial(real);
+      const isOpen = await new Promise((done) => socket.on("connect", () => done(true)).on("error", () => done(false)));
+      socket.destroy();
       if (isOpen) return this.open(member, port, real);
       this.network.isolated?.ownFailure();
     }
