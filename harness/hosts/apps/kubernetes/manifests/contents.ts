@@ -5,17 +5,16 @@ import { type Place, printable } from "./problems.ts";
 
 export type Contents = ReadonlyMap<string, Buffer>;
 
-/** Well-formed, so that a client of the API gets as far as its connection. Nobody has the key. */
+/** Well-formed, so that a client of the API gets as far as its connection, and valid on every `date`. Nobody has the key. */
 const rootCertificate = `-----BEGIN CERTIFICATE-----
-MIIBgTCCASegAwIBAgIULfpf+YipOKUJff1hvdC3+xkxoHMwCgYIKoZIzj0EAwIw
-FTETMBEGA1UEAwwKa3ViZXJuZXRlczAgFw0yNzAxMDEwNDI3NDJaGA8yMTI2MTIw
-ODA0Mjc0MlowFTETMBEGA1UEAwwKa3ViZXJuZXRlczBZMBMGByqGSM49AgEGCCqG
-SM49AwEHA0IABK7/BR6yiX1IGCox+aCvYdgAh9ZkmyWffucuEuAKWlr46Cjz1M9a
-p9h9BsCtsiicgTHg/abKaFKsJfoNw8T08I2jUzBRMB0GA1UdDgQWBBTDcsymrErS
-tQVRLWFIIoYrDHiZFTAfBgNVHSMEGDAWgBTDcsymrErStQVRLWFIIoYrDHiZFTAP
-BgNVHRMBAf8EBTADAQH/MAoGCCqGSM49BAMCA0gAMEUCIQD6r3n2Qut6W7x+8fAm
-DexFbePSrfm8tAQq0SMuJ+UzTwIgUly8+6ASJlRRUqlh2ppLht8mz5krTUTbUflq
-TVbI544=
+MIIBTTCB86ADAgECAgEBMAoGCCqGSM49BAMCMBUxEzARBgNVBAMMCmt1YmVybmV0
+ZXMwIBcNNzUwMTAxMDAwMDAwWhgPMjIyNTAxMDEwMDAwMDBaMBUxEzARBgNVBAMM
+Cmt1YmVybmV0ZXMwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAAQKFZi4rkvjQcW3
+3kp7xNa+duMbwqYQXEVwT8fC5WMc2+RL6VmDN6c8jwpdZQ2kfHTikRWh1ZjA/OB6
+42BvmdqNozIwMDAPBgNVHRMBAf8EBTADAQH/MB0GA1UdDgQWBBSZIpJtFFv3mydO
+d0kbZJY3uR1CzTAKBggqhkjOPQQDAgNJADBGAiEA9RkfJXuBzinI3DnuM7YEnh+J
+fMx/86OGIkeJUWZnFFYCIQDcraZpdpv30TRMrvomWSXD2uWHCmt3LsVKYpPwFHJE
+Lw==
 -----END CERTIFICATE-----
 `;
 

@@ -115,6 +115,12 @@ describe("volumes", () => {
     expect(firstContainerOf(read([account, pod()])).mounts).toEqual([]);
     expect(firstContainerOf(read([account, pod({}, { automountServiceAccountToken: true })])).mounts).toHaveLength(1);
   });
+
+  it("have a root certificate that is valid on every simulated date", () => {
+    const { validFrom, validTo } = new X509Certificate(filesOf(podsOf(read([pod()]))[0]!, "kube-api-access")["ca.crt"]![0]);
+    expect(Date.parse(validFrom)).toBeLessThan(Date.UTC(1980, 0));
+    expect(Date.parse(validTo)).toBeGreaterThan(Date.UTC(2200, 0));
+  });
 });
 
 describe("containers", () => {
