@@ -107,12 +107,13 @@ describe("roles", () => {
 describe("details", () => {
   const defaults = settings({ "min-replicas-to-write": "0", appendonly: "no", appendfsync: "everysec" });
   const logged = settings({ "min-replicas-to-write": "1", appendonly: "yes", appendfsync: "everysec" });
+  const hasCopy = expect.stringMatching(/^a copy on 1 replica \(WAIT\), because the client waits .* `wait=off`/);
   const detailsOf = (a: Server, options = {}) => setUp({ a }, { options }).ask("a", { needsDetails: true });
 
   it("name each setting that is not in effect", async () => {
     const durable = expect.stringContaining("appendonly yes and appendfsync always");
     expect(await detailsOf(server(`${primary} redis_version:7.0.15 redis_build_id:1`, defaults))).toEqual({
-      ...{ role: "primary", product: "Redis", version: "7.0.15", guarantee: "a copy on 1 replica (WAIT)" },
+      ...{ role: "primary", product: "Redis", version: "7.0.15", guarantee: hasCopy },
       advice: { failover: expect.stringContaining("min-replicas-to-write"), restart: durable, "power-cut": durable },
     });
   });
@@ -123,7 +124,7 @@ describe("details", () => {
       role: "primary",
       product: "Valkey",
       version: "9.1.0",
-      guarantee: "a sync to the primary's disk (WAITAOF)",
+      guarantee: expect.stringMatching(/^a sync to the primary's disk \(WAITAOF\), because the client waits/),
       advice: {},
     });
     const alone = {
@@ -134,10 +135,16 @@ describe("details", () => {
     expect(await detailsOf({ ...valkey, waitaof: undefined })).toMatchObject(alone);
   });
 
+  it("advise WAIT against the losses of a failover only if the client does not send it", async () => {
+    const a = server(primary, logged);
+    expect((await detailsOf(a, { wait: "off" }))?.advice?.failover).toMatch(/^Send WAIT/);
+    expect((await detailsOf(a))?.advice?.failover).toBeUndefined();
+  });
+
   it("of Kvrocks have none of Redis's settings, and no copy without WAIT", async () => {
     const a = server(kvrocks, settings({ "rocksdb.write_options.sync": "no" }));
     expect(await detailsOf(a)).toEqual({
-      ...{ role: "primary", product: "Kvrocks", version: "2.14.0", guarantee: "a copy on 1 replica (WAIT)" },
+      ...{ role: "primary", product: "Kvrocks", version: "2.14.0", guarantee: hasCopy },
       advice: { "power-cut": expect.stringContaining("rocksdb.write_options.sync") },
     });
     expect(await detailsOf({ ...a, wait: undefined })).toMatchObject({ guarantee: "only the primary's acknowledgement" });

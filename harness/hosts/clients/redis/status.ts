@@ -36,6 +36,8 @@ const products = {
   garnet_version: "Garnet",
 };
 const kvrocksSync = "rocksdb.write_options.sync";
+/** Without it, a reader takes what the client has waited for to be a property of the servers. */
+const waitCaveat = ", because the client waits for that. Most applications do not, so test with `wait=off` in `connect` too";
 const settingNames = ["min-replicas-to-write", "appendonly", "appendfsync", kvrocksSync];
 
 const isSentinel = (info: Info): boolean => (info["redis_mode"] ?? info["server_mode"]) === "sentinel";
@@ -128,12 +130,15 @@ async function detailsOf(redis: Redis, info: Info, role: string, { options }: Ta
     !sync &&
     missing.some(Boolean) &&
     `Set ${missing.filter(Boolean).join(" and ")}, so that a write is on disk before it is acknowledged.`;
+  const obtained = parts.filter(Boolean).join(" and ") || "only the primary's acknowledgement";
+  const replicated = [
+    minReplicas === "0" && "Set min-replicas-to-write to 1 or more, so that a primary without replicas stops accepting writes.",
+    !waits && "Send WAIT after each write, since the primary acknowledges it before any replica has it.",
+  ];
   return {
-    ...(role === "primary" && { guarantee: parts.filter(Boolean).join(" and ") || "only the primary's acknowledgement" }),
+    ...(role === "primary" && { guarantee: copies > 0 || sync === "WAITAOF" ? `${obtained}${waitCaveat}` : obtained }),
     advice: adviceOf({
-      failover:
-        minReplicas === "0" &&
-        "Set min-replicas-to-write to 1 or more, so that a primary without replicas stops accepting writes.",
+      failover: replicated.filter(Boolean).join(" "),
       restart: durable,
       "power-cut":
         rocksSync === "no" ? `Set ${kvrocksSync} to yes, so that a write is on disk before it is acknowledged.` : durable,
