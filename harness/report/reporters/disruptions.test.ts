@@ -51,10 +51,10 @@ describe("the console", () => {
 
         disruption           writes resume after              acknowledged writes lost  seed
         primary is cut off   3.8 s                            16 of 27                  408
-        primary is paused    only after it returned (10.4 s)                            408
+        primary is paused    only after it returned (10.4 s)  not known                 408
         replica restarts     no interruption                  0 of 40                   1
-        rolling restart      0.1 s                                                      1
-        primary stays down*  never                                                      1
+        rolling restart      0.1 s                            not known                 1
+        primary stays down*  never                            not known                 1
         another restarts     not tested: writes never resumed
         * the leader is inferred from the traffic
         replay    npx seedquake replay scenarios/abd.yaml --seed 408 (or another row's seed)
@@ -134,7 +134,7 @@ it("a replay and its page have only the rows of their run", () => {
   expect(disruptionLines(reported, setting)).toEqual([
     "disruption          writes resume after              acknowledged writes lost",
     "primary is cut off  3.8 s                            16 of 27",
-    "primary is paused   only after it returned (10.4 s)",
+    "primary is paused   only after it returned (10.4 s)  not known",
     "",
   ]);
 });

@@ -39,8 +39,8 @@ const marks = { inferred: "*", spared: "†" } as const;
 /** Undefined if there are no rows. */
 export function disruptionTable(scenario: Replayed, disruptions: readonly Disruption[] = []): DisruptionTable | undefined {
   if (disruptions.length === 0) return undefined;
-  const rows = disruptions.map((disruption) => rowOf(scenario, disruption));
-  const hasLosses = rows.some(({ lost }) => lost !== "");
+  const hasLosses = disruptions.some(({ writes }) => writes !== undefined);
+  const rows = disruptions.map((disruption) => rowOf(scenario, disruption, hasLosses));
   const footnotes = [
     ...(disruptions.some(({ isInferred }) => isInferred) ? [`${marks.inferred} the leader is inferred from the traffic`] : []),
     ...(disruptions.some(({ sparesVolume }) => sparesVolume)
@@ -65,14 +65,15 @@ export function disruptionsOfRun(
   );
 }
 
-function rowOf(scenario: Replayed, disruption: Disruption): DisruptionRow {
+function rowOf(scenario: Replayed, disruption: Disruption, hasLosses: boolean): DisruptionRow {
   const { label, seed, isInferred, sparesVolume, resumption, writes } = disruption;
   const isBad = resumption.kind === "never" || (writes?.lost ?? 0) > 0 || writes?.missed !== undefined;
   const missed = writes?.missed === undefined ? "" : `; some reads lack ${writes.missed}`;
+  const uncounted = hasLosses && resumption.kind !== "untested" ? "not known" : "";
   return {
     label: `${visible(label)}${isInferred === true ? marks.inferred : ""}${sparesVolume === true ? marks.spared : ""}`,
     resumption: describeResumption(disruption),
-    lost: writes === undefined ? "" : `${writes.lost} of ${writes.acknowledged}${missed}`,
+    lost: writes === undefined ? uncounted : `${writes.lost} of ${writes.acknowledged}${missed}`,
     result: isBad ? "bad" : resumption.kind === "untested" ? "untested" : "good",
     ...(seed !== undefined && { seed, replay: replayCommand(scenario.file, seed, scenario.case, scenario.strategy) }),
   };

@@ -2,13 +2,17 @@ import { expect, it } from "vitest";
 import { log, many, operation, storyText } from "../../testing/server-stories.ts";
 
 /** Each change is "ms node role follows", with "-" for a server that does not respond. The violation is at 990 ms. */
-function reports(...changes: string[]): string[] {
+function rolesOf(changes: string[]) {
   const parsed = changes.map((change) => {
     const [ms, node, role, follows] = change.split(" ");
     return { atUs: 1_000 * Number(ms), node, role: role === "-" ? undefined : role, follows };
   });
+  return { initial: {}, changes: parsed };
+}
+
+function reports(...changes: string[]): string[] {
   const records = [...operation("o1", "put"), ...many(96, () => [log("idle")])];
-  const text = storyText(records, ["idle"], { roles: { initial: {}, changes: parsed } });
+  const text = storyText(records, ["idle"], { roles: rolesOf(changes) });
   return (text.match(/.*(?:reports|of role).*/g) ?? []).map((line) => line.trim().replace(/\.000 ms +| +/g, " "));
 }
 
@@ -39,4 +43,15 @@ it("keeps a failover although a replica flaps after it, and counts the rest", ()
     "201 3 more changes of role from here on",
   ]);
   expect(lines).toHaveLength(8);
+});
+
+it("says that no primary is left only if every server has responded as something else", () => {
+  const demoted = [...start, "100 kv1 detached kv2"];
+  const ending = (...changes: string[]) => {
+    const records = [...operation("o1", "put"), ...many(96, () => [log("idle")])];
+    return storyText(records, ["idle"], { roles: rolesOf([...demoted, ...changes]) }).replace(/\s+/g, " ");
+  };
+  expect(ending()).toContain("which it should follow; no server is the primary any more");
+  expect(ending("200 kv2 primary")).not.toContain("any more");
+  expect(ending("200 kv2 -")).not.toContain("any more");
 });

@@ -31,6 +31,13 @@ function describe({ from, to: { role, follows } }: Transition): string {
   return `reports that it ${from?.role === "primary" ? "is no longer the primary, and " : ""}${now}`;
 }
 
+/** The change with which the last primary has stepped down, if every server has since said that it is none. */
+function lastDemotion({ changes }: RoleLog, transitions: readonly Transition[], untilUs: number): Transition | undefined {
+  const latest = new Map(changes.filter(({ atUs }) => atUs <= untilUs).map(({ node, role }) => [node, role]));
+  const mayHavePrimary = [...latest.values()].some((role) => role === undefined || role === "primary");
+  return mayHavePrimary ? undefined : transitions.findLast(({ from }) => from?.role === "primary");
+}
+
 /** The primary at the beginning, and the latest changes before the violation. Those of primaries come before those of replicas. */
 export function roleSteps({ roles, trace, violation }: TracedRun): CauseStep[] {
   const transitions = roles === undefined ? [] : transitionsIn(roles, violation!.atUs);
@@ -55,5 +62,7 @@ export function roleSteps({ roles, trace, violation }: TracedRun): CauseStep[] {
   const rest = omitted
     .slice(0, 1)
     .map(({ to }) => stepOf({ atUs: to.atUs, node: "" }, `${count(omitted.length, "more change")} of role from here on`));
-  return [...initial, ...rest, ...changes.filter((one) => shown.includes(one)).map((one) => stepOf(one.to, describe(one)))];
+  const demotion = lastDemotion(roles!, transitions, violation!.atUs);
+  const textOf = (one: Transition): string => `${describe(one)}${one === demotion ? "; no server is the primary any more" : ""}`;
+  return [...initial, ...rest, ...changes.filter((one) => shown.includes(one)).map((one) => stepOf(one.to, textOf(one)))];
 }

@@ -51,6 +51,7 @@ const fewOperations = 15;
 const requiredOperations = 3;
 /** If this many log lines find no room, the story is extended by what the servers reported after losing data. */
 const minLogs = 2;
+const minFaults = 2;
 const all = Number.POSITIVE_INFINITY;
 
 /** Each turn tries the best steps of one kind, up to this many. `needed` has the further effects of the faults of a small plan. */
@@ -136,6 +137,12 @@ function lossesOfPrimaries(
   return stepsOf(crashes.filter((clue) => sources.has(clue.source) && isLossOfPrimary(clue)));
 }
 
+/** The most telling faults, if other steps have taken all the room. */
+function faultsIfNoneShown(faults: readonly Clue[], shown: ReadonlyMap<number, CauseStep>): CauseStep[] {
+  if (faults.some(({ step }) => shown.has(step.n))) return [];
+  return stepsOf(firstOfEach(faults, ({ source }) => source)).slice(0, minFaults);
+}
+
 function hasPeers({ history, trace }: TracedRun): boolean {
   const clients = new Set(history.map(({ client }) => client));
   return trace.filter(({ kind, node }) => kind === "start" && !clients.has(node)).length > 1;
@@ -209,7 +216,8 @@ export function serverSteps(
   const shown = takeTurns(required, ranked, (steps) => options.fits(withOmitted(steps)));
   const areLogsCrowdedOut = ranked.logs.slice(0, minLogs).some(({ n }) => !shown.has(n));
   const problems = ranked.crashes.filter(({ n }) => shown.has(n)).flatMap(({ n }) => firstProblemAfter(run.trace[n - 1]!) ?? []);
-  const beyondRoom = [...(options.isShrunk ? ofEachFault : []), ...(areLogsCrowdedOut ? problems.slice(0, minLogs) : [])];
+  const extraFaults = options.isShrunk ? ofEachFault : faultsIfNoneShown([...faults, ...delays], shown);
+  const beyondRoom = [...extraFaults, ...(areLogsCrowdedOut ? problems.slice(0, minLogs) : [])];
   for (const step of [...beyondRoom, ...lossesOfPrimaries(run, ofKind("crash"), shown)])
     if (!shown.has(step.n)) shown.set(step.n, step);
   for (const step of missingWrites(run, words, [...shown.values()])) shown.set(step.n, step);

@@ -28,8 +28,10 @@ const stepsOf = (count: number, weight: CauseStep["weight"]): CauseStep[] =>
   Array.from({ length: count }, (_, i) => ({ n: i + 1, atUs: 0, who: "c1", text: `${weight} ${i}`, changes: [], weight }));
 const idle = many(10, () => [{ kind: "heal", node: "" }]);
 
-it("keeps a fact that the finding uses before any fault or log line", () => {
-  expect(chosen([...crashes(6), ...errors], 1, stepsOf(1, "fact"))).toEqual(["fact 0"]);
+it("keeps a fact that the finding uses before any log line, and adds two faults if none has room", () => {
+  const cut = "loses power, restarts after 10 ms";
+  expect(chosen([...crashes(6), ...errors], 1, stepsOf(1, "fact"))).toEqual(["fact 0", cut, cut]);
+  expect(chosen([...crashes(6), ...errors], 2, stepsOf(1, "fact"))).toEqual(["fact 0", cut]);
 });
 
 it("keeps every effect of the few faults of a small plan before log lines", () => {
