@@ -64,7 +64,7 @@ it("finds a lock that lives in the memory of one process, with nothing written",
 it("ends with a search, which reports a race", () => {
   const own = project(`let n = 0; const read = () => n;
     const add = async () => { const next = n + 1; await new Promise((done) => setTimeout(done, 5)); return (n = next); };`);
-  expect(init(own)).toMatch(/searching for up to .*✗ violation shop\.races/);
+  expect(init(own)).toMatch(/searching for .*✗ violation shop\.races/);
 });
 
 it("tests no second node where state is in memory, and leads an outside call to the stub", () => {

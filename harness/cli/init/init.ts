@@ -153,11 +153,13 @@ interface Result {
   readonly search?: readonly string[] | undefined;
 }
 
-/** Runs a scenario until its first failure, by default for at most a minute. Returns the exit status of `run`. */
+/** Runs a scenario until its first failure, and by default starts no run after a minute. Returns the exit status of `run`. */
 async function searchBriefly(project: string, [scenario, ...options]: readonly string[], timeMs?: number): Promise<number> {
   const time = timeMs === undefined ? undefined : formatUs(timeMs * 1_000);
   const args = ["run", scenario!, "--time", time ?? "60s", ...options, "--bail"];
-  out(`\nsearching for up to ${time ?? "a minute"}: seedquake ${args.join(" ")}`);
+  out(
+    `\nsearching for ${time ?? "a minute"}, plus the time to finish a run and to explain a failure: seedquake ${args.join(" ")}`,
+  );
   const [cli, before] = [new Command(), process.cwd()];
   let status: number = exit.asExpected;
   (await import("../run/run.ts")).add(cli, (own) => {

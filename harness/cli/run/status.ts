@@ -153,7 +153,7 @@ function longRunText({ scenario, purpose, seed, event, atUs, waitsFor }: LongRun
   const what = {
     seed: (seed ?? 0) < 0 ? "a dry run" : `seed ${seed}`,
     plan: "a dry run",
-    failure: "the repetition of a failing run for its report",
+    failure: "a run for the report of a failure",
   }[purpose];
   if (waitsFor !== undefined)
     return `${fullName(scenario)}: ${what} is starting, at ${formatRoughDuration(atUs)} of virtual time: ${visible(waitsFor)}`;
