@@ -30,7 +30,7 @@ export function notesOf(prepared: Prepared, results: Results, requests?: ServerR
   const { scenario, protocol, world } = prepared;
   const { metrics } = results;
   const isPass = results.invalid === 0 && (results.valid > 0 || results.runs === 0) && scenario.explicit === undefined;
-  const { notes: ofSystem = [], maintenance = [] } = protocol as System;
+  const { notes: ofSystem = [], maintenance = [], builtInClient } = protocol as System;
   const delays = delayNotes(scenario, results);
   const statistics = [...(isPass && metrics.search ? searchStatistics(metrics.search) : []), ...delays.statistics];
   // Linux servers have so many that they would bury the result.
@@ -48,7 +48,7 @@ export function notesOf(prepared: Prepared, results: Results, requests?: ServerR
     ...(results.notes ?? []),
     ...remarkKinds.flatMap((kind) => remarkNotes(kind, results)),
     ...(results.coverage === undefined ? [] : kindsLeftOut(scenario, world)),
-    ...(isPass ? unaskedNotes(requests) : []),
+    ...(isPass ? unaskedNotes(requests, builtInClient !== undefined) : []),
     ...(isPass ? [...(scenario.notesOnPass ?? []), ...untestedNotes(scenario, maintenance, results)] : []),
   ];
   return { ...(notes.length > 0 && { notes }), ...(areApart && statistics.length > 0 && { statistics }) };

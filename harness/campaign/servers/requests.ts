@@ -16,11 +16,12 @@ export function unaskedServers(requests: ServerRequests = {}): NodeId[] {
   return Object.keys(requests).filter((server) => requests[server]!.workload === 0);
 }
 
-export function unaskedNotes(requests: ServerRequests = {}): string[] {
+/** `hasBuiltInClient`: the user has no `operate` to change. */
+export function unaskedNotes(requests: ServerRequests = {}, hasBuiltInClient = false): string[] {
   const unasked = unaskedServers(requests);
-  const advice = "send each operation to the server that it is given, which is `server` in `operate`";
+  const advice = hasBuiltInClient ? "" : "; send each operation to the server that it is given, which is `server` in `operate`";
   const note = (servers: readonly NodeId[], what: string): string[] =>
-    servers.length === 0 ? [] : [notTested(`${servers.join(", ")} got ${what}; ${advice}`)];
+    servers.length === 0 ? [] : [notTested(`${servers.join(", ")} got ${what}${advice}`)];
   const reached = unasked.filter((server) => requests[server]!.final > 0);
   const others = unasked.filter((server) => !reached.includes(server));
   return [...note(others, "no request from any client"), ...note(reached, "no request of the workload, only the final requests")];

@@ -28,6 +28,12 @@ it("does not assume that there were faults when a server got only final requests
   expect(notes).toEqual([expect.stringContaining("db1 got no request of the workload, only the final requests;")]);
 });
 
+it("gives no advice about `operate` to the user of a built-in client", () => {
+  const requests = { db1: { workload: 0, final: 0 } };
+  expect(unaskedNotes(requests)).toEqual([expect.stringContaining("`operate`")]);
+  expect(unaskedNotes(requests, true)).toEqual(["not tested: db1 got no request from any client"]);
+});
+
 it("says why maintenance was unavailable, unless it has succeeded in some run, and why no replica needed a copy", () => {
   const totals = new ServerTotals();
   const run = { logPatterns: [], workUs: 0, failedMaintenance: { checkpoint: 1, vacuum: 1, compact: 1 } };
