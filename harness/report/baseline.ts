@@ -70,6 +70,8 @@ export interface BaselineComparison {
   readonly known: ReadonlySet<Campaign>;
   /** The status of each unexpected failure. A campaign may have both new and known ones. */
   readonly failures?: ReadonlyMap<Failure, BaselineStatus>;
+  /** For each campaign that has any: the checks of its exceeded limits that are not listed, such as "limit latency". */
+  readonly newLimits?: ReadonlyMap<Campaign, readonly string[]>;
   /** Known failures that did not occur although their scenario ran. */
   readonly fixed: readonly BaselineEntry[];
   /** These count as new failures. Absent if there are none. */
@@ -130,7 +132,8 @@ function findingsOf(campaign: Campaign): readonly Finding[] {
           failure,
           evidence: campaign.evidence?.get(idOf(failure)),
         }));
-      const limits = scenario.limits
+      // Limits are judged only where no violation is expected.
+      const limits = (scenario.expect.kind === "valid" ? scenario.limits : [])
         .filter((limit) => (figures[limitName(limit)] ?? 0) > limit.most)
         .map((limit) => ({ ...own, verdict, check: `limit ${limitName(limit)}` }));
       return [...found, ...limits];
@@ -277,12 +280,17 @@ function statusesOf(
   return statuses;
 }
 
-/** An exceeded limit is no failure with a report of its own, so a remark names the new ones if others are known. */
+function newLimitsOf(campaign: Campaign, entries: readonly BaselineEntry[]): string[] {
+  return findingsOf(campaign)
+    .filter((found) => found.verdict === "violation" && found.failure === undefined)
+    .filter((found) => !entries.some((entry) => covers(entry, found)))
+    .map(({ check }) => check!);
+}
+
+/** An exceeded limit is no failure with a report of its own, so a remark names the new ones if something else is known. */
 function remarksOnLimits(campaign: Campaign, entries: readonly BaselineEntry[]): string[] {
-  const findings = findingsOf(campaign);
-  const added = findings.filter((found) => !entries.some((entry) => covers(entry, found)));
-  if (added.length === findings.length) return [];
-  return added.filter(({ failure }) => failure === undefined).map(({ scenario, check }) => `${scenario}: ${check} is new`);
+  const hasKnown = findingsOf(campaign).some((found) => entries.some((entry) => covers(entry, found)));
+  return hasKnown ? newLimitsOf(campaign, entries).map((check) => `${fullName(campaign.scenario)}: ${check} is new`) : [];
 }
 
 /**
@@ -327,8 +335,12 @@ export function compareWithBaseline(
   );
   remarks.push(...campaigns.flatMap((campaign) => remarksOnLimits(campaign, entries)));
   remarks.push(...missing.flatMap((entry) => remarkOnMissing(entry, campaigns, file) ?? []));
+  const newLimits = new Map(
+    campaigns.map((campaign) => [campaign, newLimitsOf(campaign, entries)] as const).filter(([, checks]) => checks.length > 0),
+  );
   return {
     file,
+    ...(newLimits.size > 0 && { newLimits }),
     known,
     failures: statusesOf(campaigns, entries, worse),
     fixed: fixed.map(({ example: _example, ...entry }) => entry),

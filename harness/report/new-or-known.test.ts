@@ -1,6 +1,6 @@
 /** Under a baseline, every form of the report says which failure is new and which is known. */
 
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Campaign, Failure, Suite } from "../campaign/campaign.ts";
 import { type BaselineEntry, compareWithBaseline, failuresOf } from "./baseline.ts";
 import { runPage } from "./html/run-page.ts";
@@ -71,11 +71,30 @@ it("a new exceeded limit is named beside a known one", () => {
   expect(compare(slow, [first!, second!]).remarks).toBeUndefined();
 });
 
-it("a known failure does not hide a limit that is newly exceeded", () => {
+describe("a limit that is exceeded beside a failure", () => {
   const limits = [{ figure: "latency", quantile: "max", most: 1 }] as const;
-  const slow: Campaign = { ...violated, scenario: { ...violated.scenario, limits }, failures: [known], figures: { latency: 2 } };
-  const { known: accepted, remarks } = compare(slow, entries);
-  expect(accepted.size).toBe(0);
-  expect(remarks).toContainEqual(expect.stringMatching(/: limit latency is new$/));
-  expect(compare(slow, failuresOf(slow)).known.size).toBe(1);
+  const scenario = { ...violated.scenario, limits, expect: { kind: "valid" } } as const;
+  const slow: Campaign = { ...violated, scenario, failures: [known], figures: { latency: 2 } };
+  const render = (name: string, listed: readonly BaselineEntry[]): string =>
+    reporters
+      .find((one) => one.name === name)!
+      .render({ ...suite, campaigns: [slow] }, { ...plain, baseline: compare(slow, listed) });
+
+  it("fails the gate if it is new, and the reports name it", () => {
+    const { known: accepted, remarks } = compare(slow, entries);
+    expect(accepted.size).toBe(0);
+    expect(remarks).toContainEqual(expect.stringMatching(/: limit latency is new$/));
+    expect(render("tap", entries)).toContain('message: "the limit latency is exceeded"');
+    expect(render("gitlab", entries)).toMatch(/the limit is exceeded",[^}]*"critical"/);
+  });
+
+  it("is accepted if it is listed", () => {
+    expect(compare(slow, failuresOf(slow)).known.size).toBe(1);
+    expect(render("gitlab", failuresOf(slow).slice(1))).toMatch(/the limit is exceeded",[^}]*"info"/);
+  });
+
+  it("does not count in a scenario that expects a violation", () => {
+    const expecting = { ...scenario, expect: { kind: "violation", check: "other", within: 1 } } as const;
+    expect(failuresOf({ ...slow, scenario: expecting })).toEqual(entries);
+  });
 });

@@ -36,11 +36,16 @@ function findings(campaign: Campaign, setting: Setting): object[] {
   return [...byPrint].map(([print, found]) => {
     const ofCheck = failures.filter(({ violation }) => found.check?.endsWith(violation.check) === true);
     const own = ofCheck.find((failure) => fingerprint({ ...found, ...signatureField(failure) }) === print) ?? ofCheck[0];
+    // Beside failures, the campaign's reason describes one of those.
+    const isLimit = own === undefined && found.verdict === "violation";
+    const sentence = own?.violation.sentence ?? (isLimit && failures.length > 0 ? "the limit is exceeded" : reason);
+    const isKnownLimit =
+      isLimit && setting.baseline !== undefined && setting.baseline.newLimits?.get(campaign)?.includes(found.check!) !== true;
     return {
-      description: `${describeBaselineEntry({ ...found, signature: undefined })}: ${own?.violation.sentence ?? reason}${baselineMark(own, setting)}`,
+      description: `${describeBaselineEntry({ ...found, signature: undefined })}: ${sentence}${baselineMark(own, setting)}`,
       check_name: `seedquake/${found.check ?? found.verdict}`,
       fingerprint: print,
-      severity: known || baselineStatusOf(own, setting) === "known" ? "info" : severities[found.verdict],
+      severity: known || isKnownLimit || baselineStatusOf(own, setting) === "known" ? "info" : severities[found.verdict],
       location: { path: fromRoot(scenario.file, setting), lines: { begin: scenario.line } },
     };
   });

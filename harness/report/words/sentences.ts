@@ -39,9 +39,11 @@ export function newFirst({ failures }: Campaign, setting: Pick<Setting, "baselin
   return [...failures].sort((a, b) => rank(a) - rank(b));
 }
 
-/** The campaign's reason. That describes its first failure, so a new failure takes the place of a known one. */
+/** The campaign's reason. That describes its first failure, so a new failure or limit takes the place of a known one. */
 export function gateReason(campaign: Campaign, setting: Pick<Setting, "baseline">): string {
   const [first] = newFirst(campaign, setting);
+  const [limit] = setting.baseline?.newLimits?.get(campaign) ?? [];
+  if (limit !== undefined && baselineStatusOf(first, setting) === "known") return `the ${limit} is exceeded`;
   return first === undefined || first === campaign.failures[0] ? campaign.reason : first.violation.sentence;
 }
 
