@@ -107,7 +107,7 @@ describe("roles", () => {
 describe("details", () => {
   const defaults = settings({ "min-replicas-to-write": "0", appendonly: "no", appendfsync: "everysec" });
   const logged = settings({ "min-replicas-to-write": "1", appendonly: "yes", appendfsync: "everysec" });
-  const hasCopy = expect.stringMatching(/^a copy on 1 replica \(WAIT\), because the client waits .* `wait=off`/);
+  const hasCopy = expect.stringMatching(/^a copy on 1 replica \(WAIT\)\. Most applications do not send WAIT, .* `wait=off`/);
   const detailsOf = (a: Server, options = {}) => setUp({ a }, { options }).ask("a", { needsDetails: true });
 
   it("name each setting that is not in effect", async () => {
@@ -124,7 +124,7 @@ describe("details", () => {
       role: "primary",
       product: "Valkey",
       version: "9.1.0",
-      guarantee: expect.stringMatching(/^a sync to the primary's disk \(WAITAOF\), because the client waits/),
+      guarantee: expect.stringMatching(/^a sync to the primary's disk \(WAITAOF\)\. Most applications do not send WAITAOF,/),
       advice: {},
     });
     const alone = {

@@ -36,8 +36,6 @@ const products = {
   garnet_version: "Garnet",
 };
 const kvrocksSync = "rocksdb.write_options.sync";
-/** Without it, a reader takes what the client has waited for to be a property of the servers. */
-const waitCaveat = ", because the client waits for that. Most applications do not, so test with `wait=off` in `connect` too";
 const settingNames = ["min-replicas-to-write", "appendonly", "appendfsync", kvrocksSync];
 
 const isSentinel = (info: Info): boolean => (info["redis_mode"] ?? info["server_mode"]) === "sentinel";
@@ -131,12 +129,15 @@ async function detailsOf(redis: Redis, info: Info, role: string, { options }: Ta
     missing.some(Boolean) &&
     `Set ${missing.filter(Boolean).join(" and ")}, so that a write is on disk before it is acknowledged.`;
   const obtained = parts.filter(Boolean).join(" and ") || "only the primary's acknowledgement";
+  // Without this, a reader takes what the client has waited for to be a property of the servers.
+  const commands = [copies > 0 && "WAIT", sync === "WAITAOF" && sync].filter(Boolean).join(" or ");
+  const caveat = commands && `. Most applications do not send ${commands}, so test with \`wait=off\` in \`connect\` too`;
   const replicated = [
     minReplicas === "0" && "Set min-replicas-to-write to 1 or more, so that a primary without replicas stops accepting writes.",
     !waits && "Send WAIT after each write, since the primary acknowledges it before any replica has it.",
   ];
   return {
-    ...(role === "primary" && { guarantee: copies > 0 || sync === "WAITAOF" ? `${obtained}${waitCaveat}` : obtained }),
+    ...(role === "primary" && { guarantee: obtained + caveat }),
     advice: adviceOf({
       failover: replicated.filter(Boolean).join(" "),
       restart: durable,
