@@ -44,18 +44,23 @@ describe.skipIf(lacks("postgres"))("postgres://", () => {
 });
 
 describe.skipIf(lacks("mariadbd"))("mysql://", () => {
-  const powerCut = [
+  const powerCut = (server: string): string[] => [
     "workload: { records: { operations: 30, within: 2s } }",
-    "faults: [{ power-cut: db1, at: 1500ms, back-after: 100ms }]",
+    `faults: [{ power-cut: ${server}, at: 1500ms, back-after: 100ms }]`,
   ];
 
   it("neither reads nor writes a replica that accepts writes", () =>
-    expectPass(runOnce("mariadb", ...powerCut), /MariaDB [\d.]+; primary: db1; replica: db2/));
+    expectPass(runOnce("mariadb", ...powerCut("db1")), /MariaDB [\d.]+; primary: db1; replica: db2/));
   it("finds the commits that were not synced", () =>
     expectLoss(
-      runOnce("mariadb", 'env: { FLUSH: "0" }', ...powerCut),
+      runOnce("mariadb", "nodes: { db: 1 }", 'env: { FLUSH: "0" }', ...powerCut("db")),
       /Set innodb_flush_log_at_trx_commit and sync_binlog to 1/,
     ));
+  it("finds the replica that has commits which its primary lost, and counts the lost writes", async () => {
+    const { status, said } = await runOnce("mariadb", 'env: { FLUSH: "0" }', ...powerCut("db1"));
+    expect(status, said).toBe(1);
+    expect(said).toMatch(/db2 has not rejoined the cluster.*\d+ of \d+ acknowledged writes were lost.*server_errno=1236/);
+  });
 });
 
 describe.skipIf(lacks("mongod"))("mongodb://", () => {
