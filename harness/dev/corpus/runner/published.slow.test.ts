@@ -9,11 +9,13 @@ import { search } from "./search.ts";
 import { replays, runForStory } from "./stories.ts";
 
 const options = { seconds: Number.POSITIVE_INFINITY, bail: true, firstSeed: 1 };
+/** The search of PostgreSQL alone can take longer than the default on a busy machine. */
+const timeout = 3_600_000;
 
 it.each([
   { name: "mariadb", runs: 5 },
   { name: "postgresql", runs: 60 },
-])("finds and replays the bug of $name, and not in the corrected release", async ({ name, runs }) => {
+])("finds and replays the bug of $name, and not in the corrected release", { timeout }, async ({ name, runs }) => {
   const build = openBuild(checkout);
   const bug = readBug(name);
   const { found, others } = await search(build, bug, "faulty", { ...options, runs });

@@ -63,6 +63,6 @@ it("only a first start loses the file, and its shrunk counterexample says so and
 it("another bug is listed first, although its seed is higher", async () => {
   write("both.yaml", ...scenario, "env: { COUNTS: yes }");
   const { said } = await run("both.yaml", "--seed", "11", "--runs", "3", "--shrink", "none", "--out", "both");
-  expect([...new Set(said.match(/\w+ is violated/g))]).toEqual(["unique is violated", "starts is violated"]);
+  expect(said.match(/\w+ is violated \(seed \d+/g)).toEqual(["unique is violated (seed 12", "starts is violated (seed 11"]);
   expect(said).toMatch(sentence);
 });
