@@ -48,6 +48,7 @@ export function bridged({ env = {}, files = {}, aheadMs = 0, hasRealTls = () => 
     id: "client",
     isClient: true,
     resolve: () => "server",
+    route: (_name: string, port: number) => ({ node: "server", port, address: "127.0.0.1" }),
     address: () => "127.0.0.1",
     hasRealTls,
     now: () => Date.now() + aheadMs,
