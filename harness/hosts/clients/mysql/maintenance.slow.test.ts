@@ -24,6 +24,6 @@ describe.skipIf(lacks("mariadbd"))("MariaDB", () => {
     const { status, said } = await runLastDisruptions("mariadb", ['env: { RIGHTS: "replication slave, slave monitor" }']);
     expect(status, said).toBe(0);
     for (const statement of ["SET GLOBAL", "FLUSH LOGS", "SHOW BINARY LOGS"])
-      expect(said).toContain(`the user has no right to ${statement}`);
+      expect(said).toMatch(new RegExp(`(?:because|not tested:) the user has no right to ${statement}`));
   });
 });

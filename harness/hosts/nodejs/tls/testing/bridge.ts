@@ -2,9 +2,10 @@
 
 import net from "node:net";
 import type tls from "node:tls";
-import type { AppProcess } from "../../app-process.ts";
+import type { AppProcess, Host } from "../../app-process.ts";
 import { makeNet } from "../../builtins/net.ts";
 import { makeTls } from "../../builtins/tls.ts";
+import { nowhere } from "../../describe.ts";
 
 export interface Modules {
   readonly net: typeof net;
@@ -44,16 +45,16 @@ export interface Surroundings {
 }
 
 export function bridged({ env = {}, files = {}, aheadMs = 0, hasRealTls = () => true }: Surroundings = {}): Modules {
-  const host = {
+  const host: Host = {
+    ...nowhere(),
     id: "client",
-    isClient: true,
     resolve: () => "server",
-    route: (_name: string, port: number) => ({ node: "server", port, address: "127.0.0.1" }),
+    route: (_name, port) => ({ node: "server", port, address: "127.0.0.1" }),
     address: () => "127.0.0.1",
     hasRealTls,
     now: () => Date.now() + aheadMs,
     draw: () => Math.floor(Math.random() * 2 ** 32),
-    tcp: { connect },
+    tcp: { connect } as unknown as Host["tcp"],
   };
   const parts = { host, env, globals: { process: { env } }, handles: new Set(), inContext: (run: unknown) => run };
   const proc = parts as unknown as AppProcess;
