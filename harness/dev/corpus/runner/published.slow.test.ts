@@ -28,7 +28,7 @@ const cases: { name: string; runs: number; other: OtherBug }[] = [
   {
     name: "postgresql",
     runs: 60,
-    other: { release: "faulty", seed: 56, symptom: /^liveness:/, evidence: /postmaster\.pid" is empty/ },
+    other: { release: "faulty", seed: 56, symptom: /^liveness:/, evidence: /loses power.*postmaster\.pid" is empty/ },
   },
 ];
 
