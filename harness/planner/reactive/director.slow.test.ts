@@ -50,7 +50,7 @@ it("counts the failovers of a pass, and suggests testing a server that stays dow
   expect(said).not.toContain("long-outage");
 });
 
-it("passes a correct cluster whose leader stays down", { tags: "gate" }, async () => {
+it("passes a correct cluster whose leader stays down", async () => {
   const { said, status } = await run(raft("supports: [persistence, failover]"), "--runs", "4");
   expect(status, said).toBe(0);
   expect(said).not.toContain("that stays down");

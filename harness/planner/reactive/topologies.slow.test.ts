@@ -149,7 +149,7 @@ describe("crashes while the cluster forms", () => {
   const forming = (kind: string) =>
     scenarioOf(joining, "supports: [persistence]", "faults: [tolerated]", "strategy: forming", `env: { JOIN: ${kind} }`);
 
-  it("find a server that cannot start, and the counterexample repeats that", { tags: "gate" }, async () => {
+  it("find a server that cannot start, and the counterexample repeats that", async () => {
     const { said, status } = await run(forming("fragile"), "--runs", "6", "--bail", "--shrink", "none");
     expect(status, said).toBe(1);
     expect(said).toContain("the file `stage` is corrupt");
