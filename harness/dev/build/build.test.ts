@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { fingerprint } from "./fingerprint.ts";
+import { fingerprint, hashSources } from "./fingerprint.ts";
 import { notices } from "./notices.ts";
 
 const root = mkdtempSync(join(tmpdir(), "seedquake-build-")).replaceAll("\\", "/");
@@ -26,9 +26,9 @@ it("builds again after a change to anything that it reads, but not to a test", (
   ];
   for (const path of read) write(path, "old");
   const changes = (path: string, text: string): boolean => {
-    const before = fingerprint(root);
+    const before = fingerprint(hashSources(root));
     write(path, text);
-    return fingerprint(root) !== before;
+    return fingerprint(hashSources(root)) !== before;
   };
   expect(read.filter((path) => changes(path, "old"))).toEqual([]);
   expect(read.filter((path) => changes(path, "new"))).toEqual(read);

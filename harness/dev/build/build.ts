@@ -1,6 +1,8 @@
 /**
  * `npm run build`: makes dist/ from the sources, unless nothing has changed since the last time. Node 20 cannot run TypeScript, so the
  * script in package.json first turns this folder into dist/build.mjs.
+ *
+ * `npm run build -- --quick` leaves the declarations, schemas and code cache to the next normal build.
  */
 
 import { execFileSync, spawnSync } from "node:child_process";
@@ -10,7 +12,8 @@ import { join, resolve } from "node:path";
 import { bundleProgram } from "./bundle.ts";
 import { bundleDeclarations } from "./declarations.ts";
 import { writeEntries } from "./entries.ts";
-import { fingerprint } from "./fingerprint.ts";
+import { fingerprint, hashSources } from "./fingerprint.ts";
+import { writeModules } from "./modules.ts";
 import { notices } from "./notices.ts";
 import { bundlePage } from "./page.ts";
 
@@ -25,20 +28,8 @@ const copied = [
   "harness/hosts/go/native/runtime",
   "harness/hosts/go/delays/runtime",
 ];
-const builtFrom = "dist/.fingerprint";
-
-/** Checks the types, and writes the declarations and the single modules that benchmarks and some tests load. */
-function compile(): void {
-  const { status } = spawnSync(process.execPath, ["node_modules/typescript/bin/tsc"], { stdio: "inherit" });
-  if (status !== 0) process.exit(1);
-  // The compiler writes only what changed, and leaves the output of deleted sources behind.
-  for (const folder of ["harness", "protocols"])
-    for (const name of readdirSync(join("dist", folder), { recursive: true, encoding: "utf8" })) {
-      const stem = /^(.*)\.(?:js|d\.ts)$/.exec(name)?.[1];
-      const isLeft = stem === undefined ? name.endsWith(".map") : !existsSync(join(folder, `${stem}.ts`));
-      if (isLeft) rmSync(join("dist", folder, name));
-    }
-}
+const programStamp = "dist/.fingerprint";
+const completeStamp = "dist/.complete";
 
 function writeSchemas(): void {
   const printed = (...what: string[]): Buffer => execFileSync(process.execPath, [cli, "schema", ...what], { maxBuffer: 1e8 });
@@ -64,12 +55,10 @@ function fillCodeCache(): void {
   rmSync(scratch, { recursive: true, force: true });
 }
 
-const now = fingerprint(".");
-if (!existsSync("schema.json") || !existsSync(builtFrom) || readFileSync(builtFrom, "utf8") !== now) {
-  // Written again at the end, so that a build that breaks off does not count.
-  rmSync(builtFrom, { force: true });
-  compile();
-  const [program, page] = await Promise.all([bundleProgram(), bundlePage(), bundleDeclarations()]);
+async function buildProgram(): Promise<void> {
+  rmSync(completeStamp, { force: true });
+  writeModules(hashes);
+  const [program, page] = await Promise.all([bundleProgram(), bundlePage()]);
   writeEntries();
   writeFileSync(
     "dist/THIRD-PARTY-NOTICES.txt",
@@ -79,7 +68,30 @@ if (!existsSync("schema.json") || !existsSync(builtFrom) || readFileSync(builtFr
     rmSync(join("dist", folder), { recursive: true, force: true });
     cpSync(folder, join("dist", folder), { recursive: true });
   }
+}
+
+async function completePackage(): Promise<void> {
+  await bundleDeclarations();
   writeSchemas();
   fillCodeCache();
-  writeFileSync(builtFrom, now);
 }
+
+/** Runs a stage of the build, unless its `stamp` file says that it has run on these sources. */
+async function runStage(stamp: string, stage: () => Promise<void>): Promise<void> {
+  const now = fingerprint(hashes);
+  if (existsSync(stamp) && readFileSync(stamp, "utf8") === now) return;
+  // The stamp is written again at the end, so that a stage that breaks off does not count.
+  rmSync(stamp, { force: true });
+  await stage();
+  writeFileSync(stamp, now);
+}
+
+const flags = process.argv.slice(2);
+if (flags.some((flag) => flag !== "--quick")) {
+  console.error(`build: expected no argument or --quick, found: ${flags.join(" ")}`);
+  process.exit(2);
+}
+const hashes = hashSources(".");
+if (!existsSync("schema.json")) rmSync(completeStamp, { force: true });
+await runStage(programStamp, buildProgram);
+if (!flags.includes("--quick")) await runStage(completeStamp, completePackage);

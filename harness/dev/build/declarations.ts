@@ -5,9 +5,12 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, isAbsolute, relative } from "node:path";
+import { basename, isAbsolute, relative, resolve } from "node:path";
+import { emit } from "./compiler.ts";
 
 const folder = "dist/types";
+/** The compiler writes the declarations of single modules here. */
+const scratch = "dist/declarations";
 /** Records what the bundles were made from. Most changes leave the public types as they are, and then nothing is bundled. */
 const recordFile = `${folder}/.inputs.json`;
 /** The entry points, the bundler's version and its options also decide the result. */
@@ -30,25 +33,32 @@ function isCurrent(): boolean {
   return hashOf(files) === hash;
 }
 
-/** The compiler's declaration file of each entry point, by the name of its bundle. */
+/** Returns the source of each entry point, by the name of its bundle. */
 function entryPoints(): Record<string, string> {
   type Target = string | { readonly types: string; readonly default: string };
   const { exports } = JSON.parse(readFileSync("package.json", "utf8")) as { readonly exports: Record<string, Target> };
   return Object.fromEntries(
     Object.values(exports)
       .filter((target) => typeof target !== "string")
-      .map((target) => [basename(target.types, ".d.ts"), target.default.replace(/\.js$/, ".d.ts")]),
+      .map((target) => [basename(target.types, ".d.ts"), target.default.replace(/^\.\/dist\/(.*)\.js$/, "$1.ts")]),
   );
 }
 
-/** Writes dist/types/, unless it is up to date. The compiler must have run. */
+/** Writes dist/types/, unless it is up to date. */
 export async function bundleDeclarations(): Promise<void> {
-  if (isCurrent()) return;
+  const sources = entryPoints();
+  emit(Object.values(sources), { emitDeclarationOnly: true, outDir: resolve(scratch) });
+  if (!isCurrent()) await bundle(sources);
+  rmSync(scratch, { recursive: true });
+}
+
+async function bundle(sources: Record<string, string>): Promise<void> {
+  const declarationOf = (source: string): string => `./${scratch}/${source.replace(/\.ts$/, ".d.ts")}`;
   const [{ build }, { dts }] = await Promise.all([import("rolldown"), import("rolldown-plugin-dts")]);
   rmSync(folder, { recursive: true, force: true });
   const read: string[] = [];
   await build({
-    input: entryPoints(),
+    input: Object.fromEntries(Object.entries(sources).map(([name, source]) => [name, declarationOf(source)])),
     external: (id) => !id.startsWith(".") && !isAbsolute(id),
     plugins: [
       dts({ dtsInput: true, tsconfig: false }),
