@@ -11,6 +11,7 @@ import type { Scenario } from "../worlds/scenario.ts";
 import type { Discoveries } from "./discoveries.ts";
 import type { Distinct } from "./distinct.ts";
 import type { Evidence, Example } from "./findings/evidence.ts";
+import type { Unusable } from "./findings/saved-runs.ts";
 import type { CoveredFile } from "./servers/coverage.ts";
 
 export type { Failure };
@@ -52,7 +53,7 @@ export interface Campaign {
   /** With a baseline: how the failures compare with its known bugs, by their seeds. Absent for those that were not compared. */
   readonly evidence?: ReadonlyMap<number | string, Evidence>;
   /** With a baseline: what the counterexamples of executables do now, for known bugs that no seed has shown. */
-  readonly searches?: ReadonlyMap<Example, NearbySearch | undefined>;
+  readonly searches?: ReadonlyMap<Example, NearbySearch | Unusable>;
   /** Invariants whose monitors observed no fact, message or response in any run; absent when there is none. */
   readonly silent?: readonly string[];
   /** What checkers want the user to know, such as which operations of an API never succeeded. */

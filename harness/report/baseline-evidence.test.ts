@@ -134,16 +134,32 @@ it("replays the counterexample even if nothing is shrunk", async () => {
   expect([await passes(readsCopies), await passes(dropsWrites)]).toEqual([true, false]);
 });
 
-it("accepts by an older entry, or one whose counterexample no longer loads, and says what it compared", async () => {
-  const [{ example, ...older }] = staleRead as [BaselineEntry];
-  const broken = { ...older, example: { ...example!, run: { ...example!.run, nodes: ["n1"] } } };
+it("accepts by an older entry, and says what it compared", async () => {
+  const [{ example: _example, ...older }] = staleRead as [BaselineEntry];
   const { failed: _failed, runs: _runs, ...uncounted } = older;
   expect(await gate(dropsWrites, [uncounted])).toMatchObject({
     passes: true,
     said: expect.stringMatching(/only the check and the signature could be compared.*known\.json has no counterexample/),
   });
   expect((await gate(dropsWrites, [older], { shrink: "none" })).said).toContain("only the check could be compared");
-  expect((await gate(readsCopies, [broken])).said).toContain("could not be run");
+});
+
+it("fails with the error of a counterexample that cannot be loaded, and does not call its bug fixed", async () => {
+  const [entry] = staleRead as [BaselineEntry];
+  const example = { ...entry.example!, run: { ...entry.example!.run, nodes: ["n1"] } };
+  const broken = { ...entry, example, note: "issue 412" };
+  expect(await gate(readsCopies, [broken])).toMatchObject({
+    passes: false,
+    fixed: 0,
+    said: expect.stringMatching(/is new: the known counterexample could not be run.*known\.json: nodes: .*2/),
+  });
+  expect((await record(readsCopies, [broken]))[0]!.note).toBe("issue 412");
+});
+
+it("does not accept an unshrunk failure that went wrong in another way", async () => {
+  const other = staleRead.map((entry) => ({ ...entry, signature: "linearizable: other; after a crash" }));
+  const { passes, said } = await gate(dropsWrites, other, { shrink: "none", baseSeed: 101 });
+  expect([passes, said]).toEqual([false, expect.stringContaining("without --shrink none")]);
 });
 
 it("keeps a note for the same bug, and not for another one", async () => {

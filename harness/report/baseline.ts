@@ -172,7 +172,14 @@ function covers(entry: BaselineEntry, found: Finding): boolean {
   if (entry.signature === undefined) return true;
   const match = matchOf(entry, found);
   if (match !== undefined) return matches[match].isKnown;
+  // The example was compared with this failure, and nothing has shown that they are one bug.
+  if (entry.example !== undefined && found.evidence !== undefined) return false;
   return found.signature === undefined || entry.signature === found.signature;
+}
+
+/** Whether the known bug may still occur. It does beside an added bug, and missing evidence shows no fix. */
+function mayRemain(entry: BaselineEntry, found: Finding): boolean {
+  return covers(entry, found) || ["added", "not-shrunk", "unusable"].includes(matchOf(entry, found) ?? "");
 }
 
 /** Why a violation of a listed check is new, or what was compared if that does not show that it is the known bug. */
@@ -188,7 +195,10 @@ function remarkOn(found: Finding, campaign: Campaign, entries: readonly Baseline
   const best = (Object.keys(matches) as Match[]).find((match) => compared.includes(match));
   if (best !== undefined) {
     const { isKnown, remark } = matches[best];
-    return remark === undefined ? undefined : `${subject} ${isKnown ? "counts as known" : "is new"}: ${remark}`;
+    if (remark === undefined) return undefined;
+    const unusable = best === "unusable" ? entries.find((entry) => matchOf(entry, found) === best) : undefined;
+    const error = unusable === undefined ? "" : `. The error in ${file}: ${found.evidence!.errors!.get(unusable.example!)}`;
+    return `${subject} ${isKnown ? "counts as known" : "is new"}: ${remark}${error}`;
   }
   const [entry] = covering;
   if (entry === undefined) return undefined;
@@ -200,7 +210,7 @@ function remarkOn(found: Finding, campaign: Campaign, entries: readonly Baseline
         ? `${file} has no counterexample for it; record one with --update-baseline, and without --shrink none`
         : entry.signature === undefined
           ? `its entry in ${file} has no signature`
-          : `the counterexample in ${file} could not be run; record it again with --update-baseline`;
+          : `the counterexample in ${file} was not run`;
   return `${subject} counts as known, but may be another bug: only ${what} could be compared, because ${why}`;
 }
 
@@ -209,10 +219,10 @@ function remarkOnMissing(entry: BaselineEntry, campaigns: readonly Campaign[], f
   const { example } = entry;
   const searches = example && campaigns.find((campaign) => campaign.searches?.has(example))?.searches;
   if (searches === undefined) return undefined;
-  const search = searches.get(example!);
+  const search = searches.get(example!)!;
   const subject = `not found with these seeds: ${describeBaselineEntry(entry)}`;
   const removal = `--update-baseline removes it from ${file}`;
-  if (search === undefined) return `${subject}; its counterexample could not be run. ${removal}`;
+  if ("error" in search) return `${subject}; its counterexample could not be run: ${search.error}. ${removal}`;
   if (search.changes === undefined && search.found === undefined) return undefined;
   const parts = [subject, ...(search.changes === undefined ? [] : [changesNote(search.changes)]), describeSearch(search)];
   return `${parts.join("; ")}. ${search.found === undefined ? removal : `It stays in ${file}`}`;
@@ -311,8 +321,7 @@ export function compareWithBaseline(
         (campaign) =>
           isComplete(campaign) &&
           !(bailed && campaign.verdict === "violation") &&
-          // Beside an added bug, the known one still occurs.
-          !findingsOf(campaign).some((found) => covers(entry, found) || matchOf(entry, found) === "added"),
+          !findingsOf(campaign).some((found) => mayRemain(entry, found)),
       )
     );
   });
@@ -357,13 +366,18 @@ export function updateBaseline(entries: readonly BaselineEntry[], campaigns: rea
   const noted = ended.flatMap((campaign) =>
     findingsOf(campaign).map((found): BaselineEntry => {
       const { failure: _failure, evidence, ...own } = found;
-      const note = entries.find((entry) => covers(entry, found) && entry.note !== undefined)?.note;
+      const isSame = (entry: BaselineEntry): boolean =>
+        covers(entry, found) || (matchOf(entry, found) === "unusable" && entry.signature === found.signature);
+      const note = entries.find((entry) => isSame(entry) && entry.note !== undefined)?.note;
       const example = evidence?.example;
       return { ...own, ...rateOf(campaign, own), ...(note !== undefined && { note }), ...(example && { example }) };
     }),
   );
   const stillFails = ({ example }: BaselineEntry): boolean =>
-    example !== undefined && ended.some(({ searches }) => searches?.get(example)?.found !== undefined);
+    ended.some(({ searches }) => {
+      const search = example && searches?.get(example);
+      return search !== undefined && "found" in search && search.found !== undefined;
+    });
   const all = [...entries.filter((entry) => !names.has(entry.scenario) || stillFails(entry)), ...noted];
   const byKey = new Map(all.map((entry) => [keyOf(entry), entry]));
   return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);

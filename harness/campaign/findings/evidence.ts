@@ -41,9 +41,12 @@ export const matches = {
       "its story resembles the known one. The known counterexample no longer fails, but timers have changed; record it again with --update-baseline",
   },
   "not-shrunk": {
-    isKnown: true,
-    remark:
-      "only the check could be compared. Timers have changed, the known counterexample no longer fails, and this failure was not shrunk",
+    isKnown: false,
+    remark: "only its shrunk story could show that it is the known bug; run it without --shrink none",
+  },
+  unusable: {
+    isKnown: false,
+    remark: "the known counterexample could not be run; if this is the same bug, record it again with --update-baseline",
   },
   added: {
     isKnown: false,
@@ -62,6 +65,8 @@ export type Match = keyof typeof matches;
 export interface Evidence {
   /** For each example that could be compared with it. */
   readonly matches: ReadonlyMap<Example, Match>;
+  /** Why each example with the match "unusable" could not be run. */
+  readonly errors?: ReadonlyMap<Example, string>;
   /** The failure itself as an example, if the baseline is being updated and the failure was shrunk. */
   readonly example?: Example | undefined;
 }

@@ -15,7 +15,7 @@ import { shapeIn } from "../../run/failure/signature.ts";
 import { isUnfinished } from "../../run/failure/unfinished.ts";
 import { causesOf, coversCause, exitCause, kindOf, violationShape } from "../../run/failure/violation-shape.ts";
 import type { Run } from "../../run/run.ts";
-import type { Catalogue } from "../../scenario/index.ts";
+import type { Catalogue, Scenario } from "../../scenario/index.ts";
 import type { Campaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
 import { compareFailures, idOf } from "../failure-groups.ts";
@@ -23,7 +23,7 @@ import { hasFailureRates } from "../failure-rates.ts";
 import { runBatch, shrinkFailure, unlessHung } from "../unfinished-runs.ts";
 import { isExpected } from "../verdict.ts";
 import type { Evidence, Example, Match } from "./evidence.ts";
-import { loadSavedRun, savedRunOf, scenarioOf } from "./saved-runs.ts";
+import { loadSavedRun, savedRunOf, scenarioOf, type Unusable } from "./saved-runs.ts";
 
 /** The fields of a baseline's entry that are compared. */
 export interface KnownBug {
@@ -41,6 +41,8 @@ const maxMissingShare = 0.3;
 const maxAddedSeeds = 3;
 /** A longer list would make the baseline hard to read. */
 const maxFailingSeeds = 200;
+
+const unfinished: Unusable = { error: "its run did not end" };
 
 /**
  * Adds `evidence` to a campaign, and a failure if one that was not shrunk turns out to be new. With `records`, the evidence includes an
@@ -66,7 +68,7 @@ export async function withEvidence(
     )!;
     const example = records ? (evidence.get(idOf(first))?.example ?? (await comparer.exampleOf(failure))) : undefined;
     if (example !== undefined) matches.set(example, "same");
-    evidence.set(idOf(failure), { matches, example });
+    evidence.set(idOf(failure), { matches, errors: comparer.errors, example });
   }
   const added = records ? undefined : await comparer.findAdded(failures);
   if (added === undefined) return { ...campaign, evidence };
@@ -84,24 +86,27 @@ export async function withSearches(
 ): Promise<Campaign> {
   const { scenario, failures, evidence, runs } = campaign;
   if (scenario.live === true || runs === 0) return campaign;
-  const searches = new Map<Example, NearbySearch | undefined>();
+  const searches = new Map<Example, NearbySearch | Unusable>();
   for (const { check, example } of known) {
     if (example?.run["inputs"] === undefined) continue;
     const showsIt = (failure: Failure): boolean =>
       kindOf(failure.violation) === check && evidence?.get(idOf(failure))?.matches.get(example) !== "gone";
     if (failures.some(showsIt)) continue;
     const saved = loadSavedRun(example, scenario, catalogue);
-    searches.set(example, saved && (await unlessHung(executor.submit({ kind: "nearby", scenario: saved, check }))));
+    const search = "error" in saved ? saved : await unlessHung(executor.submit({ kind: "nearby", scenario: saved, check }));
+    searches.set(example, search ?? unfinished);
   }
   return searches.size === 0 ? campaign : { ...campaign, searches };
 }
 
 class Comparer {
+  /** Why examples could not be run. */
+  readonly errors = new Map<Example, string>();
   private readonly executor: Executor;
   private readonly catalogue: Catalogue;
   private readonly campaign: Campaign;
   private readonly known: readonly KnownBug[];
-  private readonly recurrences = new Map<Example, Recurrence | undefined>();
+  private readonly recurrences = new Map<Example, Recurrence | Unusable>();
   private readonly fingerprints = new Map<Failure, Fingerprint | undefined>();
 
   constructor(executor: Executor, catalogue: Catalogue, campaign: Campaign, known: readonly KnownBug[]) {
@@ -114,12 +119,8 @@ class Comparer {
   async compare(failure: Failure): Promise<Map<Example, Match>> {
     const matches = new Map<Example, Match>();
     for (const known of this.candidatesFor(failure)) {
-      const found = await this.fingerprintOf(failure);
-      const hasSameShape = shapeIn(known.signature) === violationShape(failure.violation);
-      if (!hasSameShape && !mayBeOtherSymptom(known.example, failure, found)) continue;
-      const recurrence = await this.recurrenceOf(known, failure);
-      if (recurrence !== undefined && (hasSameShape || recurrence === "recurs"))
-        matches.set(known.example, matchOf(recurrence, known, failure, found));
+      const match = await this.matchWith(known, failure);
+      if (match !== undefined) matches.set(known.example, match);
     }
     for (const { example } of this.known)
       if (example !== undefined && !matches.has(example) && (await this.isReclassified(example, failure)))
@@ -127,22 +128,41 @@ class Comparer {
     return matches;
   }
 
+  /** Undefined if the failure plainly is another one. */
+  private async matchWith(known: Recorded, failure: Failure): Promise<Match | undefined> {
+    const { example, signature } = known;
+    const found = await this.fingerprintOf(failure);
+    const hasSameShape = shapeIn(signature) === violationShape(failure.violation);
+    if (!hasSameShape && !mayBeOtherSymptom(example, failure, found)) return found === undefined ? "not-shrunk" : undefined;
+    const recurrence = this.recurrences.get(example) ?? (await this.recurrenceOf(known, failure));
+    this.recurrences.set(example, recurrence);
+    if (typeof recurrence === "object") {
+      this.errors.set(example, recurrence.error);
+      return "unusable";
+    }
+    return hasSameShape || recurrence === "recurs" ? matchOf(recurrence, known, failure, found) : "gone";
+  }
+
   /** Up to format 5, the same death of a server may have violated another check, such as liveness. */
   private async isReclassified(example: Example, { scenario: explicit, violation }: Failure): Promise<boolean> {
     if (exitCause(violation) === undefined || !legacyOf(Number(example.run["format"])).unjudgedExits) return false;
     const current = { ...example, run: { ...example.run, format: latestFormat } };
     const scenario = scenarioOf(current, explicit, this.campaign.scenario, this.catalogue);
-    return scenario !== undefined && sameKind((await this.runOf(scenario.explicit!.seed, scenario))?.violation, violation);
+    if ("error" in scenario) return false;
+    return sameKind((await this.runOf(scenario.explicit!.seed, scenario))?.violation, violation);
   }
 
   async exampleOf(failure: Failure): Promise<Example | undefined> {
     const fingerprint = await this.fingerprintOf(failure);
     if (fingerprint === undefined) return undefined;
     const { scenario, baseSeed, runs, failures } = this.campaign;
+    const saved = savedRunOf(failure.scenario, scenario, this.catalogue);
+    // The run is too large for a file.
+    if (saved.run["plan"] === undefined) return undefined;
     const failing = failingSeeds(this.campaign);
     const digest = failures.find(({ seed }) => seed === failing?.[0])?.foundDigest;
     return {
-      ...savedRunOf(failure.scenario, scenario, this.catalogue),
+      ...saved,
       fingerprint,
       ...(failing !== undefined &&
         digest !== undefined &&
@@ -206,16 +226,20 @@ class Comparer {
     );
   }
 
-  /** Undefined if the example does not fit the scenario any more, or its run does not end. */
-  private async recurrenceOf({ signature, example }: Recorded, failure: Failure): Promise<Recurrence | undefined> {
-    if (!this.recurrences.has(example)) {
-      const scenario = isUnfinished(failure.run)
-        ? undefined
-        : scenarioOf(example, failure.scenario, this.campaign.scenario, this.catalogue);
-      const task = scenario && ({ kind: "recurrence", scenario, shape: shapeIn(signature), known: example.fingerprint } as const);
-      this.recurrences.set(example, task && (await unlessHung(this.executor.submit(task))));
-    }
-    return this.recurrences.get(example);
+  private async recurrenceOf({ signature, example }: Recorded, failure: Failure): Promise<Recurrence | Unusable> {
+    const { scenario: own } = this.campaign;
+    const loaded = isUnfinished(failure.run)
+      ? loadSavedRun(example, own, this.catalogue)
+      : scenarioOf(example, failure.scenario, own, this.catalogue);
+    if ("error" in loaded) return loaded;
+    const task = { kind: "recurrence", shape: shapeIn(signature), known: example.fingerprint } as const;
+    const run = async (scenario: Scenario): Promise<Recurrence | Unusable> =>
+      (await unlessHung(this.executor.submit({ ...task, scenario }))) ?? unfinished;
+    const result = await run(loaded);
+    // Releases up to 0.10.0 did not save how Linux servers had started.
+    const isStartOpen = loaded.start !== undefined && (example.run["start"] ?? own.start) === undefined;
+    if (result === "recurs" || !isStartOpen) return result;
+    return run({ ...loaded, start: loaded.start === "warm" ? "first" : "warm" });
   }
 
   /** Undefined for a failure that was not shrunk, because its story has nearly every step. */
@@ -254,8 +278,10 @@ function mayBeOtherSymptom(
   { seed, violation }: Failure,
   found: Fingerprint | undefined,
 ): boolean {
+  // Shrinking may have changed the way in which this very seed fails.
+  if (found === undefined) return violation.code === undefined && seeds?.failing.includes(seed) === true;
   const isNewSeed = seeds !== undefined && (seed < seeds.first || seed > seeds.last);
-  return violation.family === "invariant" && isNewSeed && found !== undefined && resembles(fingerprint, found);
+  return violation.family === "invariant" && isNewSeed && resembles(fingerprint, found);
 }
 
 function resembles(known: Fingerprint, found: Fingerprint): boolean {

@@ -13,12 +13,12 @@ export function shrunkRunOf(found: FoundFailure, scenario: Scenario, catalogue: 
   return { ...savedRunOf(found.scenario, scenario, catalogue), before, shrinkRuns, minimal, cutShort };
 }
 
-/** The result that `task` had. Undefined if the shrunk run does not fail here. */
+/** The result that `task` had. Undefined if the shrunk run does not fail here, so that the caller shrinks the failure again. */
 export function* restoreFailure(dispatch: Dispatch, task: FailureTask, shrunk: ShrunkRun): Steps<FoundFailure | undefined> {
   const { before, shrinkRuns, minimal, cutShort } = shrunk;
   const scenario = dispatch.catalogue && loadSavedRun(shrunk, task.scenario, dispatch.catalogue);
-  if (scenario?.explicit === undefined) return undefined;
-  const { seed, plan } = scenario.explicit;
+  if (scenario === undefined || "error" in scenario) return undefined;
+  const { seed, plan } = scenario.explicit!;
   const [found] = (yield* wait(dispatch.batch({ kind: "batch", scenario, firstSeed: seed, count: 1, once: true }))) ?? [];
   if (found === undefined || !sameKind(found.violation, task.run.violation!)) return undefined;
   const from = { best: { candidate: { scenario, plan, networkSeed: seed }, found }, runs: shrinkRuns };
