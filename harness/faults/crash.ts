@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
 import { below } from "../sim/core/chance.ts";
-import type { CutCondition, CutPlace, FaultTarget, ProcessOnly } from "../sim/model/fault-target.ts";
+import type { ActionPlace, CutCondition, FaultTarget, ProcessOnly } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, generateBySize, generateUs } from "./amount.ts";
@@ -54,10 +54,21 @@ const options = {
       after: z
         .int({ error: "expected a count of effects, 0 or more" })
         .min(0)
-        .describe("how many of its effects are applied before the crash"),
+        .describe("how many of its effects are applied before the crash")
+        .optional(),
+      actions: z
+        .int({ error: "expected a count of effects, 0 or more" })
+        .min(0)
+        .describe("as `after`, but log lines, facts and goals are not counted")
+        .optional(),
+      facts: z
+        .int({ error: "expected a count of facts, 0 or more" })
+        .min(0)
+        .describe("with `actions`: how many of the facts and goals that follow them are still recorded (default: all)")
+        .optional(),
     })
     .describe(
-      "the exact place of the crash: in the next call of this handler, after the given number of effects. Counterexamples contain it",
+      "the exact place of the crash: in the next call of this handler, after the given number of effects. Counterexamples count all of them with `after`. Regressions have `actions`, which leaves out log lines, facts and goals; `facts` limits how many of the last two are recorded after them",
     )
     .meta({ examples: [{ handler: "message AppendEntries", after: 1 }] })
     .optional(),
@@ -77,14 +88,14 @@ interface Options {
   readonly clients?: "reset" | undefined;
   readonly between?: "handlers" | "any" | "effects" | "persists" | "sends" | undefined;
   readonly container?: string | undefined;
-  readonly cut?: Pick<CutPlace, "handler" | "after"> | undefined;
+  readonly cut?: ({ readonly handler: string } & Partial<Record<"after" | "actions" | "facts", number | undefined>>) | undefined;
 }
 
 /** The parameters of a planned crash, other than its target. */
 type How = Beyond & {
   readonly disk: "keep" | "wipe";
   /** Absent: at once. "any": as "two-effects", but after `soonUs` at the latest. A place is the world's CutPlace. */
-  readonly where?: CutCondition | "any" | { readonly handler: string; readonly after: number };
+  readonly where?: CutCondition | "any" | { readonly handler: string; readonly after: number } | ActionPlace;
   /** Absent: all at once. */
   readonly spreadUs?: number;
   readonly resetsClients?: true;
@@ -163,7 +174,8 @@ export function crashFault<const W extends string>({ only, ...kind }: CrashKind<
         ...(container === undefined ? [] : [ofMain]),
       ];
     },
-    pin: (params, { handler, after }) => (params.where === undefined ? params : { ...params, where: { handler, after } }),
+    pin: (params, place) => (params.where === undefined ? params : { ...params, where: exactPlace(place) }),
+    unpin: (params) => placesAround(params.where).map((where) => ({ ...params, where })),
     waitUs: waitForCrash,
     begin(world, id, nodes, how, forUs) {
       const part = how.container === undefined ? only : { container: how.container };
@@ -188,9 +200,25 @@ export const crash = crashFault({
   whose: "who dies",
 });
 
+type Where = NonNullable<How["where"]>;
+
+function exactPlace({ handler, after = 0, actions, facts }: NonNullable<Options["cut"]>): Where {
+  return actions === undefined ? { handler, after } : { handler, actions, ...(facts !== undefined && { facts }) };
+}
+
+/** The last of them is in any handler, because an edit may have renamed this one. */
+function placesAround(where: How["where"]): Where[] {
+  if (typeof where !== "object") return [];
+  const moved = (by: number): Where =>
+    "after" in where
+      ? { ...where, after: Math.max(0, where.after + by) }
+      : { ...where, actions: Math.max(0, where.actions + by) };
+  return [moved(-1), moved(1), moved(2), "any"];
+}
+
 /** Generates the crash point. Undefined means immediately. */
 function placeOf({ cut, between }: Options): fc.Arbitrary<How["where"]> {
-  if (cut !== undefined) return fc.constant(cut);
+  if (cut !== undefined) return fc.constant(exactPlace(cut));
   if (between === undefined) return fc.boolean().map((inside) => (inside ? "any" : undefined));
   return fc.constant(between === "handlers" ? undefined : between === "effects" ? "two-effects" : between);
 }
@@ -212,6 +240,14 @@ function check(item: Options, cluster: Parameters<typeof checkTolerated>[2]): re
       code: "either-or",
       message: '"between" and "cut" both specify when the crash happens; remove one of them',
     });
+  }
+  const { after, actions, facts } = item.cut ?? {};
+  if (item.cut !== undefined && (after === undefined) === (actions === undefined)) {
+    const message = `expected either "after" or "actions", found ${after === undefined ? "neither" : "both"}`;
+    problems.push({ path: ["cut"], code: "either-or", message });
+  } else if (facts !== undefined && actions === undefined) {
+    const message = '"facts" applies only with "actions"; remove it';
+    problems.push({ path: ["cut", "facts"], code: "does-not-go-together", message });
   }
   return problems;
 }

@@ -4,7 +4,7 @@ import type * as fc from "fast-check";
 import type { z } from "zod";
 import type { Code } from "../codes.ts";
 import type { Byzantine, NodeId, Tolerance } from "../protocol.ts";
-import type { CutPlace, FaultTarget } from "../sim/model/fault-target.ts";
+import type { ActionPlace, CutPlace, FaultTarget } from "../sim/model/fault-target.ts";
 import type { MomentWord } from "../sim/trace/moments.ts";
 
 /** What faults and the planner must know about a node that runs containers. */
@@ -213,7 +213,9 @@ export interface Fault<Item = unknown, P extends Params = Params> {
   /** Parameters without these nodes (the shrinker takes nodes away), or undefined when nothing is left to do. */
   without(params: P, gone: ReadonlySet<NodeId>): P | undefined;
   /** For a crash between two effects: parameters that name the place where it fell, so that a counterexample is exact. */
-  pin?(params: P, place: CutPlace): P;
+  pin?(params: P, place: CutPlace | ActionPlace): P;
+  /** For parameters that name such a place: those with the places around it. Empty for other parameters. */
+  unpin?(params: P): readonly P[];
   /** For a fault that chooses source lines during the run: parameters that name the lines or the threads that it has delayed. */
   pinLines?(params: P, lines: readonly string[], threads?: readonly string[]): P;
   /** Called once before the run, so that the world can start recording what the fault needs. */

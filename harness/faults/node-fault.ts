@@ -61,6 +61,7 @@ export interface NodeFaultKind<W extends string, Item extends object, Own extend
   usualForUs?(item: Item): fc.Arbitrary<number>;
   exact?(item: NodeFaultItem<W, Item>): NodeFaultItem<W, Item>;
   pin?: Fault<never, Chosen & Own>["pin"];
+  unpin?: Fault<never, Chosen & Own>["unpin"];
   /** Called when the nodes are known: at once, or when the selector points at one. Returns what undoes it. */
   begin(world: FaultTarget, id: FaultId, nodes: readonly NodeId[], own: Own, forUs?: number): () => void;
   /** How long a selector that points at no node is waited for, in microseconds; default: until the fault ends. */
@@ -84,7 +85,7 @@ function split<Own extends Params>(params: Chosen & Own): { readonly chosen: Cho
 export function nodeFault<const W extends string, Item extends object = object, Own extends Params = Params>(
   kind: NodeFaultKind<W, Item, Own>,
 ): Fault<NodeFaultItem<W, Item>, Chosen & Own> {
-  const { word, doc, effect, whose, lasts = "for", forFrom, lengthOption, ordinary, traits, prepare, pin } = kind;
+  const { word, doc, effect, whose, lasts = "for", forFrom, lengthOption, ordinary, traits, prepare, pin, unpin } = kind;
   const examples = kind.examples ?? ["any", "leader", "minority"];
   const order = kind.whoseOrder === undefined ? "" : `; ${kind.whoseOrder}`;
   const aimed = kind.target ?? target.describe(`${whose}: ${targetDoc}${order}`).meta({ examples: examples as string[] });
@@ -104,6 +105,7 @@ export function nodeFault<const W extends string, Item extends object = object, 
     ...(traits && { traits }),
     ...(prepare && { prepare }),
     ...(pin && { pin }),
+    ...(unpin && { unpin }),
     ...(kind.exact && { exact: (item: NodeFaultItem<W, Item>) => kind.exact!(item) }),
     ...(kind.usualForUs && { usualForUs: (item: NodeFaultItem<W, Item>) => kind.usualForUs!(item) }),
     schema: z.strictObject({ [word]: aimed, ...kind.options }) as unknown as z.ZodType<NodeFaultItem<W, Item>>,

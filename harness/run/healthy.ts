@@ -68,6 +68,8 @@ const unusedFields: ReadonlySet<string> = new Set<keyof Scenario>([
     "notes",
     "notesOnPass",
     "claim",
+    "failsIfStale",
+    "variations",
     "regression",
     "inputs",
   ] as const),

@@ -10,6 +10,7 @@ import { withoutTolerated } from "../planner/common/groups.ts";
 import { fromStart } from "../planner/from-start.ts";
 import { type Planner, planner, replacesFaults } from "../planner/index.ts";
 import { addMaintenance } from "../planner/maintenance.ts";
+import { variedPlan } from "../planner/variations.ts";
 import { type Catalogue, clusterOf, planGenerator, planSource } from "../scenario/index.ts";
 import { type Observer, roots } from "../sim/index.ts";
 import type { CommandCatalog } from "../sim/model/commands.ts";
@@ -68,7 +69,7 @@ export class Plans {
 
   /** The plan of a seed: the explicit one, one that the workload has found, or a generated one. */
   of(seed: number): Plan {
-    const given = this.prepared.scenario.explicit?.plan ?? this.foundPlan(seed);
+    const given = this.explicitPlan(seed) ?? this.foundPlan(seed);
     if (given !== undefined) return given;
     let plan = this.planner.plan(seed);
     plan = this.applyExclusions(plan);
@@ -156,6 +157,13 @@ export class Plans {
   }
 
   // The steps of a plan
+
+  private explicitPlan(seed: number): Plan | undefined {
+    const { scenario, faults, protocol, world } = this.prepared;
+    if (scenario.variations === undefined || scenario.from === undefined) return scenario.explicit?.plan;
+    const { doesNotTolerate = [] } = protocol;
+    return variedPlan({ scenario, faults, doesNotTolerate, hasStartUp: world.policy.hasProcesses }, seed);
+  }
 
   private foundPlan(seed: number): Plan | undefined {
     const findings = this.prepared.workload.findings?.(this.generators.reruns) ?? [];

@@ -2,6 +2,7 @@
 
 import { strategyRoot } from "../planner/index.ts";
 import { currentName } from "../planner/profiles/index.ts";
+import { keepsSavedSeed } from "../planner/variations.ts";
 import { isBound, isOfDisruptions, type StrategyName, sized, usualStrategy } from "../scenario/index.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 
@@ -36,6 +37,9 @@ export function scenarioOfSeed(scenario: Scenario, seed: number): Scenario {
 
 /** The seed that chance is rooted in. */
 export function rootSeed(scenario: Scenario, seed: number): number {
-  if (scenario.explicit !== undefined) return scenario.from === undefined ? scenario.explicit.seed : seed;
+  if (scenario.explicit !== undefined) {
+    const isSaved = scenario.from === undefined || (scenario.variations !== undefined && keepsSavedSeed(scenario, seed));
+    return isSaved ? scenario.explicit.seed : seed;
+  }
   return enumerates(scenario) ? Math.floor((seed - 1) / enumerationSize) + 1 : strategyRoot(strategyOf(scenario), seed);
 }

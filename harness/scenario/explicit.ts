@@ -177,6 +177,8 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     zones: _zones,
     from: _from,
     regression: _regression,
+    failsIfStale: _stale,
+    variations: _variations,
     outOfReach: _outOfReach,
     openOptions: _open,
     openWithSteadyTimers: _steady,

@@ -1,8 +1,11 @@
-/** Suite files: they list bugs that were found once. Each is replayed, and the seeds after it are searched. Pure: the caller reads the files. */
+/** Suite files: they list bugs that were found once. Each is replayed, and then run with variations. Pure: the caller reads the files. */
 
 import { z } from "zod";
 import type { Code } from "../codes.ts";
+import { itemOf } from "../planner/common/groups.ts";
 import { didYouMean } from "../text/suggest.ts";
+import { parseDuration } from "../text/units.ts";
+import { duration } from "../text/units-schema.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { type Catalogue, protocolOf, worldOf } from "./catalogue.ts";
 import { doc } from "./fields.ts";
@@ -13,12 +16,12 @@ import { readYaml } from "./text/yaml.ts";
 const someRuns = { error: "expected a number of runs such as 50 runs" };
 const around = doc(
   z.string(someRuns).regex(/^\d{1,6} runs?$/, someRuns),
-  "The number of runs that search nearby: the same scenario with the seeds after this one (default: 50 runs).",
+  "The number of runs that search nearby: variations of a counterexample, or the next seeds of a scenario (default: 50 runs).",
   "50 runs",
 );
 const stale = doc(
   z.enum(["fail", "ignore"]),
-  "What happens when the replay no longer reaches its goals. fail (default): the regression counts as stale, and the exit status is 3. ignore: nothing.",
+  "What happens when no run reaches one of its goals, or none of its faults has an effect. fail (default): the regression counts as stale, and the exit status is 3. ignore: nothing.",
 );
 const expect = doc(
   z.enum(["valid", "as-written"]),
@@ -29,7 +32,11 @@ const regression = z.strictObject({
   file: doc(z.string().min(1), "The scenario or counterexample, relative to this file.", "regressions/lost-ack.yaml"),
   case: doc(z.string().min(1), "The case, when the file has several.").optional(),
   seed: doc(z.int().min(0), "The seed at which the bug was found. For a counterexample it must be the seed in its file.", 408),
-  reach: doc(z.array(z.string()).min(1), "Goals that the replay must reach. Otherwise it is stale.").optional(),
+  reach: doc(z.array(z.string()).min(1), "Goals that some run must reach. Otherwise it is stale.").optional(),
+  longest: doc(
+    z.record(z.string(), duration),
+    "By the name of a fault: how long a variation may make it. `--save` takes this from the scenario (default: 1.5 times its duration plus 50ms, and no longer than saved if it is in `doesNotTolerate`).",
+  ).optional(),
   was: doc(z.string(), "A note about the bug, such as the number of an issue.", "issue 412").optional(),
   around: around.optional(),
   stale: stale.optional(),
@@ -49,6 +56,8 @@ export interface Regression {
   readonly case?: string | undefined;
   readonly seed: number;
   readonly reach: readonly string[];
+  /** The key `longest`, in µs. */
+  readonly longestUs?: Readonly<Record<string, number>> | undefined;
   readonly was?: string | undefined;
   readonly around: number;
   readonly stale: "fail" | "ignore";
@@ -85,6 +94,7 @@ export function readSuite(text: string, file: string): readonly Regression[] | u
       case: one.case,
       seed: one.seed,
       reach: one.reach ?? [],
+      longestUs: one.longest && Object.fromEntries(Object.entries(one.longest).map(([id, text]) => [id, parseDuration(text)!])),
       was: one.was,
       around: Number.parseInt(settings.around, 10),
       stale: settings.stale,
@@ -108,7 +118,7 @@ export function regressionScenarios(
   const wrong = (key: Path[number], code: Code, message: string): never => {
     throw new ScenarioError([{ file: suite, line: one.line, column: 1, code, message: formatProblem([key], message) }]);
   };
-  const { seed, around, was } = one;
+  const { seed, around, was, longestUs = {} } = one;
   const own = scenario.explicit?.seed ?? seed;
   if (own !== seed) wrong("seed", "suite-seed", `expected ${own}, the seed in ${scenario.file}, found ${seed}`);
   const system = protocolOf(scenario, catalogue);
@@ -117,6 +127,12 @@ export function regressionScenarios(
   // Only runs show the messages of assertions.
   if (unknown !== undefined && worldOf(system).hasCompleteServers !== true)
     wrong("reach", "unknown-name", `${scenario.protocol} has no goal "${unknown}"; ${didYouMean(unknown, goals)}`);
+  const names = [...new Set(scenario.faults.flatMap(({ id }) => [itemOf(id), id]))];
+  const stray = Object.keys(longestUs).find((name) => !names.includes(name));
+  if (stray !== undefined) {
+    const advice = names.length === 0 ? "remove it" : didYouMean(stray, names);
+    wrong("longest", "unknown-name", `${scenario.file} has no fault "${stray}"; ${advice}`);
+  }
   const description = was === undefined ? scenario.description : `${was}: ${scenario.description}`;
   // Minima and limits are meant for the original campaign.
   const { claim: _claim, ...rest } = scenario;
@@ -128,14 +144,22 @@ export function regressionScenarios(
     reach: [],
     ...(one.expect === "valid" ? { expect: { kind: "valid" } } : {}),
   };
-  const replay: Scenario = { ...base, from: seed, runs: 1, reach: one.stale === "fail" ? one.reach : [], regression: true };
-  if (around === 0) return [replay];
-  // Changed code may elect another leader in the saved boot, so each nearby run has its own.
-  const ownBoots = base.explicit && { explicit: { seed, plan: { ...base.explicit.plan, bootSeed: undefined } } };
+  const reach = one.stale === "fail" ? one.reach : [];
+  const needsEffect = one.stale === "fail" && ({ failsIfStale: true } as const);
+  const replay: Scenario = { ...base, from: seed, runs: 1, regression: true };
   // With a planted bug, nearby runs may or may not fail, so only a valid scenario is searched nearby.
-  return base.expect.kind === "valid"
-    ? [replay, { ...base, name: `${base.name}.around`, ...ownBoots, from: seed + 1, runs: around, regression: true }]
-    : [replay];
+  if (around === 0 || base.expect.kind !== "valid") return [{ ...replay, reach, ...needsEffect }];
+  const variations = base.explicit && { variations: { suite, longestUs } };
+  const nearby: Scenario = { ...replay, name: `${base.name}.around`, ...variations, from: seed + 1, runs: around };
+  if (around === 1) return [{ ...replay, reach, ...needsEffect }, nearby];
+  // Other seeds of a scenario have other plans, so their goals say nothing about this one.
+  if (variations === undefined)
+    return [
+      { ...replay, reach },
+      { ...nearby, ...needsEffect },
+    ];
+  // The variations end with the saved run, so together they have all the evidence.
+  return [replay, { ...nearby, reach, ...needsEffect }];
 }
 
 /** A suite file's text with one more regression; `text` is undefined for a new one. */

@@ -8,6 +8,7 @@ import type { Operator } from "./membership/operator.ts";
 import type { DelayCoverage, DelayRule } from "./model/delays.ts";
 import { eventKind } from "./model/events.ts";
 import type {
+  ActionPlace,
   Clocks,
   CutCondition,
   CutPlace,
@@ -270,7 +271,7 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
     for (const { disk } of this.parts.membership.nodes) disk.remember();
   }
 
-  armCrash(id: FaultId, node: NodeId, where: CutCondition | CutPlace, then: () => void, only?: ProcessOnly): void {
+  armCrash(id: FaultId, node: NodeId, where: CutCondition | CutPlace | ActionPlace, then: () => void, only?: ProcessOnly): void {
     if (only !== undefined && this.find(node).code?.isSupervised === true) {
       if (this.crash(id, node, only)) then();
     } else this.parts.lifecycle.armCrash(this.find(node), { id, where, then, only });

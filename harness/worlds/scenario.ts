@@ -232,6 +232,10 @@ export interface Scenario {
   readonly from?: number;
   /** It comes from a suite file: a bug that was found once. */
   readonly regression?: true;
+  /** Set for those runs of a regression in which some fault must have an effect. */
+  readonly failsIfStale?: true;
+  /** Set if each seed varies the explicit plan. `suite` is the file that lists the regression, and `longestUs` its key `longest`. */
+  readonly variations?: { readonly suite: string; readonly longestUs: Readonly<Record<string, number>> };
   /**
    * Set for `format: 1`. In an app, a kill then resets every connection, a power cut tears no write, and a full disk refuses every change. Real
    * systems can do all three, and saved counterexamples rely on them.

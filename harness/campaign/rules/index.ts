@@ -21,6 +21,7 @@ import {
   unjudgedRuns,
   unrepeatedFinding,
 } from "./outcomes.ts";
+import { staleFaults } from "./regressions.ts";
 import type { Ending, Finding, Rule } from "./rule.ts";
 
 interface Entry {
@@ -49,6 +50,7 @@ const shortfalls: readonly Omit<Entry, "verdict">[] = [
   { rule: missingWorkload, explains: [tooFewResponses, unprovenAlerts, upgrade, checks, unmeasuredLimits] },
   { rule: tooFewResponses, asNote: warning, explains: [successes] },
   { rule: tooFewExercised, asNote: warning },
+  { rule: staleFaults, asNote: notTested },
   { rule: missedGoals, asNote: notTested },
   { rule: unprovenAlerts, asNote: warning },
   { rule: inSearches(missingProfile), asNote: notTested },

@@ -274,7 +274,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       const saved = saveRegression(
         flags.save,
         { ...explicit, inputs: traced.inputs },
-        { violation, goals: traced.goals, was },
+        { origin: scenario, violation, run: traced, was },
         catalogue,
       );
       out(`saved as ${saved.file}; \`seedquake run\` runs it first from now on (${saved.suite})`);

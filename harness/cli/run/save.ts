@@ -7,7 +7,8 @@ import { idOf } from "../../campaign/failure-groups.ts";
 import { readText, writeText } from "../../campaign/project/load.ts";
 import { isExpected } from "../../campaign/verdict.ts";
 import { folderName } from "../../report/index.ts";
-import type { Run, Violation } from "../../run/run.ts";
+import { longestDurations, withStableCrashPoints } from "../../run/failure/regression.ts";
+import type { TracedRun, Violation } from "../../run/run.ts";
 import { type Catalogue, flow, fullName, type Scenario, withRegression, writeExplicit } from "../../scenario/index.ts";
 import { UsageError } from "../usage.ts";
 
@@ -18,6 +19,14 @@ const folder = "regressions";
 export interface SavedRegression {
   readonly file: string;
   readonly suite: string;
+}
+
+interface FoundBug {
+  /** The scenario that has found it. */
+  readonly origin: Scenario;
+  readonly violation: Violation;
+  readonly run: TracedRun;
+  readonly was: string;
 }
 
 /** Saves all unexpected failures. Returns one line for each. */
@@ -32,7 +41,7 @@ export function saveFailures(campaigns: readonly Campaign[], catalogue: Catalogu
         const name = folderName(scenario, idOf(found));
         if (existsSync(regressionFile(name))) return `${regressionFile(name)} already exists`;
         const was = `${violation.check} at seed ${seed} of ${fullName(scenario)}`;
-        const { file } = saveRegression(name, explicit, { violation, goals: run.goals, was }, catalogue);
+        const { file } = saveRegression(name, explicit, { origin: scenario, violation, run, was }, catalogue);
         return `saved as ${file}; \`seedquake run\` runs it first from now on (${suite})`;
       }),
   );
@@ -52,7 +61,7 @@ function pathFrom(file: string, path: string): string {
 export function saveRegression(
   name: string,
   explicit: Scenario,
-  { violation, goals, was }: { readonly violation: Violation; readonly goals: Run["goals"]; readonly was: string },
+  { origin, violation, run: { goals, trace }, was }: FoundBug,
   catalogue: Catalogue,
 ): SavedRegression {
   if (!/^[A-Za-z0-9][\w.-]{0,99}$/.test(name))
@@ -67,12 +76,14 @@ export function saveRegression(
   const comment = [`${violation.check} was violated: ${violation.sentence}`];
   writeText(
     file,
-    writeExplicit(explicit, catalogue, comment, (path) => pathFrom(file, path)),
+    writeExplicit(withStableCrashPoints(explicit, trace, catalogue), catalogue, comment, (path) => pathFrom(file, path)),
   );
+  const longest = longestDurations(origin, explicit, catalogue);
   const fields = {
     file: `${folder}/${name}.yaml`,
     seed: explicit.explicit!.seed,
     ...(goals.length === 0 ? {} : { reach: goals }),
+    ...(Object.keys(longest).length > 0 && { longest }),
     was,
     // With a mutant, the file goes on expecting the violation.
     ...(explicit.mutant === undefined ? {} : { expect: "as-written" }),

@@ -17,6 +17,7 @@ export const benchmarks: Readonly<Record<string, string>> = {
   stories: "how many stories of mutants show the faulty step",
   invariants: "how many mutants the suggested invariants find",
   baseline: "how well a baseline tells a new bug from a known one",
+  regressions: "how many saved regressions still fail after edits that leave their bugs",
   forecast: "how well the forecast predicts that more seeds will find a bug",
   "start-up": "the duration of short commands, compared with an empty Node.js process",
   commands: "the duration of the commands in an edit-and-run loop",

@@ -3,6 +3,7 @@
 import type { NodeId } from "../../protocol.ts";
 import type { DelayRule } from "../../sim/model/delays.ts";
 import type {
+  ActionPlace,
   Clocks,
   CutCondition,
   CutPlace,
@@ -22,7 +23,7 @@ import type { Cluster } from "../fault.ts";
 
 interface Armed {
   readonly id: FaultId;
-  readonly where: CutCondition | CutPlace;
+  readonly where: CutCondition | CutPlace | ActionPlace;
   readonly then: () => void;
 }
 
@@ -179,7 +180,7 @@ export class FakeWorld extends EarlierFaultNames implements FaultTarget {
     if (this.isUp(node)) throw new Error(`${node} is up, so its disk cannot be wiped`);
     this.calls.push(`wipe ${node}`);
   }
-  armCrash(id: FaultId, node: NodeId, where: CutCondition | CutPlace, then: () => void): void {
+  armCrash(id: FaultId, node: NodeId, where: CutCondition | CutPlace | ActionPlace, then: () => void): void {
     this.armed.set(node, [...(this.armed.get(node) ?? []), { id, where, then }]);
     this.note("armCrash", id, node, ` ${JSON.stringify(where)}`);
   }

@@ -83,6 +83,12 @@ export class Effects {
   count = 0;
   /** How many effects of the same handler came before the first of these. */
   base = 0;
+  private earlierKinds: readonly number[] = [];
+
+  /** The kinds of all effects of the handler, with those that came before these. */
+  kindsOfHandler(): number[] {
+    return this.earlierKinds.concat(this.kinds.slice(0, this.count));
+  }
 
   /** False when a mutation left the effect out. */
   add(kind: number, subject: unknown, detail: unknown, number: number, hash: number): boolean {
@@ -137,6 +143,7 @@ export class Effects {
     copy.sites = this.sites?.slice(start, this.count);
     copy.refusals = this.refusals?.map((refusal) => ({ ...refusal, after: refusal.after - start }));
     copy.base = this.base + start;
+    copy.earlierKinds = this.earlierKinds.concat(this.kinds.slice(0, start));
     return copy;
   }
 }

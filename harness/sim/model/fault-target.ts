@@ -84,6 +84,15 @@ export interface CutPlace {
   readonly after: number;
 }
 
+/** The place of a crash inside a handler, in a form that a new log line does not move. */
+export type ActionPlace = {
+  readonly handler: string;
+  /** How many effects other than log lines, facts and goals are applied before the crash. */
+  readonly actions: number;
+  /** How many of the facts and goals before the next action are still recorded. Default: all. */
+  readonly facts?: number;
+};
+
 /**
  * For a node that is a machine of an app: only the process on it dies or starts. The machine stays up, its disk keeps every write, and it
  * learns of it by the orders "kill" and "start". Of a node with several containers only one dies: its main one, the one that is named, or
@@ -208,7 +217,7 @@ export interface FaultTarget extends Pick<EarlierFaultNames, "worsen" | "mend" |
    */
   disconnect(id: FaultId, first: NodeId, second: NodeId, heard: Heard): void;
   /** Crashes the node between two effects of the next handler that fits, and then calls `then`. */
-  armCrash(id: FaultId, node: NodeId, where: CutCondition | CutPlace, then: () => void, only?: ProcessOnly): void;
+  armCrash(id: FaultId, node: NodeId, where: CutCondition | CutPlace | ActionPlace, then: () => void, only?: ProcessOnly): void;
   disarmCrash(id: FaultId, node: NodeId): void;
   pause(id: FaultId, node: NodeId): void;
   resume(id: FaultId, node: NodeId): void;

@@ -234,6 +234,8 @@ export type TraceRecord = RecordBase &
         /** Present for Linux servers, and only for them: what became of each path that changed. */
         readonly losses?: readonly PathLoss[];
         readonly cut?: { readonly handler: string; readonly after: number; readonly of: number };
+        /** If the fault counts effects: the `ActionPlace` that gives the same run, where there is one. */
+        readonly point?: { readonly handler: string; readonly actions: number; readonly facts?: number };
         readonly by: string;
         readonly why?: string;
       }

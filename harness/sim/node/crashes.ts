@@ -4,7 +4,7 @@ import type { DiskError } from "../../protocol.ts";
 import { below, type CurrentRoots, finish, hashText, mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { channelNumber, eventKind } from "../model/events.ts";
-import type { FaultId } from "../model/fault-target.ts";
+import type { ActionPlace, FaultId } from "../model/fault-target.ts";
 import type { Transport } from "../network/transport.ts";
 import type { Monitors } from "../trace/monitors.ts";
 import { digestKind, type Recorder } from "../trace/recorder.ts";
@@ -30,6 +30,7 @@ export interface CrashReason {
   readonly cause?: number;
   /** When it fell between two effects. */
   readonly place?: CrashPlace | undefined;
+  readonly point?: ActionPlace | undefined;
   readonly site?: string | undefined;
   /** The disk error that it died of. */
   readonly why?: string;
@@ -60,7 +61,7 @@ export class Crashes {
   }
 
   /** Stops the node: drops its object, its timers and what was not synced. */
-  crash(node: SimNode, { by, cause = 0, place, site, why }: CrashReason): void {
+  crash(node: SimNode, { by, cause = 0, place, point, site, why }: CrashReason): void {
     const { recorder, diskFaults, transport, operations, mutation } = this.deps;
     mutation?.beforeCrash(node);
     const witness = node.code?.witness;
@@ -86,7 +87,7 @@ export class Crashes {
     node.overdue = [];
     node.pausedBy.clear();
     recorder.addToDigest(digestKind.crash, node.key, mix(loss.lost, loss.torn));
-    const more = { ...(place === undefined ? {} : { cut: place }), ...(why === undefined ? {} : { why }) };
+    const more = { ...(place && { cut: place }), ...(point && { point }), ...(why === undefined ? {} : { why }) };
     const record = recorder.tracing ? recorder.record(node.id, cause, { kind: "crash", ...loss, by, ...more }, site) : 0;
     if (!node.isClient) transport.nodeCrashed(node, by, record);
     for (const event of unhandled) {
@@ -122,13 +123,13 @@ export class Crashes {
   }
 
   /** Marks the node's process as ended by a fault. Returns the number of the trace record. */
-  recordEnd(node: SimNode, how: "kill" | "terminate", { by, cause = 0, place, site }: CrashReason): number {
+  recordEnd(node: SimNode, how: "kill" | "terminate", { by, cause = 0, place, point, site }: CrashReason): number {
     const { recorder } = this.deps;
     node.killed = true;
     recorder.addToDigest(digestKind.crash, node.key, 0);
     const witness = node.code?.witness;
     if (place === undefined) site ??= witness?.waitingSite();
-    const more = { ...(place && { cut: place }), ...(witness && { losses: [] }) };
+    const more = { ...(place && { cut: place }), ...(point && { point }), ...(witness && { losses: [] }) };
     const record = recorder.tracing
       ? recorder.record(node.id, cause, { kind: "crash", how, lost: 0, torn: 0, by, ...more }, site)
       : 0;

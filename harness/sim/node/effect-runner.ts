@@ -9,6 +9,7 @@ import { type CurrentRoots, hashText, mix, randomForFault } from "../core/chance
 import type { EventLoop } from "../core/loop.ts";
 import type { Delay, DelayRule } from "../model/delays.ts";
 import { channelNumber, eventKind } from "../model/events.ts";
+import type { ActionPlace, CutPlace } from "../model/fault-target.ts";
 import { acceptanceFacts } from "../model/membership.ts";
 import type { ContainerOutput, MachineEvent, StatedFact, Statement } from "../model/trace.ts";
 import type { Transport } from "../network/transport.ts";
@@ -17,6 +18,7 @@ import { type MomentWord, momentOf, type Side, type Watches } from "../trace/mom
 import type { Monitors } from "../trace/monitors.ts";
 import { digestKind, type Recorder } from "../trace/recorder.ts";
 import type { ActiveHandler } from "./active-handler.ts";
+import { effectsBefore, placesToCrash, pointAfter } from "./crash-points.ts";
 import type { Crashes, CrashPlace } from "./crashes.ts";
 import type { DiskWrite } from "./disk.ts";
 import type { DiskFaults, FailedSync } from "./disk-faults.ts";
@@ -46,6 +48,13 @@ interface Dependencies {
     | undefined;
   /** The goals that ctx.sometimes may name. */
   readonly goals: readonly string[];
+}
+
+/** An armed crash that falls after this many of the effects that are being applied. */
+interface DueCrash {
+  readonly crash: ArmedCrash;
+  readonly after: number;
+  readonly point?: ActionPlace | undefined;
 }
 
 export class EffectRunner {
@@ -84,7 +93,7 @@ export class EffectRunner {
       const site = sites === undefined ? undefined : sites[i];
       if (effects.refusals !== undefined) this.traceRefusals(node, effects.refusals, i, cause);
       if (i === crashAt) {
-        this.crashBetween(node, armed!.crash, { after: base + i, of: base + count, cause, site });
+        this.crashBetween(node, armed!, { after: base + i, of: base + count, cause, site });
         return;
       }
       if (isWatched && !this.passMoment(node, effects, i, "before", cause)) return;
@@ -266,15 +275,15 @@ export class EffectRunner {
   }
 
   /** The first armed crash that fits this handler, and after how many of these effects it falls. */
-  private findArmedCrash(node: SimNode, effects: Effects): { crash: ArmedCrash; after: number } | undefined {
+  private findArmedCrash(node: SimNode, effects: Effects): DueCrash | undefined {
     const { handler, random } = this.deps;
-    const { kinds, count, base } = effects;
+    const { kinds, count } = effects;
     const label = handler.label();
     for (const crash of node.armed) {
       const { where } = crash;
       if (typeof where === "object") {
-        const after = where.after - base;
-        if (where.handler === label && after >= 0 && after < count) return { crash, after };
+        const due = where.handler === label ? this.dueAtPlace(crash, where, effects) : undefined;
+        if (due !== undefined) return due;
         continue;
       }
       const places = placesToCrash(effects);
@@ -288,15 +297,28 @@ export class EffectRunner {
     return undefined;
   }
 
+  private dueAtPlace(crash: ArmedCrash, place: CutPlace | ActionPlace, effects: Effects): DueCrash | undefined {
+    const kinds = effects.kindsOfHandler();
+    const index = "after" in place ? place.after : effectsBefore(kinds, place);
+    if (index === undefined || index < effects.base) return undefined;
+    crash.passed ??= [];
+    if (index >= kinds.length) {
+      if (this.deps.recorder.tracing) crash.passed.push(kinds);
+      return undefined;
+    }
+    const point = "after" in place ? pointAfter(kinds, index, crash.passed) : undefined;
+    return { crash, after: index - effects.base, point: point && { handler: place.handler, ...point } };
+  }
+
   private crashBetween(
     node: SimNode,
-    { id, then, only }: ArmedCrash,
+    { crash: { id, then, only }, point }: DueCrash,
     at: { readonly after: number; readonly of: number; readonly cause: number; readonly site: string | undefined },
   ): void {
     const { handler, crashes, faultEffects } = this.deps;
     const { after, of, cause, site } = at;
     node.armed = node.armed.filter((other) => other.id !== id);
-    const reason = { by: id, cause, place: { handler: handler.label(), after, of }, site };
+    const reason = { by: id, cause, place: { handler: handler.label(), after, of }, point, site };
     if (only === undefined) crashes.crash(node, reason);
     else crashes.endProcess(node, reason);
     faultEffects.count(id);
@@ -414,27 +436,4 @@ export class EffectRunner {
 
 function hashOfWrite({ kind, name }: DiskWrite, hash: number): number {
   return mix(mix(hash, kind.length), hashText(name));
-}
-
-/** Effects that only observers see. They are not counted when a crash is placed, so adding a fact or a log line moves no crash. */
-const observed: ReadonlySet<number> = new Set([
-  effectKind.fact,
-  effectKind.statement,
-  effectKind.goal,
-  effectKind.log,
-  effectKind.delay,
-  effectKind.step,
-  effectKind.syncBegins,
-]);
-
-/** The pairs of successive effects between which a crash makes a difference. Only facts, goals and log lines are between the two. */
-function placesToCrash({ kinds, count }: Effects): readonly { readonly previous: number; readonly next: number }[] {
-  const places: { previous: number; next: number }[] = [];
-  let previous = -1;
-  for (let i = 0; i < count; i++) {
-    if (observed.has(kinds[i]!)) continue;
-    if (previous >= 0) places.push({ previous, next: i });
-    previous = i;
-  }
-  return places;
 }

@@ -5,7 +5,7 @@ import type { Effects } from "../contract/effects.ts";
 import type { MachineNode, MachineOrder } from "../contract/machine.ts";
 import { hashText } from "../core/chance.ts";
 import type { ScheduledEvent } from "../model/events.ts";
-import type { Clocks, CutCondition, CutPlace, FaultId, ProcessOnly } from "../model/fault-target.ts";
+import type { ActionPlace, Clocks, CutCondition, CutPlace, FaultId, ProcessOnly } from "../model/fault-target.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
 import { NodeClock } from "./clock.ts";
 import { SimDisk } from "./disk.ts";
@@ -48,7 +48,9 @@ export interface Timer {
 /** A crash that waits for the next handler that fits. */
 export interface ArmedCrash {
   readonly id: FaultId;
-  readonly where: CutCondition | CutPlace;
+  readonly where: CutCondition | CutPlace | ActionPlace;
+  /** In a traced run: the kinds of effect of each call of its handler that was too short for it. */
+  passed?: (readonly number[])[];
   readonly then: () => void;
   readonly only: ProcessOnly | undefined;
 }

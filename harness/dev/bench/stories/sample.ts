@@ -13,11 +13,10 @@ import { workloads } from "../../../workloads/index.ts";
 
 export const catalogue: Catalogue = { protocols, workloads, faults };
 
-const size = 60;
 const maxRuns = 4_000;
 
 /** Evenly spaced mutants. The samples of `offset` 0 to 6 have no mutant in common. */
-export function sampleOfMutants(offset: number): MutantJob[] {
+export function sampleOfMutants(offset: number, size = 60): MutantJob[] {
   const read = (path: string) => loadScenarios(readFileSync(join("scenarios", path), "utf8"), `scenarios/${path}`, catalogue);
   const all = mutantScenarios(
     protocols.filter(({ mutants }) => mutants.length > 0),
