@@ -1,5 +1,6 @@
 /** The user's own files that scenarios name by path, such as "./x.ts". */
 
+import type { Inputs } from "./inputs.ts";
 import { readYaml } from "./text/yaml.ts";
 import type { PlatformApp } from "./values/platform.ts";
 
@@ -13,6 +14,8 @@ export interface OwnFiles {
   readonly names: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** The modules that stand for the keys `compose` and `images`. `names` has each under the JSON of those keys. */
   readonly platformApps?: Readonly<Record<string, PlatformApp>>;
+  /** What the loader of each app, program and document has read, by the name of its module. */
+  readonly inputs?: Readonly<Record<string, Inputs>>;
   /** The container images of the apps that can run here. */
   readonly images?: readonly UsedImage[];
   /** The old versions that come from git, by `exportKey`. */

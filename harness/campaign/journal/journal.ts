@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { UsedImage } from "../../scenario/user-files.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { LoadError, writeText } from "../project/load.ts";
+import type { InputState } from "./input-state.ts";
 import type { CampaignJournal, Entry, Shard } from "./slices.ts";
 
 const name = "journal.jsonl";
@@ -39,6 +40,8 @@ export interface Asked {
   readonly own?: string | undefined;
   /** `own` covers their digests too, but cannot tell which one differs. Absent in journals of earlier releases. */
   readonly images?: readonly UsedImage[] | undefined;
+  /** Only --resume compares it, since the machines of shards may have env files of their own. Absent in journals of earlier releases. */
+  readonly inputs?: InputState | undefined;
 }
 
 /** Gives the means to write a campaign's entries, by its key. */
@@ -206,7 +209,7 @@ function withInfinity(this: object, key: string, value: unknown): unknown {
     : value;
 }
 
-const told: Readonly<Record<Exclude<keyof Asked, "images">, string>> = {
+const told: Readonly<Record<Exclude<keyof Asked, "images" | "inputs">, string>> = {
   paths: "the scenarios",
   case: "--case",
   grep: "--grep",

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { TextDecoding } from "../../check/formats/bytes.ts";
+import { reportPaths } from "../../hosts/common/inputs.ts";
 import { readRecording } from "../../races/requests/har.ts";
 import { maxNesting, whyNoOpenApi } from "../../races/requests/openapi.ts";
 import { readYaml } from "../../scenario/text/yaml.ts";
@@ -39,9 +40,12 @@ export async function readDocument(name: string, path: string, kind: Kind): Prom
   const why = whyNoOpenApi(data);
   if (why !== undefined) throw new DocumentError(`${name}: ${why}`);
   if (!/"\$ref":"[^#]/.test(JSON.stringify(data))) return data;
-  const { bundle } = await import("@apidevtools/json-schema-ref-parser");
+  const { $RefParser } = await import("@apidevtools/json-schema-ref-parser");
   try {
-    return await bundle(resolve(path), data as object, { resolve: { http: false } });
+    const parser = new $RefParser();
+    const whole = await parser.bundle(resolve(path), data as object, { resolve: { http: false } });
+    reportPaths(parser.$refs.paths("file"));
+    return whole;
   } catch (error) {
     const reason = (error as Error).message.split("\n")[0];
     throw new DocumentError(

@@ -183,7 +183,7 @@ function suiteOf(file: string): readonly (Regression & { readonly path: string }
 }
 
 /** Like `suiteOf`, for callers that leave the reporting of errors to others. */
-function namedBy(file: string): readonly string[] {
+export function namedBy(file: string): readonly string[] {
   try {
     return (suiteOf(file) ?? []).map(({ path }) => path);
   } catch (error) {

@@ -11,6 +11,7 @@ import type { Fault } from "../../faults/fault.ts";
 import type { GoBuilds } from "../../hosts/apps/go/prepare.ts";
 import type { PreparedApp } from "../../hosts/apps/prepare.ts";
 import type { App } from "../../hosts/common/define.ts";
+import { InputRecords, reportInputs, reportPaths } from "../../hosts/common/inputs.ts";
 import { markOwnFolder } from "../../hosts/common/real-files.ts";
 import { ImageError } from "../../hosts/images/error.ts";
 import type { ProgramMode } from "../../hosts/maelstrom/prepare.ts";
@@ -60,26 +61,14 @@ export async function bundleUserModules(
   const olds: OldModules = { exported: {}, byName: new Map() };
   const goBuilds = { covered: false, plain: false };
   const composed = new PlatformApps();
+  const records = new InputRecords();
   for (const file of files) {
     const text = existsSync(file) ? readFileSync(file, "utf8") : "";
     const texts = textsOf(text);
     if (texts.includes("app")) goBuilds[legacyOf(statedFormat(text) ?? latestFormat).uncoveredCode ? "plain" : "covered"] = true;
     notByPath(file, texts);
     const own = programPaths(text);
-    const withArguments = own.find((one) => /\s-/.test(one) && !placesOf(file, one).some((place) => existsSync(place)));
-    if (withArguments !== undefined) {
-      const [program, ...args] = withArguments.split(/\s+/);
-      throw new UserModuleError(
-        `${file}: expected only the path of a program, found ${withArguments}; its arguments have a key of their own, so write program: ${program} and args: ${JSON.stringify(args)}`,
-        "own-file",
-      );
-    }
-    const bare = own.find((one) => !/^(?:\.{0,2}\/|\.{1,2}$)/.test(one));
-    if (bare !== undefined)
-      throw new UserModuleError(
-        `${file}: expected the path of a program, relative to this scenario, found ${bare}; write ./${bare}`,
-        "own-file",
-      );
+    checkProgramPaths(file, own);
     const data = documentPaths(text);
     for (const written of texts.filter((one) => ownPath.test(one) || own.includes(one) || data.has(one))) {
       const places = placesOf(file, written);
@@ -98,9 +87,11 @@ export async function bundleUserModules(
       const name = canonical(path);
       found.set(name, own.includes(written) ? `${asProgram}${path}` : path);
       if (data.has(written) && !documents.has(realpathSync(path))) {
-        const document = await readDocument(name, path, data.get(written)!).catch((error: unknown) => {
-          throw error instanceof DocumentError ? new UserModuleError(error.message, "own-file") : error;
-        });
+        const document = await records
+          .add(name, () => readDocument(name, path, data.get(written)!))
+          .catch((error: unknown) => {
+            throw error instanceof DocumentError ? new UserModuleError(error.message, "own-file") : error;
+          });
         documents.set(realpathSync(path), `export const document = JSON.parse(${JSON.stringify(JSON.stringify(document))});`);
       }
       names[file] = { ...names[file], [written]: name };
@@ -113,7 +104,7 @@ export async function bundleUserModules(
   if (found.size === 0) return undefined;
   const apps = await prepareApps(
     new Map([...found].filter(([, path]) => !existsSync(path) || !documents.has(realpathSync(path)))),
-    { isLive, compiles, goBuilds, platformApps: composed.apps },
+    { isLive, compiles, goBuilds, platformApps: composed.apps, records },
     olds,
   );
   const bundled = await bundle(
@@ -127,10 +118,29 @@ export async function bundleUserModules(
     url: keep(bundled, apps),
     sha256: hashOf(bundled),
     names,
+    inputs: records.byName,
     images: [...apps.values()].flatMap(({ usedImages = [] }) => usedImages),
     exported: olds.exported,
     platformApps: composed.apps,
   };
+}
+
+/** @throws UserModuleError */
+function checkProgramPaths(file: string, own: readonly string[]): void {
+  const withArguments = own.find((one) => /\s-/.test(one) && !placesOf(file, one).some((place) => existsSync(place)));
+  if (withArguments !== undefined) {
+    const [program, ...args] = withArguments.split(/\s+/);
+    throw new UserModuleError(
+      `${file}: expected only the path of a program, found ${withArguments}; its arguments have a key of their own, so write program: ${program} and args: ${JSON.stringify(args)}`,
+      "own-file",
+    );
+  }
+  const bare = own.find((one) => !/^(?:\.{0,2}\/|\.{1,2}$)/.test(one));
+  if (bare !== undefined)
+    throw new UserModuleError(
+      `${file}: expected the path of a program, relative to this scenario, found ${bare}; write ./${bare}`,
+      "own-file",
+    );
 }
 
 function hashOf({ code }: Bundle): string {
@@ -233,7 +243,11 @@ type Apps = ReadonlyMap<string, PreparedApp>;
 /** The apps among these files, by their paths. */
 async function prepareApps(
   files: ReadonlyMap<string, string>,
-  mode: ProgramMode & { readonly goBuilds: GoBuilds; readonly platformApps: Readonly<Record<string, PlatformApp>> },
+  mode: ProgramMode & {
+    readonly goBuilds: GoBuilds;
+    readonly platformApps: Readonly<Record<string, PlatformApp>>;
+    readonly records: InputRecords;
+  },
   olds: OldModules,
 ): Promise<Apps> {
   // Loaded here, as they bring Node's HTTP, DNS and sockets with them, which the included protocols never need.
@@ -249,22 +263,27 @@ async function prepareApps(
     const upgrade = old || successors.includes(name) ? { later, isBorrowed: old?.isBorrowed === true } : undefined;
     const isProgram = path.startsWith(asProgram);
     if (!isProgram && !definesApp(path)) continue;
-    const live = async (app?: App) => (await import("../../hosts/live/prepare.ts")).prepareLive(name, path, app, mode.compiles);
+    const live = async (app?: App): Promise<PreparedApp> => {
+      reportInputs({ unknown: [`the real processes of ${name} can read any file`] });
+      return (await import("../../hosts/live/prepare.ts")).prepareLive(name, path, app, mode.compiles);
+    };
     try {
       const keys = mode.platformApps[name];
       if (keys !== undefined) {
-        apps.set(path, await preparePlatformApp(keys, mode.isLive, mode.compiles));
+        apps.set(path, await mode.records.add(name, () => preparePlatformApp(keys, mode.isLive, mode.compiles)));
         continue;
       }
       if (isProgram) {
         const { prepareProgram } = await import("../../hosts/maelstrom/prepare.ts");
-        apps.set(path, await prepareProgram(name, path.slice(asProgram.length), mode));
+        apps.set(path, await mode.records.add(name, () => prepareProgram(name, path.slice(asProgram.length), mode)));
         continue;
       }
       // esbuild names a file by where it really lies: a package that was installed from a folder is a link to it.
       apps.set(
         realpathSync(path),
-        await (mode.isLive ? live() : prepareApp(name, path, live, upgrade, mode.compiles, mode.goBuilds)),
+        await mode.records.add(name, () =>
+          mode.isLive ? live() : prepareApp(name, path, live, upgrade, mode.compiles, mode.goBuilds),
+        ),
       );
     } catch (error) {
       const exported = Object.values(olds.exported).find((one) => one.name === name);
@@ -316,6 +335,7 @@ async function bundle(
     const [first] = (error as Partial<BuildFailure>).errors ?? [];
     if (first === undefined) throw error;
     const { location, text } = first;
+    if (location !== null) reportPaths([location.file]);
     const place = location === null ? "" : `${location.file}:${location.line}:${location.column + 1}: `;
     throw new UserModuleError(`${place}this cannot be bundled: ${text.charAt(0).toLowerCase()}${text.slice(1)}`, "own-file");
   }

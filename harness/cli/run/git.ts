@@ -64,6 +64,21 @@ export function changedFiles(folder: string, ref: string | undefined): readonly 
   return [...new Set([...splitPaths(changed), ...splitPaths(untracked)])].map((path) => join(real, path));
 }
 
+/** All paths are absolute. */
+export interface WorkTree {
+  readonly root: string;
+  /** What exists and is ignored. A folder ends in a separator. */
+  readonly ignored: readonly string[];
+  readonly dockerfiles: readonly string[];
+}
+
+export function readWorkTree(folder: string): WorkTree {
+  const root = realpathSync(rootOf(folder, "--changed"));
+  const list = (...args: string[]): string[] =>
+    splitPaths(git(["ls-files", "-z", "--others", "--exclude-standard", ...args], root)).map((path) => join(root, path));
+  return { root, ignored: list("--ignored", "--directory"), dockerfiles: list("--cached", "*Dockerfile*", "*Containerfile*") };
+}
+
 export interface Commit {
   readonly hash: string;
   /** ISO 8601, as git has it. */

@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import type { Campaign } from "../../campaign/campaign.ts";
 import { describeImageChanges, findImageMismatch, type ImageHolder } from "../../campaign/journal/images.ts";
+import { describeInputChange, stateOf } from "../../campaign/journal/input-state.ts";
 import {
   type Asked,
   askedOtherwise,
@@ -20,8 +21,10 @@ import {
 import type { MergeResult } from "../../campaign/journal/merge.ts";
 import type { Shard } from "../../campaign/journal/slices.ts";
 import type { CampaignOptions } from "../../campaign/loop.ts";
+import type { InputsByFile } from "../../campaign/project/inputs.ts";
 import { earlierCampaign, isOfAnotherVersion } from "../../compat/earlier-journals.ts";
 import { fullName, type Scenario } from "../../scenario/index.ts";
+import { joinInputs } from "../../scenario/inputs.ts";
 import { complain } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 
@@ -43,7 +46,13 @@ export function openJournals(
     shard,
     resume,
     merged,
-  }: { readonly shard?: Shard | undefined; readonly resume: boolean; readonly merged?: MergeResult | undefined },
+    inputs: byFile,
+  }: {
+    readonly inputs: InputsByFile;
+    readonly shard?: Shard | undefined;
+    readonly resume: boolean;
+    readonly merged?: MergeResult | undefined;
+  },
 ): Journals {
   if (merged !== undefined) return openMerged(merged, asked, scenarios);
   const writer = writerIn(folder);
@@ -52,6 +61,7 @@ export function openJournals(
       `${folder}: another run (process ${writer}) is writing its reports here; wait until it ends, or choose another folder with --out`,
       "resume",
     );
+  const inputs = joinInputs(scenarios.map((scenario) => byFile.get(scenario.file)!));
   const file = resume ? readJournal(folder) : undefined;
   const isEarlier = file !== undefined && isOfAnotherVersion(file.head, asked);
   if (file !== undefined) {
@@ -59,7 +69,10 @@ export function openJournals(
     const images = isEarlier
       ? undefined
       : describeImageChanges({ who: "that command", images: file.head.images }, thisMachine(asked));
-    const otherwise = images === undefined ? askedOtherwise({ ...file.head, version, edition, own }, asked) : `that ${images}`;
+    const edit = isEarlier ? undefined : file.head.inputs && describeInputChange(file.head.inputs, inputs);
+    // The name of a file says more than the hash of all code.
+    const then = { ...file.head, version, edition, own: edit === undefined ? own : asked.own };
+    const otherwise = images === undefined ? askedOtherwise(then, asked) : `that ${images}`;
     const [there, here] = [file.head.shard, shard].map((one) => (one === undefined ? "none" : `${one.index}/${one.of}`));
     const what = otherwise ?? (there === here ? undefined : `--shard (${there} then, ${here} now)`);
     if (what !== undefined)
@@ -69,12 +82,20 @@ export function openJournals(
       );
     if (isEarlier) announceEarlier(file.entries, scenarios, journalIn(folder));
     else checkKnown(file.entries, scenarios, journalIn(folder));
+    if (edit !== undefined)
+      throw new UsageError(
+        `--resume: ${edit} since ${journalIn(folder)} was begun; undo the change, or leave out --resume to start again`,
+        "resume",
+      );
   }
   if (file === undefined && existsSync(journalIn(folder)) && shard === undefined)
     complain(`${journalIn(folder)}: an earlier run was interrupted here; this run starts again (--resume would continue it)`);
   const continued = isEarlier ? undefined : file;
   const hasLongSlices = file !== undefined && usesLongSlices(file.head);
-  const output = continued === undefined ? beginJournal(folder, asked, shard, hasLongSlices) : continueJournal(continued);
+  const output =
+    continued === undefined
+      ? beginJournal(folder, { ...asked, inputs: stateOf(inputs) }, shard, hasLongSlices)
+      : continueJournal(continued);
   return {
     earlier: isEarlier ? file.entries : undefined,
     of: (scenario) => {

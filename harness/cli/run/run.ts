@@ -7,6 +7,7 @@ import type { Executor } from "../../campaign/executors/executor.ts";
 import { openExecutor } from "../../campaign/executors/open.ts";
 import { type Asked, edition, readJournal } from "../../campaign/journal/journal.ts";
 import type { MergeResult } from "../../campaign/journal/merge.ts";
+import { inputsOf } from "../../campaign/project/inputs.ts";
 import { catalogueFor, readScenarios } from "../../campaign/project/load.ts";
 import type { Shrinking } from "../../campaign/shrink-failures.ts";
 import { runSuite, type SuiteOptions } from "../../campaign/suite.ts";
@@ -63,6 +64,7 @@ import { select } from "./select.ts";
 import { readShard } from "./shard.ts";
 import { skipLines, withoutSkipped } from "./skipped.ts";
 import { Status } from "./status.ts";
+import { asRound, tellWatcher } from "./watch-round.ts";
 
 export interface RunFlags {
   readonly seed: number;
@@ -190,9 +192,10 @@ async function begin(paths: string[], flags: RunFlags): Promise<number> {
       "--retries: this option does not exist, because the same seed always gives the same result. Use `seedquake replay` to examine a failure, --seed random to try other runs, or --baseline to accept known failures",
       "no-retries",
     );
+  if (flags.only !== undefined) return asRound(() => run(paths, flags));
   if (flags.watch !== true) return run(paths, flags);
   const { watch } = await import("./watch.ts");
-  return watch(paths, process.argv.slice(2));
+  return watch(paths, process.argv.slice(2), flags.updateBaseline ? undefined : flags.baseline);
 }
 
 export async function run(paths: string[], given: RunFlags): Promise<number> {
@@ -203,11 +206,13 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const address = queueOf(flags);
   const { files, includes, names } = openScenarios(paths);
   const catalogue = await catalogueFor(registry, files, flags.live, flags.suggest === true);
+  const inputs = await inputsOf(files, catalogue.own);
+  await tellWatcher(inputs, [flags.out, ...into.map(({ file }) => file)]);
   const { scenarios: all, errors } = readScenarios(files, catalogue);
   for (const error of errors) complainAbout(error);
   if (errors.length > 0) return exit.usage;
   const note = terminal.live === undefined ? complain : out;
-  const { scenarios: selected, notes } = await select(all.filter(includes), flags);
+  const { scenarios: selected, notes } = await select(all.filter(includes), flags, { files, own: catalogue.own });
   const { runnable, skipped } = withoutSkipped(selected, catalogue, flags.live === true, names);
   const scenarios = runnable.map((scenario) => withStrategy(scenario, flags.strategy));
   for (const line of [...notes, ...skipLines(skipped)]) note(line);
@@ -249,7 +254,12 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     ...listeners,
   };
   const queue = address && (await joinQueue(address, { files, scenarios, catalogue, flags, threads, say }));
-  const journals = openJournals(flags.out, asked, scenarios, { shard, resume: flags.resume === true, merged: flags.merged });
+  const journals = openJournals(flags.out, asked, scenarios, {
+    shard,
+    resume: flags.resume === true,
+    merged: flags.merged,
+    inputs,
+  });
 
   const interrupts = catchInterrupts();
   const stopped = (): boolean => interrupts.came() || queue?.lost !== undefined;

@@ -1,14 +1,16 @@
 /** Which scenarios run: after changes in a real git repository, after failures, by what they import. */
 
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, sep } from "node:path";
+import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { type InputsByFile, inputsOf } from "../../campaign/project/inputs.ts";
+import { bundleUserModules } from "../../campaign/project/user-modules.ts";
 import { summaryReporter } from "../../report/reporters/summary.ts";
 import { scenario, setting, suite } from "../../report/testing/sample.ts";
+import { joinInputs } from "../../scenario/inputs.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { affectedBy, dependenciesOf, membersOf } from "./affected.ts";
 import { changedFiles, headCommit } from "./git.ts";
 import { type Choice, select } from "./select.ts";
 import { causeOf, foldersOf, nextRound, roundArgs } from "./watch.ts";
@@ -56,8 +58,14 @@ const of = (file: string, own?: string): Scenario => ({
   name: file.replace(/^scenarios\/|\.yaml$/g, ""),
   ...(own === undefined ? {} : { case: own }),
 });
+const unloaded = { files: [], own: undefined };
+const affectedBy = (changed: string[], inputs: InputsByFile) => nextRound(new Set(changed), inputs, []);
 const names = async (all: readonly Scenario[], choice: Partial<Choice>): Promise<string[]> => {
-  const { scenarios, notes } = await select(all, { out: "reports", ...choice });
+  const { scenarios, notes } = await select(
+    all,
+    { out: "reports", ...choice },
+    { files: all.map(({ file }) => file), own: undefined },
+  );
   return [...scenarios.map(({ name, case: own }) => (own === undefined ? name : `${name}.${own}`)), ...notes];
 };
 
@@ -75,8 +83,12 @@ describe("what a scenario depends on", () => {
     write("shared.ts", "this is no TypeScript (");
     write("protocols/raft/index.ts", 'import "../paxos/index.ts";\n');
     write("protocols/paxos/index.ts");
-    const on = await dependenciesOf(["scenarios/a.yaml", "scenarios/b.yaml"], "protocols");
-    const below = (file: string): string[] => [...on.get(file)!].map((path) => path.slice(home.length + 1)).sort();
+    const on = await inputsOf(["scenarios/a.yaml", "scenarios/b.yaml"], undefined, "protocols");
+    const below = (file: string): string[] =>
+      on
+        .get(file)!
+        .paths.flatMap(({ path, pattern }) => (pattern ? [] : path.slice(home.length + 1)))
+        .sort();
     expect(below("scenarios/a.yaml")).toEqual([
       "deep.ts",
       "scenarios/a.yaml",
@@ -85,12 +97,12 @@ describe("what a scenario depends on", () => {
       "shared.ts",
     ]);
     expect(below("scenarios/b.yaml")).toEqual(
-      ["protocols/paxos/index.ts", `protocols/raft${sep}`, "protocols/raft/index.ts", "scenarios/b.yaml"].sort(),
+      ["protocols/paxos/index.ts", "protocols/raft", "protocols/raft/index.ts", "scenarios/b.yaml"].sort(),
     );
     // Compiled protocols, as --watch looks at them.
     write("dist/raft/index.js", 'import "../paxos/ballot.js";\n');
     write("dist/paxos/ballot.js");
-    const compiled = await dependenciesOf(["scenarios/a.yaml", "scenarios/b.yaml"], "dist");
+    const compiled = await inputsOf(["scenarios/a.yaml", "scenarios/b.yaml"], undefined, "dist");
     expect(affectedBy([join(home, "dist/raft/log.js")], compiled)).toEqual(["scenarios/b.yaml"]);
     expect(affectedBy([join(home, "dist/paxos/ballot.js")], compiled)).toEqual(["scenarios/b.yaml"]);
     expect(affectedBy([join(home, "dist/paxos/index.js")], compiled)).toEqual([]);
@@ -101,25 +113,13 @@ describe("what a scenario depends on", () => {
 });
 
 describe("a suite file", () => {
-  it("depends on all dependencies of its regressions, and selects them", async () => {
-    write(
-      "scenarios/suite.yaml",
-      "suite:\n  regressions:\n    - { file: regressions/lost.yaml, seed: 3 }\n    - { file: gone.yaml, seed: 4 }\n",
-    );
+  it("is an input of its regressions", async () => {
+    write("scenarios/suite.yaml", "suite:\n  regressions:\n    - { file: regressions/lost.yaml, seed: 3 }\n");
     write("scenarios/regressions/lost.yaml", "protocol: ../own.ts\n");
     write("scenarios/own.ts");
-    expect(membersOf("scenarios/suite.yaml")).toEqual(["scenarios/regressions/lost.yaml"]);
-    expect(membersOf("scenarios/regressions/lost.yaml")).toEqual([]);
-    const on = await dependenciesOf(["scenarios/suite.yaml"]);
-    expect(affectedBy([join(home, "scenarios/own.ts")], on)).toEqual(["scenarios/suite.yaml"]);
-    expect(roundArgs(["run"], ["scenarios/suite.yaml"])).toEqual([
-      "run",
-      "--failed-first",
-      "--only",
-      "scenarios/suite.yaml",
-      "--only",
-      "scenarios/regressions/lost.yaml",
-    ]);
+    const on = await inputsOf(["scenarios/suite.yaml"], undefined);
+    for (const file of ["scenarios/own.ts", "scenarios/suite.yaml"])
+      expect(affectedBy([join(home, file)], on)).toEqual(["scenarios/regressions/lost.yaml"]);
   });
 });
 
@@ -162,6 +162,44 @@ describe("--changed", () => {
     write("scenarios/pa.ts", "export const dirty = 1;\n");
     expect(headCommit(home, "trend.jsonl").dirty).toBe(true);
     expect(headCommit(home, "scenarios/pa.ts").dirty).toBe(false);
+  });
+
+  const commit = (): void => {
+    git("init", "-q");
+    git("add", ".");
+    git("commit", "-qm", "first");
+  };
+
+  it.each([
+    ["git ignores built, whose sources are unknown", 'import "../built/x.js";'],
+    ["scenarios/pa.ts can read files or the environment", 'import "node:fs";'],
+    ["is outside the repository", `import ${JSON.stringify(join(import.meta.dirname, "../../text/count.ts"))};`],
+  ])("runs a scenario without a change, and says why: %s", async (reason, code) => {
+    write(".gitignore", "built\n");
+    write("built/x.js");
+    write("scenarios/pa.ts", code);
+    commit();
+    expect(await names(all, { changed: true })).toEqual(["a", expect.stringContaining(reason), expect.any(String)]);
+  });
+
+  it("follows an import into a package of the workspace", async () => {
+    write(".gitignore", "node_modules\n");
+    write("packages/log/index.js");
+    mkdirSync("node_modules");
+    symlinkSync("../packages/log", "node_modules/log");
+    write("scenarios/pa.ts", 'import "log";');
+    commit();
+    expect(await names(all, { changed: true })).toHaveLength(1);
+    write("packages/log/index.js", "export {};");
+    expect(await names(all, { changed: true })).toEqual(["a", expect.any(String)]);
+  });
+
+  it("follows the references of an OpenAPI document", async () => {
+    write("s.yaml", "workload: { api: { openapi: ./api.yaml } }");
+    write("api.yaml", "{ openapi: 3.0.0, paths: { /a: { $ref: './a b.yaml' } } }");
+    write("a b.yaml", "get: {}");
+    const on = await inputsOf(["s.yaml"], await bundleUserModules(["s.yaml"]));
+    expect(affectedBy([join(home, "a b.yaml")], on)).toEqual(["s.yaml"]);
   });
 
   it("says what is missing: a repository, a commit, a ref; or that a path was taken for one", async () => {
@@ -227,13 +265,13 @@ describe("the order and selection of scenarios", () => {
 
   it("--case selects one case of each file, and lists the cases if none matches", async () => {
     const cases = [of("scenarios/lock.yaml", "fenced"), of("scenarios/lock.yaml", "bare"), of("scenarios/raft.yaml")];
-    const { scenarios } = await select(cases, { out: "reports", case: "bare" });
+    const { scenarios } = await select(cases, { out: "reports", case: "bare" }, unloaded);
     expect(scenarios).toEqual([cases[1]]);
-    await expect(select(cases, { out: "reports", case: "fence" })).rejects.toMatchObject({
+    await expect(select(cases, { out: "reports", case: "fence" }, unloaded)).rejects.toMatchObject({
       code: "unknown-name",
       message: expect.stringMatching(/^--case fence: .*"fenced"/),
     });
-    await expect(select([cases[2]!], { out: "reports", case: "bare" })).rejects.toMatchObject({ code: "unknown-name" });
+    await expect(select([cases[2]!], { out: "reports", case: "bare" }, unloaded)).rejects.toMatchObject({ code: "unknown-name" });
   });
 
   it("--grep reports that nothing matches", async () => {
@@ -244,8 +282,8 @@ describe("the order and selection of scenarios", () => {
 
 describe("--watch", () => {
   const on = new Map([
-    ["a.yaml", new Set(["/s/a.yaml", "/s/code.ts"])],
-    ["b.yaml", new Set(["/s/b.yaml", "/lib/x.ts", `/protocols/raft${sep}`])],
+    ["a.yaml", joinInputs([{ paths: [{ path: "/s/a.yaml" }, { path: "/s/code.ts" }] }])],
+    ["b.yaml", joinInputs([{ paths: [{ path: "/s/b.yaml" }, { path: "/lib/x.ts" }] }])],
   ]);
 
   it("runs the scenarios that a change affects; a key runs all, or the same again", () => {
@@ -257,8 +295,11 @@ describe("--watch", () => {
     expect(["a", "\r", "\n", "q", "\u0003", "x"].map(causeOf)).toEqual(["all", "same", "same", "quit", "quit", undefined]);
   });
 
-  it("watches the folders of all dependencies", () => {
-    expect(foldersOf(on, [home])).toEqual(["/lib", "/protocols/raft", "/s", home].sort());
+  it("watches the folders of all inputs, with subfolders, and the nearest one above a missing file", () => {
+    for (const file of ["chart/templates/a.yaml", "chart/node_modules/x/y", "lib/x.ts", "lib/other/y.ts", "conf/z"]) write(file);
+    const paths = ["chart", "lib/x.ts", "conf/later/.env"].map((name) => ({ path: join(home, name) }));
+    const folders = foldersOf(new Map([["a.yaml", joinInputs([{ paths }])]]), [home]);
+    expect(folders).toEqual(["", "chart", "chart/templates", "conf", "lib"].map((name) => join(home, name)));
   });
 
   it("starts each round as the user typed it, the last failures first", () => {

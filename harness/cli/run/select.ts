@@ -1,6 +1,6 @@
 /** Selects the scenarios that run, and their order: by name, by earlier failures, by changes. */
 
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { readSummary, type Summary } from "../../report/reporters/summary-schema.ts";
 import { fullName, isCase, isNamed } from "../../scenario/index.ts";
@@ -8,8 +8,7 @@ import { countOf } from "../../text/count.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { UsageError } from "../usage.ts";
-import { affectedBy, dependenciesOf, membersOf } from "./affected.ts";
-import { changedFiles } from "./git.ts";
+import { affectedFiles, type LoadedFiles } from "./changed.ts";
 
 export interface Choice {
   readonly grep?: string;
@@ -20,6 +19,8 @@ export interface Choice {
   readonly shard?: string;
   /** True: since the last commit. */
   readonly changed?: string | true;
+  /** The file of known failures, which is an input of every scenario. */
+  readonly baseline?: string;
   /** Only scenarios of these files. Used by --watch. */
   readonly only?: readonly string[];
   /** Only scenarios with these full names. Used by merge. */
@@ -52,7 +53,7 @@ export function lastSummary(out: string): Summary | undefined {
   return existsSync(file) ? readSummary(readFileSync(file, "utf8"), file) : undefined;
 }
 
-export async function select(all: readonly Scenario[], choice: Choice): Promise<Selection> {
+export async function select(all: readonly Scenario[], choice: Choice, loaded: LoadedFiles): Promise<Selection> {
   const { grep, only, changed, out } = choice;
   if (choice.failedFirst === true && choice.shard !== undefined)
     throw new UsageError(
@@ -75,7 +76,10 @@ export async function select(all: readonly Scenario[], choice: Choice): Promise<
   }
   if (changed !== undefined) {
     const ref = changed === true ? undefined : changed;
-    scenarios = await filterByChanges(scenarios, ref);
+    const files = [...new Set(scenarios.map(({ file }) => file))];
+    const found = await affectedFiles(files, loaded, { ref, baseline: choice.baseline });
+    scenarios = scenarios.filter(({ file }) => found.affected.includes(file));
+    notes.push(...found.notes);
     const since = ref === undefined ? "the last commit" : ref;
     notes.push(
       scenarios.length === 0
@@ -117,23 +121,4 @@ function filterByCase(all: readonly Scenario[], name: string): readonly Scenario
 
 function formatSelection(some: readonly Scenario[], all: readonly Scenario[]): string {
   return `${some.length} of ${countOf(all.length, "scenario")}`;
-}
-
-async function filterByChanges(scenarios: readonly Scenario[], ref: string | undefined): Promise<readonly Scenario[]> {
-  const here = process.cwd();
-  const changed = changedFiles(here, ref);
-  // In seedquake's own repository the built-in protocols are sources that can change.
-  const harnessFolder = join(realpathSync(here), "harness");
-  const isSeedquakeRepository = existsSync(join(harnessFolder, "protocol.ts"));
-  const deep =
-    isSeedquakeRepository &&
-    changed.some((path) => path.startsWith(harnessFolder) && path.endsWith(".ts") && !/\.test\.ts$|\/testing\//.test(path));
-  if (deep) return scenarios;
-  const files = [...new Set(scenarios.map(({ file }) => file))];
-  const affected = new Set([
-    ...affectedBy(changed, await dependenciesOf(files, isSeedquakeRepository ? "protocols" : undefined)),
-    // A changed suite affects the scenario files that it lists.
-    ...changed.filter((path) => /\.ya?ml$/.test(path)).flatMap(membersOf),
-  ]);
-  return scenarios.filter(({ file }) => affected.has(file));
 }

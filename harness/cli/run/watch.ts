@@ -2,14 +2,17 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, type FSWatcher, realpathSync, statSync, watch as watchFolder } from "node:fs";
-import { basename, dirname, join, sep } from "node:path";
+import { existsSync, type FSWatcher, readdirSync, realpathSync, statSync, watch as watchFolder } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
 import { setTimeout as after } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { covers, type InputsByFile, inputsOf, isOutput } from "../../campaign/project/inputs.ts";
+import { ancestorsOf, reportFolders } from "../../hosts/common/paths.ts";
+import { type InputPath, type Inputs, joinInputs } from "../../scenario/inputs.ts";
 import { countOf } from "../../text/count.ts";
 import { openScenarios } from "../open-scenario.ts";
-import { exit, out, paint } from "../terminal.ts";
-import { affectedBy, type Dependencies, dependenciesOf, membersOf } from "./affected.ts";
+import { complain, exit, out, paint } from "../terminal.ts";
+import type { RoundMessage } from "./watch-round.ts";
 
 const program = fileURLToPath(new URL("../../cli.js", import.meta.url));
 /** The compiled built-in protocols. A change to their sources counts when they have been built. */
@@ -24,27 +27,84 @@ const quietMs = 150;
 export type Cause = "all" | "same" | ReadonlySet<string>;
 
 /** The scenario files of the next round. None when the changes affect no scenario. */
-export function nextRound(cause: Cause, dependenciesOf: Dependencies, last: readonly string[]): readonly string[] {
-  const all = [...dependenciesOf.keys()];
+export function nextRound(cause: Cause, inputs: InputsByFile, last: readonly string[]): readonly string[] {
+  const all = [...inputs.keys()];
   if (cause === "all") return all;
   if (cause === "same") return all.filter((file) => last.includes(file));
-  return affectedBy(cause, dependenciesOf);
+  const changed = [...cause];
+  return all.filter((file) => inputs.get(file)!.paths.some((input) => changed.some((path) => covers(input, path))));
 }
 
-/** The folders to watch: those of all dependencies, and those with scenarios, where new ones may appear. */
-export function foldersOf(dependenciesOf: Dependencies, given: readonly string[]): readonly string[] {
-  const files = [...dependenciesOf.values()].flatMap((on) => [...on]);
-  return [
-    ...new Set([
-      ...files.map((file) => (file.endsWith(sep) ? file.slice(0, -1) : dirname(file))),
-      ...given.map((folder) => realpathSync(folder)),
-    ]),
-  ].sort();
+const isFolder = (path: string): boolean => existsSync(path) && statSync(path).isDirectory();
+
+/** A file, or a path that does not exist yet, is watched through the nearest folder above it. */
+function foldersOfInput({ path, isShallow }: InputPath): string[] {
+  if (!isFolder(path)) return ancestorsOf(dirname(path)).filter(isFolder).slice(0, 1);
+  if (isShallow) return [path];
+  const folders = [path];
+  for (const folder of folders) {
+    const below = ifWatchable(folder, () => readdirSync(folder, { withFileTypes: true })) ?? [];
+    const paths = below.flatMap((entry) => (entry.isDirectory() ? join(folder, entry.name) : []));
+    folders.push(...paths.filter((one) => !isOutput(one, path)));
+  }
+  return folders;
+}
+
+const unwatchable = new Set<string>();
+
+/** A folder may belong to a container's user, or may just have been deleted. Each kind of error is reported once. */
+function ifWatchable<Result>(folder: string, use: () => Result): Result | undefined {
+  try {
+    return use();
+  } catch (error) {
+    const { code } = Object(error);
+    if (code !== "ENOENT" && !unwatchable.has(code)) complain(`--watch: ${folder} cannot be watched (${code})`);
+    unwatchable.add(code);
+    return undefined;
+  }
+}
+
+/** The folders to watch: those of all inputs, and those with scenarios, where new ones may appear. */
+export function foldersOf(inputs: InputsByFile, given: readonly string[]): readonly string[] {
+  const ofInputs = joinInputs([...inputs.values()]).paths.flatMap(foldersOfInput);
+  return [...new Set([...ofInputs, ...given.map((folder) => realpathSync(folder))])].sort();
+}
+
+/** The inputs that the scenario files name now, with those that the rounds have reported. */
+class WatchedInputs {
+  named: InputsByFile = new Map();
+  private readonly reported = new Map<string, Inputs>();
+  private readonly shared: readonly InputPath[];
+
+  /** `shared`: the files that every scenario depends on. */
+  constructor(shared: readonly string[]) {
+    this.shared = shared.map((path) => ({ path: resolve(path) }));
+  }
+
+  get all(): InputsByFile {
+    const more = (file: string): Partial<Inputs>[] => [this.reported.get(file) ?? {}, { paths: this.shared }];
+    return new Map([...this.named].map(([file, inputs]) => [file, joinInputs([inputs, ...more(file)])]));
+  }
+
+  /** `files`: those of the round. */
+  learn(message: RoundMessage, files: readonly string[]): void {
+    if ("beforeError" in message) {
+      for (const file of files) this.reported.set(file, joinInputs([this.reported.get(file) ?? {}, message.beforeError]));
+      return;
+    }
+    for (const path of message.outputs) reportFolders.add(resolve(path));
+    for (const [file, inputs] of message.loaded) {
+      const [reason] = inputs.unknown;
+      if (reason !== undefined && !this.reported.has(file))
+        out(paint("dim", `-- a change for ${file} may be missed, because ${reason}`));
+      this.reported.set(file, inputs);
+    }
+  }
 }
 
 /** The arguments for the process of a round: what the user typed without --watch, limited to these files, with earlier failures first. */
 export function roundArgs([command = "run", ...typed]: readonly string[], files: readonly string[]): string[] {
-  const only = files.flatMap((file) => [file, ...membersOf(file)]).flatMap((file) => ["--only", file]);
+  const only = files.flatMap((file) => ["--only", file]);
   return [command, "--failed-first", ...only, ...typed.filter((word) => word !== "--watch")];
 }
 
@@ -56,17 +116,17 @@ export function causeOf(letter: string): "all" | "same" | "quit" | undefined {
   return ["q", "\u0003", "\u0004"].includes(letter) ? "quit" : undefined;
 }
 
-/** A queue of causes for new rounds. `onPut` is called for every new one, so that a running round can be stopped. */
+/** A queue of causes for new rounds. `onPut` is called for one that interrupts, so that a running round can be stopped. */
 class CauseQueue {
   onPut: () => void = () => {};
   readonly causes: (Cause | "quit")[] = [];
   private readonly waiting: ((cause: Cause | "quit") => void)[] = [];
 
-  put(cause: Cause | "quit"): void {
+  put(cause: Cause | "quit", interrupts = true): void {
     const waiting = this.waiting.shift();
     if (waiting === undefined) this.causes.push(cause);
     else waiting(cause);
-    this.onPut();
+    if (interrupts) this.onPut();
   }
 
   take(): Promise<Cause | "quit"> {
@@ -88,19 +148,23 @@ class FolderWatcher {
   }
 
   listen(folders: readonly string[]): void {
-    this.close();
-    this.watchers = folders.map((folder) =>
-      watchFolder(folder, (_, name) => {
-        if (name === null) return;
-        this.changed.add(join(folder, name));
-        clearTimeout(this.timer);
-        this.timer = setTimeout(() => {
-          const { changed } = this;
-          this.changed = new Set();
-          this.onChange(changed);
-        }, quietMs);
-      }),
-    );
+    const earlier = this.watchers;
+    this.watchers = folders.flatMap((folder) => {
+      const onEvent = (_: string, name: string | null): void => this.add(folder, name);
+      return ifWatchable(folder, () => watchFolder(folder, onEvent)) ?? [];
+    });
+    for (const watcher of earlier) watcher.close();
+  }
+
+  private add(folder: string, name: string | null): void {
+    if (name === null || isOutput(join(folder, name), folder)) return;
+    this.changed.add(join(folder, name));
+    clearTimeout(this.timer);
+    this.timer = setTimeout(() => {
+      const { changed } = this;
+      this.changed = new Set();
+      this.onChange(changed);
+    }, quietMs);
   }
 
   close(): void {
@@ -114,22 +178,28 @@ async function waitForBuild(queue: CauseQueue): Promise<void> {
 }
 
 /** Runs one round as a separate process. A new cause interrupts it. */
-async function runRound(args: readonly string[], queue: CauseQueue): Promise<{ readonly status: number; readonly cut: boolean }> {
-  const child = spawn(process.execPath, [program, ...args], { stdio: ["ignore", "inherit", "inherit"] });
+async function runRound(
+  args: readonly string[],
+  queue: CauseQueue,
+  onMessage: (message: RoundMessage) => void,
+): Promise<{ readonly status: number; readonly cut: boolean }> {
+  const child = spawn(process.execPath, [program, ...args], { stdio: ["ignore", "inherit", "inherit", "ipc"] });
+  child.on("message", (message) => onMessage(message as RoundMessage));
   let cut = false;
   queue.onPut = () => {
     cut = true;
     child.kill("SIGINT");
   };
-  const [code] = (await once(child, "exit")) as [number | null];
+  const [code] = (await once(child, "close")) as [number | null];
   queue.onPut = () => {};
   return { status: code ?? exit.interrupted, cut };
 }
 
 /** Runs rounds until the user quits. `typed`: the command line as it was typed. Returns the exit status of the last round. */
-export async function watch(paths: readonly string[], typed: readonly string[]): Promise<number> {
+export async function watch(paths: readonly string[], typed: readonly string[], baseline?: string): Promise<number> {
+  const inputs = new WatchedInputs(baseline === undefined ? [] : [baseline]);
   const queue = new CauseQueue();
-  const watcher = new FolderWatcher((changed) => queue.put(changed));
+  const watcher = new FolderWatcher((changed) => queue.put(changed, nextRound(changed, inputs.all, []).length > 0));
   const { stdin } = process;
   const onKeys = (keys: Buffer): void => {
     for (const letter of keys.toString()) {
@@ -141,20 +211,24 @@ export async function watch(paths: readonly string[], typed: readonly string[]):
   if (stdin.isTTY) stdin.setRawMode(true);
   stdin.on("data", onKeys);
   process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
-  const folders = paths.filter((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true);
+  const folders = paths.filter(isFolder);
   let status: number = exit.asExpected;
   let last: readonly string[] = [];
   let unfinished: readonly string[] = [];
   try {
     for (let cause: Cause | "quit" = "all"; cause !== "quit"; cause = await queue.take()) {
       await waitForBuild(queue);
-      const dependencies = await dependenciesOf(openScenarios(paths).files, builtIn);
+      inputs.named = await inputsOf(openScenarios(paths).files, undefined, builtIn);
+      const dependencies = inputs.all;
       watcher.listen(foldersOf(dependencies, folders));
       const chosen = new Set([...nextRound(cause, dependencies, last), ...(typeof cause === "string" ? [] : unfinished)]);
       if (chosen.size === 0) continue;
       last = [...dependencies.keys()].filter((file) => chosen.has(file));
       out(paint("dim", `\n-- ${last.length} of ${countOf(dependencies.size, "file")}: ${describeCause(cause)}`));
-      const ended = await runRound(roundArgs(typed, last), queue);
+      const ended = await runRound(roundArgs(typed, last), queue, (message) => {
+        inputs.learn(message, last);
+        watcher.listen(foldersOf(inputs.all, folders));
+      });
       status = ended.status;
       unfinished = ended.cut ? last : [];
       if (!ended.cut) out(paint("dim", "-- waiting for changes; Enter: run these again, a: run all, q: quit"));

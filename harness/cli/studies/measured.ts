@@ -2,13 +2,13 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join, sep } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { inputsOf, isFile } from "../../campaign/project/inputs.ts";
 import { readReport } from "../../campaign/project/load.ts";
 import type { Detection, MeasuredOn, Scored } from "../../report/reporters/confidence.ts";
 import { writePage } from "../../report/write.ts";
 import { ourPackage } from "../package.ts";
-import { dependenciesOf } from "../run/affected.ts";
 
 const name = "mutants.json";
 
@@ -31,13 +31,12 @@ const builtIn = fileURLToPath(new URL("../../../protocols", import.meta.url));
 /** The state of the code that these scenario files run: of the files themselves, their protocols, checks and all that those import. */
 export async function measuredOn(files: readonly string[]): Promise<MeasuredOn> {
   const own = [...new Set(files)].sort();
-  const dependencies = await dependenciesOf(own, builtIn);
-  const paths = new Set(
-    own.flatMap((file) => [...dependencies.get(file)!].flatMap((path) => (path.endsWith(sep) ? codeIn(path) : [path]))),
-  );
+  const inputs = [...(await inputsOf(own, undefined, builtIn)).values()].flatMap((one) => one.paths);
+  const code = inputs.filter(({ path, mayBeUntracked }) => !mayBeUntracked && existsSync(path));
+  const paths = new Set(code.flatMap(({ path }) => (isFile(path) ? path : codeIn(path))));
   // In the package the built-in protocols are in the bundle, and the version stands for their code.
   const hash = createHash("sha256").update(ourPackage.version);
-  for (const path of [...paths].filter((path) => existsSync(path)).sort()) hash.update(readFileSync(path)).update("\0");
+  for (const path of [...paths].sort()) hash.update(readFileSync(path)).update("\0");
   return { files: own, code: hash.digest("hex") };
 }
 

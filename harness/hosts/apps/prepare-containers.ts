@@ -3,6 +3,7 @@
 import { relative, resolve } from "node:path";
 import { platformSchema, platformSettingsOf, withPlatformPaths } from "../../scenario/values/platform.ts";
 import type { App } from "../common/define.ts";
+import { reportImages, reportPaths } from "../common/inputs.ts";
 import { isContainer } from "../common/native-roles.ts";
 import { ImageError } from "../images/error.ts";
 import { BundleError } from "../nodejs/modules/bundle.ts";
@@ -13,6 +14,7 @@ import { prepareKubernetes } from "./kubernetes/prepare.ts";
 async function prepareImageRoles({ roles }: App, archives: string[] | undefined): Promise<PreparedContainers> {
   const own = Object.entries(roles).flatMap(([name, role]) => (isContainer(role) && "image" in role ? { ...role, name } : []));
   const wanted = own.map(({ name, image }) => ({ name: image, whose: `the role ${name}`, remedy: `docker pull ${image}` }));
+  reportImages(own.map(({ image }) => image));
   const { images = [], usedImages = [] } =
     archives === undefined || own.length === 0 ? {} : await portableImages(wanted, archives);
   const hosted = own.map(({ name, nodes = 1 }, i) => ({ ...containerRole, name, nodes, ...(images[i] && { image: images[i] }) }));
@@ -24,7 +26,9 @@ export async function prepareContainers(name: string, app: App, from: string, wi
   const { compose, kubernetes, images } = app;
   const { data, error } = platformSchema.safeParse(JSON.parse(JSON.stringify({ compose, kubernetes, images })));
   if (data === undefined) throw new BundleError(`${name}: \`${error.issues[0]!.path.join(".")}\`: ${error.issues[0]!.message}`);
-  const archives = willRun ? (data.images ?? []).map((path) => resolve(from, path)) : undefined;
+  const listed = (data.images ?? []).map((path) => resolve(from, path));
+  reportPaths(listed, { mayBeUntracked: true, isOfImage: true });
+  const archives = willRun ? listed : undefined;
   try {
     const { roles, usedImages = [] } = await prepareImageRoles(app, archives);
     if (kubernetes !== undefined && (compose !== undefined || roles.length > 0))

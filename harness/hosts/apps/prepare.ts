@@ -10,6 +10,7 @@ import { didYouMean } from "../../text/suggest.ts";
 import type { System } from "../../worlds/world.ts";
 import type { App, AppRole, ComposeRole, ExecutableRole, GoRole, ImageRole, ServiceRole } from "../common/define.ts";
 import { type HostName, readHosts } from "../common/hosts.ts";
+import { reportPaths } from "../common/inputs.ts";
 import {
   composeRoleFields,
   containersAreNotLive,
@@ -51,6 +52,7 @@ import type { PreparedContainers } from "./containers/images.ts";
 import { findMissing } from "./executables/availability.ts";
 import { type GoBuilds, prepareGoRole } from "./go/prepare.ts";
 import { defaultClientMs, type HostedApp, type HostedNative, type HostedRole } from "./hosted-app.ts";
+import { reportPrograms } from "./inputs.ts";
 import { services } from "./services.ts";
 import { fingerprintOfSetup } from "./upgrades/fingerprint.ts";
 
@@ -196,6 +198,7 @@ function functionsOf({ operate, client, status }: App): Pick<HostedApp, "operate
 /** `isSupported`: whether this platform can simulate the app's programs. @throws BundleError */
 function availabilityOf(name: string, app: App, from: string): { unavailable: System["unavailable"]; isSupported: boolean } {
   const needs = needsOf(app);
+  reportPrograms(app, from);
   const missing = findMissing(name, needs, from);
   const reason = needs.length === 0 && !hasContainers(app) ? undefined : unsupportedPlatform();
   return { unavailable: reason === undefined ? missing : { reason, isError: false }, isSupported: reason === undefined };
@@ -274,6 +277,7 @@ export async function preparePlatformApp(
   compiles: boolean,
 ): Promise<PreparedApp> {
   const name = mainFileOf(keys);
+  if (connect?.password !== undefined) reportPaths([connect.password.file]);
   // With `install`, the scenario is optional, and must not keep the others of its folder from running.
   if (isLive && installCommandOf(keys) === undefined) throw new BundleError(`${name}: ${containersAreNotLive}`);
   const reason = isLive ? containersAreNotLive : unsupportedPlatform();
@@ -386,6 +390,7 @@ function envFilesOf(
   const fromRoot = (path: string): string => relative(root, resolve(from, path)).replaceAll("\\", "/");
   const secretFiles = listRoleFiles(files, from).secret.map(fromRoot);
   if (envFile === undefined) return { secretFiles };
+  reportPaths([resolve(from, String(envFile))], { mayBeUntracked: true });
   if (typeof envFile === "string" && statSync(resolve(from, envFile), { throwIfNoEntry: false })?.isFile() === true)
     return { secretFiles: [...new Set([...secretFiles, fromRoot(envFile)])], envFile: fromRoot(envFile) };
   throw new BundleError(

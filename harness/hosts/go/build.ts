@@ -5,7 +5,9 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } 
 import { dirname, join, relative, sep } from "node:path";
 import { countOf } from "../../text/count.ts";
 import { ourCacheFolder } from "../common/cache.ts";
+import { reportInputs } from "../common/inputs.ts";
 import type { SourceRoots } from "../machine/go-panic.ts";
+import { listSources, reportGoSources } from "./inputs.ts";
 import type { Overlay } from "./overlay.ts";
 import { type Replacements, usersReplacements, writeOverlay } from "./overlay-file.ts";
 import { CommandError, type Go, GoBuildError, type GoSettings, openToolchain, type ToolchainOptions } from "./toolchain.ts";
@@ -76,6 +78,7 @@ export async function buildPackage<Details>(
   target: GoTarget<Details>,
   dependency?: string,
 ): Promise<BuiltPackage & Details> {
+  reportInputs({ kinds: ["go"] });
   const sources = readdirSync(directory).filter((name) => name.endsWith(".go") && !name.endsWith("_test.go"));
   if (sources.length === 0 && dependency === undefined)
     throw new GoBuildError("expected a Go main package, found a folder without .go files; name the folder that contains main.go");
@@ -103,6 +106,7 @@ export async function buildPackage<Details>(
     buildInto(file, go.with({}, progress.count), [...flags, ...input], overlay, replaced);
   const list: List = (args, variables = {}) => go.with(variables)(...args, ...input);
   try {
+    reportGoSources(await list(listSources), settings);
     const format = "{{.Name}} {{.ImportPath}} {{with .Module}}{{.Path}} {{.Main}}{{end}}";
     const [name, importPath = "", modulePath, isMain] = (await list(["list", "-f", format])).trim().split(" ");
     if (name !== "main")

@@ -2,9 +2,10 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { shortened } from "../../text/data.ts";
 import { bundleRole, type PreparedApp } from "../apps/prepare.ts";
+import { reportInputs, reportPaths } from "../common/inputs.ts";
 import { type BuiltPackage, buildPackage, thisComputer } from "../go/build.ts";
 import { GoBuildError, GoMissingError } from "../go/toolchain.ts";
 import { encodeFiles, type StartFiles } from "../machine/disk/image.ts";
@@ -23,7 +24,10 @@ export interface ProgramMode {
 
 /** `name`: its path from the working directory. @throws BundleError */
 export async function prepareProgram(name: string, path: string, mode: ProgramMode): Promise<PreparedApp> {
+  reportInputs({ kinds: ["maelstrom"] });
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) return preparePackage(name, path, mode);
+  reportPaths([path]);
+  if (mode.isLive || !/\.[cm]?[jt]s$/.test(path)) reportInputs({ unknown: [`the sources of ${name} are unknown`] });
   if (path.endsWith(".go"))
     throw new BundleError(`${name}: expected the folder of a Go main package, found a file; name the folder that contains it`);
   if (mode.isLive && /\.[cm]?ts$/.test(path))
@@ -54,6 +58,7 @@ async function prepareJavaScript(name: string, path: string): Promise<PreparedAp
   const bare = await bundle([]);
   // A program that cannot read files does not change when the files beside it do.
   const { program, disk, entry } = bare.program.usesFiles ? await bundle(filesBeside(path, bare.program.text)) : bare;
+  if (bare.program.usesFiles) reportPaths([dirname(path)], { mayBeUntracked: true });
   const form = {
     kind: "javascript",
     program: program.name,
@@ -68,6 +73,7 @@ async function preparePackage(name: string, directory: string, { isLive, compile
   if (!compiles) return unbuilt(name, "it was not built");
   try {
     const paths = filesOfPackage(directory);
+    reportPaths(paths.map((path) => join(directory, path.split("/")[0]!)));
     if (!isLive)
       return prepareModule(
         name,
@@ -101,8 +107,10 @@ function prepareModule(
   return prepared({ name, form, notes: [...notes, ...filesNote] }, [{ name: form.file, text: bytes }, disk]);
 }
 
-const unbuilt = (name: string, reason: string): PreparedApp =>
-  prepared({ name, form: { kind: "unbuilt", sentence: `${name}: ${reason}` } });
+function unbuilt(name: string, reason: string): PreparedApp {
+  reportInputs({ unknown: [`${name} was not built`] });
+  return prepared({ name, form: { kind: "unbuilt", sentence: `${name}: ${reason}` } });
+}
 
 function prepared(hosted: HostedProgram, programs: PreparedApp["programs"] = []): PreparedApp {
   const module = `import { hostProgram } from "seedquake:program";\nexport const protocol = hostProgram(${JSON.stringify(hosted)}, import.meta.url);\n`;

@@ -7,6 +7,7 @@ import { notTested, warning } from "../../../text/notes.ts";
 import { forReaders, Secrets } from "../../../text/secrets.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import type { App } from "../../common/define.ts";
+import { reportInputs } from "../../common/inputs.ts";
 import { isContainer } from "../../common/native-roles.ts";
 import { limitsOf, type Project, settingsWithoutEffect } from "../../images/compose/model.ts";
 import type { ComposeFile } from "../../images/compose/read.ts";
@@ -17,6 +18,7 @@ import { containerRole, type PreparedContainers, portableImages } from "../conta
 import type { HostedNativeRole } from "../hosted-app.ts";
 import { Composition, composeFileOf } from "./composition.ts";
 import { kindsOf } from "./exclusions.ts";
+import { reportServices } from "./inputs.ts";
 
 function checkServices(where: string, names: readonly string[], { services }: Project): void {
   const unknown = names.find((name) => !Object.hasOwn(services, name));
@@ -86,7 +88,9 @@ export async function prepareCompose(
   settings: ComposeSettings,
   archives: string[] | undefined,
 ): Promise<PreparedContainers> {
+  reportInputs({ kinds: ["compose"] });
   const file = composeFileOf(settings, true);
+  reportServices(file, settings);
   const { project } = file;
   const { mask } = new Secrets(file.secrets);
   const skipped = (reason: string): PreparedContainers => ({

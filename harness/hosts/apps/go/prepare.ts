@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { GoRole } from "../../common/define.ts";
+import { reportInputs } from "../../common/inputs.ts";
 import type { GoTarget } from "../../go/build.ts";
 import { readLayout } from "../../go/coverage/layout.ts";
 import { type Covered, coveredLinux } from "../../go/coverage/target.ts";
@@ -45,7 +46,10 @@ export async function prepareGoProgram(
   target: GoTarget<Partial<Covered>> = simulatedLinux,
 ): Promise<PreparedGoProgram> {
   // The other scenarios of a suite can run without this one.
-  const unbuilt = (reason: string): PreparedGoProgram => ({ hosted: { unbuilt: `${whose}: ${reason}` }, notes: [] });
+  const unbuilt = (reason: string): PreparedGoProgram => {
+    reportInputs({ unknown: [`the Go package ${go} was not built`] });
+    return { hosted: { unbuilt: `${whose}: ${reason}` }, notes: [] };
+  };
   if (!compiles) return unbuilt("it was not built");
   const obstacle = target.hasOverlay ? unsupportedPlatform() : undefined;
   if (obstacle !== undefined) return unbuilt(obstacle);

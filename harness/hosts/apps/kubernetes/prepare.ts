@@ -5,6 +5,7 @@ import { notTested } from "../../../text/notes.ts";
 import { Secrets } from "../../../text/secrets.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import type { App } from "../../common/define.ts";
+import { reportImages, reportInputs } from "../../common/inputs.ts";
 import { ImageError, NotInstalledError } from "../../images/error.ts";
 import type { WantedImage } from "../../images/find.ts";
 import { containerRole, type PreparedContainers, portableImages } from "../containers/images.ts";
@@ -73,6 +74,7 @@ export async function prepareKubernetes(
   settings: KubernetesSettings,
   archives: string[] | undefined,
 ): Promise<PreparedContainers> {
+  reportInputs({ kinds: [settings.chart === undefined ? "manifests" : "chart"] });
   const manifests = manifestsIfInstalled(settings, true);
   if (typeof manifests === "string")
     return {
@@ -82,6 +84,7 @@ export async function prepareKubernetes(
     };
   const { mask } = new Secrets(manifests.secrets);
   const roles = rolesOf(manifests, settings, app);
+  reportImages(wantedImagesOf(manifests).map(({ name }) => mask(name)));
   if (archives === undefined) return { roles, notes: [] };
   try {
     const wanted = wantedImagesOf(manifests);

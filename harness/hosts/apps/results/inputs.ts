@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ResultCache } from "../../../worlds/world.ts";
 import { ourBuild, ourCacheFolder } from "../../common/cache.ts";
+import { readsOutside } from "../../common/inputs.ts";
 import { filesLoadedMs } from "../../common/real-files.ts";
 import type { LateLoad } from "../../nodejs/modules/late-loads.ts";
 import type { BundledProgram } from "../../nodejs/program.ts";
@@ -30,9 +31,6 @@ interface Late {
   readonly seen: readonly SeenFiles[];
   readonly mounts: MountedFiles;
 }
-
-/** A workload or an invariant that can read files or the environment depends on more than its own text. */
-const readsOutside = /["'](?:node:)?(?:fs|fs\/promises|child_process|process)["']|\bprocess\.env\b/;
 
 /** Undefined where the inputs cannot be known: when seedquake runs from its sources, or the user's own files read others. */
 export function cacheOfApp({ ownBundle, description, programs, programOf, secrets }: CachedApp): ResultCache | undefined {

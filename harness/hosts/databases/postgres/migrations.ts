@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import { basename, relative, resolve } from "node:path";
 import { countOf } from "../../../text/count.ts";
+import { reportPaths } from "../../common/inputs.ts";
 import { implicitRoleSuffix } from "./engine/roles.ts";
 import { type MigrationFile, migrationFiles, refusePlaceholders } from "./migration-files.ts";
 import { MigrationError, quoteLiteral, readSqlScript, type SqlScript, type SqlStatement } from "./sql-script.ts";
@@ -27,6 +28,7 @@ export function readMigrations(
   const notes: string[] = [];
   for (const given of sql) {
     const path = resolve(from, given);
+    reportPaths([path]);
     const where = `${app}: "${given}" is listed under \`sql\` of the role ${role}`;
     if (!existsSync(path))
       throw new MigrationError(`${where}, but there is no such file or folder; write its path relative to this file`);

@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
+import { reportPaths } from "../../common/inputs.ts";
 
 /** A migration cannot be read. The message begins with the file. */
 export class MigrationError extends Error {}
@@ -42,6 +43,7 @@ const maxIncludeDepth = 20;
 export const quoteLiteral = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
 function readText(path: string): string {
+  reportPaths([path]);
   const bytes = readFileSync(path);
   return bytes
     .toString(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf16le" : "utf8")

@@ -1,8 +1,9 @@
 /** Reads compose files through `docker compose config`, which needs no engine, and finds the values that must stay secret. */
 
 import type { SpawnSyncReturns } from "node:child_process";
-import { dirname } from "node:path";
+import { dirname, resolve } from "node:path";
 import { Secrets, type Variables } from "../../../text/secrets.ts";
+import { reportInputs, reportPaths } from "../../common/inputs.ts";
 import { ImageError } from "../error.ts";
 import { parseOutput, rejection, runCompose } from "./command.ts";
 import { type Project, parseProject } from "./model.ts";
@@ -56,6 +57,15 @@ function findSecrets(request: ComposeRequest, project: Project, sources: Sources
   const { text, scopes } = sources;
   const raw = runConfig(request, ["--format=json", "--no-interpolate", "--no-env-resolution"]);
   const written = raw.status === 0 ? JSON.parse(raw.stdout) : undefined;
+  if (written === undefined && text.includes("env_file"))
+    reportInputs({ unknown: ["this version of Compose does not list the files under `env_file`"] });
+  reportPaths(
+    process.env["COMPOSE_ENV_FILES"]
+      ?.split(",")
+      .filter(Boolean)
+      .map((file) => resolve(scopes[0]!.folder, file)) ?? [],
+    { mayBeUntracked: true },
+  );
   const contents = [...Object.values(project.secrets), ...Object.values(project.configs)];
   const used = [...namesIn(text + raw.stdout), ...contents.flatMap(({ environment }) => environment ?? [])];
   const { all, outer } = lookUpAll(request, sources, used);

@@ -4,6 +4,7 @@ import { readFileSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { parseDocument } from "yaml";
 import type { Variables } from "../../../text/secrets.ts";
+import { reportPaths } from "../../common/inputs.ts";
 
 export const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
@@ -57,6 +58,8 @@ export function sourcesOf(files: readonly string[], lookUp: LookUp): Sources {
   const scopeOfFile = new Map(files.map((file) => [file, main]));
   const texts: string[] = [];
   for (const [file, scope] of scopeOfFile) {
+    reportPaths([file]);
+    reportPaths([resolve(scope.folder, ".env")], { mayBeUntracked: true });
     const text = readFileSync(file, "utf8");
     texts.push(text);
     function pathsOf(written: unknown): string[] {

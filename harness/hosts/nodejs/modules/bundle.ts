@@ -7,6 +7,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { reportPaths } from "../../common/inputs.ts";
 import { type Outline, OutlineCache, outlineOf, type Trait, wayOf } from "./outline.ts";
 import { isInPackage, splitName } from "./resolve.ts";
 import { codeOfProject, filesOfPackages } from "./shown.ts";
@@ -79,7 +81,7 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
     sources.packed.sources[main] = sources.translate(first, entryText);
     outlines.set(main, outlineOf(sources.read(main)));
   }
-  const add = (path: string): Outline => outlines.get(path) ?? outlines.set(path, sources.add(path, cache)).get(path)!;
+  const add = (path: string): Outline => outlines.get(path) ?? outlines.set(path, reported(sources.add(path, cache))).get(path)!;
   checkImports(sources, main, add);
 
   const listed = modules.map((name): [string, string] => {
@@ -120,6 +122,14 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
   const shown = [...ofProject, ...filesOfPackages(all())];
   return { name: `${hash.digest("hex").slice(0, 16)}.code.json`, text: JSON.stringify(packed), entry: file, shown, usesFiles };
 }
+
+/** A lockfile stands for the files of packages, and for those of seedquake's built-in clients. */
+function reported(outline: Outline): Outline {
+  if (!isInPackage(outline.file) && !outline.file.startsWith(ourFolder)) reportPaths([outline.file]);
+  return outline;
+}
+
+const ourFolder = fileURLToPath(new URL("../../../", import.meta.url));
 
 /** In a project with more files, those that no text names are translated when they are asked for. Most of them never are. */
 const maxAhead = 200;

@@ -3,6 +3,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { isEnvFile } from "../../common/env-files.ts";
+import { reportPaths } from "../../common/inputs.ts";
 import { BundleError } from "../modules/bundle.ts";
 
 /** Large parts of a Next.js build that its server does not read. */
@@ -17,7 +18,9 @@ export interface RoleFiles {
 /** Returns absolute paths. `paths` are relative to the folder `from`, and `field` is where the role lists them. @throws BundleError */
 export function listRoleFiles(paths: readonly string[], from: string, field = "files"): RoleFiles {
   const named = paths.map((one) => resolve(from, one));
+  reportPaths(named);
   const all = named.flatMap((path) => listFiles(path, field));
+  reportPaths(all);
   return { plain: all.filter((one) => !isEnvFile(one)), secret: all.filter((one) => isEnvFile(one) && named.includes(one)) };
 }
 

@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
+import { reportPaths } from "../../common/inputs.ts";
 import type { Outline } from "./outline.ts";
 
 /** A larger file is left out, and so is the rest of a project with more files. The role can list them. */
@@ -49,6 +50,8 @@ export function codeOfProject(root: string, [entry, from]: readonly [entry: stri
     if ((isCode.test(file) || isWithCode.test(file)) && isSmall(file)) found.push(file);
     if (found.length === maxFiles || ++visited === 10 * maxFiles) break;
   }
+  reportPaths(found);
+  reportPaths([root], { pattern: `${isCode.source}|${isWithCode.source}|\\.json$`, mayBeUntracked: true });
   return found;
 }
 

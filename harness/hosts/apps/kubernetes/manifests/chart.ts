@@ -1,17 +1,19 @@
 /** Renders a chart so that the result is the same each time. */
 
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { parseDocument } from "yaml";
 import { warning } from "../../../../text/notes.ts";
 import { Secrets, type Variables } from "../../../../text/secrets.ts";
+import { reportPaths } from "../../../common/inputs.ts";
 import { hashOfContents } from "../../../executables/files/hashes.ts";
 import { ImageError } from "../../../images/error.ts";
 import { readRange } from "../../../linux/tree/real-volume.ts";
 import { encodeFiles, makeImage, type StartFiles } from "../../../machine/disk/image.ts";
 import { cachedSetup } from "../../executables/setup-cache.ts";
+import { reportChart } from "./chart-inputs.ts";
 import { variableNameOf } from "./environment.ts";
 import { reading, shownPath } from "./files.ts";
 import { type ChartRequest, Helm, valuesNameOf } from "./helm.ts";
@@ -57,6 +59,8 @@ const maxFileBytes = 5 * 2 ** 20;
 /** It follows symbolic links, as Helm does. `above`: the real paths of the folders that contain it. */
 function filesAt(real: string, path: string, above: readonly string[] = []): StartFiles {
   const status = statSync(real, { throwIfNoEntry: false });
+  // A link may lead out of the chart's folder, and --resume compares only single files.
+  if (status && (/\/(?:templates\/|values\.yaml$)/.test(path) || lstatSync(real).isSymbolicLink())) reportPaths([real]);
   if (status?.isFile()) return path.endsWith(".tgz") || status.size <= maxFileBytes ? [[path, readFileSync(real)]] : [];
   if (!status?.isDirectory() || above.includes(realpathSync(real))) return [];
   const names = readdirSync(real).filter((name) => !foreignFolders.includes(name));
@@ -111,6 +115,8 @@ function renderCached(helm: Helm, request: ChartRequest, values: readonly Buffer
 /** `epochMs`: that of the runs' machines. @throws ImageError */
 export function renderChart(request: ChartRequest, epochMs: number): Rendered {
   const { chart } = request;
+  reading(chart, () => reportChart(chart));
+  reportPaths(request.values);
   if (!existsSync(chart))
     throw new ImageError(
       `there is no chart ${shownPath(chart)}; seedquake downloads nothing, so get it with \`helm pull\` and name the folder or the .tgz file`,

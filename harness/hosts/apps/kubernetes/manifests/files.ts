@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
+import { reportPaths } from "../../../common/inputs.ts";
 import { ImageError } from "../../../images/error.ts";
 import type { Source } from "./documents.ts";
 
@@ -29,6 +30,8 @@ function decode(bytes: Buffer): string {
   return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
 }
 
+const manifestName = /\.(?:ya?ml|json)$/;
+
 /** As for `kubectl apply -f`, its subfolders do not count. */
 function filesIn(folder: string): string[] {
   const names = readdirSync(folder).sort();
@@ -36,13 +39,15 @@ function filesIn(folder: string): string[] {
   if (names.includes("Chart.yaml")) throw new ImageError(`${name} is a Helm chart; write \`kubernetes: { chart: ... }\``);
   if (names.some((one) => /^kustomization\.ya?ml$/.test(one)))
     throw new ImageError(`${name} is for Kustomize; name a file with the output of \`kubectl kustomize\` instead`);
-  const files = names.filter((one) => /\.(?:ya?ml|json)$/.test(one)).map((one) => join(folder, one));
+  const files = names.filter((one) => manifestName.test(one)).map((one) => join(folder, one));
   if (files.length === 0) throw new ImageError(`expected .yaml, .yml or .json files in ${name}, found none`);
+  reportPaths(files);
   return files;
 }
 
 /** `path`: that of a file or a folder. @throws ImageError */
 export function sourcesAt(path: string): Source[] {
+  reportPaths([path], { pattern: manifestName.source, isShallow: true });
   return reading(path, () =>
     (statSync(path).isDirectory() ? filesIn(path) : [path]).map((file) => ({
       name: shownPath(file),
