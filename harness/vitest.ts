@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
 import type { Executor } from "./campaign/executors/executor.ts";
 import { openExecutor } from "./campaign/executors/open.ts";
-import { catalogueFor, findScenarioFiles, readCases } from "./campaign/project/load.ts";
+import { catalogueFor, findScenarioFiles, LoadError, readCases } from "./campaign/project/load.ts";
 import { runCampaign } from "./campaign/run-campaign.ts";
 import { FormatError, HistoryReader, initialState } from "./check/formats/index.ts";
 import { HistoryError, type Model, models } from "./check/index.ts";
@@ -16,8 +16,10 @@ import { plainData } from "./check/plain-data.ts";
 import { plainModel } from "./check/plain-model.ts";
 import type { HistoryEvent, HistoryRecorder } from "./check/recorder.ts";
 import { explanation, type Judged } from "./cli/check/check-lines.ts";
+import { BaselineGate } from "./cli/run/baseline.ts";
 import { setting } from "./cli/setting.ts";
 import { failureLines, noPaint, reportedFailures } from "./report/index.ts";
+import { baselineLines, gateReason } from "./report/words/sentences.ts";
 import { writeRun } from "./report/write.ts";
 import type { Catalogue } from "./scenario/index.ts";
 import { withoutCommands } from "./text/data.ts";
@@ -37,6 +39,8 @@ export interface ScenarioTests {
   readonly out?: string;
   /** How long one scenario may take; default 5 minutes. */
   readonly timeoutMs?: number;
+  /** A file of known failures, which do not fail a test. `seedquake run --baseline <file> --update-baseline` writes it. */
+  readonly baseline?: string | URL;
 }
 
 /**
@@ -45,11 +49,12 @@ export interface ScenarioTests {
  *     await scenarios(new URL("./scenarios", import.meta.url));
  *
  * A test fails with the story of the violation and the command that repeats it; its report is attached.
- * @throws ScenarioError, LoadError or UserModuleError, with a sentence about the file
+ * @throws ScenarioError, LoadError, BaselineError or UserModuleError, with a sentence about the file
  */
 export async function scenarios(paths: string | URL | readonly (string | URL)[], options: ScenarioTests = {}): Promise<void> {
   const list = (Array.isArray(paths) ? paths : [paths]) as readonly (string | URL)[];
-  const asked = list.map((path) => (typeof path === "string" ? path : relative(process.cwd(), fileURLToPath(path)) || "."));
+  const asked = list.map(pathOf);
+  const gate = gateOf(options);
   const files = findScenarioFiles(asked);
   const catalogue = await catalogueFor(registry, files);
   let executor: Executor | undefined;
@@ -66,19 +71,36 @@ export async function scenarios(paths: string | URL | readonly (string | URL)[],
           signal.addEventListener("abort", () => {
             if (executor === own) executor = undefined;
           });
-          const attached = await judge(own, scenario, catalogue, options, signal).finally(() => signal.aborted && own.close());
+          const result = await judge(own, scenario, catalogue, { ...options, gate }, signal).finally(
+            () => signal.aborted && own.close(),
+          );
           if (signal.aborted) return;
-          if (attached === undefined) return;
-          for (const { message, path } of attached.files) await annotate(message, { path });
-          throw attached.error;
+          for (const note of result.notes) await annotate(withoutCommands(note));
+          for (const { message, path } of result.files) await annotate(message, { path });
+          if (result.error !== undefined) throw result.error;
         });
       }
     });
   }
 }
 
-interface TestFailure {
-  readonly error: Error;
+function pathOf(path: string | URL): string {
+  return typeof path === "string" ? path : relative(process.cwd(), fileURLToPath(path)) || ".";
+}
+
+function gateOf({ baseline }: ScenarioTests): BaselineGate {
+  if (baseline === undefined) return new BaselineGate({});
+  const file = pathOf(baseline);
+  if (existsSync(file)) return new BaselineGate({ baseline: file });
+  const command = `seedquake run --baseline ${file} --update-baseline`;
+  throw new LoadError(`${file}: expected a baseline, found no such file; \`${command}\` creates it`, "baseline-file");
+}
+
+interface TestResult {
+  /** Absent if the test passes. */
+  readonly error?: Error;
+  /** How a passing test compares with the baseline. */
+  readonly notes: readonly string[];
   readonly files: readonly { readonly message: string; readonly path: string }[];
 }
 
@@ -86,15 +108,18 @@ async function judge(
   executor: Executor,
   scenario: Scenario,
   catalogue: Catalogue,
-  options: ScenarioTests,
+  options: ScenarioTests & { readonly gate: BaselineGate },
   signal: AbortSignal,
-): Promise<TestFailure | undefined> {
-  const { seed: baseSeed = 1, runs, out = "reports" } = options;
+): Promise<TestResult> {
+  const { seed: baseSeed = 1, runs, out = "reports", gate } = options;
   const interrupted = (): boolean => signal.aborted;
-  const campaign = await runCampaign(executor, scenario, catalogue, { baseSeed, runs, shrink: "unexpected", interrupted });
-  if (campaign.verdict === "as expected") return undefined;
-  const how = { ...setting(catalogue, out, [campaign]), paint: noPaint };
-  const lines = [`${fullName(scenario)}: ${campaign.verdict}`, campaign.reason];
+  const ran = await runCampaign(executor, scenario, catalogue, { baseSeed, runs, shrink: "unexpected", interrupted });
+  const campaign = interrupted() ? ran : await gate.examine(ran, executor, catalogue, interrupted);
+  const compared = gate.setting([campaign]);
+  const notes = baselineLines(compared);
+  if (campaign.verdict === "as expected" || compared.baseline?.known.has(campaign) === true) return { notes, files: [] };
+  const how = { ...setting(catalogue, out, [campaign]), ...compared, paint: noPaint };
+  const lines = [`${fullName(scenario)}: ${campaign.verdict}`, gateReason(campaign, how), ...notes];
   const files: { message: string; path: string }[] = [];
   for (const [failure, reported] of reportedFailures([campaign])) {
     lines.push("", ...failureLines(campaign, failure, reported, how));
@@ -106,7 +131,7 @@ async function judge(
       if (existsSync(join(folder, name))) files.push({ message, path: join(folder, name) });
     }
   }
-  return { error: failureAt(scenario, lines.join("\n")), files };
+  return { error: failureAt(scenario, lines.join("\n")), notes: [], files };
 }
 
 /** An error that points at the scenario's line, and not into the harness. */

@@ -11,6 +11,7 @@ import type { Scenario } from "../worlds/scenario.ts";
 import type { Discoveries } from "./discoveries.ts";
 import type { Distinct } from "./distinct.ts";
 import type { Evidence, Example } from "./findings/evidence.ts";
+import type { Remeasured } from "./findings/known-figures.ts";
 import type { Unusable } from "./findings/saved-runs.ts";
 import type { CoveredFile } from "./servers/coverage.ts";
 
@@ -54,6 +55,8 @@ export interface Campaign {
   readonly evidence?: ReadonlyMap<number | string, Evidence>;
   /** With a baseline: what the counterexamples of executables do now, for known bugs that no seed has shown. */
   readonly searches?: ReadonlyMap<Example, NearbySearch | Unusable>;
+  /** With a baseline that has other seeds: the figures that those give now. */
+  readonly remeasured?: Remeasured;
   /** Invariants whose monitors observed no fact, message or response in any run; absent when there is none. */
   readonly silent?: readonly string[];
   /** What checkers want the user to know, such as which operations of an API never succeeded. */

@@ -1,56 +1,24 @@
-/** The baseline lists known failures. Only other failures fail the gate, and known ones that have become much more frequent. */
+/** The baseline lists known failures. Only other failures fail the gate, and known ones that have become much more frequent or worse. */
 
-import { z } from "zod";
 import type { Campaign, Failure } from "../campaign/campaign.ts";
 import { idOf } from "../campaign/failure-groups.ts";
 import { type FailureRate, failedRunsOf, hasFailureRates, isWorse } from "../campaign/failure-rates.ts";
-import { type Evidence, exampleSchema, type Match, matches } from "../campaign/findings/evidence.ts";
+import { type Evidence, type Match, matches } from "../campaign/findings/evidence.ts";
+import {
+  compareLimits,
+  compareRows,
+  exceededLimits,
+  type FigureChange,
+  knownFiguresOf,
+} from "../campaign/findings/known-figures.ts";
 import { isExpected } from "../campaign/verdict.ts";
-import { CodedError } from "../codes.ts";
 import { changesNote, describeSearch } from "../run/failure/nearby.ts";
 import { causesOf, coversCause, kindOf } from "../run/failure/violation-shape.ts";
 import { limitName } from "../scenario/index.ts";
 import { fullName } from "../worlds/scenario.ts";
+import type { BaselineEntry } from "./baseline-file.ts";
 
-/** Incremented when older baselines can no longer be read. */
-const format = 1;
-
-/** "interrupted" cannot be accepted as a known failure. */
-const verdicts = ["violation", "not found", "inconclusive", "unknown"] as const;
-
-const known = z.strictObject({
-  scenario: z.string().min(1),
-  verdict: z.enum(verdicts),
-  /**
-   * The check that was violated or not found: "linearizable", "invariant/election safety", "limit failover.p95". Absent
-   * if the verdict is inconclusive or unknown.
-   */
-  check: z.string().min(1).optional(),
-  /** Distinguishes failures of one check by their shrunk stories. Without it, the entry accepts any of them. */
-  signature: z.string().min(1).optional(),
-  /** For a finding of `race`: what it leaves wrong, and the tests that show it, each as "file > name". */
-  effect: z.string().min(1).optional(),
-  tests: z.array(z.string()).optional(),
-  /**
-   * Why a process has ended, and where a server hangs. In baselines of 0.5.0 also, in place of `effect`, the conflicting statements of a finding. Without it, the entry
-   * accepts any cause.
-   */
-  cause: z.array(z.string().min(1)).optional(),
-  /** In how many of how many runs it occurred. Absent if the runs were not independent. */
-  failed: z.int().min(1).optional(),
-  runs: z.int().min(1).optional(),
-  /** The user's reason for the entry. It is kept when the file is rewritten. */
-  note: z.string().optional(),
-  /** The shrunk failure. Without it, only the signature is compared. */
-  example: exampleSchema.optional(),
-});
-const counted = known.refine(({ failed, runs }) => (failed === undefined ? runs === undefined : failed <= (runs ?? 0)), {
-  error: 'expected both "failed" and "runs", with "failed" at most "runs", or neither',
-});
-const schema = z.strictObject({ format: z.literal(format), failures: z.array(counted) });
-
-/** One line of a baseline. */
-export type BaselineEntry = z.output<typeof known>;
+export { type BaselineEntry, BaselineError, baselineText, readBaseline } from "./baseline-file.ts";
 
 /** A known check that fails much more often than the baseline says. */
 export interface WorseFailure {
@@ -70,8 +38,8 @@ export interface BaselineComparison {
   readonly known: ReadonlySet<Campaign>;
   /** The status of each unexpected failure. A campaign may have both new and known ones. */
   readonly failures?: ReadonlyMap<Failure, BaselineStatus>;
-  /** For each campaign that has any: the checks of its exceeded limits that are not listed, such as "limit latency". */
-  readonly newLimits?: ReadonlyMap<Campaign, readonly string[]>;
+  /** For each campaign that has any: its exceeded limits that are not listed, and its figures that are worse than the listed ones. */
+  readonly newFigures?: ReadonlyMap<Campaign, readonly FigureChange[]>;
   /** Known failures that did not occur although their scenario ran. */
   readonly fixed: readonly BaselineEntry[];
   /** These count as new failures. Absent if there are none. */
@@ -80,30 +48,6 @@ export interface BaselineComparison {
   readonly uncompared?: "no counts" | "bail";
   /** Why failures of a listed check are new, and what was compared where the evidence is weak. Absent if there is nothing to say. */
   readonly remarks?: readonly string[];
-}
-
-/** A baseline that cannot be read; the message is a whole sentence. */
-export class BaselineError extends CodedError {}
-
-/** @throws BaselineError */
-export function readBaseline(text: string, file: string): readonly BaselineEntry[] {
-  let data: unknown;
-  try {
-    data = JSON.parse(text);
-  } catch (error) {
-    throw new BaselineError(
-      `${file}: expected a baseline, which is JSON, found something else: ${(error as Error).message}`,
-      "baseline-file",
-    );
-  }
-  const read = schema.safeParse(data);
-  if (read.success) return read.data.failures;
-  const [{ path, message }] = read.error.issues as [z.core.$ZodIssue];
-  const place = path.length === 0 ? "" : ` in the field "${path.join(".")}"`;
-  throw new BaselineError(
-    `${file}: expected a baseline written by --update-baseline ({ "format": ${format}, "failures": [...] }), found an error${place}: ${message}`,
-    "baseline-file",
-  );
 }
 
 /** The baseline entries that this campaign needs to pass the gate. Empty if it is as expected or was interrupted. */
@@ -115,7 +59,7 @@ export function failuresOf(campaign: Campaign): readonly BaselineEntry[] {
 type Finding = BaselineEntry & { readonly failure?: Failure; readonly evidence?: Evidence | undefined };
 
 function findingsOf(campaign: Campaign): readonly Finding[] {
-  const { scenario, verdict, failures, figures } = campaign;
+  const { scenario, verdict, failures, code } = campaign;
   const own = { scenario: fullName(scenario) };
   switch (verdict) {
     case "as expected":
@@ -132,16 +76,13 @@ function findingsOf(campaign: Campaign): readonly Finding[] {
           failure,
           evidence: campaign.evidence?.get(idOf(failure)),
         }));
-      // Limits are judged only where no violation is expected.
-      const limits = (scenario.expect.kind === "valid" ? scenario.limits : [])
-        .filter((limit) => (figures[limitName(limit)] ?? 0) > limit.most)
-        .map((limit) => ({ ...own, verdict, check: `limit ${limitName(limit)}` }));
+      const limits = exceededLimits(campaign).map((limit) => ({ ...own, verdict, check: `limit ${limitName(limit)}` }));
       return [...found, ...limits];
     }
     case "not found":
       return [{ ...own, verdict, ...(scenario.expect.kind === "violation" ? { check: scenario.expect.check } : {}) }];
     default:
-      return [{ ...own, verdict }];
+      return [{ ...own, verdict, ...(code && { code }) }];
   }
 }
 
@@ -169,6 +110,7 @@ function matchOf({ example }: BaselineEntry, { evidence }: Finding): Match | und
 function covers(entry: BaselineEntry, found: Finding): boolean {
   if (matchOf(entry, found) === "reclassified") return true;
   if (!hasSameCheck(entry, found) || !coversCause(entry.cause, found.cause)) return false;
+  if (entry.code !== undefined && entry.code !== found.code) return false;
   if (entry.signature === undefined) return true;
   const match = matchOf(entry, found);
   if (match !== undefined) return matches[match].isKnown;
@@ -231,10 +173,11 @@ function remarkOnMissing(entry: BaselineEntry, campaigns: readonly Campaign[], f
 /** A search that --time has ended says nothing about the findings that it did not reach. */
 const isComplete = ({ verdict, coverage }: Campaign): boolean => verdict !== "interrupted" && coverage?.cutShort !== true;
 
-/** Whether the campaign is complete and failed, and the baseline lists all its failures, however frequent they are. */
+/** Whether the campaign is complete and failed, and the baseline lists all its failures and figures, however frequent they are. */
 export function isKnown(campaign: Campaign, entries: readonly BaselineEntry[]): boolean {
   const found = findingsOf(campaign);
   if (campaign.unconfirmedStalls?.some(({ isRefuted }) => isRefuted)) return false;
+  if (changesOf(campaign, entries).some(({ isNew }) => isNew)) return false;
   return isComplete(campaign) && found.length > 0 && found.every((failure) => entries.some((entry) => covers(entry, failure)));
 }
 
@@ -297,10 +240,37 @@ function newLimitsOf(campaign: Campaign, entries: readonly BaselineEntry[]): str
     .map(({ check }) => check!);
 }
 
-/** An exceeded limit is no failure with a report of its own, so a remark names the new ones if something else is known. */
-function remarksOnLimits(campaign: Campaign, entries: readonly BaselineEntry[]): string[] {
-  const hasKnown = findingsOf(campaign).some((found) => entries.some((entry) => covers(entry, found)));
-  return hasKnown ? newLimitsOf(campaign, entries).map((check) => `${fullName(campaign.scenario)}: ${check} is new`) : [];
+/** Whether an entry is a known failure, and not the figures of a scenario. */
+export const isFailureEntry = ({ figures }: BaselineEntry): boolean => figures === undefined;
+
+/** The entry with the figures of a campaign's scenario. */
+export function figuresEntryOf({ scenario }: Campaign, entries: readonly BaselineEntry[]): BaselineEntry | undefined {
+  return entries.find((entry) => entry.scenario === fullName(scenario) && !isFailureEntry(entry));
+}
+
+function changesOf(campaign: Campaign, entries: readonly BaselineEntry[]): FigureChange[] {
+  const known = figuresEntryOf(campaign, entries)?.figures;
+  if (known === undefined || campaign.verdict !== "violation") return [];
+  return [...compareRows(campaign, known), ...compareLimits(campaign, known)];
+}
+
+function newFiguresOf(campaign: Campaign, entries: readonly BaselineEntry[]): FigureChange[] {
+  const unlisted = newLimitsOf(campaign, entries).map((check) => ({ check, sentence: `the ${check} is exceeded`, isNew: true }));
+  return [...unlisted, ...changesOf(campaign, entries).filter(({ isNew }) => isNew)];
+}
+
+/** A figure is no failure with a report of its own, so remarks name the new ones if something else is known. */
+function remarksOnFigures(campaign: Campaign, entries: readonly BaselineEntry[], file: string): string[] {
+  if (!findingsOf(campaign).some((found) => entries.some((entry) => covers(entry, found)))) return [];
+  const remarks = [
+    ...newLimitsOf(campaign, entries).map((check) => `${check} is new`),
+    ...changesOf(campaign, entries).map(({ isNew, sentence }) => `${isNew ? "new" : "not counted as new"}: ${sentence}`),
+  ];
+  if (figuresEntryOf(campaign, entries) === undefined && knownFiguresOf(campaign) !== undefined)
+    remarks.push(
+      `${file} has no figures of its limits and disruptions, so worse ones would pass; add them with --update-baseline`,
+    );
+  return remarks.map((remark) => `${fullName(campaign.scenario)}: ${remark}`);
 }
 
 /**
@@ -313,7 +283,7 @@ export function compareWithBaseline(
   entries: readonly BaselineEntry[],
   bailed: boolean,
 ): BaselineComparison {
-  const missing = entries.filter((entry) => {
+  const missing = entries.filter(isFailureEntry).filter((entry) => {
     const ran = campaigns.filter(({ scenario }) => fullName(scenario) === entry.scenario);
     return (
       ran.length > 0 &&
@@ -342,14 +312,14 @@ export function compareWithBaseline(
   const remarks = campaigns.flatMap((campaign) =>
     findingsOf(campaign).flatMap((found) => remarkOn(found, campaign, entries, file) ?? []),
   );
-  remarks.push(...campaigns.flatMap((campaign) => remarksOnLimits(campaign, entries)));
+  remarks.push(...campaigns.flatMap((campaign) => remarksOnFigures(campaign, entries, file)));
   remarks.push(...missing.flatMap((entry) => remarkOnMissing(entry, campaigns, file) ?? []));
-  const newLimits = new Map(
-    campaigns.map((campaign) => [campaign, newLimitsOf(campaign, entries)] as const).filter(([, checks]) => checks.length > 0),
+  const newFigures = new Map(
+    campaigns.map((campaign) => [campaign, newFiguresOf(campaign, entries)] as const).filter(([, checks]) => checks.length > 0),
   );
   return {
     file,
-    ...(newLimits.size > 0 && { newLimits }),
+    ...(newFigures.size > 0 && { newFigures }),
     known,
     failures: statusesOf(campaigns, entries, worse),
     fixed: fixed.map(({ example: _example, ...entry }) => entry),
@@ -373,39 +343,23 @@ export function updateBaseline(entries: readonly BaselineEntry[], campaigns: rea
       return { ...own, ...rateOf(campaign, own), ...(note !== undefined && { note }), ...(example && { example }) };
     }),
   );
+  const measured = ended.flatMap((campaign): BaselineEntry[] => {
+    const figures = knownFiguresOf(campaign);
+    const note = figuresEntryOf(campaign, entries)?.note;
+    return figures === undefined ? [] : [{ scenario: fullName(campaign.scenario), verdict: "violation", note, figures }];
+  });
   const stillFails = ({ example }: BaselineEntry): boolean =>
     ended.some(({ searches }) => {
       const search = example && searches?.get(example);
       return search !== undefined && "found" in search && search.found !== undefined;
     });
-  const all = [...entries.filter((entry) => !names.has(entry.scenario) || stillFails(entry)), ...noted];
+  const all = [...entries.filter((entry) => !names.has(entry.scenario) || stillFails(entry)), ...noted, ...measured];
   const byKey = new Map(all.map((entry) => [keyOf(entry), entry]));
   return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }
 
 function keyOf({ scenario, verdict, check = "", signature = "", cause = [], effect }: BaselineEntry): string {
   return JSON.stringify([scenario, verdict, check, signature, ...(effect === undefined ? cause : [effect])]);
-}
-
-/** One failure a line, so that a merge of two branches' baselines seldom conflicts. */
-export function baselineText(entries: readonly BaselineEntry[]): string {
-  const lines = entries.map(({ scenario, verdict, check, signature, effect, tests, cause, failed, runs, note, example }) => {
-    const fields = Object.entries({
-      scenario,
-      verdict,
-      check,
-      signature,
-      effect,
-      tests,
-      cause,
-      failed,
-      runs,
-      note,
-      example,
-    }).filter(([, value]) => value !== undefined);
-    return `    { ${fields.map(([key, value]) => `"${key}": ${JSON.stringify(value)}`).join(", ")} }`;
-  });
-  return `{\n  "format": ${format},\n  "failures": [${lines.length === 0 ? "" : `\n${lines.join(",\n")}\n  `}]\n}\n`;
 }
 
 /** "POST /pay: duplicate in payments". */

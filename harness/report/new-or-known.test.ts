@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import type { Campaign, Failure, Suite } from "../campaign/campaign.ts";
-import { type BaselineEntry, compareWithBaseline, failuresOf } from "./baseline.ts";
+import { type BaselineEntry, compareWithBaseline, failuresOf, isFailureEntry, updateBaseline } from "./baseline.ts";
 import { runPage } from "./html/run-page.ts";
 import { suitePage } from "./html/suite-page.ts";
 import { reportedFailures, reporters, runFiles } from "./index.ts";
@@ -67,8 +67,9 @@ it("a new exceeded limit is named beside a known one", () => {
   const figures = { "failover.p95": 2, latency: 2 };
   const slow: Campaign = { ...violated, scenario: { ...violated.scenario, limits }, failures: [], figures };
   const [first, second] = failuresOf(slow);
-  expect(compare(slow, [first!]).remarks).toEqual([expect.stringMatching(/: limit latency is new$/)]);
-  expect(compare(slow, [first!, second!]).remarks).toBeUndefined();
+  const measured = updateBaseline([], [slow]).find((entry) => !isFailureEntry(entry))!;
+  expect(compare(slow, [first!, measured]).remarks).toEqual([expect.stringMatching(/: limit latency is new$/)]);
+  expect(compare(slow, [first!, second!, measured]).remarks).toBeUndefined();
 });
 
 describe("a limit that is exceeded beside a failure", () => {
@@ -85,7 +86,7 @@ describe("a limit that is exceeded beside a failure", () => {
     expect(accepted.size).toBe(0);
     expect(remarks).toContainEqual(expect.stringMatching(/: limit latency is new$/));
     expect(render("tap", entries)).toContain('message: "the limit latency is exceeded"');
-    expect(render("gitlab", entries)).toMatch(/the limit is exceeded",[^}]*"critical"/);
+    expect(render("gitlab", entries)).toMatch(/the limit latency is exceeded",[^}]*"critical"/);
   });
 
   it("is accepted if it is listed", () => {

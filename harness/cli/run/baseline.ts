@@ -6,6 +6,7 @@ import type { Executor } from "../../campaign/executors/executor.ts";
 import { withHiddenStalls } from "../../campaign/findings/hidden-stalls.ts";
 import { withEvidence, withSearches } from "../../campaign/findings/known-bugs.ts";
 import { withLaterFailures } from "../../campaign/findings/later-failures.ts";
+import { withRemeasured } from "../../campaign/findings/remeasure.ts";
 import { readText, writeText } from "../../campaign/project/load.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";
 import {
@@ -13,6 +14,8 @@ import {
   baselineText,
   compareWithBaseline,
   describeBaselineEntry,
+  figuresEntryOf,
+  isFailureEntry,
   isKnown,
   readBaseline,
   updateBaseline,
@@ -56,13 +59,20 @@ export class BaselineGate {
   }
 
   /** The campaign with the evidence on whether its failures are the known ones. That takes a few further runs. */
-  async examine(campaign: Campaign, executor: Executor, catalogue: Catalogue): Promise<Campaign> {
+  async examine(
+    campaign: Campaign,
+    executor: Executor,
+    catalogue: Catalogue,
+    interrupted = (): boolean => false,
+  ): Promise<Campaign> {
     if (this.file === undefined) return campaign;
     const known = this.entriesOf(fullName(campaign.scenario));
     const isKnownCause = (cause: string): boolean => this.updates || known.some((entry) => entry.cause?.[0] === cause);
     let whole = await withLaterFailures(executor, catalogue, campaign, isKnownCause);
     if (this.updates || known.some(({ check }) => check === linearizability))
       whole = await withHiddenStalls(executor, catalogue, whole);
+    const figures = this.updates ? undefined : figuresEntryOf(campaign, known)?.figures;
+    if (figures !== undefined) whole = await withRemeasured(executor, catalogue, whole, figures, interrupted);
     return withSearches(executor, catalogue, await withEvidence(executor, catalogue, whole, known, this.updates), known);
   }
 
@@ -91,11 +101,12 @@ export class BaselineGate {
     own?: { readonly scenario: string; readonly entries: readonly BaselineEntry[] },
   ): string[] {
     const file = this.file!;
-    const before = new Set(this.entries.map(describeBaselineEntry));
+    const before = new Set(this.entries.filter(isFailureEntry).map(describeBaselineEntry));
     const others = this.entries.filter(({ scenario }) => scenario !== own?.scenario);
     const entries = updateBaseline([...others, ...(own?.entries ?? [])], campaigns);
     const isSame = baselineText(entries) === baselineText(this.entries);
-    const after = new Set(entries.map(describeBaselineEntry));
+    const failures = entries.filter(isFailureEntry);
+    const after = new Set(failures.map(describeBaselineEntry));
     writeText(file, baselineText(entries));
     this.entries = entries;
     const added = [...after].filter((line) => !before.has(line)).map((line) => `  + ${line}`);
@@ -106,7 +117,7 @@ export class BaselineGate {
       .filter(({ coverage }) => coverage?.cutShort === true)
       .map(({ scenario }) => `  not updated for ${fullName(scenario)}, because --time ended its search`);
     return [
-      `${file}: ${entries.length} known ${entries.length === 1 ? "failure" : "failures"}, ${how}`,
+      `${file}: ${failures.length} known ${failures.length === 1 ? "failure" : "failures"}, ${how}`,
       ...added,
       ...gone,
       ...skipped,

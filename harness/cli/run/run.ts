@@ -300,7 +300,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
       onFailure: (failure) => early.writeFailure(scenario, failure, terminal.live && say),
       onRun: scenario.live && early.liveRunWriter(scenario),
     }),
-    examine: (campaign) => gate.examine(campaign, executor, catalogue),
+    examine: (campaign) => gate.examine(campaign, executor, catalogue, stopped),
     // A shard runs everything, as `merge` needs the results of all shards.
     endsWith: flags.bail === true && shard === undefined ? (campaign) => !gate.lets(campaign) : undefined,
     interrupted: stopped,

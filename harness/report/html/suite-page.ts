@@ -11,7 +11,7 @@ import { type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts
 import type { Setting } from "../reporter.ts";
 import { forecastSentence, thoroughnessSentence } from "../reporters/confidence.ts";
 import { describeServers, disruptionTable } from "../words/disruptions.ts";
-import { baselineStatusOf, beyondLine, isGood, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
+import { baselineStatusOf, beyondLine, figuresReason, isGood, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
 import { describeSkipped, skippedCounts } from "../words/skipped.ts";
 import { allNotes } from "../words/tested.ts";
@@ -81,7 +81,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
     ...(mutant === undefined ? {} : { mutant }),
     verdict,
     good: isGood(verdict),
-    reason: visible(reason),
+    reason: visible(figuresReason(campaign, setting) ?? reason),
     thoroughness: thoroughnessSentence(campaign),
     forecast: forecastSentence(campaign),
     ...(notes && { notes: notes.map(visible) }),

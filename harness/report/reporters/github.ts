@@ -7,7 +7,7 @@ import { describeBaselineEntry } from "../baseline.ts";
 import { replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { shellQuote } from "../words/names.ts";
-import { baselineMark, isGood, newFirst, type Standing, standing, whyNotRun } from "../words/sentences.ts";
+import { baselineMark, figuresReason, isGood, newFirst, type Standing, standing, whyNotRun } from "../words/sentences.ts";
 import { describeSkipped } from "../words/skipped.ts";
 import { testedLines } from "../words/tested.ts";
 import { count } from "../words/text.ts";
@@ -55,9 +55,10 @@ export function github(suite: Suite, setting: Setting): string {
     const [first] = failures;
     const what =
       first === undefined ? status : `${first.violation.check} is violated${first.unconfirmed === true ? " (not replayed)" : ""}`;
+    const figures = figuresReason(campaign, setting);
     const message = [
       // For an unexpected violation, the shrunk failure's sentence says the same as the reason, and is shorter.
-      ...(failures.length === 0 || scenario.expect.kind === "violation" ? [reason] : []),
+      ...(figures !== undefined || failures.length === 0 || scenario.expect.kind === "violation" ? [figures ?? reason] : []),
       ...failures.map((failure) => describeFailure(failure, setting)),
       ...failures.map((failure) => `replay: ${replayOf(reported.get(failure)!, setting.out)}`),
       ...testedLines(campaign).slice(0, 1),

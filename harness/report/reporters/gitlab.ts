@@ -3,6 +3,7 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 import type { Campaign, Suite } from "../../campaign/campaign.ts";
+import { fullName } from "../../worlds/scenario.ts";
 import { type BaselineEntry, describeBaselineEntry, failuresOf, signatureField } from "../baseline.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { baselineMark, baselineStatusOf, standing } from "../words/sentences.ts";
@@ -32,15 +33,18 @@ function fingerprint({ scenario, verdict, check = "", signature = "", cause = []
 function findings(campaign: Campaign, setting: Setting): object[] {
   const { scenario, reason, failures } = campaign;
   const known = standing(campaign, setting) === "known";
-  const byPrint = new Map(failuresOf(campaign).map((found) => [fingerprint(found), found]));
+  const changes = setting.baseline?.newFigures?.get(campaign) ?? [];
+  const changed = changes.map(({ check }): BaselineEntry => ({ scenario: fullName(scenario), verdict: "violation", check }));
+  const byPrint = new Map([...failuresOf(campaign), ...changed].map((found) => [fingerprint(found), found]));
   return [...byPrint].map(([print, found]) => {
     const ofCheck = failures.filter(({ violation }) => found.check?.endsWith(violation.check) === true);
     const own = ofCheck.find((failure) => fingerprint({ ...found, ...signatureField(failure) }) === print) ?? ofCheck[0];
     // Beside failures, the campaign's reason describes one of those.
     const isLimit = own === undefined && found.verdict === "violation";
-    const sentence = own?.violation.sentence ?? (isLimit && failures.length > 0 ? "the limit is exceeded" : reason);
-    const isKnownLimit =
-      isLimit && setting.baseline !== undefined && setting.baseline.newLimits?.get(campaign)?.includes(found.check!) !== true;
+    const change = changes.find(({ check }) => check === found.check);
+    const usual = isLimit && failures.length > 0 ? "the limit is exceeded" : reason;
+    const sentence = own?.violation.sentence ?? change?.sentence ?? usual;
+    const isKnownLimit = isLimit && setting.baseline !== undefined && change === undefined;
     return {
       description: `${describeBaselineEntry({ ...found, signature: undefined })}: ${sentence}${baselineMark(own, setting)}`,
       check_name: `seedquake/${found.check ?? found.verdict}`,

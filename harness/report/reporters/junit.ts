@@ -7,7 +7,7 @@ import { storyLines } from "../failure/story.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { inFolder } from "../words/names.ts";
-import { baselineMark, beyondLine, found, isExpectedFind, newFirst, standing } from "../words/sentences.ts";
+import { baselineMark, beyondLine, figuresReason, found, isExpectedFind, newFirst, standing } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
 import { withoutCampaign } from "../words/skipped.ts";
 import { testedLines, testedSentence } from "../words/tested.ts";
@@ -67,7 +67,8 @@ function resultOf(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun
   const confirmed = failures.find(({ unconfirmed }) => !unconfirmed);
   const first = verdict === "violation" || verdict === "interrupted" ? confirmed?.violation : undefined;
   const known = standing(campaign, setting) === "known" ? `listed in ${setting.baseline!.file}: ` : "";
-  const attributes = { type: first?.check ?? verdict, message: `${known}${first?.sentence ?? reason}` };
+  const message = figuresReason(campaign, setting) ?? first?.sentence ?? reason;
+  const attributes = { type: first?.check ?? verdict, message: `${known}${message}` };
   return [{ name: outcome, attributes, text: text === "" ? reason : text }, ...output];
 }
 

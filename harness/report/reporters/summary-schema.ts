@@ -184,6 +184,10 @@ const campaign = z.looseObject({
     .string()
     .describe("as expected, violation, not found, inconclusive, unknown or interrupted; later versions may have further ones"),
   known: z.literal(true).optional().describe("All failures are listed in the baseline, so they do not fail the run"),
+  newFigures: z
+    .array(z.looseObject({ check: z.string(), sentence: z.string() }))
+    .optional()
+    .describe("The limits and rows of disruptions that the baseline does not accept"),
   reason: z.string().describe("Why, in a sentence"),
   runs: count,
   valid: count,

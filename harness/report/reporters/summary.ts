@@ -112,6 +112,7 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
     baseSeed,
     verdict,
     known: baseline?.known.has(campaign) === true ? true : undefined,
+    newFigures: baseline?.newFigures?.get(campaign)?.map(({ check, sentence }) => ({ check, sentence })),
     reason,
     runs,
     valid,

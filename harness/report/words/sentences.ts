@@ -39,11 +39,19 @@ export function newFirst({ failures }: Campaign, setting: Pick<Setting, "baselin
   return [...failures].sort((a, b) => rank(a) - rank(b));
 }
 
-/** The campaign's reason. That describes its first failure, so a new failure or limit takes the place of a known one. */
+/** The new figures in one sentence, if they fail the gate while the campaign's reason may describe something known. */
+export function figuresReason(campaign: Campaign, setting: Pick<Setting, "baseline">): string | undefined {
+  const [first] = newFirst(campaign, setting);
+  const sentences = setting.baseline?.newFigures?.get(campaign)?.map(({ sentence }) => sentence);
+  if (sentences === undefined || baselineStatusOf(first, setting) === "new") return undefined;
+  return first === undefined ? `${campaign.reason}; new: ${sentences.join("; ")}` : sentences.join("; ");
+}
+
+/** The campaign's reason. That describes its first failure, so a new failure or figure takes the place of a known one. */
 export function gateReason(campaign: Campaign, setting: Pick<Setting, "baseline">): string {
   const [first] = newFirst(campaign, setting);
-  const [limit] = setting.baseline?.newLimits?.get(campaign) ?? [];
-  if (limit !== undefined && baselineStatusOf(first, setting) === "known") return `the ${limit} is exceeded`;
+  const figures = figuresReason(campaign, setting);
+  if (figures !== undefined) return figures;
   return first === undefined || first === campaign.failures[0] ? campaign.reason : first.violation.sentence;
 }
 

@@ -1,0 +1,181 @@
+/**
+ * The figures that a baseline keeps of a failing scenario, and the rule for when they are worse.
+ * Without them, one known lost write would hide the loss of all data. This module is pure.
+ */
+
+import { z } from "zod";
+import type { Disruption } from "../../check/disruptions.ts";
+import { amount, disruptionFigures, neverUs } from "../../run/metrics/figures.ts";
+import { limitName } from "../../scenario/index.ts";
+import type { FigureName, Limit, Scenario } from "../../worlds/scenario.ts";
+import type { Campaign } from "../campaign.ts";
+
+const whole = z.int().min(0);
+const rowSchema = z.strictObject({
+  seed: whole,
+  "lost-writes": whole.optional(),
+  "writes-resume": z.number().min(0).optional(),
+});
+
+/** The values are counts, or times in µs. */
+export const knownFiguresSchema = z.strictObject({
+  baseSeed: whole,
+  runs: z.int().min(1),
+  /** The value of each exceeded limit, by its name. */
+  limits: z.record(z.string(), z.number().min(0)),
+  /** Each tested disruption, by its name. A row without a problem is kept for its seed. */
+  rows: z.record(z.string(), rowSchema),
+});
+
+export type KnownFigures = z.output<typeof knownFiguresSchema>;
+type Row = z.output<typeof rowSchema>;
+
+/** What the seeds of a baseline give on the current system, as far as they were run again. */
+export interface Remeasured {
+  readonly rows: readonly Disruption[];
+  readonly figures?: Campaign["figures"];
+}
+
+/** A figure that differs from the baseline. */
+export interface FigureChange {
+  /** "limit latency", or "disruption power-cut lost-writes". */
+  readonly check: string;
+  readonly sentence: string;
+  /** Whether it fails the gate. */
+  readonly isNew: boolean;
+}
+
+const columns = ["lost-writes", "writes-resume"] as const;
+type Column = (typeof columns)[number];
+
+/** A value is clearly worse if it exceeds the known one times this factor, plus its margin. */
+const factor = 2;
+/** These allow for the writes that are in flight, and for one more timeout of a client in µs. */
+const margins: Partial<Record<FigureName, number>> = {
+  "lost-writes": 5,
+  "writes-resume": 2_000_000,
+};
+
+/** Whether a value is above `allowed`, and either was not before or is clearly worse. */
+function isWorse(figure: FigureName, allowed: number, before = 0, now = 0): boolean {
+  if (now <= allowed) return false;
+  return before <= allowed || now > factor * before + (margins[figure] ?? 0);
+}
+
+function limitOn(column: Column, { limits }: Scenario): number | undefined {
+  return limits.find(({ figure }) => figure === column)?.most;
+}
+
+/** Without a limit, no write may be lost, and writes must resume at some time. */
+function allowedIn(column: Column, scenario: Scenario): number {
+  return limitOn(column, scenario) ?? (column === "lost-writes" ? 0 : neverUs - 1);
+}
+
+/** Limits are judged only where no violation is expected. */
+export function exceededLimits({ scenario, figures }: Campaign): Limit[] {
+  if (scenario.expect.kind !== "valid") return [];
+  return scenario.limits.filter((limit) => (figures[limitName(limit)] ?? 0) > limit.most);
+}
+
+function tableOf({ metrics }: Campaign): readonly Disruption[] {
+  return metrics.search?.disruptions ?? [];
+}
+
+/** Undefined if it was not measured. Losses that belong to no row count in the last one. */
+function valueIn(row: Disruption | undefined, column: Column): number | undefined {
+  if (row === undefined) return undefined;
+  const { uncountedLosses, ...counted } = row;
+  const value = disruptionFigures([counted]).find(({ figure }) => figure === column)?.value;
+  if (column !== "lost-writes" || uncountedLosses === undefined) return value;
+  return (value ?? 0) + uncountedLosses;
+}
+
+function seedsOf({ baseSeed, runs }: Campaign): Pick<KnownFigures, "baseSeed" | "runs"> {
+  return { baseSeed, runs };
+}
+
+/** Whether the campaign has run exactly the seeds of the baseline. */
+export function hasKnownSeeds(campaign: Campaign, known: KnownFigures): boolean {
+  const { baseSeed, runs } = seedsOf(campaign);
+  return baseSeed === known.baseSeed && runs === known.runs;
+}
+
+/** What a baseline records. Undefined without a violation, or without a row or an exceeded limit. */
+export function knownFiguresOf(campaign: Campaign): KnownFigures | undefined {
+  if (campaign.verdict !== "violation") return undefined;
+  const rows: Record<string, Row> = {};
+  for (const row of tableOf(campaign)) {
+    if (row.seed === undefined || row.resumption.kind === "untested") continue;
+    const values = columns.map((column) => [column, valueIn(row, column)]);
+    rows[row.name] = { seed: row.seed, ...Object.fromEntries(values) };
+  }
+  const names = exceededLimits(campaign).map(limitName);
+  if (names.length + Object.keys(rows).length === 0) return undefined;
+  const limits = Object.fromEntries(names.map((name) => [name, campaign.figures[name]!]));
+  return { ...seedsOf(campaign), limits, rows };
+}
+
+/** The recorded seeds of the rows that the campaign lacks, or that look worse at another seed. */
+export function seedsToRemeasure(campaign: Campaign, known: KnownFigures): number[] {
+  const seeds = new Set<number>();
+  for (const [name, before] of Object.entries(known.rows)) {
+    const row = tableOf(campaign).find((one) => one.name === name);
+    const isInDoubt = (column: Column): boolean => {
+      const now = valueIn(row, column);
+      if (now === undefined) return before[column] !== undefined;
+      return isWorse(column, allowedIn(column, campaign.scenario), before[column], now);
+    };
+    if (row?.seed !== before.seed && columns.some(isInDoubt)) seeds.add(before.seed);
+  }
+  return [...seeds];
+}
+
+function compareCell(campaign: Campaign, name: string, column: Column, known: Row | undefined): FigureChange | undefined {
+  const { scenario, remeasured } = campaign;
+  const own = tableOf(campaign).find((row) => row.name === name);
+  const again = remeasured?.rows.find((row) => row.name === name && row.seed === known?.seed);
+  const before = known?.[column];
+  const check = `disruption ${name} ${column}`;
+  const inRow = `in the row "${(own ?? again)?.label ?? name}"`;
+  const recorded = `the baseline has ${before === undefined ? "none" : amount(column, before)}`;
+
+  const measured = [again ?? [], own ?? []].flat().filter((row) => valueIn(row, column) !== undefined);
+  if (measured.length === 0) {
+    if (before === undefined) return undefined;
+    // Without the known failure, such a limit would make the scenario inconclusive.
+    const isNew = (own ?? again) !== undefined && limitOn(column, scenario) !== undefined;
+    return { check, isNew, sentence: `${column} was not measured ${inRow}, and ${recorded}` };
+  }
+  const allowed = allowedIn(column, scenario);
+  const worse = measured.find((row) => isWorse(column, allowed, before, valueIn(row, column)));
+  if (worse === undefined) return undefined;
+  const value = amount(column, valueIn(worse, column)!);
+  const sentence = `${column} was ${value} ${inRow} (seed ${worse.seed}), and ${recorded}`;
+  if (worse === measured[0]) return { check, isNew: true, sentence };
+  const same = amount(column, valueIn(again, column)!);
+  return { check, isNew: false, sentence: `${sentence}; its seed ${again!.seed} now gives ${same}` };
+}
+
+/** Compares the table of disruptions. Where a recorded seed was run again, that run decides. */
+export function compareRows(campaign: Campaign, known: KnownFigures): FigureChange[] {
+  const names = new Set([...tableOf(campaign).map(({ name }) => name), ...Object.keys(known.rows)]);
+  return [...names].flatMap((name) => columns.flatMap((column) => compareCell(campaign, name, column, known.rows[name]) ?? []));
+}
+
+/** Compares the limits that were exceeded then and are now, in the same way. */
+export function compareLimits(campaign: Campaign, known: KnownFigures): FigureChange[] {
+  return exceededLimits(campaign).flatMap((limit) => {
+    const { figure, most } = limit;
+    const name = limitName(limit);
+    const before = known.limits[name];
+    const now = campaign.figures[name]!;
+    if (before === undefined || !isWorse(figure, most, before, now)) return [];
+    const again = campaign.remeasured?.figures?.[name];
+    const values = `${name} was ${amount(figure, now)}, and the baseline has ${amount(figure, before)}`;
+    return {
+      check: `limit ${name}`,
+      isNew: again === undefined || isWorse(figure, most, before, again),
+      sentence: again === undefined ? values : `${values}; its seeds now give ${amount(figure, again)}`,
+    };
+  });
+}
