@@ -13,7 +13,7 @@ describe("scenarios", () => {
   const folder = mkdtempSync(join(tmpdir(), "seedquake-vitest-"));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it("become separate tests; a failing one prints the story and the replay command", () => {
+  it("become separate tests; a failing one prints the story and the replay command, unless it is known", () => {
     const scenario = `
 description: takes the wrong one for right
 protocol: lock-redis
@@ -58,5 +58,15 @@ cases:
     const cli = join(root, "dist/harness/cli.js");
     const replay = spawnSync(process.execPath, [cli, "replay", counterexample!], { cwd: folder, encoding: "utf8" });
     expect([replay.status, replay.stdout]).toEqual([1, expect.stringContaining("mutual-exclusion is violated")]);
+
+    // The baseline knows one case, and the same bug in another case is new.
+    const update = ["run", "nap.yaml", "--workers", "1", "--baseline", "known.json", "--update-baseline"];
+    expect(spawnSync(process.execPath, [cli, ...update], { cwd: folder }).status).toBe(0);
+    writeFileSync(join(folder, "nap.yaml"), `${scenario}  added: { mutant: seed-article, expect: valid }\n`);
+    writeFileSync(join(folder, "all.test.mjs"), code.replace("url))", 'url), { baseline: "known.json" })'));
+    const gated = spawnSync(process.execPath, args, { cwd: folder, env, encoding: "utf8" }).stdout;
+    const tests = (JSON.parse(gated.slice(gated.indexOf("{"))) as typeof result).testResults[0]!.assertionResults;
+    expect(tests.map(({ status }) => status)).toEqual(["passed", "passed", "failed"]);
+    expect(tests[2]!.failureMessages[0]).toContain("is violated (new)");
   });
 });

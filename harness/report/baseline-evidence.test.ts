@@ -3,6 +3,7 @@
 import { beforeAll, expect, it } from "vitest";
 import { ThisThread } from "../campaign/executors/this-thread.ts";
 import { withEvidence } from "../campaign/findings/known-bugs.ts";
+import { withRemeasured } from "../campaign/findings/remeasure.ts";
 import { runCampaign } from "../campaign/run-campaign.ts";
 import { faults } from "../faults/index.ts";
 import type { Context, Protocol, Request } from "../protocol.ts";
@@ -160,6 +161,22 @@ it("does not accept an unshrunk failure that went wrong in another way", async (
   const other = staleRead.map((entry) => ({ ...entry, signature: "linearizable: other; after a crash" }));
   const { passes, said } = await gate(dropsWrites, other, { shrink: "none", baseSeed: 101 });
   expect([passes, said]).toEqual([false, expect.stringContaining("without --shrink none")]);
+});
+
+it("runs the recorded seeds again if a limit looks worse with others", async () => {
+  const catalogue = { protocols: [store({})], workloads, faults };
+  const executor = new ThisThread(catalogue);
+  const run = (latency: string, baseSeed: number) => {
+    const text = `${textFor({})}\nnetwork: { latency: ${latency} }\nlimits: { latency.p50: 1ms }`;
+    return runCampaign(executor, loadScenario(text, "store.yaml", catalogue), catalogue, { baseSeed, runs: 3 });
+  };
+  const entries = updateBaseline([], [await run("2ms", 1)]);
+  const passes = async (latency: string): Promise<boolean> => {
+    const unlucky = { ...(await run(latency, 101)), figures: { "latency.p50": 1e6 } };
+    const campaign = await withRemeasured(executor, catalogue, unlucky, entries[0]!.figures!, () => false);
+    return compareWithBaseline("known.json", [campaign], entries, false).known.has(campaign);
+  };
+  expect([await passes("2ms"), await passes("20ms")]).toEqual([true, false]);
 });
 
 it("keeps a note for the same bug, and not for another one", async () => {

@@ -20,6 +20,7 @@ import {
   readBaseline,
   updateBaseline,
 } from "../../report/baseline.ts";
+import { secretsOf } from "../../run/secrets.ts";
 import { type Catalogue, fullName } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { UsageError } from "../usage.ts";
@@ -66,6 +67,7 @@ export class BaselineGate {
     interrupted = (): boolean => false,
   ): Promise<Campaign> {
     if (this.file === undefined) return campaign;
+    this.maskEntries(campaign, catalogue);
     const known = this.entriesOf(fullName(campaign.scenario));
     const isKnownCause = (cause: string): boolean => this.updates || known.some((entry) => entry.cause?.[0] === cause);
     let whole = await withLaterFailures(executor, catalogue, campaign, isKnownCause);
@@ -74,6 +76,19 @@ export class BaselineGate {
     const figures = this.updates ? undefined : figuresEntryOf(campaign, known)?.figures;
     if (figures !== undefined) whole = await withRemeasured(executor, catalogue, whole, figures, interrupted);
     return withSearches(executor, catalogue, await withEvidence(executor, catalogue, whole, known, this.updates), known);
+  }
+
+  /** An entry may quote a password that was not masked when it was recorded, and must still match. */
+  private maskEntries({ scenario }: Campaign, catalogue: Catalogue): void {
+    const secrets = secretsOf(scenario, catalogue);
+    if (secrets.isEmpty) return;
+    // A password may be a part of the name that has replaced it.
+    const mask = (text: string): string => (secrets.mask(secrets.mask(text)) === secrets.mask(text) ? secrets.mask(text) : text);
+    this.entries = this.entries.map((entry) => {
+      if (entry.scenario !== fullName(scenario)) return entry;
+      const { signature, cause } = entry;
+      return { ...entry, ...(signature && { signature: mask(signature) }), ...(cause && { cause: cause.map(mask) }) };
+    });
   }
 
   /** The comparison with the baseline, for reports. */

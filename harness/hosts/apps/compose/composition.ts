@@ -4,6 +4,7 @@ import { readFileSync, statSync } from "node:fs";
 import { dirname, posix, relative, resolve } from "node:path";
 import type { NodeId } from "../../../protocol.ts";
 import type { ComposeSettings } from "../../../scenario/values/compose.ts";
+import { credentialsInSecret } from "../../../text/credentials.ts";
 import { warning } from "../../../text/notes.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import type { ContainerTraits } from "../../../worlds/world.ts";
@@ -172,7 +173,10 @@ export class Composition implements Platform {
       const real = file && this.binds.locate(`the service ${name} has among its ${kind}`, file);
       const text = real && statSync(real).isFile() ? readFileSync(real, "utf8") : (content ?? this.file.variables[environment]);
       if (text === undefined) throw new ImageError(`${source} among the ${kind} of the service ${name} has no file or value`);
-      if (kind === "secrets") this.secrets.push({ [`SECRET_${source}`]: text.trim() }, parseVariables(text));
+      if (kind === "secrets") {
+        const inside = credentialsInSecret(text).map((password) => ({ [`SECRET_${source}_PASSWORD`]: password }));
+        this.secrets.push({ [`SECRET_${source}`]: text.trim() }, parseVariables(text), ...inside);
+      }
       if (real) this.binds.copy(real, tree, target, owner);
       const node = real ? tree.get(target)! : { ...textFile(text), mode: 0o444 };
       tree.put(target, {

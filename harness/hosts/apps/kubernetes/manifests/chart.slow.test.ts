@@ -81,6 +81,12 @@ it("masks a password among the chart's own values, unless it is an ordinary word
   expect(read({ chart }).secrets).toContainEqual({ AUTH_PASSWORD: "correct-horse" });
 });
 
+it("masks the other credentials among the values", () => {
+  const values = [write("logins.yaml", "{ s3: { secretKey: plum-tree }, passwords: [pear-tree], requirepass: lime-tree }")];
+  const { secrets } = read({ chart: chartWith({ a: '"other"' }), values });
+  expect(secrets.slice(-3)).toEqual([{ S3_SECRETKEY: "plum-tree" }, { PASSWORDS_0: "pear-tree" }, { REQUIREPASS: "lime-tree" }]);
+});
+
 it("gives a packed chart the simulated date, although two renders agree on the real one", () => {
   const chart = chartWith({ year: 'now | date "2006"' });
   execFileSync("tar", ["-czf", join(folder, "shop.tgz"), "-C", dirname(chart), "--", "--chart"]);

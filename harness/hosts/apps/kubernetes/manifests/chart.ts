@@ -17,6 +17,7 @@ import { reportChart } from "./chart-inputs.ts";
 import { variableNameOf } from "./environment.ts";
 import { reading, shownPath } from "./files.ts";
 import { type ChartRequest, Helm, valuesNameOf } from "./helm.ts";
+import type { NamedValue } from "./passwords.ts";
 import { simulateHelm } from "./simulated-helm.ts";
 
 export interface Rendered {
@@ -24,6 +25,8 @@ export interface Rendered {
   readonly notes: readonly string[];
   /** The passwords in the files of values, which a chart may put elsewhere than in a Secret. */
   readonly secrets: readonly Variables[];
+  /** All values of those files, and the defaults of the chart. */
+  readonly values: readonly NamedValue[];
 }
 
 function leavesOf(value: unknown, path: readonly string[]): [string, string][] {
@@ -41,13 +44,17 @@ function valuesIn(file: Buffer): [string, string][] {
   }
 }
 
+/** These values are masked even if they are ordinary words. `passwordsOf` finds the others. */
 const credentialName = /(?:PASSWORD|TOKEN)$/;
 /** A shorter default, such as "admin" or "postgres", is an ordinary word of reports. */
 const shortestDefault = 9;
 
-function defaultPasswordsOf(chart: string): Variables {
+function defaultsOf(chart: string): NamedValue[] {
   const path = join(chart, "values.yaml");
-  const defaults = existsSync(path) ? valuesIn(reading(path, () => readFileSync(path))) : [];
+  return existsSync(path) ? valuesIn(reading(path, () => readFileSync(path))) : [];
+}
+
+function defaultPasswordsOf(defaults: readonly NamedValue[]): Variables {
   return Object.fromEntries(defaults.filter(([name, value]) => credentialName.test(name) && value.length >= shortestDefault));
 }
 
@@ -125,8 +132,9 @@ export function renderChart(request: ChartRequest, epochMs: number): Rendered {
   const named = (pattern: RegExp): Variables[] =>
     values.map((file) => Object.fromEntries(valuesIn(file).filter(([name]) => pattern.test(name))));
   const helm = new Helm(request, (text) => new Secrets(named(/KEY|SECRET|PASS|TOKEN|AUTH|CREDENTIAL|COOKIE|UR[LI]/)).mask(text));
-  const secrets = [...named(credentialName), defaultPasswordsOf(chart)].filter((one) => Object.keys(one).length > 0);
+  const defaults = defaultsOf(chart);
+  const secrets = [...named(credentialName), defaultPasswordsOf(defaults)].filter((one) => Object.keys(one).length > 0);
   const { text, isPortable } = renderCached(helm, request, values, epochMs);
   const note = `${shownPath(chart)} may generate values such as passwords, and ${helm.executable} does not run in the simulation, so seeds and counterexamples may give other runs on another computer or without the cache; set those values, or put Helm's own executable on the PATH`;
-  return { text, notes: isPortable ? [] : [warning(note)], secrets };
+  return { text, notes: isPortable ? [] : [warning(note)], secrets, values: [...values.flatMap(valuesIn), ...defaults] };
 }

@@ -14,6 +14,7 @@ import type { Surroundings } from "./environment.ts";
 import { shownPath, sourcesAt } from "./files.ts";
 import type { Manifests } from "./model.ts";
 import { Objects } from "./objects.ts";
+import { type NamedValue, passwordsOf } from "./passwords.ts";
 import { podOf } from "./pods.ts";
 import { type Kind, schemas } from "./schema.ts";
 import { secretsOf, variablesOf } from "./secrets.ts";
@@ -26,6 +27,7 @@ interface Loaded {
   readonly sources: readonly Source[];
   readonly notes: readonly string[];
   readonly secrets: readonly Variables[];
+  readonly values: readonly NamedValue[];
 }
 
 function load(
@@ -33,7 +35,7 @@ function load(
   epochMs: number,
 ): Loaded {
   const files = file.flatMap(sourcesAt);
-  if (chart === undefined) return { sources: files, notes: [], secrets: [] };
+  if (chart === undefined) return { sources: files, notes: [], secrets: [], values: [] };
   const { text, ...rest } = renderChart({ chart, values, release, namespace }, epochMs);
   return { sources: [...files, { name: shownPath(chart), text, isRendered: true }], ...rest };
 }
@@ -54,6 +56,7 @@ function hashOf(objects: Objects): string {
 export function manifestsIn(
   sources: readonly Source[],
   { namespace, ignore = [] }: Pick<KubernetesSettings, "namespace" | "ignore"> = {},
+  chart: Pick<Loaded, "secrets" | "values"> = { secrets: [], values: [] },
 ): Manifests {
   const objects = new Objects(sources.flatMap(parseSource), namespace, ignore);
   const workloads = workloadsOf(objects);
@@ -74,7 +77,8 @@ export function manifestsIn(
     namespace: objects.namespace,
     workloads: workloads.map((workload) => ({ ...workload, pods: workload.pods.map(around).map(podOf) })),
     services,
-    secrets: secretsOf(objects.all("Secret")),
+    // The first name of a value is its mask, which baselines store.
+    secrets: [...secretsOf(objects.all("Secret")), ...chart.secrets, ...passwordsOf(objects, drafts, chart.values)],
     variables: variablesOf(objects.all("Secret"), drafts.map(around)),
     notes: objects.notes,
     hash: hashOf(objects),
@@ -90,7 +94,7 @@ export function readManifests(settings: KubernetesSettings, epochMs: number = de
   const { file, chart, values, release, namespace } = absolute;
   const key = `seedquake kubernetes ${JSON.stringify([file, chart, values, release, namespace, chart && epochMs])}`;
   if (isFresh || !threadData.has(key)) threadData.set(key, load(absolute, epochMs));
-  const { sources, notes, secrets } = threadData.get(key) as Loaded;
-  const manifests = manifestsIn(sources, settings);
-  return { ...manifests, secrets: [...manifests.secrets, ...secrets], notes: [...notes, ...manifests.notes] };
+  const { sources, notes, ...ofChart } = threadData.get(key) as Loaded;
+  const manifests = manifestsIn(sources, settings, ofChart);
+  return { ...manifests, notes: [...notes, ...manifests.notes] };
 }

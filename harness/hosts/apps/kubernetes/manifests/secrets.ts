@@ -29,7 +29,8 @@ function partsOf(text: string): string[] {
   ];
 }
 
-function entriesOf(secrets: readonly ObjectOf<"Secret">[]): (readonly [name: string, value: Buffer])[] {
+/** Each key of each Secret, under a name such as DB_AUTH_PASSWORD. */
+export function entriesOf(secrets: readonly ObjectOf<"Secret">[]): (readonly [name: string, value: Buffer])[] {
   return secrets.flatMap((secret) =>
     [...secretContentsOf(secret)].map(([key, value]) => [variableNameOf(`${secret.name}_${key}`), value] as const),
   );
