@@ -88,6 +88,7 @@ const failureMarks: Readonly<Record<string, RegExp>> = {
   gitlab: /was 17[^}]*"critical"/,
   json: /"verdict": "violation",\s+"newFigures"/,
   html: /"violation"/,
+  markdown: /❌ violation/,
 };
 
 it.each(reporters)("the reporter $name fails for a worse row, and names it", ({ name, render }) => {

@@ -69,11 +69,10 @@ it("keeps the ordinary words of a file", () => {
 maxClientCnxns=60
 database:5432:inventory:replicator:plum-tree
 zookeeper:2181
-proxy_pass back_ends;
 GRANT REPLICATION SLAVE ON *.* TO replicator;
 echo "wrong login: authentication failed"
 PGPASSWORD=$ADMIN_LOGIN psql`;
-  const words = "everysec maxClientCnxns inventory replicator '2181' back_ends REPLICATION authentication $ADMIN_LOGIN";
+  const words = "everysec maxClientCnxns inventory replicator '2181' REPLICATION authentication $ADMIN_LOGIN";
   expect(masked(words, [pod(), secret(file), configMap({ file })])).toBe(words);
 });
 
@@ -83,6 +82,7 @@ it.each([
   ["ALLOW_EMPTY_PASSWORD", "false"],
   ["PASSWORD_FILE", "logins.txt"],
   ["TOKEN", "/run/login"],
+  ["proxy_pass", "back_ends"],
   ["TLS_SECRET", "db-login"],
   ["SECRETKEY", "admin-login"],
   ["TOPOLOGYKEY", "kubernetes.io/hostname"],
