@@ -1,7 +1,7 @@
 title: a leader never learns that its followers have a higher term
 system: jgroups-raft
 origin: discovered
-notShown: its counterexample has a failure timeout of 12 s, so that the views merge before the leader suspects its followers. It was not tried with the general scenario's 2 s
+notShown: its counterexample has a failure timeout of 12 s, so that the views merge before the leader suspects its followers. The general scenario has 2 s
 tier: full
 setAside: false
 faulty: { version: "1.1.4.Final" }

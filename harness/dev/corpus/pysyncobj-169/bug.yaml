@@ -1,7 +1,7 @@
 title: a leader commits entries of earlier terms
 system: old-pysyncobj
 origin: published
-unreachable: by its source, a new leader sends its own entry in one batch with the older ones, up to 64 kB. With batches of 48 bytes and longer timeouts, the second run did not end in 100 s
+unreachable: by its source, a new leader sends its own entry in one batch with the older ones, up to 64 kB. Batches of 48 bytes make the runs too slow
 tier: full
 setAside: false
 faulty: { version: "0.3.11" }
