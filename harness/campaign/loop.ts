@@ -12,6 +12,7 @@ import { runRemainingFindings } from "./findings/remaining.ts";
 import { searchFirst, withSearch } from "./findings/timed-search.ts";
 import { lastOf, type Shard, selectCountedEntries } from "./journal/slices.ts";
 import type { CampaignOptions } from "./options.ts";
+import { makeUpSkippedRows } from "./servers/make-up-runs.ts";
 import { Shrinker } from "./shrink-failures.ts";
 import { emptyTotals } from "./totals.ts";
 import { extent, judgeCampaign } from "./verdict.ts";
@@ -56,17 +57,20 @@ export function* campaignLoop(given: Dispatch, prepared: Prepared, options: Camp
   for (const { from, part } of selectCountedEntries(recorded)) if (end === undefined || from < end) totals.merge(part);
   if (!seeds.bail && options.shard === undefined && options.interrupted?.() !== true)
     yield* runRemainingFindings(dispatch, prepared.scenario, totals, seeds.baseSeed);
-  const failures = yield* shrinker.finish(totals);
+  const made = totals.runs;
   // After an interrupt, runs before the one that ended the campaign may be missing.
-  const endedEarly = end === undefined ? Number.isFinite(lastOf(recorded)) : totals.runs >= end;
-  const interrupted = !endedEarly && lacksRuns(totals.runs, seeds, options);
+  const endedEarly = end === undefined ? Number.isFinite(lastOf(recorded)) : made >= end;
+  if (!endedEarly && options.shard === undefined)
+    yield* makeUpSkippedRows(dispatch, prepared.scenario, totals, { ...options, bail: seeds.bail });
+  const failures = yield* shrinker.finish(totals);
+  const interrupted = !endedEarly && lacksRuns(made, seeds, options);
   const asked = seeds.count === unlimited ? undefined : seeds.count;
   const { workers } = dispatch;
   const ownMs = performance.now() - startedAt - (dispatch.waitedMs?.() ?? 0);
   // Callers of the library compare whole campaigns, so those of the calling thread carry no time.
   const timing = { wallMs: workers === 0 ? 0 : Math.round(ownMs), workers };
   const planned = asked ?? prepared.scenario.runs;
-  const isCutShort = timeMs !== undefined && !endedEarly && options.shard === undefined && totals.runs < planned;
+  const isCutShort = timeMs !== undefined && !endedEarly && options.shard === undefined && made < planned;
   const cutShortOf = isCutShort && !isSearchCutShort ? planned : undefined;
   const campaign = judgeCampaign(prepared, totals, {
     baseSeed: seeds.baseSeed,

@@ -16,6 +16,7 @@ import type { System, World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import { assertionNotes } from "./servers/assertion-notes.ts";
 import { clientNotes } from "./servers/client-notes.ts";
+import { connectWarnings } from "./servers/failover-claim.ts";
 import { unaskedNotes } from "./servers/requests.ts";
 import { durationNotes, searchStatistics } from "./servers/search-notes.ts";
 import { untestedNotes } from "./servers/untested.ts";
@@ -43,6 +44,7 @@ export function notesOf(prepared: Prepared, results: Results, requests?: ServerR
     ...(scenario.explicit === undefined ? membershipNotes(scenario, results) : []),
     ...(isPass ? durationNotes(metrics) : []),
     ...(isPass && results.valid > 0 ? assertionNotes(scenario, metrics) : []),
+    ...connectWarnings(metrics.search),
     ...delays.warnings,
     ...(areApart ? [] : statistics),
     ...(results.notes ?? []),

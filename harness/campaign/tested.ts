@@ -16,7 +16,7 @@ export function whyNoWorkload({ runs, withoutWorkload, metrics }: CampaignTotals
   return `all runs had the profile ${profiles[0]}, which ends before the workload`;
 }
 
-export function limitsWithoutValue({ limits }: Scenario, { figures }: CampaignTotals): Limit[] {
+function limitsWithoutValue({ limits }: Scenario, { figures }: CampaignTotals): Limit[] {
   const values = figures.figures();
   return limits.filter((limit) => values[limitName(limit)] === undefined);
 }

@@ -177,7 +177,7 @@ export class CampaignTotals {
     for (const goal of Object.keys(run.activity?.assertions ?? {})) if (!this.goals.has(goal)) this.goals.set(goal, 0);
     for (const goal of run.goals) this.goals.set(goal, (this.goals.get(goal) ?? 0) + 1);
     this.figures.add(run.seed, run.figures);
-    this.figures.addDisruptions(run.seed, run.search?.disruptions ?? []);
+    this.figures.addDisruptions(run.seed, run.search?.disruptions ?? [], run.writes?.lost);
     this.metrics.add(run);
     this.alerts = addScores(this.alerts, run.alerts);
     this.serverRequests = addRequests(this.serverRequests, run.serverRequests);
@@ -185,7 +185,7 @@ export class CampaignTotals {
     if (run.skipsWorkload === true) this.withoutWorkload++;
     else this.behaviours?.add(behaviourOf(run));
     this.addDigest(digestAt(run.seed, run.digest));
-    this.firstSeeds?.add(run);
+    if (run.search?.makeUpRuns === undefined) this.firstSeeds?.add(run);
     this.refutesShortWait ||= run.refutesShortWait === true;
     if (run.resembles !== undefined) this.addUnconfirmed(run.resembles, { runs: 1, seeds: [run.seed] });
     else if (run.verdict === "unknown") {

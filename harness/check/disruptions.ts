@@ -21,6 +21,18 @@ export const disruptionNames = [
 ] as const;
 export type DisruptionName = (typeof disruptionNames)[number];
 
+const firstMakeUpSeed = 1_000_001;
+
+/** The seed whose run begins with this disruption. It is fixed, so that the seed alone still decides the run. */
+export function makeUpSeedOf(name: DisruptionName): number {
+  return firstMakeUpSeed + disruptionNames.indexOf(name);
+}
+
+/** The inverse of `makeUpSeedOf`. Undefined for an ordinary seed. */
+export function madeUpBy(seed: number): DisruptionName | undefined {
+  return disruptionNames[seed - firstMakeUpSeed];
+}
+
 /** How the clients' writes fared. `afterUs` is the longest time without successful writes. */
 export type Resumption =
   | { readonly kind: "uninterrupted" }
@@ -51,6 +63,15 @@ export interface Disruption {
   /** Set if they were chosen by their traffic, because they cannot be asked for their roles. */
   readonly isInferred?: true;
   readonly resumption: Resumption;
+  /**
+   * For a row that was not tested. "skipped": an earlier disruption of its run was in the way. "inapplicable": the system or the scenario
+   * rules it out. Absent for any other reason.
+   */
+  readonly omission?: "skipped" | "inapplicable";
+  /** For a row that `connect` has prevented: the servers that it must also name. */
+  readonly unnamed?: readonly NodeId[];
+  /** The longest interruption, counted from the end of its fault. Absent if another server should take over, or if that changes nothing. */
+  readonly afterFaultUs?: number;
   /** The writes that were acknowledged during it, and any earlier ones that it lost. Absent if losses cannot be counted. */
   readonly writes?: WriteCounts;
   /** For a replica that falls behind: whether it has needed more than the log. `reason` continues "because". */

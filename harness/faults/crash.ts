@@ -80,7 +80,13 @@ const container = z
   .meta({ examples: ["sentinel", "any"] })
   .optional();
 
+const unsynced = z
+  .literal("lost", { error: "expected lost" })
+  .describe("every unsynced write is lost, unless the kernel has written it back (default: the seed decides what survives)")
+  .optional();
+
 interface Options {
+  readonly unsynced?: "lost" | undefined;
   readonly "back-after"?: string | undefined;
   readonly disk?: "keep" | "wipe" | undefined;
   readonly spread?: string | undefined;
@@ -99,6 +105,7 @@ type How = Beyond & {
   /** Absent: all at once. */
   readonly spreadUs?: number;
   readonly resetsClients?: true;
+  readonly losesUnsynced?: true;
   /** See `ProcessOnly`. */
   readonly container?: string;
 };
@@ -128,16 +135,18 @@ export function atBegin({ where: _, ...params }: Params): Params | undefined {
 export type CrashKind<W extends string> = Pick<NodeFaultKind<W, Options, How>, "word" | "doc" | "effect" | "whose"> & {
   /** Only the process dies, and its machine stays up. */
   readonly only?: ProcessOnly;
+  /** A machine loses power, so the fault has the option `unsynced`. */
+  readonly cutsPower?: boolean;
 };
 
 /** A fault that stops processes and starts them again, with all options of `crash`; strategies place it as they place a crash. */
-export function crashFault<const W extends string>({ only, ...kind }: CrashKind<W>): Fault {
+export function crashFault<const W extends string>({ only, cutsPower, ...kind }: CrashKind<W>): Fault {
   return nodeFault<W, Options, How>({
     ...kind,
     forFrom: "effect",
     lengthOption: "back-after",
     traits: { stopsNode: "once" },
-    options: only === undefined ? options : { ...options, container },
+    options: { ...options, ...(only !== undefined && { container }), ...(cutsPower === true && { unsynced }) },
     usualForUs: (item) => downTimes(item["back-after"]),
     check,
     draw(item) {
@@ -147,6 +156,7 @@ export function crashFault<const W extends string>({ only, ...kind }: CrashKind<
           ...(where !== undefined && { where }),
           ...beyondOf(item),
           ...(item.clients === "reset" && { resetsClients: true }),
+          ...(item.unsynced === "lost" && { losesUnsynced: true }),
           ...(item.container !== undefined && { container: item.container }),
         }),
       );
@@ -154,7 +164,8 @@ export function crashFault<const W extends string>({ only, ...kind }: CrashKind<
       return fc.tuple(how, generateUs(item.spread)).map(([generated, spreadUs]) => ({ ...generated, spreadUs }));
     },
     exact: (item) => (item.between === undefined && item.cut === undefined ? { ...item, between: "handlers" } : item),
-    explicit: ({ disk, where, spreadUs, resetsClients, container, ...rest }) => ({
+    explicit: ({ disk, where, spreadUs, resetsClients, losesUnsynced, container, ...rest }) => ({
+      ...(losesUnsynced && { unsynced: "lost" as const }),
       ...(container !== undefined && { container }),
       ...(resetsClients && { clients: "reset" as const }),
       ...(disk === "wipe" && { disk }),
@@ -274,7 +285,7 @@ function crashOne(
   world: FaultTarget,
   id: string,
   node: NodeId,
-  { where, disk, beyond, resetsClients }: How,
+  { where, disk, beyond, resetsClients, losesUnsynced }: How,
   forUs: number | undefined,
   only: ProcessOnly | undefined,
 ): () => void {
@@ -285,23 +296,33 @@ function crashOne(
     if (forUs !== undefined) world.later(forUs, end);
   };
   const end = (): void => {
+    if (losesUnsynced === true) world.removeDiskFault(id, node);
     if (state === "armed") world.disarmCrash(id, node);
     if (state === "down") world.restart(id, node, only);
     if (state === "down" && resetsClients === true) for (const client of world.clients) world.disconnect(id, client, node, "one");
     state = "up";
   };
-  if (where === undefined) {
+  const prepareDisk = (): void => {
+    if (losesUnsynced === true) world.addDiskFault(id, node, { kind: "drops" });
+  };
+  const crashNow = (): void => {
+    prepareDisk();
     if (world.crash(id, node, only)) onCrashed();
+    else end();
+  };
+  if (where === undefined) {
+    crashNow();
     return end;
   }
   state = "armed";
+  prepareDisk();
   world.armCrash(id, node, where === "any" ? "two-effects" : where, onCrashed, only);
   const waitUs = where === "any" ? soonUs : waitForCrash(forUs);
   if (waitUs === undefined) return end;
   world.later(waitUs, () => {
     if (state !== "armed") return;
     end();
-    if (where === "any" && world.crash(id, node, only)) onCrashed();
+    if (where === "any") crashNow();
   });
   return end;
 }

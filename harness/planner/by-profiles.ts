@@ -6,7 +6,7 @@ import { Chance } from "./common/chance.ts";
 import type { PlanContext, Transform } from "./common/context.ts";
 import { turnOf } from "./common/rotation.ts";
 import { type AppFacts, factsOf } from "./profiles/app-facts.ts";
-import { disruptionRuns } from "./profiles/disruptions.ts";
+import { disruptionRuns, makeUpOf } from "./profiles/disruptions.ts";
 import { Draft } from "./profiles/draft.ts";
 import { profileNames, profiles } from "./profiles/index.ts";
 import { type Share, scheduleOf } from "./profiles/schedule.ts";
@@ -32,8 +32,10 @@ export function planByProfiles(context: PlanContext, generate: (seed: number) =>
   let schedule: Schedule | undefined;
   return (plan, chance, seed) => {
     app ??= factsOf(context);
-    const standardRuns = (only ?? standard) === standard && applies(standard, app) ? disruptionRuns(context, app).length : 0;
-    const isStandard = standardRuns > 0 && (only === standard || (seed >= 1 && seed <= standardRuns));
+    const runs = (only ?? standard) === standard && applies(standard, app) ? disruptionRuns(context, app) : [];
+    const standardRuns = runs.length;
+    const isOwnSeed = (seed >= 1 && seed <= standardRuns) || makeUpOf(runs, seed) !== undefined;
+    const isStandard = standardRuns > 0 && (only === standard || isOwnSeed);
     if (!isStandard) {
       timed ??= { ...app, replication: context.timedReplication?.(standardRuns > 0) ?? app.replication };
       schedule ??= scheduleFor(context, timed, generate, only);

@@ -49,13 +49,19 @@ export function completeDisruptions(
     const own = missedIn.filter((period) => period === index).length;
     const writes = counts[index] && { ...counts[index], ...(own > 0 && { missed: own }) };
     if (row === last?.row) {
-      const resumption = lateUs === undefined ? row.resumption : ({ kind: "resumed", afterUs: lateUs } as const);
-      return { ...row, resumption, ...(writes && { writes }), ...(uncountedLosses > 0 && { uncountedLosses }) };
+      return { ...withLateResumption(row, lateUs), ...(writes && { writes }), ...(uncountedLosses > 0 && { uncountedLosses }) };
     }
     if (lateUs !== undefined && row.seed === last!.row.seed && position > disruptions.indexOf(last!.row))
       return { ...row, resumption: { kind: "untested", reason: `writes resumed too late after "${last!.row.label}"` } };
     return { ...row, ...(writes && { writes }) };
   });
+}
+
+function withLateResumption(row: Disruption, afterUs: number | undefined): Disruption {
+  const { resumption, afterFaultUs } = row;
+  if (afterUs === undefined || resumption.kind !== "never") return row;
+  const resumed = { ...row, resumption: { kind: "resumed", afterUs } } as const;
+  return afterFaultUs === undefined ? resumed : { ...resumed, afterFaultUs: afterFaultUs + afterUs - resumption.waitedUs };
 }
 
 /** Marks a power cut that could not take the unsynced writes of a shared volume. */

@@ -66,7 +66,7 @@ export function measureFailover(
     groups,
     roles: new Map(scenario.servers.map(({ id, role }) => [id, role])),
     asked: scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : [])),
-    findsOtherServers: (prepared.protocol as System).builtInClient !== undefined,
+    routing: (prepared.protocol as System).routing,
     stores: storesAmong(groups.flat(), counts),
     longestOutageUs: scenario.longestOutageUs,
     toleratesFailover,

@@ -340,6 +340,12 @@ export interface DisruptionPlan {
   /** The disruptions of each run, and which of those runs this is, from 0. */
   readonly runs: readonly (readonly DisruptionName[])[];
   readonly index: number;
+  /** Set if this run makes up for skipped disruptions. It leaves out those before this one. */
+  readonly first?: DisruptionName;
+  /** Whether the scenario claims that the others take over from a server that is out. */
+  readonly claimsFailover?: boolean;
+  /** The stores that clients cannot turn to, because `connect` does not name them. */
+  readonly unnamed?: readonly NodeId[];
   /** How the leader is known. "none": the servers say that there is none. */
   readonly leaders: "asked" | "inferred" | "none";
   readonly serverCount: number;

@@ -10,6 +10,7 @@ import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Obs
 import type { Stop } from "../sim/model/budgets.ts";
 import type { CommandCatalog } from "../sim/model/commands.ts";
 import type { Healthy } from "../sim/model/health.ts";
+import type { Routing } from "../sim/model/roles.ts";
 import type { CodeMap } from "../sim/model/servers.ts";
 import type { Variables } from "../text/secrets.ts";
 import type { MaintenanceKind } from "../workloads/servers/maintenance.ts";
@@ -156,6 +157,8 @@ export interface System extends Protocol {
     readonly unsupportedOperations: Readonly<Record<string, string>>;
     readonly guarantee: { readonly summary: string; readonly settings: readonly string[] };
   };
+  /** With `connect`: how clients find a new primary. */
+  readonly routing?: Routing | undefined;
   /** The `date` of a scenario that has none, if its certificates are not valid on the usual one. */
   readonly defaultDate?: string | undefined;
   /** Loads what only its runs need, such as a database engine. A thread must await this once before it makes a run. */

@@ -2,15 +2,18 @@
 
 import { unprovenSentence } from "../../alerts/monitoring/scores.ts";
 import { exitStatus as exitStatusChecker } from "../../check/checkers/exit-status.ts";
+import type { Disruption } from "../../check/disruptions.ts";
 import { describeNeeds } from "../../planner/profiles/index.ts";
+import { standardDisruptions } from "../../planner/reactive/disruptions/list.ts";
+import { disruptionFigures } from "../../run/metrics/figures.ts";
 import { isPromised, type Prepared } from "../../run/prepared.ts";
 import { isOfDisruptions, limitName } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
 import { Secrets } from "../../text/secrets.ts";
 import { closest } from "../../text/suggest.ts";
 import { checkersOf } from "../../workloads/checkers.ts";
+import type { Limit } from "../../worlds/scenario.ts";
 import { holdsBySilence } from "../never.ts";
-import { limitsWithoutValue } from "../tested.ts";
 import type { CampaignTotals } from "../totals.ts";
 import type { Rule } from "./rule.ts";
 
@@ -36,12 +39,42 @@ export const silentChecks: Rule = (prepared, totals) => {
   return reason === undefined ? undefined : { code: "nothing-checked", reason };
 };
 
-/** A limit on the standard disruptions has no value. Scenarios with other such limits have always passed, so those only get a note. */
+/**
+ * A limit on the standard disruptions lacks the value of a row. Scenarios with other limits without a value have always passed, so those only
+ * get a note.
+ */
 export const unmeasuredLimits: Rule = ({ scenario }, totals) => {
-  const [limit] = limitsWithoutValue(scenario, totals).filter(isOfDisruptions);
-  if (limit === undefined) return undefined;
-  return { code: "nothing-checked", reason: `the limit ${limitName(limit)} has no value, because ${whyUnmeasured(totals)}` };
+  for (const limit of scenario.limits.filter(isOfDisruptions)) {
+    const rows = totals.metrics.search?.disruptions ?? [];
+    const prefix = `the limit ${limitName(limit)} has no value`;
+    if (!rows.some((row) => hasValue(row, limit)))
+      return { code: "nothing-checked", reason: `${prefix}, because ${whyUnmeasured(totals)}` };
+    const [first, ...others] = rows.filter((row) => !hasValue(row, limit) && isRequired(row, totals));
+    if (first === undefined) continue;
+    const why = first.resumption.kind === "untested" ? first.resumption.reason : "its lost writes could not be counted";
+    const more = others.length === 0 ? "" : `, nor for ${countOf(others.length, "other row")}`;
+    const advice = first.seed === undefined ? "make more runs, from seed 1" : "remove that cause, or the limit";
+    return { code: "nothing-checked", reason: `${prefix} for the row "${first.label}" (${why})${more}; ${advice}` };
+  }
+  return undefined;
 };
+
+function hasValue(row: Disruption, limit: Limit): boolean {
+  return disruptionFigures([row]).some(({ figure }) => figure === limit.figure);
+}
+
+/** Whether a limit needs a value of this row, which has none. */
+function isRequired(row: Disruption, { metrics }: CampaignTotals): boolean {
+  if (row.resumption.kind !== "untested") {
+    // Its losses are among those that the limit has judged for the run as a whole.
+    const ofRun = metrics.search!.disruptions!.filter(({ seed }) => seed === row.seed);
+    const isCounted = row.writes !== undefined || ofRun.some(({ uncountedLosses }) => uncountedLosses !== undefined);
+    return !isCounted;
+  }
+  const { operation } = standardDisruptions[row.name];
+  const isUnavailable = operation !== undefined && metrics.metrics().unavailableMaintenance?.[operation] !== undefined;
+  return row.omission !== "inapplicable" && !isUnavailable;
+}
 
 function whyUnmeasured({ metrics }: CampaignTotals): string {
   const rows = (metrics.search?.disruptions ?? []).filter(({ seed }) => seed !== undefined);

@@ -104,7 +104,10 @@ describe("the limits on standard disruptions", () => {
   const paused = (changes: Partial<Disruption>) => rowWith({ name: "pause", label: "primary is paused", seed: 2, ...changes });
 
   it("hold up to their value", () => {
-    const rows = [rowWith({ writes: { acknowledged: 27, lost: 16 } }), paused({ resumption: { kind: "uninterrupted" } })];
+    const rows = [
+      rowWith({ writes: { acknowledged: 27, lost: 16 } }),
+      paused({ resumption: { kind: "uninterrupted" }, writes: { acknowledged: 9, lost: 0 } }),
+    ];
     const { verdict, figures } = judge("writes-resume: 3.84s, lost-writes: 16", rows);
     expect([verdict, figures]).toEqual(["as expected", { "writes-resume": 3_840_000, "lost-writes": 16 }]);
   });

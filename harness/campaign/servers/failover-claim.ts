@@ -1,7 +1,16 @@
 /** What a pass leaves open about the loss of a server. */
 
 import type { SearchFigures } from "../../run/metrics/search.ts";
+import { warning } from "../../text/notes.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
+
+/** The warning that the connection string has kept `failover` from being tested, if it has. */
+export function connectWarnings(search: SearchFigures | undefined): string[] {
+  const unnamed = search?.disruptions?.find((row) => row.unnamed !== undefined)?.unnamed;
+  if (unnamed === undefined) return [];
+  const advice = `Add ${unnamed.join(",")} to its hosts, or name the Sentinels, the proxy or the Service that your app uses`;
+  return [warning(`\`failover\` was not tested, because clients cannot follow a takeover with this \`connect\`. ${advice}`)];
+}
 
 /** Each text continues "not tested: ". */
 export function untestedLoss(scenario: Scenario, search: SearchFigures): string[] {

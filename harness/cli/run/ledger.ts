@@ -20,14 +20,14 @@ export function freshSeed(ledger: string, scenarios: readonly Scenario[]): numbe
 }
 
 /** Records the seeds of a campaign. Explicit scenarios and regressions have fixed seeds and are not recorded. */
-export function recordSeeds(ledger: string, { scenario, baseSeed, runs }: Campaign): void {
+export function recordSeeds(ledger: string, { scenario, baseSeed, runs, metrics }: Campaign): void {
   if (runs === 0 || scenario.explicit !== undefined || scenario.from !== undefined) return;
   const line: LedgerLine = {
     campaign: campaignKey(scenario),
     version: ourPackage.version,
     edition,
     from: baseSeed,
-    to: baseSeed + runs,
+    to: baseSeed + runs - (metrics.search?.makeUpRuns ?? 0),
   };
   appendFileSync(ledger, `${JSON.stringify(line)}\n`);
 }

@@ -207,7 +207,7 @@ function availabilityOf(name: string, app: App, from: string): { unavailable: Sy
 /** An app before it is written as a module. */
 interface DescribedApp extends Omit<PreparedApp, "module"> {
   readonly hosted: HostedApp;
-  readonly system: Pick<System, "notes" | "unavailable" | "builtInClient" | "builtInMaintenance" | "defaultDate">;
+  readonly system: Pick<System, "notes" | "unavailable" | "builtInClient" | "builtInMaintenance" | "defaultDate" | "routing">;
 }
 
 /** Adds the built-in client that a connection string selects. @throws BundleError */

@@ -94,6 +94,8 @@ export interface BuiltInClient<Drivers = never, Connection = unknown> {
   suggest(service: Service): Suggestion | undefined;
   /** Whether the usual drivers find a new primary themselves, so that a connection which is refused for good harms no app. */
   isSelfRouting?(target: Pick<Target, "scheme">): boolean;
+  /** Whether it finds a primary that the string does not name. Default: `isSelfRouting`. */
+  discoversPrimary?(target: Pick<Target, "scheme">): boolean;
   /** Absent if its servers have no routine operations in common. */
   readonly maintenance?: MaintenanceTable<Drivers, Connection>;
   /** Is called once in each simulated client process. */

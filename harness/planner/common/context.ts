@@ -58,6 +58,7 @@ export interface Replication {
   readonly leaders: DisruptionPlan["leaders"];
   readonly stores: readonly NodeId[];
   readonly indispensable: Readonly<Record<NodeId, string>>;
+  readonly unnamed?: readonly NodeId[];
 }
 
 /** What the single dry run of Linux servers has shown. */

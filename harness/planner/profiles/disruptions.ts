@@ -1,13 +1,13 @@
 /** The standard disruptions, which the first seeds go through. The plan only lists them; planner/reactive/disruptions/ directs the run. */
 
-import { type DisruptionName, disruptionNames } from "../../check/disruptions.ts";
+import { type DisruptionName, disruptionNames, madeUpBy } from "../../check/disruptions.ts";
 import { linuxTimeoutUs } from "../../sim/model/health.ts";
 import { routineNames } from "../../workloads/servers/maintenance.ts";
 import type { DisruptionPlan } from "../../worlds/scenario.ts";
 import type { PlanContext } from "../common/context.ts";
 import { multiplyOperations } from "../common/operations.ts";
 import { standardDisruptions } from "../reactive/disruptions/list.ts";
-import { waitsFor } from "../reactive/disruptions/takeover.ts";
+import { type Waits, waitsFor } from "../reactive/disruptions/takeover.ts";
 import type { AppFacts } from "./app-facts.ts";
 import type { Draft } from "./draft.ts";
 import { reactivePlanOf } from "./reactive.ts";
@@ -16,6 +16,8 @@ import { reactivePlanOf } from "./reactive.ts";
 const generatedOperations = 2_000;
 /** The end of the run waits again before it blames a server, so a disruption need not wait as long. In µs. */
 const minRecoveryUs = 60_000_000;
+/** A longer limit does not extend the wait for a recovery. In µs. */
+const maxAwaitedLimitUs = 600_000_000;
 /** A standby that has just started may refuse to take over until it has caught up, in µs. */
 const catchUpUs = 10_000_000;
 
@@ -42,6 +44,14 @@ export function disruptionRuns(
   return runs.filter(({ length }) => length > 0);
 }
 
+/** Where the run of this seed begins, if it makes up for a skipped disruption. */
+export function makeUpOf(runs: DisruptionPlan["runs"], seed: number): Pick<DisruptionPlan, "index" | "first"> | undefined {
+  const first = madeUpBy(seed);
+  if (first === undefined) return undefined;
+  const index = runs.findIndex((names) => names.includes(first));
+  return index < 0 ? undefined : { index, first };
+}
+
 /** The run that has the disruptions of an administrator first performs each of the other operations once. */
 function routineOf({ builtInMaintenance = {} }: PlanContext, run: readonly DisruptionName[]): Pick<DisruptionPlan, "routine"> {
   const own = run.flatMap((name) => standardDisruptions[name].operation ?? []);
@@ -49,25 +59,37 @@ function routineOf({ builtInMaintenance = {} }: PlanContext, run: readonly Disru
   return { routine: routineNames(builtInMaintenance).filter((name) => !own.includes(name)) };
 }
 
+/** A wait that ends before the limit `writes-resume` would say nothing about it. */
+function shortestWaits(context: PlanContext): Waits {
+  const { limits, toleratesFailover, settleUs } = context.scenario;
+  const limitUs = (limits.find(({ figure }) => figure === "writes-resume")?.most ?? 0) + 1_000_000;
+  return {
+    takeoverUs: toleratesFailover === true ? limitUs : 0,
+    recoveryUs: Math.max(minRecoveryUs, settleUs, 4 * context.startUpUs(), Math.min(limitUs, maxAwaitedLimitUs)),
+  };
+}
+
 export function disruptions(draft: Draft): void {
   const { app, context, plan, chance, turn } = draft;
   const { scenario } = context;
   const { replication } = app;
   const runs = disruptionRuns(context, app);
-  const index = turn % runs.length;
+  const makeUp = makeUpOf(runs, draft.seed);
+  const index = makeUp?.index ?? turn % runs.length;
   const role = scenario.policy.role ?? scenario.servers[0]!.role;
-  // An outage that ends before the limit would say nothing about it.
-  const limitUs = scenario.limits.find(({ figure }) => figure === "writes-resume")?.most ?? 0;
   const losesServer = runs[index]!.includes("stays-down");
   const isTiming = index === 0 && replication?.untimed !== undefined;
   const startUs = context.startUpUs();
-  const shortest = { takeoverUs: limitUs + 1_000_000, recoveryUs: Math.max(minRecoveryUs, scenario.settleUs, 4 * startUs) };
+  const shortest = shortestWaits(context);
   // A Service is unharmed, but has a node only if clients connect to it.
   const unharmed = scenario.servers.flatMap(({ id }) => (context.unharmed?.includes(id) ? id : []));
   const bystanders = [...(replication?.proxies ?? []), ...unharmed];
   const list: DisruptionPlan = {
     runs,
     index,
+    ...makeUp,
+    claimsFailover: scenario.toleratesFailover === true,
+    unnamed: replication?.unnamed ?? [],
     leaders: replication?.leaders ?? "inferred",
     serverCount: app.roles.flat().length,
     entries: scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : [])),

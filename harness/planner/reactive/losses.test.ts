@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { HealthyStatuses } from "../../sim/model/roles.ts";
-import { findIndispensable } from "./losses.ts";
+import { findIndispensable, findUnnamed } from "./losses.ts";
 import { storesOf } from "./primaries.ts";
 
 const statuses: HealthyStatuses = {
@@ -21,7 +21,7 @@ it("names the servers that cannot be lost, but never a primary with a replica", 
     groups: [["proxy"], ["db1", "db2", "shard"], ["lock"]],
     entries: ["proxy"],
     asked: ["proxy"],
-    findsOtherServers: true,
+    routing: "named" as const,
     statuses,
     stores: ["db1", "db2", "shard"],
     outages: new Map([
@@ -37,20 +37,18 @@ it("names the servers that cannot be lost, but never a primary with a replica", 
   });
 });
 
-it("may lose a primary that has got every request, if the clients can turn to its replica", () => {
-  const servers = ["db1", "db2"];
-  const evidence = {
-    groups: [servers],
-    entries: ["db1"],
-    asked: servers,
-    statuses,
-    stores: servers,
-    outages: new Map(),
-    losses: [],
-  };
-  const spared = { db1: "clients connect only through it" };
-  expect(findIndispensable(servers, { ...evidence, findsOtherServers: true })).toEqual({});
-  expect(findIndispensable(servers, { ...evidence, findsOtherServers: false })).toEqual(spared);
-  expect(findIndispensable(servers, { ...evidence, findsOtherServers: true, asked: ["db1"] })).toEqual(spared);
-  expect(findIndispensable(servers, { ...evidence, findsOtherServers: true, stores: [...servers, "db3"] })).toEqual(spared);
+it.each([
+  ["all servers", "named", ["db1", "db2", "db3"], false, []],
+  ["a Service", "named", ["service"], false, []],
+  ["Sentinels", "discovered", ["s1", "s2"], false, []],
+  ["Sentinels beside some servers", "discovered", ["db1", "db2"], false, []],
+  ["the Sentinel beside the primary", "discovered", ["db1"], true, ["db2", "db3"]],
+  ["the primary", "named", ["db1"], true, ["db2", "db3"]],
+  ["some servers", "named", ["db1", "db2"], true, ["db3"]],
+  ["all servers, and the app's own client", undefined, ["db1", "db2", "db3"], true, []],
+] as const)("decides whether a primary with every request may go, given %s", (_, routing, asked, isSpared, unnamed) => {
+  const stores = ["db1", "db2", "db3"];
+  const evidence = { groups: [stores], entries: ["db1"], routing, asked, statuses, stores, outages: new Map(), losses: [] };
+  expect(findIndispensable(["db1", "db2"], evidence)).toEqual(isSpared ? { db1: "clients connect only through it" } : {});
+  expect(findUnnamed(evidence)).toEqual(unnamed);
 });

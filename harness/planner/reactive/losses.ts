@@ -1,7 +1,7 @@
 /** Finds the servers that may stay away for good under `supports: [failover]`. A correct system needs a copy of each shard, and a server for its clients. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { HealthyStatuses } from "../../sim/model/roles.ts";
+import type { HealthyStatuses, Routing } from "../../sim/model/roles.ts";
 import { maxWriteUs, type Writer } from "./writer.ts";
 
 /** Of each group. Each trial may last as long as the slowest failover. */
@@ -37,8 +37,8 @@ export function findLosses(writer: Writer, { groups, roles, holders, entries, li
 export interface Evidence extends Pick<LossFacts, "groups" | "entries"> {
   /** The servers that clients are given. */
   readonly asked: readonly NodeId[];
-  /** Whether they are known to turn to any of those, even if they have used only one so far. */
-  readonly findsOtherServers: boolean;
+  /** Undefined for an app's own client, of which only the traffic is known. */
+  readonly routing?: Routing | undefined;
   readonly statuses: HealthyStatuses;
   /** The primaries and replicas of the test's data. */
   readonly stores: readonly NodeId[];
@@ -47,11 +47,18 @@ export interface Evidence extends Pick<LossFacts, "groups" | "entries"> {
   readonly losses: readonly NodeId[];
 }
 
+/** The stores that the connection string must also name, so that clients can follow every takeover. */
+export function findUnnamed({ routing, asked, stores }: Evidence): NodeId[] {
+  // A string without any store names a proxy, a Service or Sentinels, whose job it is to find the primary.
+  if (routing === undefined || !stores.some((node) => asked.includes(node))) return [];
+  if (routing === "discovered" && asked.length > 1) return [];
+  return stores.filter((node) => !asked.includes(node));
+}
+
 /** Those of `servers` that the system cannot lose, each with the reason. A primary with replicas is never among them: that is the claim. */
 export function findIndispensable(servers: readonly NodeId[], evidence: Evidence): Record<NodeId, string> {
-  const { groups, entries, asked, findsOtherServers, statuses, stores, outages, losses } = evidence;
-  // A server that clients are not given may be the one that takes over.
-  const followsFailover = findsOtherServers && stores.every((node) => asked.includes(node));
+  const { groups, entries, asked, routing, statuses, stores, outages, losses } = evidence;
+  const followsFailover = routing === "discovered" || (routing === "named" && findUnnamed(evidence).length === 0);
   const ways = followsFailover ? [asked] : [asked, entries];
   const reasonOf = (node: NodeId): string | undefined => {
     if (ways.some((nodes) => nodes.length === 1 && nodes[0] === node)) return "clients connect only through it";

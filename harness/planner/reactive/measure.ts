@@ -1,11 +1,11 @@
 /** Measures at the end of the dry run how the servers replicate a write, and how long they take to serve again without one of them. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { HealthyStatuses, ServerStatus } from "../../sim/model/roles.ts";
+import type { HealthyStatuses, Routing, ServerStatus } from "../../sim/model/roles.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
 import type { Stage } from "../../worlds/stage.ts";
 import type { Replication } from "../common/context.ts";
-import { findIndispensable, findLosses, type LossFacts } from "./losses.ts";
+import { findIndispensable, findLosses, findUnnamed, type LossFacts } from "./losses.ts";
 import { primariesOf, storesOf } from "./primaries.ts";
 import { type ClientFacts, Requests } from "./requests.ts";
 import { maxWriteUs, pauseUs, Writer } from "./writer.ts";
@@ -23,7 +23,7 @@ export interface MeasureOptions {
   /** The servers to which clients send. */
   readonly asked: readonly NodeId[];
   /** See `Evidence`. */
-  readonly findsOtherServers: boolean;
+  readonly routing?: Routing | undefined;
   /** The servers that keep data on disk. */
   readonly stores: readonly NodeId[];
   readonly longestOutageUs?: number | undefined;
@@ -85,8 +85,8 @@ export function measureReplication(
   const leaderOutageUs = outages.get(leader!);
   const hasPeers = Object.values(statuses).some(({ role }) => role === "peer");
   const losses = isReplicated && options.toleratesFailover ? findLosses(writer, lossFacts) : [];
-  const { asked, findsOtherServers } = options;
-  const evidence = { ...lossFacts, groups, asked, findsOtherServers, statuses, stores, outages, losses };
+  const { asked, routing } = options;
+  const evidence = { ...lossFacts, groups, asked, routing, statuses, stores, outages, losses };
   return {
     leader,
     hasShards: primaries.length > 1 || (leader !== undefined && !holdersOfAll.includes(leader)),
@@ -100,6 +100,7 @@ export function measureReplication(
     leaders: primaries.length > 0 ? "asked" : hasPeers ? "none" : "inferred",
     stores,
     indispensable: options.toleratesFailover ? findIndispensable(running, evidence) : {},
+    unnamed: findUnnamed(evidence),
   };
 }
 

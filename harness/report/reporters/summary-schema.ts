@@ -161,6 +161,9 @@ const disruption = z.looseObject({
     })
     .optional()
     .describe("Absent if losses cannot be counted"),
+  omission: z.string().optional().describe("For untested: skipped (after an earlier disruption of its run) or inapplicable"),
+  unnamed: z.array(z.string()).optional().describe("For untested: the servers that `connect` must also name"),
+  afterFaultUs: us.optional().describe("The longest interruption from the fault's end, if `writes-resume` judges that"),
   sparesVolume: z.literal(true).optional().describe("For power-cut: a shared volume has kept its unsynced writes"),
   copy: z
     .looseObject({ isSeen: z.boolean(), reason: z.string().optional() })
@@ -230,6 +233,7 @@ const campaign = z.looseObject({
         firstStarts: count.describe("The number of runs that were a first start").optional(),
         losses: count.describe("The number of runs in which a server stayed down").optional(),
         lostLeaders: count.describe("The number of those in which that server had led").optional(),
+        makeUpRuns: count.optional().describe("The runs that were added for skipped disruptions"),
         indispensable: record(z.string()).describe("The servers that may not stay down, each with the reason").optional(),
         disruptions: z.array(disruption).describe("The standard disruptions, in the order of their table").optional(),
         statuses: z

@@ -1,7 +1,7 @@
 /** Measures runs in virtual time, and checks the results against a scenario's limits. */
 
 import { type Checker, valid } from "../../check/checkers/checker.ts";
-import type { Disruption, Resumption } from "../../check/disruptions.ts";
+import type { Disruption } from "../../check/disruptions.ts";
 import { isBound, isCount, limitName } from "../../scenario/index.ts";
 import { formatUs } from "../../text/units.ts";
 import type { FigureName, Limit } from "../../worlds/scenario.ts";
@@ -89,23 +89,34 @@ interface Measurement {
   readonly figure: FigureName;
   readonly value: number;
   readonly row?: string;
+  /** Set if the value counts from the fault's end, and so is less than the table shows. */
+  readonly isAfterFault?: true;
 }
 
-/** The values of `writes-resume` and `lost-writes`. A row that was not tested has none, and losses count only if there was something to lose. */
-export function disruptionFigures(rows: readonly Disruption[]): Measurement[] {
+/**
+ * One run's values of `writes-resume` and `lost-writes`. A row that was not tested has none, and losses count only if there was something to
+ * lose. `lostInRun`: all writes that the run has lost. Those that belong to no row are a value of their own.
+ */
+export function disruptionFigures(rows: readonly Disruption[], lostInRun = 0): Measurement[] {
   const measurements: Measurement[] = [];
-  for (const { label: row, resumption, writes, uncountedLosses } of rows) {
+  let elsewhere = lostInRun;
+  for (const disruption of rows) {
+    const { label: row, resumption, writes, afterFaultUs } = disruption;
     if (resumption.kind === "untested") continue;
-    measurements.push({ figure: "writes-resume", value: downtimeUs(resumption), row });
-    if (writes !== undefined && writes.acknowledged > 0) measurements.push({ figure: "lost-writes", value: writes.lost, row });
-    if (uncountedLosses !== undefined) measurements.push({ figure: "lost-writes", value: uncountedLosses });
+    const isAfterFault = afterFaultUs !== undefined && resumption.kind !== "never";
+    measurements.push({ figure: "writes-resume", value: downtimeUs(disruption), row, ...(isAfterFault && { isAfterFault }) });
+    if (writes === undefined || writes.acknowledged === 0) continue;
+    measurements.push({ figure: "lost-writes", value: writes.lost, row });
+    elsewhere -= writes.lost;
   }
+  if (elsewhere > 0) measurements.push({ figure: "lost-writes", value: elsewhere });
   return measurements;
 }
 
-function downtimeUs(resumption: Exclude<Resumption, { kind: "untested" }>): number {
-  if (resumption.kind === "uninterrupted") return 0;
-  return resumption.kind === "never" ? neverUs : resumption.afterUs;
+/** The time of a row that `writes-resume` judges, in µs. */
+export function downtimeUs({ resumption, afterFaultUs }: Disruption): number {
+  if (resumption.kind === "uninterrupted" || resumption.kind === "untested") return 0;
+  return resumption.kind === "never" ? neverUs : (afterFaultUs ?? resumption.afterUs);
 }
 
 /** How many distinct values of a figure are kept exactly. With more, quantiles are accurate to one part in 128. */
@@ -165,11 +176,8 @@ interface ValuesData {
   readonly rough?: HistogramData;
 }
 
-interface Worst {
-  readonly value: number;
+interface Worst extends Omit<Measurement, "figure"> {
   readonly seed: number;
-  /** See `Measurement`. */
-  readonly row?: string | undefined;
 }
 
 /** The limited figures of some runs as plain data. */
@@ -206,12 +214,13 @@ export class FigureTotals {
       for (const value of figures[figure] ?? []) if (value > most) this.above[i]!++;
   }
 
-  addDisruptions(seed: number, rows: readonly Disruption[]): void {
-    for (const { figure, value, row } of disruptionFigures(rows)) {
+  /** See `disruptionFigures`. */
+  addDisruptions(seed: number, rows: readonly Disruption[], lostInRun?: number): void {
+    for (const { figure, ...measured } of disruptionFigures(rows, lostInRun)) {
       if (!this.values.has(figure)) continue;
       // Of equal values the first is kept, so the worst has its row.
-      this.consider(figure, { value, seed, row });
-      this.add(seed, { [figure]: [value] });
+      this.consider(figure, { ...measured, seed });
+      this.add(seed, { [figure]: [measured.value] });
     }
   }
 
@@ -256,9 +265,10 @@ export class FigureTotals {
       const { count } = this.values.get(figure)!;
       const within = quantile === "max" ? count : Math.ceil((count * Number(quantile.slice(1))) / 100);
       if (count - this.above[i]! >= within) return [];
-      const { value, seed, row } = this.worst.get(figure)!;
+      const { value, seed, row, isAfterFault } = this.worst.get(figure)!;
       const peak = quantile === "max" ? `at seed ${seed}` : `the worst was ${amount(figure, value)}, at seed ${seed}`;
-      const where = row === undefined ? `(of ${count} values; ${peak})` : `in the row "${row}" (seed ${seed})`;
+      let where = figure === "lost-writes" ? `in the run of seed ${seed}` : `(of ${count} values; ${peak})`;
+      if (row !== undefined) where = `${isAfterFault ? "from the fault's end " : ""}in the row "${row}" (seed ${seed})`;
       return `${limitName(limit)} was ${amount(figure, this.value(limit)!)} ${where}, and the limit is ${amount(figure, most)}`;
     });
   }

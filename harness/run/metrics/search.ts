@@ -3,6 +3,7 @@
 import { type Disruption, disruptionNames } from "../../check/disruptions.ts";
 import type { StepCoverage } from "../../sim/model/disk-steps.ts";
 import type { ServerStatus } from "../../sim/model/roles.ts";
+import { downtimeUs } from "./figures.ts";
 
 export interface SearchFigures {
   /** The number of runs of each profile. */
@@ -21,6 +22,8 @@ export interface SearchFigures {
   readonly indispensable?: Readonly<Record<string, string>>;
   /** The standard disruptions, in the order of their table. Absent if no run had any. */
   readonly disruptions?: readonly Disruption[];
+  /** The number of runs that have made up for skipped disruptions. Their seeds do not follow the others. Absent if there were none. */
+  readonly makeUpRuns?: number;
   /** What the servers have said about themselves before the faults, in the run with the lowest seed. */
   readonly statuses?: { readonly seed: number; readonly byServer: Readonly<Record<string, ServerStatus>> };
   /** The number of runs of each shared boot, by its seed. */
@@ -35,10 +38,27 @@ export function repeatedBoots(search: SearchFigures | undefined): number {
 /** Files with random names have endless steps. The first in alphabetical order are kept, which does not depend on the order of runs. */
 export const maxSteps = 2_000;
 
-/** Each disruption keeps the row of the lowest seed that has it. */
+/** The figures by which two samples of a row are compared, the most important first. The larger one is shown. */
+function rankOf(row: Disruption): number[] {
+  const { resumption, writes, omission, seed } = row;
+  return [
+    Number(resumption.kind !== "untested"),
+    Number(resumption.kind === "never"),
+    writes?.lost ?? 0,
+    writes?.missed ?? 0,
+    Number(writes !== undefined),
+    downtimeUs(row),
+    // Of two samples that were not tested, the one that got further has the better reason.
+    Number(seed !== undefined && omission !== "skipped"),
+    -(seed ?? Number.MAX_SAFE_INTEGER),
+  ];
+}
+
+/** Each disruption keeps its worst sample, whatever the order of the runs. */
 function mergeRows(rows: readonly Disruption[]): Disruption[] {
-  const bySeed = rows.toSorted((a, b) => (a.seed ?? Number.MAX_SAFE_INTEGER) - (b.seed ?? Number.MAX_SAFE_INTEGER));
-  return disruptionNames.flatMap((name) => bySeed.find((row) => row.name === name) ?? []);
+  const ranked = rows.map((row) => ({ row, rank: rankOf(row) }));
+  ranked.sort((a, b) => b.rank.map((value, i) => value - a.rank[i]!).find((gap) => gap !== 0) ?? 0);
+  return disruptionNames.flatMap((name) => ranked.find(({ row }) => row.name === name)?.row ?? []);
 }
 
 export function addSearches(sum: SearchFigures | undefined, more: SearchFigures): SearchFigures {
@@ -49,7 +69,9 @@ export function addSearches(sum: SearchFigures | undefined, more: SearchFigures)
   const sharedBoots = { ...sum?.sharedBoots };
   for (const [seed, runs] of Object.entries(more.sharedBoots ?? {})) sharedBoots[seed] = (sharedBoots[seed] ?? 0) + runs;
   const [statuses] = [sum?.statuses ?? [], more.statuses ?? []].flat().sort((a, b) => a.seed - b.seed);
+  const makeUpRuns = (sum?.makeUpRuns ?? 0) + (more.makeUpRuns ?? 0);
   return {
+    ...(makeUpRuns > 0 && { makeUpRuns }),
     ...(statuses && { statuses }),
     ...((sum?.disruptions ?? more.disruptions) && {
       disruptions: mergeRows([...(sum?.disruptions ?? []), ...(more.disruptions ?? [])]),

@@ -16,8 +16,9 @@ const figureDocs: Readonly<Record<FigureName, string>> = {
   messages: "Messages of a run per response",
   staleness: "The staleness of the reads of a run, as measured by the check bounded-staleness",
   blocked: "The longest time in a run that a statement waited for a lock of a migration",
-  "writes-resume": "The longest time without successful writes during a standard disruption of Linux servers",
-  "lost-writes": "The number of acknowledged writes that a standard disruption of Linux servers loses",
+  "writes-resume":
+    "The longest time without successful writes during a standard disruption of Linux servers, counted from the fault's end unless another server should take over",
+  "lost-writes": "The number of acknowledged writes that Linux servers lose in a standard disruption, or in any other run",
 };
 
 const quantiles = { p50: "half of the values", p95: "95% of the values", p99: "99% of the values", max: "every value" } as const;
@@ -37,7 +38,7 @@ const shape = Object.fromEntries(
 
 export const limits = doc(
   z.strictObject(shape),
-  "Upper limits on latency, failover time, unavailability, messages and staleness, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value. For Linux servers, writes-resume and lost-writes bound each row of the table of standard disruptions.",
+  "Upper limits on latency, failover time, unavailability, messages and staleness, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value. For Linux servers, writes-resume and lost-writes bound each row of the table of standard disruptions, and lost-writes also every other run.",
   { "failover.p95": "2s", unavailable: "3s", messages: 40 },
 );
 

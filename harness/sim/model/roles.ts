@@ -119,3 +119,6 @@ export function replicationProblems(roles: Roles, servers: readonly NodeId[], si
   primaries.sort((a, b) => roles.of(a)!.atUs - roles.of(b)!.atUs);
   return primaries.length > usual ? [{ kind: "primaries", primaries, usual }, ...problems] : problems;
 }
+
+/** "named": a client tries each host of its connection string. "discovered": it asks those for the primary, which may be any server. */
+export type Routing = "named" | "discovered";

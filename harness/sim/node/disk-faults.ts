@@ -162,6 +162,8 @@ export class DiskFaults {
     disk.writeBack(node.code, loop.nowUs);
     if (disk.sound && disk.pretended === 0) return disk.crash(nextRandom, loop.nowUs, undefined, node.code);
     this.losePretended(node);
+    // The lowest random number loses a write.
+    if ([...disk.defects.values()].some(({ kind }) => kind === "drops")) return disk.crash(() => 0, loop.nowUs);
     return disk.crash(nextRandom, loop.nowUs, this.tearingFault(node), node.code);
   }
 

@@ -38,7 +38,7 @@ export interface PreparedClient {
   /** Undefined if a driver is missing or too old. */
   readonly bundle: ProgramBundle | undefined;
   readonly hosted: Pick<HostedApp, "roles" | "connect" | "operates">;
-  readonly system: Pick<System, "builtInClient" | "builtInMaintenance" | "defaultDate" | "unavailable">;
+  readonly system: Pick<System, "builtInClient" | "builtInMaintenance" | "defaultDate" | "routing" | "unavailable">;
   readonly notes: readonly string[];
 }
 
@@ -139,6 +139,7 @@ export async function prepareClient(request: ConnectRequest): Promise<PreparedCl
     },
     system: {
       ...(request.app.operate === undefined && { builtInClient }),
+      routing: (client.discoversPrimary ?? client.isSelfRouting)?.(target) === true ? "discovered" : "named",
       defaultDate: dateForCertificates(nodes),
       builtInMaintenance: atPlace(request, () => offeredMaintenance(request.app, client, target)),
       ...(reason !== undefined && { unavailable: { reason, isError: true } }),

@@ -270,5 +270,6 @@ export const redis: BuiltInClient<{ readonly ioredis: Driver }, Connection> = {
   suggest,
   maintenance,
   isSelfRouting: ({ scheme }) => scheme === "redis+cluster",
+  discoversPrimary: ({ scheme }) => scheme === "redis+cluster" || scheme === "redis+sentinel",
   create,
 };

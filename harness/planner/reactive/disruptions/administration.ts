@@ -6,7 +6,7 @@ import type { Op } from "../../../workloads/workload.ts";
 import type { Response } from "../requests.ts";
 import { stopWordOf } from "../stops.ts";
 import type { Site } from "./site.ts";
-import { isExcluded, noLeader, noReplica, replicaOf, restart, type Strike, takeoverOf } from "./strikes.ts";
+import { isExcluded, noLeader, noReplica, replicaOf, restart, type Strike, takeoverOf, type Untested } from "./strikes.ts";
 
 /** A cluster that has just recovered may refuse a switchover for a while. */
 const switchoverAttempts = { count: 5, pauseUs: 3_000_000 } as const;
@@ -31,7 +31,7 @@ export function performRoutine(site: Site): boolean {
   return routine.length === 0 || site.awaitRecovery();
 }
 
-export function switchOver(site: Site): Strike | string {
+export function switchOver(site: Site): Strike | Untested {
   const { leader, list, load, stage } = site;
   if (leader === undefined) return noLeader;
   const hasTakenOver = takeoverOf(site, leader);
@@ -40,15 +40,15 @@ export function switchOver(site: Site): Strike | string {
     load.writeUntil(() => false, stage.nowUs + switchoverAttempts.pauseUs);
     response = administer(site, directedOperation("switchover"));
   }
-  if (response.outcome === "fail") return response.reason ?? "the servers refused it";
-  if (list.leaders !== "asked" && response.outcome !== "ok") return response.reason ?? noResponse.reason!;
+  if (response.outcome === "fail") return { reason: response.reason ?? "the servers refused it" };
+  if (list.leaders !== "asked" && response.outcome !== "ok") return { reason: response.reason ?? noResponse.reason! };
   if (load.writeUntil(hasTakenOver, stage.nowUs + list.takeoverUs)) return { servers: [leader] };
   // A switchover that has left no primary is a result.
   if (!load.worksSince(0)) return { servers: [leader] };
-  return response.reason ?? "no other server took over";
+  return { reason: response.reason ?? "no other server took over" };
 }
 
-export function leaveBehind(site: Site): Strike | string {
+export function leaveBehind(site: Site): Strike | Untested {
   const replica = replicaOf(site);
   if (replica === undefined) return noReplica;
   const word = stopWordOf(site.plan, replica);

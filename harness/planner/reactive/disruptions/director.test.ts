@@ -387,3 +387,40 @@ describe("a run that times the takeover", () => {
     expect(timed({ excluded: ["b"] })).toEqual({ takeover: undefined, seconds: [] });
   });
 });
+
+describe("a row that was not tested", () => {
+  const omissions = (names: DisruptionName[], model: Model) => play(names, model).rows.map(({ omission }) => omission);
+
+  it("says whether another run can make up for it, or it does not apply", () => {
+    expect(omissions(["pause", "kill"], { takeoverUs: 3_000_000, neverRejoins: true })).toEqual([undefined, "skipped"]);
+    expect(omissions(["pause"], { excluded: ["b"] })).toEqual(["inapplicable"]);
+    expect(omissions(["stays-down", "second-restart"], {})).toEqual([undefined, undefined]);
+    expect(omissions(["switchover"], { administer: () => ({}) })).toEqual([undefined]);
+  });
+
+  it("names the servers that `connect` lacks", () => {
+    const [row] = play(["stays-down"], { list: { indispensable: { b: "so" }, unnamed: ["a", "c"] } }).rows;
+    expect([row!.omission, row!.unnamed]).toEqual([undefined, ["a", "c"]]);
+  });
+
+  it("is the first of the run that makes up for it", () => {
+    const { faults, rows } = play(["pause", "kill", "power-cut"], { list: { first: "kill" } });
+    expect(faults.map(({ fault }) => fault)).toEqual(["kill", "power-cut"]);
+    expect(rows.map(({ seed }) => seed)).toEqual([undefined, 1, 1]);
+  });
+});
+
+it("counts an interruption from the fault's end, unless another server should take over or has done so", () => {
+  const afterFaultUs = (name: DisruptionName, model: Model) => play([name], model).rows[0]!.afterFaultUs;
+  const claimed = { list: { claimsFailover: true } };
+  expect(afterFaultUs("pause", {})).toBeLessThan(timeoutUs);
+  expect(afterFaultUs("power-cut", claimed)).toBeLessThan(timeoutUs);
+  expect(afterFaultUs("pause", claimed)).toBeUndefined();
+  expect(afterFaultUs("pause", { takeoverUs: 3_000_000 })).toBeUndefined();
+});
+
+it("cuts the power at the moment of an acknowledgement", () => {
+  const { faults, offers } = play(["power-cut"], {});
+  const { fromUs } = faults[0]!;
+  expect(offers.findLast(({ atUs }) => atUs < fromUs)!.atUs + stepUs).toBe(fromUs);
+});

@@ -9,7 +9,7 @@ import type { ClientFacts } from "../requests.ts";
 import { performRoutine } from "./administration.ts";
 import { standardDisruptions } from "./list.ts";
 import { Site } from "./site.ts";
-import type { Strike } from "./strikes.ts";
+import type { Strike, Untested } from "./strikes.ts";
 import { takeoverIn, waitsFor } from "./takeover.ts";
 
 const subjects = {
@@ -18,6 +18,8 @@ const subjects = {
   none: { leader: "a server", replica: "a server" },
 } as const;
 
+const tooFewWrites = "the workload has too few writes";
+
 function labelOf({ leaders, serverCount }: DisruptionPlan, name: DisruptionName, strike?: Strike): string {
   const { subject, predicate, singular = predicate } = standardDisruptions[name];
   if (subject === "none") return predicate;
@@ -25,47 +27,75 @@ function labelOf({ leaders, serverCount }: DisruptionPlan, name: DisruptionName,
   return `${strike?.subject ?? (subject === "all" ? "all servers" : subjects[leaders][subject])} ${predicate}`;
 }
 
+function untestedRow(list: DisruptionPlan, name: DisruptionName, { reason, ...why }: Untested): Disruption {
+  return { name, label: labelOf(list, name), servers: [], resumption: { kind: "untested", reason }, ...why };
+}
+
 export function disruptionDirector(plan: ReactivePlan, facts: ClientFacts): Director {
   return (stage, operations) => {
     // `timeTakeover` changes the waits of this copy.
     const site = new Site(stage, { ...plan, disruptions: { ...plan.disruptions! } }, facts, operations);
-    const { list, load } = site;
-    const untested = (name: DisruptionName, reason: string): Disruption => ({
-      name,
-      label: labelOf(list, name),
-      servers: [],
-      resumption: { kind: "untested", reason },
-    });
-    // The run may end at any step, so the rows always say what holds if it does.
-    const own = list.runs[list.index]!;
-    const rows = new Map(
-      list.runs.flatMap((names, i) => names.map((name) => [name, untested(name, `seed ${i + 1} was not run`)])),
+    stage.findings.indispensable = site.list.indispensable;
+    stage.findings.disruptions = site.list.runs.flatMap((names, i) =>
+      names.map((name) => untestedRow(site.list, name, { reason: `seed ${i + 1} was not run` })),
     );
-    const setRest = (names: readonly DisruptionName[], reason: string): void => {
-      for (const name of names) rows.set(name, { ...untested(name, reason), seed: plan.seed });
-      stage.findings.disruptions = [...rows.values()];
-    };
-    stage.findings.indispensable = list.indispensable;
-    setRest(own, "the run had failed before it");
-    let obstacle = site.warmUp() ? undefined : "writes failed, or a replica was not attached, without any disruption";
-    if (obstacle === undefined && !performRoutine(site)) obstacle = "the cluster did not recover from routine maintenance";
-    for (const [i, name] of own.entries()) {
-      if (load.isExhausted) obstacle = "the workload has too few writes";
-      if (obstacle !== undefined) {
-        setRest(own.slice(i), obstacle);
-        break;
-      }
-      setRest([name], "the run failed during it");
-      const played = play(site, name, facts);
-      if (typeof played === "string") setRest([name], played);
-      else {
-        rows.set(name, played.row);
-        setRest([], "");
-        obstacle = played.obstacle;
-      }
-    }
+    playAll(site, facts);
     return { failovers: 0 };
   };
+}
+
+function setRow({ stage: { findings }, plan }: Site, row: Disruption): void {
+  findings.disruptions = findings.disruptions!.map((old) => (old.name === row.name ? { ...row, seed: plan.seed } : old));
+}
+
+function setUntested(site: Site, names: readonly DisruptionName[], why: Untested): void {
+  for (const name of names) setRow(site, untestedRow(site.list, name, why));
+}
+
+/** A run that begins with one of these disruptions can make up for them. */
+function setSkipped(site: Site, names: readonly DisruptionName[], reason: string): void {
+  for (const name of names)
+    setUntested(site, [name], standardDisruptions[name].overlapsPrevious ? { reason } : { reason, omission: "skipped" });
+}
+
+/** The run may end at any step, so the rows always say what holds if it does. */
+function playAll(site: Site, facts: ClientFacts): void {
+  const { list, load } = site;
+  const names = list.runs[list.index]!;
+  const own = list.first === undefined ? names : names.slice(names.indexOf(list.first));
+  const failedEarlier = "the run had failed before it";
+  setUntested(site, own, { reason: failedEarlier });
+  let obstacle = site.warmUp() ? undefined : "writes failed, or a replica was not attached, without any disruption";
+  if (obstacle === undefined && !performRoutine(site)) obstacle = "the cluster did not recover from routine maintenance";
+  if (load.isExhausted) obstacle = tooFewWrites;
+  if (obstacle !== undefined) {
+    setUntested(site, own, { reason: obstacle });
+    return;
+  }
+  for (const [i, name] of own.entries()) {
+    const rest = own.slice(i + 1);
+    setUntested(site, [name], { reason: "the run failed during it" });
+    setSkipped(site, rest, failedEarlier);
+    const played = play(site, name, facts);
+    if ("row" in played) {
+      setRow(site, played.row);
+      obstacle = played.obstacle;
+    } else if (load.isExhausted && i > 0) setSkipped(site, [name], tooFewWrites);
+    else setUntested(site, [name], played);
+    if (load.isExhausted) obstacle = tooFewWrites;
+    if (obstacle === undefined) continue;
+    setSkipped(site, rest, obstacle);
+    return;
+  }
+}
+
+/** See `afterFaultUs` of Disruption. */
+function afterFaultOf(site: Site, name: DisruptionName, fromUs: number, resumption: Resumption): number | undefined {
+  const { subject, overlapsPrevious } = standardDisruptions[name];
+  const othersShouldServe = site.list.claimsFailover === true && subject !== "all" && overlapsPrevious !== true;
+  if (othersShouldServe || resumption.kind === "untested" || resumption.kind === "uninterrupted") return undefined;
+  const afterFaultUs = site.afterFaultsSince(fromUs);
+  return resumption.kind !== "never" && afterFaultUs === resumption.afterUs ? undefined : afterFaultUs;
 }
 
 /** The first outage of the leader that shows whether another server takes over decides how long the later steps wait. */
@@ -80,21 +110,26 @@ function timeTakeover({ stage, list }: Site, name: DisruptionName, strike: Strik
 }
 
 /** Returns the row and why no further disruption can follow, or why this one cannot be tested. */
-function play(site: Site, name: DisruptionName, facts: ClientFacts): { row: Disruption; obstacle?: string | undefined } | string {
-  const { stage, load, list, plan, requests } = site;
+function play(
+  site: Site,
+  name: DisruptionName,
+  facts: ClientFacts,
+): { row: Disruption; obstacle?: string | undefined } | Untested {
+  const { stage, load, list, requests } = site;
   const { subject, play: strikeWith } = standardDisruptions[name];
   const fromUs = stage.nowUs;
   const strike = strikeWith(site);
-  if (typeof strike === "string") return strike;
+  if ("reason" in strike) return strike;
   timeTakeover(site, name, strike);
   const hasRecovered = strike.isStuck !== true && site.awaitRecovery();
   if (!hasRecovered) site.confirmFailure();
-  if (load.isExhausted) return "the workload has too few writes";
+  if (load.isExhausted) return { reason: tooFewWrites };
   load.finish([]);
   const resumption: Resumption =
     hasRecovered && strike.shortfall !== undefined
       ? { kind: "untested", reason: strike.shortfall }
       : site.resumptionSince(fromUs, strike.outageEndUs, strike.isUnreplaced);
+  const afterFaultUs = afterFaultOf(site, name, fromUs, resumption);
   if (resumption.kind !== "never") load.finish(facts.readsOfAll(requests.offered.filter((op) => !isMaintenance(op))));
   const label = labelOf(list, name, strike);
   const isInferred = list.leaders === "inferred" && list.serverCount > 1 && (subject === "leader" || subject === "replica");
@@ -102,10 +137,10 @@ function play(site: Site, name: DisruptionName, facts: ClientFacts): { row: Disr
   const row = {
     name,
     label,
-    seed: plan.seed,
     servers: strike.servers,
     ...(isInferred && { isInferred }),
     resumption,
+    ...(afterFaultUs !== undefined && { afterFaultUs }),
     ...(copy && { copy }),
   };
   stage.findings.periods = { ...stage.findings.periods, [name]: { fromUs, toUs: stage.nowUs } };

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { longestInterruption, type Write } from "./interruptions.ts";
+import { lengthAfterFaults, longestInterruption, type Write } from "./interruptions.ts";
 
 /** One write every 10 µs, which takes 1 µs. "x" fails. */
 const writesOf = (text: string): Write[] =>
@@ -49,6 +49,17 @@ it("agrees with a search over all pairs of writes", () => {
     );
     const { fromUs, toUs } = longestInterruption(writes, streak)!;
     expect(toUs - fromUs).toBe(Math.max(...waits));
+  });
+  fc.assert(property, { seed: 1, numRuns: 300 });
+});
+
+it("leaves out the time of the faults that have ended, as counting each microsecond does", () => {
+  const period = fc.tuple(fc.nat(20), fc.nat(20)).map(([fromUs, forUs]) => ({ fromUs, toUs: fromUs + forUs }));
+  const property = fc.property(period, fc.array(period, { maxLength: 4 }), (outage, faults) => {
+    let counted = 0;
+    for (let us = outage.fromUs; us < outage.toUs; us++)
+      if (!faults.some(({ fromUs, toUs }) => fromUs <= us && us < toUs && toUs <= outage.toUs)) counted++;
+    expect(lengthAfterFaults(outage, faults)).toBe(counted);
   });
   fc.assert(property, { seed: 1, numRuns: 300 });
 });

@@ -15,6 +15,25 @@ export interface Interruption {
   readonly toUs: number;
 }
 
+function wholeLength({ fromUs, toUs }: Interruption): number {
+  return toUs - fromUs;
+}
+
+/**
+ * The length of an interruption in µs, without the time of the faults whose end it has waited for. seedquake has chosen that time.
+ * `faults` may overlap.
+ */
+export function lengthAfterFaults(interruption: Interruption, faults: readonly Interruption[]): number {
+  let lengthUs = wholeLength(interruption);
+  let coveredUs = interruption.fromUs;
+  for (const { fromUs, toUs } of faults.toSorted((a, b) => a.fromUs - b.fromUs)) {
+    if (toUs <= coveredUs || toUs > interruption.toUs) continue;
+    lengthUs -= toUs - Math.max(fromUs, coveredUs);
+    coveredUs = toUs;
+  }
+  return lengthUs;
+}
+
 /**
  * The longest time from sending a write until it, or a later one, succeeded. A later one counts only if the writes after it succeed too,
  * `streak` in all, because the other shards of a store work while one fails over. `writes` are in the order of their sending.
@@ -24,6 +43,7 @@ export function longestInterruption(
   writes: readonly Write[],
   streak: number,
   usualUs = Number.POSITIVE_INFINITY,
+  lengthOf: (interruption: Interruption) => number = wholeLength,
 ): Interruption | undefined {
   let longest: Interruption | undefined;
   let resumedUs = Number.POSITIVE_INFINITY;
@@ -36,7 +56,8 @@ export function longestInterruption(
     if (isOk && successes.length === streak)
       resumedUs = Math.min(resumedUs, Math.max(endedUs, ...slow.map((one) => one.endedUs)));
     const toUs = isOk ? Math.min(resumedUs, endedUs) : resumedUs;
-    if (longest === undefined || toUs - sentUs >= longest.toUs - longest.fromUs) longest = { fromUs: sentUs, toUs };
+    const own = { fromUs: sentUs, toUs };
+    if (longest === undefined || lengthOf(own) >= lengthOf(longest)) longest = own;
   }
   return longest;
 }

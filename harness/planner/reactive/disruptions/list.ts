@@ -11,6 +11,7 @@ import {
   awaitExit,
   downUs,
   exitDeadlineOf,
+  inapplicable,
   isExcluded,
   isOrderly,
   noLeader,
@@ -20,6 +21,7 @@ import {
   type Strike,
   stopParams,
   takeoverOf,
+  type Untested,
 } from "./strikes.ts";
 
 export interface StandardDisruption {
@@ -36,8 +38,10 @@ export interface StandardDisruption {
   readonly predicate: string;
   /** For a system with one server. */
   readonly singular?: string;
+  /** Set if it strikes during the disruption before it. No run can begin with it, and the remaining servers may be too few to serve. */
+  readonly overlapsPrevious?: true;
   /** Returns why it cannot be played, before it has begun any fault. */
-  play(site: Site): Strike | string;
+  play(site: Site): Strike | Untested;
 }
 
 /** A server that restarts while it is cut off stays so for this long, in µs. */
@@ -47,7 +51,8 @@ const ownRequests = { count: 5, everyUs: 1_000_000 } as const;
 /** Clients go on using the old primary for this long after another has taken over, in µs. */
 const overlapUs = 1_000_000;
 
-const cannotCut = "an exclusion keeps a server from being cut off";
+const cannotCut = inapplicable("an exclusion keeps a server from being cut off");
+const allExcluded = inapplicable("every server is excluded from this fault");
 
 export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisruption>> = {
   "cut-off": { run: 0, needs: ["partition"], cluster: "several", subject: "leader", predicate: "is cut off", play: cutOffLeader },
@@ -122,6 +127,7 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
     cluster: "copies",
     subject: "none",
     predicate: "another restarts meanwhile",
+    overlapsPrevious: true,
     play: restartAnother,
   },
   switchover: {
@@ -145,11 +151,11 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
 };
 
 /** Why this server may not get this fault, if it may not. */
-function whySpared(site: Site, word: string, node: NodeId): string | undefined {
+function whySpared(site: Site, word: string, node: NodeId): Untested | undefined {
   if (site.allows(word, node)) return undefined;
   const isListed = site.plan.items[word]?.nodes.includes(node) === true;
   return word === "recreate" && !isListed && site.plan.containers?.[node]?.hasVolume !== true
-    ? `${node} has no volume`
+    ? inapplicable(`${node} has no volume`)
     : isExcluded(node);
 }
 
@@ -165,7 +171,7 @@ function mayCut(site: Site, links: Params): boolean {
   return site.stores.every((node) => site.members.includes(node)) && site.permits("partition", links);
 }
 
-function cutOffLeader(site: Site): Strike | string {
+function cutOffLeader(site: Site): Strike | Untested {
   const { leader } = site;
   if (leader === undefined) return noLeader;
   const links = linksOf(site, leader);
@@ -173,7 +179,7 @@ function cutOffLeader(site: Site): Strike | string {
   return takeOut(site, leader, "partition", links);
 }
 
-function pauseLeader(site: Site): Strike | string {
+function pauseLeader(site: Site): Strike | Untested {
   const { leader } = site;
   if (leader === undefined) return noLeader;
   if (!site.allows("pause", leader)) return isExcluded(leader);
@@ -199,7 +205,7 @@ function takeOut(site: Site, leader: NodeId, word: string, params: Params): Stri
   return { servers: [leader], outageEndUs: stage.nowUs, servedAfterUs, isUnreplaced: !isReplaced && list.leaders === "asked" };
 }
 
-function restartLeader(site: Site, word: string): Strike | string {
+function restartLeader(site: Site, word: string): Strike | Untested {
   const { leader } = site;
   if (leader === undefined) return noLeader;
   const reason = whySpared(site, word, leader);
@@ -208,7 +214,7 @@ function restartLeader(site: Site, word: string): Strike | string {
   return { servers: [leader] };
 }
 
-function restartReplica(site: Site): Strike | string {
+function restartReplica(site: Site): Strike | Untested {
   const replica = replicaOf(site);
   if (replica === undefined) return noReplica;
   const links = linksOf(site, replica);
@@ -231,7 +237,7 @@ function awaitStartAlone({ load, stage, plan }: Site, node: NodeId, untilUs: num
 }
 
 /** Start scripts and init containers choose a role while they reach no other server. The old container still shuts down as usual. */
-function recreateReplica(site: Site): Strike | string {
+function recreateReplica(site: Site): Strike | Untested {
   const { load, stage, members } = site;
   const replica =
     replicaOf(
@@ -270,13 +276,13 @@ function useDirectly({ load, stage, requests }: Site, node: NodeId, untilUs: num
  * As an operator would do it: the leader comes last, and the cluster recovers before the next server stops. A controller has its own order,
  * and waits only until the last one is ready.
  */
-function restartInTurn(site: Site): Strike | string {
+function restartInTurn(site: Site): Strike | Untested {
   const { plan } = site;
   const placeOf = (node: NodeId): number => plan.containers?.[node]?.rolloutPlace ?? -1;
   const left = site.running
     .filter((node) => site.members.includes(node) && site.allows(stopWordOf(plan, node), node))
     .sort((a, b) => placeOf(a) - placeOf(b));
-  if (left.length === 0) return "every server is excluded from this fault";
+  if (left.length === 0) return allExcluded;
   const servers: NodeId[] = [];
   while (left.length > 0) {
     const last = servers.at(-1);
@@ -291,12 +297,13 @@ function restartInTurn(site: Site): Strike | string {
   return { servers };
 }
 
-function stopAll(site: Site, word: string): Strike | string {
+function stopAll(site: Site, word: string): Strike | Untested {
   const { load, stage, members } = site;
   const servers = members.filter((node) => site.allows(word, node));
-  if (servers.length === 0) return "every server is excluded from this fault";
+  if (servers.length === 0) return allExcluded;
   // A power cut strikes all at one moment. A process that is told to stop is down from a time of its own.
   const batches = isOrderly(word) ? servers.map((node) => [node]) : [servers];
+  if (word === "power-cut") load.writeBurst();
   const untilUs = site.endOfOutage(Number.POSITIVE_INFINITY);
   // A job that has finished has no process to stop, so its machine stays up.
   const hasEnded = (node: NodeId): boolean => stage.isDown(node) || stage.isUp(node);
@@ -318,16 +325,21 @@ function stopAll(site: Site, word: string): Strike | string {
   return { servers, ...(servers.length < total && { subject: `${servers.length} of ${total} servers` }) };
 }
 
-function loseLeader(site: Site): Strike | string {
+function loseLeader(site: Site): Strike | Untested {
   const { leader, list, stage, plan } = site;
   if (leader === undefined) return noLeader;
   if ([...plan.servers, ...plan.proxies].some((node) => stage.standingOf(node) === "removed"))
-    return "another server is already gone";
+    return inapplicable("another server is already gone");
   const problem = list.indispensable[leader];
-  if (problem !== undefined) return `${leader} cannot be lost, because ${problem}`;
-  if (list.leaders === "asked" && site.replicasOf(leader).length === 0) return `${leader} has no replica`;
+  if (problem !== undefined) {
+    const reason = `${leader} cannot be lost, because ${problem}`;
+    const { unnamed = [] } = list;
+    return unnamed.length > 0 && site.replicasOf(leader).length > 0 ? { reason, unnamed } : inapplicable(reason);
+  }
+  if (list.leaders === "asked" && site.replicasOf(leader).length === 0) return inapplicable(`${leader} has no replica`);
   const mayGo = plan.groups.some((group) => group.includes(leader) && group.some((node) => plan.losses?.includes(node)));
-  if (list.leaders !== "asked" && !mayGo) return `nothing shows that another server has a copy of the data of ${leader}`;
+  if (list.leaders !== "asked" && !mayGo)
+    return { reason: `nothing shows that another server has a copy of the data of ${leader}` };
   const params = { nodes: [leader], how: "down" };
   if (!site.permits("gone", params)) return isExcluded(leader);
   site.load.avoid(leader);
@@ -337,8 +349,8 @@ function loseLeader(site: Site): Strike | string {
   return { servers: [leader] };
 }
 
-function restartAnother(site: Site): Strike | string {
-  if (site.stage.findings.hasLostLeader !== true) return "no server stayed down";
+function restartAnother(site: Site): Strike | Untested {
+  if (site.stage.findings.hasLostLeader !== true) return inapplicable("no server stayed down");
   const node = replicaOf(site) ?? site.leader;
   if (node === undefined) return noLeader;
   const word = stopWordOf(site.plan, node);

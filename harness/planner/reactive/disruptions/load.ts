@@ -9,6 +9,8 @@ import type { Write } from "./interruptions.ts";
 const pace = { minUs: 100_000, share: 1 / 16 } as const;
 /** A read follows so many successful writes, so that the checkers have something to judge. */
 const writesPerRead = 5;
+/** A periodic sync may follow one write at once, but not each of so many in a row. */
+const writesPerBurst = 3;
 
 /** After a failure, a client goes to a server at which another has succeeded within this time, in µs. */
 const recentUs = 1_000_000;
@@ -93,6 +95,15 @@ export class Load {
       if (this.writesSinceRead >= writesPerRead && requests.openCount === 0 && !isDone()) this.read();
     }
     return isDone();
+  }
+
+  /** Sends a few writes without pauses, and returns at the moment when the last one ends. */
+  writeBurst(): void {
+    this.awaitIdle();
+    for (let left = writesPerBurst; left > 0; left--) {
+      this.sendWrite();
+      this.awaitIdle();
+    }
   }
 
   /** Waits for the open requests, and then performs these reads one after the other. */

@@ -9,7 +9,7 @@ import type { DisruptionPlan, ReactivePlan } from "../../../worlds/scenario.ts";
 import type { Stage } from "../../../worlds/stage.ts";
 import { currentStores, primariesOf } from "../primaries.ts";
 import { type ClientFacts, Requests } from "../requests.ts";
-import { longestInterruption } from "./interruptions.ts";
+import { type Interruption, lengthAfterFaults, longestInterruption } from "./interruptions.ts";
 import { Load } from "./load.ts";
 
 /** With a shard that fails a third of the writes, so many seldom succeed in a row. */
@@ -29,6 +29,7 @@ export class Site {
   /** The servers that listened before the first disruption. Jobs that have finished are not among them. */
   running: readonly NodeId[] = [];
   private slowestWriteUs = 0;
+  private readonly endedFaults: Interruption[] = [];
 
   constructor(stage: Stage, plan: ReactivePlan, facts: ClientFacts, operations: readonly PlannedOperation[]) {
     this.stage = stage;
@@ -83,8 +84,14 @@ export class Site {
     return this.stage.permits({ id: this.idOf(word), fault: word, params });
   }
 
-  begin(word: string, params: Params, forUs?: number): () => void {
-    return this.stage.begin({ id: this.idOf(word), fault: word, params, ...(forUs !== undefined && { forUs }) });
+  begin(word: string, params: Params): () => void {
+    const { stage } = this;
+    const fromUs = stage.nowUs;
+    const end = stage.begin({ id: this.idOf(word), fault: word, params });
+    return () => {
+      end();
+      this.endedFaults.push({ fromUs, toUs: stage.nowUs });
+    };
   }
 
   /** The time until which an outage that begins now may last, if it is meant to last `forUs`. */
@@ -141,18 +148,34 @@ export class Site {
   resumptionSince(fromUs: number, outageEndUs = Number.POSITIVE_INFINITY, isUnreplaced = false): Resumption {
     const { load, stage } = this;
     const writes = load.writesSince(fromUs);
-    const usualUs = Math.max(minInterruptionUs, 2 * this.slowestWriteUs);
-    const longest = longestInterruption(writes, load.streak, this.plan.hasShards ? usualUs : undefined);
+    const longest = this.longestSince(fromUs);
     if (longest === undefined || longest.toUs === Number.POSITIVE_INFINITY)
       return { kind: "never", waitedUs: stage.nowUs - (longest?.fromUs ?? fromUs) };
     const afterUs = longest.toUs - longest.fromUs;
-    const isUsual = afterUs <= usualUs;
+    const isUsual = afterUs <= this.usualUs;
     if (isUsual && (load.streak === 1 || writes.every(({ isOk }) => isOk))) return { kind: "uninterrupted" };
     // A server that returns may cause an interruption of its own, such as an election, which hardly overlaps its outage.
     const minOverlapUs = isUnreplaced ? 0 : Math.min(this.list.timeoutUs, (outageEndUs - fromUs) / 2);
     const hasWaited = outageEndUs - longest.fromUs >= minOverlapUs;
     if (hasWaited && longest.toUs > outageEndUs) return { kind: "returned", afterUs, outageUs: outageEndUs - fromUs };
     return { kind: "resumed", afterUs };
+  }
+
+  /** The longest interruption since this time, counted from the end of its faults, in µs. One that has not ended counts until now. */
+  afterFaultsSince(sinceUs: number): number {
+    const { nowUs } = this.stage;
+    const lengthOf = (one: Interruption): number => lengthAfterFaults(one, this.endedFaults);
+    const { fromUs = sinceUs, toUs = nowUs } = this.longestSince(sinceUs, lengthOf) ?? {};
+    return lengthOf({ fromUs, toUs: Math.min(toUs, nowUs) });
+  }
+
+  private get usualUs(): number {
+    return Math.max(minInterruptionUs, 2 * this.slowestWriteUs);
+  }
+
+  private longestSince(fromUs: number, lengthOf?: (one: Interruption) => number): Interruption | undefined {
+    const { load, plan } = this;
+    return longestInterruption(load.writesSince(fromUs), load.streak, plan.hasShards ? this.usualUs : undefined, lengthOf);
   }
 
   /** Only what the servers have said since this time counts. */

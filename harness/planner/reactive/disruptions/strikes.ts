@@ -1,5 +1,6 @@
 /** What several standard disruptions share: their result, the choice of a server, and its restart. */
 
+import type { Disruption } from "../../../check/disruptions.ts";
 import type { Params } from "../../../faults/fault.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { CopyEvidence } from "../../../workloads/servers/maintenance.ts";
@@ -25,17 +26,29 @@ export interface Strike {
   findCopy?(): CopyEvidence;
 }
 
+/** Why a disruption was not tested. `reason` continues "not tested: ". */
+export interface Untested extends Pick<Disruption, "omission" | "unnamed"> {
+  readonly reason: string;
+}
+
+/** The system or the scenario rules the disruption out, so no limit needs its row. */
+export function inapplicable(reason: string): Untested {
+  return { reason, omission: "inapplicable" };
+}
+
 /** How long a server stays down if it restarts at once, and if all are down, in µs. */
 export const downUs = { one: 100_000, all: 1_000_000 } as const;
-export const noLeader = "no server that faults may strike is a primary";
-export const noReplica = "no server that faults may strike is a replica";
-export const isExcluded = (node: NodeId): string => `${node} is excluded from this fault`;
+export const noLeader = inapplicable("no server that faults may strike is a primary");
+export const noReplica = inapplicable("no server that faults may strike is a replica");
+export const isExcluded = (node: NodeId): Untested => inapplicable(`${node} is excluded from this fault`);
 
 export const isOrderly = (word: string): boolean => word === "terminate" || word === "recreate";
 
-/** An orderly stop is of one server. */
-export const stopParams = ({ plan }: Site, word: string, nodes: readonly NodeId[]): Params =>
-  isOrderly(word) ? orderlyStopOf(plan, nodes[0]!) : { nodes, disk: "keep" };
+/** An orderly stop is of one server. A power cut is the worst case, so that its row does not depend on luck. */
+export function stopParams({ plan }: Site, word: string, nodes: readonly NodeId[]): Params {
+  if (isOrderly(word)) return orderlyStopOf(plan, nodes[0]!);
+  return { nodes, disk: "keep", ...(word === "power-cut" && { losesUnsynced: true }) };
+}
 
 /** Without roles, a takeover is assumed once it has had the time that it took in the dry run. */
 export function takeoverOf(site: Site, leader: NodeId): () => boolean {
