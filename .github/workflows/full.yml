@@ -10,17 +10,18 @@ permissions:
 jobs:
   full:
     runs-on: ubuntu-24.04
+    # The tests expect the servers of Debian 12. bubblewrap needs the privileges, and orphans need the init process.
+    container: { image: "node:20-bookworm", options: --privileged --init --shm-size 2g }
     timeout-minutes: 40
     strategy:
       fail-fast: false
       matrix:
-        # The parts in .ci/parts.txt.
+        # The parts in .ci/parts.txt, except "cases", whose data is not in the repository.
         part: [scenarios, app-scenarios, go-scenarios, servers, programs, apps, examples, bugs, live, maintenance, clients, test-suites, races, packages, commands, core]
     steps:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: ./.github/actions/prepare
-        with: { go-version: stable }
       - run: .ci/run --full ${{ matrix.part }}
       - if: always()
         uses: actions/upload-artifact@v7

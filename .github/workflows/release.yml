@@ -19,8 +19,6 @@ jobs:
           version=$(jq -r .version package.json)
           [ "$GITHUB_REF_NAME" = "v$version" ] || fail "package.json has the version $version, but the tag is $GITHUB_REF_NAME"
           [ "$(grep -m1 '^## ' CHANGELOG.md)" = "## $version" ] || fail "the first section of CHANGELOG.md must be \"## $version\""
-          url="git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
-          [ "$(jq -r '.repository.url?' package.json)" = "$url" ] || fail "provenance needs repository.url in package.json to be $url"
   test:
     needs: check
     uses: ./.github/workflows/full.yml
@@ -34,6 +32,8 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
         with: { node-version: 20, package-manager-cache: false }
+      - name: Name this repository in the package, as provenance requires
+        run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - run: npm ci && npm pack
       - uses: actions/upload-artifact@v7
         with: { name: package, path: "seedquake-*.tgz", if-no-files-found: error }

@@ -1,19 +1,16 @@
-name: Prepare the runner
-description: Installs Node.js, Go and micromamba for .ci/run, which installs everything else itself.
-inputs:
-  go-version:
-    description: Pinned for the gate, because the overlay edits Go's source and a new release may need new patterns.
-    default: "1.26"
+name: Prepare the container
+description: Installs Go and micromamba in a container of Debian 12 with Node.js. .ci/run installs everything else itself.
 runs:
   using: composite
   steps:
-    # The oldest supported version. One group of tests installs the newer ones.
-    - uses: actions/setup-node@v7
-      with: { node-version: 20, package-manager-cache: false }
+    # The version is pinned, because the overlay edits Go's source and a new release may need new patterns.
     - uses: actions/setup-go@v6
-      with: { go-version: "${{ inputs.go-version }}", cache: false }
+      with: { go-version: "1.26", cache: false }
     - uses: mamba-org/setup-micromamba@v2
       with: { init-shell: none }
-    # Isolation uses bubblewrap, whose namespaces Ubuntu restricts by default.
-    - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+    # The checkout belongs to the runner's user, and the steps run as root.
+    - run: git config --system --add safe.directory '*'
+      shell: bash
+    # Isolation uses bubblewrap, whose namespaces the runner's kernel restricts by default.
+    - run: echo 0 > /proc/sys/kernel/apparmor_restrict_unprivileged_userns
       shell: bash
