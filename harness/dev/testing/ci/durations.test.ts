@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { globSync } from "tinyglobby";
 import { expect, it, onTestFinished } from "vitest";
-import { estimateSeconds, readDurations } from "./durations.ts";
+import { estimateSeconds, heavyFiles, readDurations } from "./durations.ts";
 import { partOf, readParts } from "./parts.ts";
 
 const root = join(import.meta.dirname, "../../../..");
@@ -33,6 +33,12 @@ it("estimates from the recorded durations, the defaults and the longest file", (
   const unrecorded = ["b.slow.test.ts", "c.browser.ts", "d.test.ts"];
   expect(estimateSeconds(["a.slow.test.ts", ...unrecorded], durations)).toBe(120 + (19 + 60 + 60 + 1) / 2);
   expect(estimateSeconds(["long.slow.test.ts", ...unrecorded], durations)).toBe(120 + 500);
+});
+
+it("takes long files out of `npm test`, but not the whole path of a protocol", () => {
+  const long = ["long.test.ts", "a.slow.test.ts", "b.browser.ts", "harness/cli/replay/replay.test.ts"];
+  const durations = new Map(long.map((file) => [file, 9])).set("short.test.ts", 0.2);
+  expect(heavyFiles(durations)).toEqual(["long.test.ts"]);
 });
 
 it("records the durations of one part, keeps the others, and drops deleted files", () => {

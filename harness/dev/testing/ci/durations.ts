@@ -11,6 +11,9 @@ const defaultSeconds = { fast: 1, slow: 60 };
 /** Before its tests, a part installs packages and builds. */
 const setUpSeconds = 120;
 const cores = 2;
+const minHeavySeconds = 1;
+/** `npm test` keeps a protocol's whole path from its scenario to its report and replay, and the rules for all sources. */
+const alwaysFast = ["harness/cli/replay/replay.test.ts", "harness/tidy.test.ts", "harness/own-sentences.test.ts"];
 
 /** @throws Error at a line that is not a number, a tab and a path */
 export function readDurations(root: string): Durations {
@@ -25,9 +28,16 @@ export function readDurations(root: string): Durations {
   return durations;
 }
 
+const isFast = (file: string): boolean => file.endsWith(".test.ts") && !file.endsWith(".slow.test.ts");
+
+/** Returns the test files that need only Node, but take too long for `npm test`. The gate runs them. */
+export function heavyFiles(durations: Durations): string[] {
+  const files = [...durations.keys()].filter((file) => isFast(file) && !alwaysFast.includes(file));
+  return files.filter((file) => secondsOf(file, durations) >= minHeavySeconds);
+}
+
 export function secondsOf(file: string, durations: Durations): number {
-  const isFast = file.endsWith(".test.ts") && !file.endsWith(".slow.test.ts");
-  return durations.get(file) ?? (isFast ? defaultSeconds.fast : defaultSeconds.slow);
+  return durations.get(file) ?? (isFast(file) ? defaultSeconds.fast : defaultSeconds.slow);
 }
 
 /** The seconds that a part with these test files is expected to take. The files share the cores, but each uses only one. */

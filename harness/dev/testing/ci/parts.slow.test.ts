@@ -38,9 +38,9 @@ it("runs every test file in exactly one part", () => {
   const inParts = pathsOf(readParts(root).flatMap(({ name }) => list(name)));
   expect(inParts).toEqual([...new Set(pathsOf(whole))]);
 
-  // `npm test` runs the two fast projects, and .ci/run names each of the others in one step.
-  const steps = readFileSync(join(root, ".ci/run"), "utf8").matchAll(/^ *step \S+ slow_tests (.+)$/gm);
-  const run = ["fast", "fast-mocked", ...[...steps].flatMap(([, projects]) => projects!.split(" "))];
+  // .ci/run names each project in one step.
+  const steps = readFileSync(join(root, ".ci/run"), "utf8").matchAll(/^ *step \S+ run_projects (.+)$/gm);
+  const run = [...steps].flatMap(([, projects]) => projects!.split(" "));
   expect(run.sort()).toEqual([...new Set(whole.map(({ projectName }) => projectName))].sort());
 });
 

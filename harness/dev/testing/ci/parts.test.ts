@@ -20,8 +20,8 @@ it("gives a file that no part names to a part that exists", () => {
   expect(names).toContain(partOf("new-folder/new.test.ts", parts));
 });
 
-it("runs each part once in the nightly workflow", () => {
+it("runs each part once in the nightly workflow, except the one that needs outside data", () => {
   const workflow = parse(readFileSync(join(root, ".github/workflows/full.yml"), "utf8"));
-  expect(workflow.jobs.full.strategy.matrix.part).toEqual([...new Set(names)]);
+  expect(workflow.jobs.full.strategy.matrix.part).toEqual(names.filter((name) => name !== "cases"));
   expect(new Set(names).size).toBe(names.length);
 });
