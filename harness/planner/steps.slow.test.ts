@@ -46,7 +46,7 @@ it("finds a window between two calls, and shrinks to one crash at a named step",
   expect((await replay(counterexampleIn(said))).said).toContain("is violated");
 });
 
-it("says in a pass which profiles ran, and at how many steps they crashed", { tags: "gate" }, async () => {
+it("says in a pass which profiles ran, and at how many steps they crashed", async () => {
   define(role, ...general);
   const { said, status } = await search(7, "--workers", "1", "--verbose");
   expect(said).toMatch(/runs by profile: 4 disk-crashes.*crashed at \d+ of the \d+ steps on disk that ran/);
@@ -56,7 +56,7 @@ it("says in a pass which profiles ran, and at how many steps they crashed", { ta
   );
 });
 
-it("fails the very call at which a disk error begins, and has a moment before a sync", { tags: "gate" }, async () => {
+it("fails the very call at which a disk error begins, and has a moment before a sync", async () => {
   const failedSync = '{ sync-error: ids, before: { step: "ids: sync draft after write draft", from: 150ms }, for: 1us }';
   define(role, `faults: [${failedSync}, { kill: ids, before: { sync: any }, for: 1ms }]`);
   const { said } = await search(1, "--workers", "1");

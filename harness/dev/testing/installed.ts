@@ -1,11 +1,10 @@
 /** What a new user gets: the package, packed, installed in an empty folder by `seedquake init`, and used. `npm run test:package`. */
-// @module-tag gate
 
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, type TestOptions } from "vitest";
 import { lacks } from "../../hosts/live/databases/testing/servers.ts";
 import { writeFiles } from "../../hosts/nodejs/testing/project.ts";
 import { entries } from "../build/entries.ts";
@@ -30,6 +29,8 @@ function type(cwd: string, command: string, ...args: string[]): { status: number
 /** Why nothing could be fetched; undefined when it could. */
 const unreachable = /\b(?:ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ENETUNREACH|ENOTCACHED|ERR_SOCKET_TIMEOUT)\b/;
 
+const gate = { tags: ["gate"] };
+
 describe("the package", () => {
   const { out } = type(root, "npm", "pack", "--ignore-scripts", "--json", "--pack-destination", folder);
   const [packed] = JSON.parse(out.slice(out.indexOf("["), out.lastIndexOf("]") + 1)) as {
@@ -39,7 +40,7 @@ describe("the package", () => {
   }[];
   const files = packed!.files.map(({ path }) => path);
 
-  it("holds what it needs, and neither tests nor tools", () => {
+  it("holds what it needs, and neither tests nor tools", gate, () => {
     for (const path of [
       "README.md",
       "LICENSE",
@@ -58,7 +59,7 @@ describe("the package", () => {
     expect(rest.filter((path) => /\.test\.|\/testing\/|\/bench\/|vitest\.config|tsbuildinfo|^harness\//.test(path))).toEqual([]);
   });
 
-  it("is smaller than 6 MB, and has its code once and no source maps", () => {
+  it("is smaller than 6 MB, and has its code once and no source maps", gate, () => {
     expect(packed!.size).toBeLessThan(6_000_000);
     const code = files.filter((path) => /^dist\/.*\.(?:[cm]?js|map|compiled)$/.test(path) && !path.includes("/template/"));
     const others = ["bundle/load.cjs", "bundle/seedquake.js", "harness/hosts/common/define.js", "harness/report/page/page.js"];
@@ -82,14 +83,14 @@ describe("the package", () => {
     expect(code.sort()).toEqual([...entries.map(({ file }) => file), ...others.map((path) => `dist/${path}`)].sort());
   });
 
-  it("has one declaration file for each entry point, and at most as many that they share", () => {
+  it("has one declaration file for each entry point, and at most as many that they share", gate, () => {
     const declarations = files.filter((path) => path.endsWith(".d.ts"));
     const shared = declarations.filter((path) => !/^dist\/types\/(?:index|protocol|app|vitest)\.d\.ts$/.test(path));
     expect(declarations.length - shared.length).toBe(4);
     expect(shared.length, shared.slice(0, 10).join(" ")).toBeLessThanOrEqual(4);
   });
 
-  it("has the licence of every package in its bundles", () => {
+  it("has the licence of every package in its bundles", gate, () => {
     expect(files).toContain("dist/THIRD-PARTY-NOTICES.txt");
     const notices = readFileSync(join(root, "dist/THIRD-PARTY-NOTICES.txt"), "utf8").split(/\n-{80}\n\n/);
     // Found without the build's help: esbuild names each file in a comment. The page's script has no comments.
@@ -105,7 +106,7 @@ describe("the package", () => {
       ).toMatch(/copyright/i);
   });
 
-  it("has every file that its pages link to", () => {
+  it("has every file that its pages link to", gate, () => {
     const dead = files
       .filter((path) => path.endsWith(".md") && !path.includes("/template/"))
       .flatMap((page) => {
@@ -158,18 +159,22 @@ describe("the package", () => {
 
     const why = (): string => `npm could not reach its registry (${missing}), so nothing was installed`;
 
-    const promise = (name: string, check: () => void): void =>
-      it(name, (test) => {
-        if (missing !== undefined) test.skip(why()); // And says why.
-        check();
-      });
+    const testWith =
+      (options: TestOptions) =>
+      (name: string, check: () => void): void =>
+        it(name, options, (test) => {
+          if (missing !== undefined) test.skip(why()); // And says why.
+          check();
+        });
+    const inGate = testWith(gate);
+    const inFullRun = testWith({});
 
-    promise("runs its scenario: the right protocol holds, the wrong ones are found", () => {
+    inGate("runs its scenario: the right protocol holds, the wrong ones are found", () => {
       const { status, out } = type(project, "npx", "seedquake", "run");
       expect([status, out]).toEqual([0, expect.stringContaining("3 scenarios: 3 as expected")]);
     });
 
-    promise("repeats what its README says", () => {
+    inGate("repeats what its README says", () => {
       const [, command] = /(npx seedquake replay .*)/.exec(readFileSync(join(project, "README.md"), "utf8"))!;
       const [first, ...args] = command!.split(" ");
       const { status, out } = type(project, first!, ...args);
@@ -177,12 +182,12 @@ describe("the package", () => {
       expect(out).toContain("the digest matches");
     });
 
-    promise("passes its tests and its types", () => {
+    inFullRun("passes its tests and its types", () => {
       expect(type(project, "npm", "test")).toMatchObject({ status: 0 });
       expect(type(project, "npm", "run", "types")).toMatchObject({ status: 0 });
     });
 
-    promise("has every entry point, with types that are complete", () => {
+    inGate("has every entry point, with types that are complete", () => {
       const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { readonly exports: object };
       const names = Object.keys(exports).map((path) => posix.join("seedquake", path));
       const modules = names.filter((name) => !name.endsWith(".json"));
@@ -206,7 +211,7 @@ describe("the package", () => {
       for (const file of ["loads.mjs", "entries.mts", "entries.json"]) rmSync(join(project, file));
     });
 
-    promise("has the types of every release in its bundled declarations", () => {
+    inGate("has the types of every release in its bundled declarations", () => {
       const entryOf: Record<string, string> = { index: "", protocol: "/protocol", vitest: "/vitest", define: "/app" };
       const released = readdirSync(join(import.meta.dirname, "released")).filter((name) => name.endsWith(".ts"));
       expect(released).toContain("types-0.3.0.ts");
@@ -238,7 +243,7 @@ describe("the package", () => {
       rmSync(join(project, "released"), { recursive: true });
     });
 
-    promise("hosts an app, finds its bug, and writes a page about it", () => {
+    inGate("hosts an app, finds its bug, and writes a page about it", () => {
       const scenario = "node_modules/seedquake/scenarios/apps/counter";
       cpSync(join(project, scenario), join(project, "counter"), { recursive: true });
       const { status, out } = type(
@@ -257,13 +262,13 @@ describe("the package", () => {
       rmSync(join(project, "counter"), { recursive: true });
     });
 
-    promise("finds the schema where its scenario says it is", () => {
+    inGate("finds the schema where its scenario says it is", () => {
       const scenario = join(project, "scenarios", "mirror.yaml");
       const [, path] = /\$schema=(\S+)/.exec(readFileSync(scenario, "utf8"))!;
       expect(JSON.parse(readFileSync(join(dirname(scenario), path!), "utf8"))).toMatchObject({ title: "seedquake scenario" });
     });
 
-    promise("takes the protocol of docs/guides/protocols.md, types and all, and finds its bug", () => {
+    inFullRun("takes the protocol of docs/guides/protocols.md, types and all, and finds its bug", () => {
       const { code, scenario } = protocolExample();
       writeFileSync(join(project, "scenarios", "tickets.ts"), code);
       writeFileSync(join(project, "scenarios", "tickets.yaml"), scenario);
@@ -272,7 +277,7 @@ describe("the package", () => {
       expect([status, out]).toEqual([1, expect.stringContaining("unique numbers is violated")]);
     });
 
-    promise("makes further projects by itself", () => {
+    inFullRun("makes further projects by itself", () => {
       expect(type(project, "npx", "seedquake", "init", "../second")).toMatchObject({ status: 0 });
       const second = join(folder, "second");
       expect(readdirSync(join(second, "vendor"))).toEqual([packed!.filename]);

@@ -1,5 +1,4 @@
 /** The kinds of file that 0.5.0 added, as that release wrote them: counterexamples of Go and of membership changes, and a baseline with causes. */
-// @module-tag gate
 
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -28,16 +27,20 @@ it.skipIf(lacks("go"))("a counterexample of a Go program still shows its bug", a
   expect(await replay("go")).toEqual([1, expect.stringContaining("linearizable is violated")]);
 });
 
-it("a counterexample with a membership change still shows its bug, in the same run", async () => {
+it("a counterexample with a membership change still shows its bug, in the same run", { tags: "gate" }, async () => {
   expect(await replay("membership")).toEqual([
     1,
     expect.stringContaining("liveness is violated (seed 2000007, digest ceaf3ce53fde53f3)"),
   ]);
 });
 
-it.skipIf(lacks("redis-server") || lacksIsolation())("a baseline with causes accepts the race that it knows", async () => {
-  expect(await seedquake("race", "--baseline", "causes.json", "--", "node", "--test", "test/sales.js")).toEqual([
-    0,
-    expect.stringContaining("listed in causes.json: POST /sales"),
-  ]);
-});
+it.skipIf(lacks("redis-server") || lacksIsolation())(
+  "a baseline with causes accepts the race that it knows",
+  { tags: "gate" },
+  async () => {
+    expect(await seedquake("race", "--baseline", "causes.json", "--", "node", "--test", "test/sales.js")).toEqual([
+      0,
+      expect.stringContaining("listed in causes.json: POST /sales"),
+    ]);
+  },
+);

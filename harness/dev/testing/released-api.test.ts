@@ -29,8 +29,8 @@ describe.each([
   ["0.6.0", "names-0.6.0.json"],
   ["0.7.0", "names-0.7.0.json"],
   ["0.8.0", "names-0.8.0.json"],
-  // Only what it has added.
-  ["0.9.0", "names-0.9.0.json"],
+  // The file has only what 0.9.0 added. 0.10.0 added no export and no flag.
+  ["0.9.0 and 0.10.0", "names-0.9.0.json"],
 ])("release %s:", (_version, file) => {
   const released = JSON.parse(readFileSync(join(import.meta.dirname, "released", file), "utf8")) as Names;
 

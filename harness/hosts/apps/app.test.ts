@@ -179,10 +179,11 @@ it("is mutated at its own lines, and a lost write shows", async () => {
 });
 
 it("holds under every class of faults if it is correct", async () => {
+  const count = process.env["SEEDQUAKE_ALL"] ? 2 : 1;
   const campaigns = await runFiles(registry, join(import.meta.dirname, "../../dev/testing/fixtures/controls/controls.yaml"), {
-    runs: 2,
+    runs: count,
   });
-  expect(campaigns.map(({ runs, invalid, unknown }) => [runs, invalid, unknown])).toEqual(Array(9).fill([2, 0, 0]));
+  expect(campaigns.map(({ runs, invalid, unknown }) => [runs, invalid, unknown])).toEqual(Array(9).fill([count, 0, 0]));
 });
 
 it("is read once more after the last fault, before anything is overwritten", async () => {

@@ -43,7 +43,7 @@ async function runCase({ skip }: TestContext, file: string, name: string, ...fla
 const passed = { status: 0, said: expect.stringContaining("1 as expected") };
 const found = { status: 0, said: expect.stringMatching(/violated.*1 as expected/) };
 
-it("a simulated fail-over of Redis with Sentinel loses writes", { tags: "gate" }, async (context) => {
+it("a simulated fail-over of Redis with Sentinel loses writes", async (context) => {
   expect(await runCase(context, sentinel.file, sentinel.fails, "--runs", "1")).toEqual(found);
 });
 

@@ -155,7 +155,7 @@ describe("a node in Go", () => {
     expect(said).toMatch(/n\d exited with code 3/);
   });
 
-  it("is named with its fatal error, also while it shuts down", { tags: "gate" }, async () => {
+  it("is named with its fatal error, also while it shuts down", async () => {
     const stops = ["faults: [{ terminate: n0, at: 100ms, for: 10ms }]", "env: { MODE: signal, THEN: fatal }"];
     for (const lines of [["env: { MODE: fatal }"], stops])
       expect((await run(write("fatal.yaml", ...echo, "runs: 1", ...lines), "--shrink", "none")).said).toMatch(

@@ -30,7 +30,7 @@ describe("`tolerated`", () => {
   const tolerated = (mode: string, ...more: string[]) =>
     write(`${mode}.yaml`, ...busy, "faults: [tolerated]", `env: { MODE: ${mode} }`, ...more);
 
-  it("finds a load and a store of an atomic, shrinks it to the line between them, and repeats it", { tags: "gate" }, async () => {
+  it("finds a load and a store of an atomic, shrinks it to the line between them, and repeats it", async () => {
     expect((await run(tolerated("atomics"), "--bail", "--time", "10m")).said).toContain("unique is violated");
     expect(reportOf("atomics", "counterexample.yaml").match(/main\.go:\d+/g)).toContain(lineOf("store"));
     expect(new Set(reportOf("atomics", "counterexample.yaml").match(/main\.go:\d+/g)).size).toBeLessThanOrEqual(2);

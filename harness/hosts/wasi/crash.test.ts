@@ -26,6 +26,12 @@ test("a file of the user's module gets its path from the working directory", () 
   expect(crashIn(goPanic.toSpliced(8, 2), [["example.com/node/", "../node/"]])?.sourceLine).toBe("../node/main.go:7");
 });
 
+test("a fatal error of Go's runtime is a crash", () => {
+  const message = "fatal error: sync: unlock of unlocked mutex";
+  const lines = [message, "", "goroutine 1 [running]:", ...goPanic.slice(-2)];
+  expect(crashIn(lines, [])).toMatchObject({ message, sourceLine: "example.com/node/main.go:7" });
+});
+
 test("a log line that begins like a panic is none", () => {
   expect(crashIn(["panic: recovered from this one", "listening"], [])).toBeUndefined();
 });

@@ -30,9 +30,7 @@ describe.skipIf(unsupportedPlatform() !== undefined || !hasPrograms("busybox"))(
     return { status, bytes: stdout, out: String(stdout), err: String(stderr) };
   }
 
-  it("has the files of that moment, the node's user, environment and network, and its own streams and status", {
-    tags: "gate",
-  }, () => {
+  it("has the files of that moment, the node's user, environment and network, and its own streams and status", () => {
     const script = "wc -l < /tmp/ticks; id -u; echo $COLOUR; wget -qO- http://web/page; cat; echo wrong >&2; exit 42";
     const input = Buffer.of(0, 255, 13, 10);
     const { status, bytes, err } = exec("2500ms", "clock", ["sh", "-c", script], input);

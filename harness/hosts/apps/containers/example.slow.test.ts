@@ -1,5 +1,4 @@
 /** A compose file of three services with a bug and its fix, through the command line. */
-// @module-tag gate
 
 import { cpSync } from "node:fs";
 import { join } from "node:path";

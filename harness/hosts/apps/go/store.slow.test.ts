@@ -31,9 +31,7 @@ write("right.yaml", ...tolerated, "runs: 6");
 const digestIn = (reports: string): string => JSON.parse(read(`${reports}/summary.json`)).campaigns[0].digest;
 
 describe("a replicated store in Go", () => {
-  it("passes under the faults that it tolerates, with the same digests in a new process with two workers", {
-    tags: "gate",
-  }, async () => {
+  it("passes under the faults that it tolerates, with the same digests in a new process with two workers", async () => {
     expect((await run("right.yaml", "--out", "one")).said).toContain("1 as expected");
     expect(read("one/summary.json")).toContain("tolerated-power-cut");
     expect((await start("run", "right.yaml", "--out", "two", "--workers", "2").ended).said).toContain("1 as expected");

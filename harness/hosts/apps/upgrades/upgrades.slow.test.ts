@@ -36,9 +36,7 @@ function run(...args: string[]): string {
   return `${out}${err} status ${status}`.replace(/\s+/g, " ");
 }
 
-test("a commit is deployed with its files and its setup, and its counterexample replays after the branch has moved", {
-  tags: "gate",
-}, () => {
+test("a commit is deployed with its files and its setup, and its counterexample replays after the branch has moved", () => {
   const version = (n: number) => ({
     [`static/${n}.txt`]: "",
     "setup.js": `import fs from "fs"; fs.appendFileSync("/data/setups", "${n}");`,

@@ -76,7 +76,7 @@ int main(void) { struct sockaddr_in address = {AF_INET, htons(7000)}; int server
   for (pthread_t thread;;) pthread_create(&thread, 0, serve, (void *)(long)accept(server, 0, 0)); }`;
 
 describe("delays at system calls", () => {
-  it.skipIf(!canRun("gcc"))("reach munmap from format 6 on, and the story has the stack", { tags: "gate" }, async () => {
+  it.skipIf(!canRun("gcc"))("reach munmap from format 6 on, and the story has the stack", async () => {
     write("ids.c", c);
     build("gcc -pthread ids.c -o ids");
     define({ executable: "./ids" }, "faults: [{ delay-thread: all, spread: 2, extra: 20ms }]");

@@ -88,9 +88,7 @@ describe.skipIf(lacks("python3") || lacks("postgres"))("the Python agent", () =>
     expect(racyRoutes(again)).toEqual(["POST /wrong/{id}/pay"]);
   });
 
-  it("races the clients of Flask, Starlette and httpx, also where a test shares its SQLAlchemy session", {
-    tags: "gate",
-  }, async () => {
+  it("races the clients of Flask, Starlette and httpx, also where a test shares its SQLAlchemy session", async () => {
     const result = await race("flask-and-fastapi", "-m pytest -p no:django");
     expect(racyRoutes(result)).toEqual(["flask", "httpx", "starlette"].map((client) => `POST /${client}/wrong/{id}/pay`));
     for (const client of ["flask", "starlette"]) expect(statusAgainstCopy(result, `POST /${client}/right/{id}/pay`)).toBe("held");
