@@ -11,6 +11,7 @@ import { coverage } from "./strategies/coverage.ts";
 import { crashPoints, pointsOfARun } from "./strategies/crash-points.ts";
 import { exhaustive, exhaustiveRoot } from "./strategies/exhaustive.ts";
 import { fates } from "./strategies/fates.ts";
+import { withLongOutages } from "./strategies/long-outage.ts";
 import { avoidIdleSpares } from "./strategies/membership/idle-spares.ts";
 import { mixture } from "./strategies/mixture.ts";
 import { places } from "./strategies/places.ts";
@@ -29,7 +30,7 @@ function usualTransform(context: PlanContext, generate: (seed: number) => Plan, 
   if (context.planner === "profiles") return planByProfiles(context, generate, profile);
   // It needs only messages and responses, so any simulated system can have it.
   if (profile === "reactive" && applies(profile, factsOf(context))) return planByProfiles(context, generate, profile);
-  const mixFaults = mixture(context);
+  const mixFaults = withLongOutages(context, mixture(context));
   if (context.usesTcp !== true || !isLoadOpen(context)) return mixFaults;
   return (plan, chance, seed) => mixFaults(varyOperations(context, plan, new Chance("load", seed)), chance, seed);
 }

@@ -20,7 +20,7 @@ import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
 import { intactValues } from "../workloads/servers/intact-values.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
-import { firstEffects } from "../worlds/outages.ts";
+import { firstEffects, withSettleOf } from "../worlds/outages.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import type { PlayedRecording } from "../worlds/world.ts";
 import { finalLosses, missedWrites } from "./disruptions.ts";
@@ -80,7 +80,7 @@ export function judgeRun(
     ...(finding.verdict !== "valid" && recording.brokenSetUp && { setUpEvidence: recording.brokenSetUp.slice(1) }),
     ...(exceeded === undefined ? {} : { exceeded }),
     ...(hasExtras(prepared, plan) ? { hasExtras: true } : {}),
-    ...(hasFaultsAfterRareEvents(prepared.scenario, plan) && { hasAddedFaults: true as const }),
+    ...(hasAddedFaults(prepared, plan) && { hasAddedFaults: true as const }),
     ...(precedesMigration(prepared, recording) && { precedesMigration: true as const }),
     ...(recording.skipsWorkload && { skipsWorkload: true }),
     ...(recording.mixtures && { mixtures: recording.mixtures }),
@@ -259,7 +259,7 @@ function historyCheckers({ checkers, workload, world }: Prepared): readonly Chec
 
 /** Any violation of safety counts, also in a run that was cut short. Liveness is judged only where all else is known to hold. */
 function verdictOf(prepared: Prepared, plan: Plan, recording: Recording, findingOf: (checker: Checker) => Finding): Finding {
-  const { scenario } = prepared;
+  const scenario = withSettleOf(prepared.scenario, plan);
   const checkers = historyCheckers(prepared);
   const { stop } = recording;
   const code = stop?.check === "cannot-host" ? "cannot-host" : "run-too-long";
@@ -299,6 +299,10 @@ function excused(finding: Finding, { overloaded, hostLimit }: Recording): Findin
     sentence: `${finding.violation.sentence.replace(/\.$/, "")}; but ${overloaded}`,
     code: "overloaded",
   };
+}
+
+function hasAddedFaults({ scenario }: Prepared, plan: Plan): boolean {
+  return plan.longOutage !== undefined || hasFaultsAfterRareEvents(scenario, plan);
 }
 
 function hasExtras({ scenario, faults }: Prepared, plan: Plan): boolean {

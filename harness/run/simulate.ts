@@ -4,6 +4,7 @@ import { linearizability } from "../check/checkers/linearizable.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import { directorOf } from "../planner/reactive/director.ts";
 import type { Mutation, MutationSeen, Observer } from "../sim/index.ts";
+import { withSettleOf } from "../worlds/outages.ts";
 import { endsWhenReady, makesDescription, purposeOf } from "../worlds/purpose.ts";
 import type { Findings, Plan } from "../worlds/scenario.ts";
 import type { Director } from "../worlds/stage.ts";
@@ -57,7 +58,7 @@ export function record(prepared: Prepared, seed: number, options: RunOptions): P
   const { plan = prepared.plan(seed), observer = options.scout } = options;
   // The catalog takes a run of its own, which cannot be made inside this one.
   prepared.commandCatalog?.();
-  const ofSeed = scenarioOfSeed(prepared.scenario, seed);
+  const ofSeed = withSettleOf(scenarioOfSeed(prepared.scenario, seed), plan);
   const scenario = plan.start === undefined ? ofSeed : { ...ofSeed, start: plan.start };
   const sized = scenario === prepared.scenario ? prepared : { ...prepared, scenario };
   const purpose = purposeOf(scenario, options);

@@ -7,6 +7,7 @@ import { flow } from "../text/flow.ts";
 import { parseDuration } from "../text/units.ts";
 import type { Op, PlannedOperation } from "../workloads/workload.ts";
 import { startOf } from "../worlds/first-start.ts";
+import { withSettleOf } from "../worlds/outages.ts";
 import type { FaultItem, Plan, Scenario } from "../worlds/scenario.ts";
 import { type Catalogue, clusterOf, faultOf, protocolOf, workloadOf } from "./catalogue.ts";
 import { formatOf } from "./format.ts";
@@ -186,8 +187,8 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     hasExtraClients: _extra,
     supports: _supports,
     ...own
-  } = sized(scenario, seed);
-  const { options = scenario.options, profile: _profile, reactive, start: ownStart, ...rest } = plan;
+  } = withSettleOf(sized(scenario, seed), plan);
+  const { options = scenario.options, profile: _profile, longOutage: _long, reactive, start: ownStart, ...rest } = plan;
   // Shrinking may have removed a server. A reactive plan that was not played only has operations to choose from.
   const directed = ({ via, ...one }: PlannedOperation): PlannedOperation =>
     via !== undefined && own.servers.some(({ id }) => id === via) ? { ...one, via } : one;

@@ -1,7 +1,7 @@
-/** When the faults of a run began to disturb it, and its longest outage. */
+/** When the faults of a run began to disturb it, its longest outage, and the time to recover from a long one. */
 
 import { isCrash } from "../faults/fault.ts";
-import type { Plan } from "./scenario.ts";
+import type { Plan, Scenario } from "./scenario.ts";
 import type { Setup } from "./world.ts";
 
 /** The longest time for which one fault kept a server down or cut off, or held its messages, in µs. `firstEffectsUs`: when each fault first had an effect. */
@@ -29,4 +29,15 @@ export function firstEffects(
 ): readonly number[] {
   const ordinary = new Set(plan.faults.filter(({ fault }) => faults.get(fault)?.ordinary).map(({ id }) => id));
   return [...firstEffectsUs].filter(([id]) => !ordinary.has(id)).map(([, atUs]) => atUs);
+}
+
+/**
+ * The scenario with the time to recover that this plan gets. A server with exponential backoff
+ * may wait as long as its attempts have failed, or twice as long with jitter or a factor of 3.
+ * The time depends on the heal, so that it shrinks with the plan.
+ */
+export function withSettleOf(scenario: Scenario, { longOutage, healAtUs }: Plan): Scenario {
+  if (longOutage === undefined) return scenario;
+  const extraSeconds = Math.ceil((2 * healAtUs + longOutage.timerUs) / 1_000_000);
+  return { ...scenario, settleUs: scenario.settleUs + extraSeconds * 1_000_000 };
 }

@@ -203,7 +203,7 @@ export interface Scenario {
   /** The keys `observe` and `alerts`, with the rules of their files. */
   readonly observe?: Observation;
   readonly faults: readonly FaultItem[];
-  /** The search may stretch one outage of a run to this length. Absent: outages last as long as their faults say. */
+  /** The search may stretch one outage of a run to this length. Absent: only `tolerated` has long outages. */
   readonly longestOutageUs?: number;
   /** Within this time after the heal, new operations of every client must get a response. */
   readonly settleUs: number;
@@ -278,6 +278,11 @@ export interface Plan {
   readonly bootSeed?: number | undefined;
   /** Instead of the scenario's. */
   readonly streamTimeoutUs?: number | undefined;
+  /**
+   * Set if the search has added a long outage, which extends `settle`. `timerUs` is the longest
+   * timer of the servers. A counterexample has the extended `settle` instead.
+   */
+  readonly longOutage?: { readonly timerUs: number } | undefined;
   /** When all faults end. */
   readonly healAtUs: number;
   /** The run adds faults and a later heal as it goes, and chooses among the operations. It records what it has done as an ordinary plan. */

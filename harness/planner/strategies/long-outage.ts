@@ -1,0 +1,120 @@
+/**
+ * Gives some runs of a protocol under `tolerated` one long outage. Its other faults last for a
+ * part of the workload's time, which is too short for retries to run out or for state to expire.
+ */
+
+import { atBegin } from "../../faults/crash.ts";
+import { isCrash, type PlannedFault } from "../../faults/fault.ts";
+import type { NodeId } from "../../protocol.ts";
+import { retimed } from "../../worlds/postponed.ts";
+import type { Plan } from "../../worlds/scenario.ts";
+import { Chance } from "../common/chance.ts";
+import type { PlanContext, Transform } from "../common/context.ts";
+import { itemOf, withFaults } from "../common/groups.ts";
+import { generateLengthUs, measureScale, type OutageScale } from "./outage-lengths.ts";
+
+/** One seed in so many has a long outage. Every fourth and every fifth seed is special already. */
+const longOutageEvery = 7;
+
+/** An occurrence of a tolerated fault that has no times yet. */
+type Untimed = Omit<PlannedFault, "atUs" | "forUs">;
+type Outage = PlannedFault & { readonly forUs: number };
+
+/** Adds long outages to the plans of `usual`. The other seeds keep their plans. */
+export function withLongOutages(context: PlanContext, usual: Transform): Transform {
+  if (!allowsLongOutages(context)) return usual;
+  const { partitions, crashes, stalls } = generateOutages(context, new Chance("outage scale"));
+  const trial = [partitions, crashes.slice(0, 1), stalls].find((kind) => kind.length > 0);
+  if (trial === undefined) return usual;
+  const { longestOutageUs, hasExtraClients } = context.scenario;
+  let scale: OutageScale | undefined;
+  return (generated, usualChance, seed) => {
+    const plan = usual(generated, usualChance, seed);
+    const isStretched = longestOutageUs !== undefined && plan.healAtUs > generated.healAtUs;
+    const isDue = seed % longOutageEvery === 0 && hasExtraClients !== true;
+    if (!isStretched && !isDue) return plan;
+    scale ??= measureScale(context, trial);
+    const longOutage = { timerUs: scale.timerUs };
+    if (isStretched) return { ...plan, longOutage };
+    const chance = new Chance("long outage", seed);
+    const forUs = generateLengthUs(scale, longestOutageUs, chance);
+    return { ...addOutage(context, plan, forUs, chance), longOutage };
+  };
+}
+
+/** Limits, alerts and rollouts are written for the durations that the scenario states. */
+function allowsLongOutages({ scenario, hasProcesses }: PlanContext): boolean {
+  const { limits, observe, old } = scenario;
+  return hasProcesses !== true && limits.length === 0 && (observe ?? old) === undefined;
+}
+
+/** Generates one occurrence of each tolerated item that takes servers out and destroys no data. */
+function generateOutages(
+  { scenario, source, traits }: PlanContext,
+  chance: Chance,
+): Record<"partitions" | "crashes" | "stalls", Untimed[]> {
+  const partitions: Untimed[] = [];
+  const crashes: Untimed[] = [];
+  const stalls: Untimed[] = [];
+  for (const { id, fault, isOptional } of scenario.faults) {
+    if (isOptional !== true) continue;
+    // The occurrences of the usual plan count from 1.
+    const one = { id: `${id}.0`, fault, params: source.params(chance.next, id) };
+    const { isolatesNode, holdsLinks } = traits(fault);
+    const atOnce = isCrash(traits(fault)) ? atBegin(one.params) : undefined;
+    if (atOnce !== undefined) crashes.push({ ...one, params: atOnce });
+    else if (isolatesNode === true) partitions.push(one);
+    else if (holdsLinks === true || fault === "pause") stalls.push(one);
+  }
+  return { partitions, crashes, stalls };
+}
+
+function addOutage(context: PlanContext, plan: Plan, forUs: number, chance: Chance): Plan {
+  const { partitions, crashes, stalls } = generateOutages(context, chance);
+  // Partitions count twice, because only they let timers run out on both sides.
+  const kinds = [partitions, partitions, crashes, stalls].filter((kind) => kind.length > 0);
+  const atUs = chance.odds(20) ? 0 : chance.between(0, Math.floor(plan.healAtUs * 0.7));
+  const outage: Outage = { ...chance.pick(chance.pick(kinds)), atUs, forUs };
+  const added: PlannedFault[] = [outage];
+  const crash = crashes.find(({ id }) => id !== outage.id);
+  if (crash !== undefined && chance.odds(25)) added.push(restartDuring(outage, crash, chance));
+  const longer = makeRoom(context, plan, outage, chance);
+  return withFaults(longer, [...longer.faults, ...added]);
+}
+
+/** Restarts a server as the outage begins. In a partition, it is one that is cut off. */
+function restartDuring({ atUs, params }: Outage, crash: Untimed, chance: Chance): PlannedFault {
+  const [side] = (params["groups"] ?? []) as readonly (readonly NodeId[])[];
+  const target = side !== undefined && "nodes" in crash.params && { nodes: [chance.pick(side)] };
+  return { ...crash, atUs: atUs + 1_000, forUs: 10_000, params: { ...crash.params, ...target } };
+}
+
+/**
+ * Lets one part of the plan fall into the outage, and postpones the rest until its end. A later
+ * write or restart can repair what the outage has broken, so some runs have none.
+ */
+function makeRoom({ scenario }: PlanContext, plan: Plan, outage: Outage, chance: Chance): Plan {
+  const { atUs, forUs } = outage;
+  const percent = chance.odds(25) ? 100 : chance.between(20, 70);
+  const insideUs = Math.min(forUs, Math.ceil(((plan.healAtUs - atUs) * percent) / 100));
+  // If that part is not spread over the outage, the clients are idle for the rest of it.
+  const isSpread = chance.odds(60);
+  const later = (us: number): number => {
+    if (us >= atUs + insideUs) return us + forUs - insideUs;
+    return us > atUs && isSpread ? atUs + Math.floor(((us - atUs) * forUs) / insideUs) : us;
+  };
+  const keepsTolerated = chance.pick<(fault: PlannedFault) => boolean>([
+    () => false,
+    (fault) => fault.moment === undefined && fault.atUs < atUs,
+    (fault) => fault.atUs < atUs || fault.atUs >= atUs + insideUs,
+    () => true,
+  ]);
+  const items = new Map(scenario.faults.map((item) => [item.id, item]));
+  const faults = plan.faults.flatMap((fault) => {
+    const item = items.get(itemOf(fault.id));
+    if (item?.isOptional === true && !keepsTolerated(fault)) return [];
+    return item === undefined || "every" in item.when ? retimed(fault, later) : fault;
+  });
+  const operations = plan.operations.map((one) => ({ ...one, atUs: later(one.atUs) }));
+  return { ...plan, faults, operations, healAtUs: later(plan.healAtUs) };
+}

@@ -1,0 +1,68 @@
+/** Chooses how long a long outage lasts, from the timers that a protocol sets during one. */
+
+import type { PlannedFault } from "../../faults/fault.ts";
+import { defaultBudgets, effectKind } from "../../sim/index.ts";
+import { Chance } from "../common/chance.ts";
+import type { PlanContext } from "../common/context.ts";
+
+/** The longest outage of a protocol whose timers are short. */
+const usualUs = 30_000_000;
+/** No timer makes an outage longer than this. */
+const maxUs = 600_000_000;
+/** An outage may take this many events, so that it and its recovery stay far below the budget. */
+const maxEvents = defaultBudgets.events / 25;
+
+/** The dry run's seed is used for nothing else. */
+const dryRun = { seed: -2_000, outageAtUs: 1_000_000 } as const;
+
+/** What a dry run with a long outage has shown. Times are in µs. */
+export interface OutageScale {
+  /** The longest outage that the budget of events allows. */
+  readonly affordableUs: number;
+  /** The longest timer of a server that such an outage can outlast, or 0. */
+  readonly timerUs: number;
+}
+
+/** Makes a dry run under these faults, since some timers are set only when a peer stays away. */
+export function measureScale(
+  { scenario, source, dryWithoutBug }: PlanContext,
+  outages: readonly Omit<PlannedFault, "atUs">[],
+): OutageScale {
+  const forUs = Math.min(usualUs, scenario.longestOutageUs ?? usualUs);
+  const healAtUs = dryRun.outageAtUs + forUs;
+  const faults = outages.map((outage) => ({ ...outage, atUs: dryRun.outageAtUs, forUs }));
+  const operations = source
+    .operations(new Chance("outage scale").next, scenario.clients)
+    .filter(({ atUs }) => atUs < healAtUs);
+  const timersUs = new Set<number>();
+  let events = 1;
+  let endUs = dryRun.outageAtUs;
+  dryWithoutBug(dryRun.seed, { operations, faults, healAtUs }, (node, _handler, effects, { atUs }) => {
+    endUs = Math.max(endUs, atUs);
+    for (let i = 0; i < effects.count; i++) {
+      const isTimer = effects.kinds[i] === effectKind.setTimer;
+      // A lost message counts too, because another outage would let it arrive.
+      if (isTimer || effects.kinds[i] === effectKind.send) events++;
+      if (isTimer && !node.isClient) timersUs.add(effects.numbers[i]! - atUs);
+    }
+  });
+  const affordableUs = Math.min(maxUs, Math.ceil((endUs * maxEvents) / events));
+  let timerUs = 0;
+  for (const us of timersUs) if (us < affordableUs) timerUs = Math.max(timerUs, us);
+  return { affordableUs, timerUs };
+}
+
+/**
+ * Generates the length of an outage, in µs. Most are well below the limit, because a run costs
+ * in proportion to its length. `statedUs` is the scenario's `longest-outage`.
+ */
+export function generateLengthUs(
+  { affordableUs, timerUs }: OutageScale,
+  statedUs: number | undefined,
+  chance: Chance,
+): number {
+  const wantedUs = chance.odds(50) ? Math.max(usualUs, 4 * timerUs) : usualUs;
+  const limitUs = statedUs ?? Math.min(affordableUs, wantedUs);
+  const [min, max] = chance.pick([[10, 25], [25, 60], [75, 100]] as const);
+  return Math.ceil((limitUs * chance.between(min, max)) / 100);
+}
