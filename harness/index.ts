@@ -4,6 +4,7 @@ import type { Campaign } from "./campaign/campaign.ts";
 import { runFiles } from "./campaign/files.ts";
 import type { InProcessOptions } from "./campaign/in-process.ts";
 
+export { protocols } from "../protocols/index.ts";
 export type { Campaign, Failure, Suite } from "./campaign/campaign.ts";
 export { type HereOptions, type InProcessOptions, runHere, runInProcess } from "./campaign/in-process.ts";
 export { exitStatus } from "./campaign/verdict.ts";

@@ -572,6 +572,8 @@ export interface Tolerance {
   readonly forgets?: number;
   /** Servers with damaged data, which a checksum reveals. One that does not repair it dies and stays down. Default: as `wiped`. */
   readonly damaged?: number;
+  /** Only servers of this role may lose data. Default: those of any role. */
+  readonly role?: string;
 }
 
 /**

@@ -7,6 +7,7 @@ import type { Settings } from "../races/settings.ts";
 import type { FoundFailure } from "../run/failure/failure.ts";
 import { emptyRun } from "../run/failure/unfinished.ts";
 import { listedLines } from "../run/metrics/delay-sites.ts";
+import { describeExtent } from "../run/metrics/extent.ts";
 import type { Prepared } from "../run/prepared.ts";
 import { type CountedRemark, foldRemarks, maxRemarks, type RemarkKind, remarkKinds } from "../sim/model/remarks.ts";
 import { countOf } from "../text/count.ts";
@@ -42,6 +43,7 @@ export function notesOf(prepared: Prepared, results: Results, requests?: ServerR
     ...ofSystem,
     ...trafficNotes(results),
     ...(scenario.explicit === undefined ? membershipNotes(scenario, results) : []),
+    ...(isPass && metrics.extent ? [describeExtent(metrics.extent)] : []),
     ...(isPass ? durationNotes(metrics) : []),
     ...(isPass && results.valid > 0 ? assertionNotes(scenario, metrics) : []),
     ...connectWarnings(metrics.search),

@@ -7,6 +7,7 @@ import type { FaultId, FaultTarget, FileDamage } from "../sim/model/fault-target
 import { type Beyond, beyond, beyondOf, checkTolerated } from "./durable.ts";
 import type { Cluster, Problem } from "./fault.ts";
 import { applyToEach, nodeFault } from "./node-fault.ts";
+import type { Target } from "./target.ts";
 import { patienceUs } from "./target.ts";
 
 interface Options extends FileDamage {
@@ -24,12 +25,12 @@ const rotOf = ({ record, how, restart, ...item }: Options): Rot => ({
   ...beyondOf(item),
 });
 
-function check(item: Options, cluster: Cluster): readonly Problem[] {
+function check(item: Options, cluster: Cluster, target: Target): readonly Problem[] {
   const unfit = (["how", "restart"] as const).filter((key) => item[key] !== undefined && cluster.hasDamagedFiles === false);
   const why = "applies only to the files of Linux servers, and of apps with `supports: [damaged-files]`; remove it";
   return [
     ...unfit.map((key): Problem => ({ path: [key], code: "does-not-go-together", message: `"${key}" ${why}` })),
-    ...checkTolerated("damaged", item, cluster, ["bit-rot"]),
+    ...checkTolerated("damaged", item, cluster, ["bit-rot"], target),
   ];
 }
 

@@ -11,7 +11,7 @@ import { checkUs, generateBySize, generateUs } from "./amount.ts";
 import { type Beyond, beyond, beyondOf, checkTolerated } from "./durable.ts";
 import type { Fault, Params, Problem } from "./fault.ts";
 import { type NodeFaultKind, nodeFault } from "./node-fault.ts";
-import { patienceUs } from "./target.ts";
+import { patienceUs, type Target } from "./target.ts";
 
 const options = {
   "back-after": durations
@@ -234,9 +234,9 @@ function placeOf({ cut, between }: Options): fc.Arbitrary<How["where"]> {
   return fc.constant(between === "handlers" ? undefined : between === "effects" ? "two-effects" : between);
 }
 
-function check(item: Options, cluster: Parameters<typeof checkTolerated>[2]): readonly Problem[] {
+function check(item: Options, cluster: Parameters<typeof checkTolerated>[2], target: Target): readonly Problem[] {
   const problems: Problem[] = [...checkUs(item["back-after"], "back-after"), ...checkUs(item.spread, "spread")];
-  if (item.disk === "wipe") problems.push(...checkTolerated("wiped", item, cluster, ["disk"]));
+  if (item.disk === "wipe") problems.push(...checkTolerated("wiped", item, cluster, ["disk"], target));
   else if (item.beyond !== undefined)
     problems.push({
       path: ["beyond"],

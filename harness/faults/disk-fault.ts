@@ -1,8 +1,8 @@
 /** Faults that make the disks of some nodes unreliable for a while. */
 
 import * as fc from "fast-check";
-import type { Tolerance } from "../protocol.ts";
 import type { DiskFault } from "../sim/model/fault-target.ts";
+import type { Destruction } from "../sim/model/tolerance.ts";
 import { type Beyond, beyond, beyondOf, checkTolerated } from "./durable.ts";
 import type { Fault } from "./fault.ts";
 import { type NodeFaultKind, nodeFault, onEach } from "./node-fault.ts";
@@ -14,7 +14,7 @@ export interface DiskFaultKind<W extends string>
    * Set if the fault destroys durable state; it then accepts `beyond`. `always`: reject it if the protocol tolerates no
    * such damage.
    */
-  readonly destroys?: { readonly how: keyof Tolerance; readonly always: boolean };
+  readonly destroys?: { readonly how: Destruction; readonly always: boolean };
   defect(beyond: boolean): DiskFault;
 }
 
@@ -22,7 +22,8 @@ export function diskFault<const W extends string>({ destroys, defect, ...kind }:
   return nodeFault<W, { readonly beyond?: boolean | undefined }, Beyond>({
     ...kind,
     ...(destroys !== undefined && { options: { beyond }, traits: { destroysState: true } }),
-    check: (item, cluster) => (destroys?.always === true ? checkTolerated(destroys.how, item, cluster, [kind.word]) : []),
+    check: (item, cluster, target) =>
+      destroys?.always === true ? checkTolerated(destroys.how, item, cluster, [kind.word], target) : [],
     draw: (item) => fc.constant(beyondOf(item)),
     explicit: beyondOf,
     begin: (world, id, nodes, params) =>

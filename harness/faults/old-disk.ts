@@ -32,10 +32,10 @@ export const oldDisk = nodeFault<"old-disk", Options, OldDisk>({
     beyond,
   },
   usualForUs: (item) => downTimes(item["back-after"]),
-  check: (item, cluster) => [
+  check: (item, cluster, target) => [
     ...checkUs(item.age, "age"),
     ...checkUs(item["back-after"], "back-after"),
-    ...checkTolerated("forgets", item, cluster, ["old-disk"]),
+    ...checkTolerated("forgets", item, cluster, ["old-disk"], target),
   ],
   draw: (item) => generateUs(item.age ?? usual).map((ageUs) => ({ ageUs, ...beyondOf(item) })),
   explicit: (params) => ({ age: formatUs(params.ageUs), ...beyondOf(params) }),

@@ -20,7 +20,7 @@ import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
 import { intactValues } from "../workloads/servers/intact-values.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
-import { firstEffects, withSettleOf } from "../worlds/outages.ts";
+import { firstEffects, longestOutageOf, withSettleOf } from "../worlds/outages.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import type { PlayedRecording } from "../worlds/world.ts";
 import { finalLosses, missedWrites } from "./disruptions.ts";
@@ -30,7 +30,7 @@ import { type Figures, figuresOf } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun, Violation } from "./run.ts";
 import { searchOf, withFailedTakeover } from "./search-figures.ts";
-import { enumerates } from "./seeds.ts";
+import { enumerates, scenarioOfSeed } from "./seeds.ts";
 import { precedesMigration, unlessUnstartable } from "./versions.ts";
 
 const noMessages = { sent: 0, delivered: 0, lost: 0, cut: 0 };
@@ -140,7 +140,7 @@ function searchAndWritesOf(
   plan: Plan,
   recording: PlayedRecording,
   finding: Finding,
-): Pick<Run, "search" | "writes"> {
+): Pick<Run, "search" | "extent" | "writes"> {
   const findLostWrites = prepared.world.policy.hasConnections ? prepared.workload.findLostWrites : undefined;
   // Other runs may be allowed to read stale data.
   const isWrong = finding.verdict === "invalid" && finding.violation.family === "checker";
@@ -151,7 +151,20 @@ function searchAndWritesOf(
     lost: found.lost.length,
     ...(missed.length > 0 && { missed: missed.length }),
   };
-  return { ...searchOf(prepared, seed, plan, recording, missed), ...(writes && { writes }) };
+  return {
+    ...searchOf(prepared, seed, plan, recording, missed),
+    ...extentOf(prepared, seed, plan, recording),
+    ...(writes && { writes }),
+  };
+}
+
+function extentOf(prepared: Prepared, seed: number, plan: Plan, recording: Recording): Pick<Run, "extent"> {
+  const { scenario, protocol, world } = prepared;
+  if (world.policy.hasProcesses || !scenario.faults.some(({ isOptional }) => isOptional)) return {};
+  const members = scenarioOfSeed(scenario, seed).servers.filter(({ spare }) => spare !== true);
+  const sizes = protocol.roles.map(({ name }) => [name, [members.filter(({ role }) => role === name).length]]);
+  const longestOutageUs = longestOutageOf(prepared, plan, recording.firstEffectsUs ?? new Map());
+  return { extent: { longestOutageUs, sizes: Object.fromEntries(sizes) } };
 }
 
 /** Hangs in different places are different failures. */
@@ -211,6 +224,7 @@ export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, record
     story,
     trace: (story === "servers" ? trace.map(withShortWrite) : trace).map(withShortLine),
     samples,
+    ...(recording.diskReads?.length ? { diskReads: recording.diskReads } : {}),
     states,
     ...(recording.goroutines && { goroutines: recording.goroutines }),
     ...(recording.maintenance && { maintenance: recording.maintenance }),

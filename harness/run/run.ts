@@ -15,6 +15,7 @@ import type { Coverage, Unreached } from "../check/coverage.ts";
 import type { WriteCounts } from "../check/disruptions.ts";
 import type { Code } from "../codes.ts";
 import type { SilentCheck } from "../sim/index.ts";
+import type { DiskRead } from "../sim/model/disk-reads.ts";
 import type { NodeGoroutines } from "../sim/model/goroutines.ts";
 import type { RunInputs } from "../sim/model/inputs.ts";
 import type { ChangeCounts } from "../sim/model/membership.ts";
@@ -24,6 +25,7 @@ import type { ServerActivity } from "../sim/model/servers.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import type { DelaySitesData } from "./metrics/delay-sites.ts";
+import type { Extent } from "./metrics/extent.ts";
 import type { Figures } from "./metrics/figures.ts";
 import type { SearchFigures } from "./metrics/search.ts";
 import type { UsualLogs } from "./metrics/servers.ts";
@@ -36,6 +38,8 @@ export interface Run {
   readonly digest: string;
   /** For Linux servers, and for apps with replicas under `tolerated`: its profile, and how far its faults went. */
   readonly search?: SearchFigures;
+  /** For a protocol under `tolerated`: its longest outage and the size of its cluster. */
+  readonly extent?: Extent;
   readonly verdict: "valid" | "invalid" | "unknown";
   readonly violation?: Violation;
   /** Why "unknown", in a sentence. */
@@ -56,7 +60,7 @@ export interface Run {
   readonly destroyed?: readonly string[];
   /** The strategy generated options, gave orders or removed servers, although the scenario does not ask for that, or it made an outage very long. */
   readonly hasExtras?: true;
-  /** The strategy has added faults after rare events, so there are more than the scenario asks for. */
+  /** The strategy has added a long outage, or faults after rare events, so there are more than the scenario asks for. */
   readonly hasAddedFaults?: true;
   /** With `old`: a server got the new version before its database was migrated. */
   readonly precedesMigration?: true;
@@ -130,6 +134,8 @@ export interface TracedRun extends Run {
   readonly trace: readonly TraceRecord[];
   /** What nodes said through ctx.count, ctx.gauge and ctx.observe. */
   readonly samples: readonly Sample[];
+  /** What the nodes of a protocol have read from their disks after a restart. */
+  readonly diskReads?: readonly DiskRead[];
   /** What nodes showed of themselves through `inspect()`. */
   readonly states: readonly NodeState[];
   /** See `Recording`. */

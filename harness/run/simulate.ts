@@ -77,6 +77,7 @@ export function record(prepared: Prepared, seed: number, options: RunOptions): P
     ...(beat && { beat }),
   });
   for (const watcher of watchers) watcher.ends?.();
+  for (const watcher of watchers) watcher.recorded?.(prepared, seed, plan, options, recording.digest);
   return { ...recording, world: prepared.world.runs };
 }
 

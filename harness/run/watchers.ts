@@ -2,7 +2,7 @@
 
 import type { Violation } from "../check/checkers/checker.ts";
 import type { Plan } from "../worlds/scenario.ts";
-import type { Heartbeat } from "../worlds/world.ts";
+import type { Heartbeat, WorldOptions } from "../worlds/world.ts";
 import type { Prepared } from "./prepared.ts";
 
 /** Hears of every run, also of those that only plan or shrink another. It may throw to end the work. */
@@ -10,6 +10,8 @@ export interface RunWatcher {
   begins?(prepared: Prepared, seed: number, plan: Plan): void;
   readonly beat?: Heartbeat | undefined;
   ends?(): void;
+  /** A run has ended with this digest. */
+  recorded?(prepared: Prepared, seed: number, plan: Plan, options: WorldOptions, digest: string): void;
   /** A search has confirmed a violation in this plan. */
   suspects?(violation: Violation, plan: Plan): void;
   /** See `Reruns.showProgress`. */

@@ -2,13 +2,14 @@
 
 import type { Cluster, Fault } from "../faults/fault.ts";
 import { parseTarget, type Target, target } from "../faults/target.ts";
-import { closest, didYouMean } from "../text/suggest.ts";
+import { closest } from "../text/suggest.ts";
 import { formatUs } from "../text/units.ts";
 import type { FaultItem, RangeUs, When } from "../worlds/scenario.ts";
-import type { World } from "../worlds/world.ts";
+import type { System, World } from "../worlds/world.ts";
 import { type Hint, matchSchema } from "./problems/match-schema.ts";
 import { misplacedAmount } from "./problems/misplaced-amount.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
+import { suggestFaults } from "./problems/unknown-fault.ts";
 import { envelope, faultSchema, ownOptions } from "./schema.ts";
 import { compileMoment, type WrittenMoment } from "./values/moments.ts";
 import { compileRange } from "./values/ranges.ts";
@@ -33,7 +34,14 @@ export interface ReadItem {
 type Keys = Readonly<Record<string, unknown>>;
 
 /** Reads one item. Undefined when it does not fit its schema; that has been reported then. */
-export function readItem(raw: unknown, path: Path, faults: readonly Fault[], report: Report, hint: Hint): ReadItem | undefined {
+export function readItem(
+  raw: unknown,
+  path: Path,
+  faults: readonly Fault[],
+  report: Report,
+  hint: Hint,
+  system?: System,
+): ReadItem | undefined {
   if (typeof raw !== "object" || raw === null || Array.isArray(raw)) {
     const example =
       typeof raw === "string" && faults.some(({ word }) => word === raw) ? `; write "- ${raw}: any", or another target` : "";
@@ -41,7 +49,7 @@ export function readItem(raw: unknown, path: Path, faults: readonly Fault[], rep
     return undefined;
   }
   const keys = raw as Keys;
-  const fault = faultWord(keys, path, faults, report);
+  const fault = faultWord(keys, path, faults, report, system);
   if (fault === undefined) return undefined;
 
   const amount = misplacedAmount(fault, keys[fault.word]);
@@ -91,7 +99,7 @@ function optionHint(fault: Fault, item: Keys, faults: readonly Fault[], hint: Hi
 }
 
 /** The fault that an item names. An item names exactly one. */
-function faultWord(keys: Keys, path: Path, faults: readonly Fault[], report: Report): Fault | undefined {
+function faultWord(keys: Keys, path: Path, faults: readonly Fault[], report: Report, system?: System): Fault | undefined {
   const words = faults.map(({ word }) => word);
   const here = faults.filter(({ word }) => Object.hasOwn(keys, word));
   if (here.length <= 1) {
@@ -102,7 +110,7 @@ function faultWord(keys: Keys, path: Path, faults: readonly Fault[], report: Rep
     const rest = Object.keys(keys);
     const others = rest.length === 0 ? "an empty map" : `only ${rest.join(" and ")}`;
     if (slip === undefined) report(path, "fault-item", `expected one of ${words.join(", ")} with its target, found ${others}`);
-    else report([...path, slip], "unknown-name", `there is no fault "${slip}"; ${didYouMean(slip, words)}`, "key");
+    else report([...path, slip], "unknown-name", `there is no fault "${slip}"; ${suggestFaults(slip, faults, system)}`, "key");
     return undefined;
   }
   // An option of one fault can have the name of another fault.

@@ -230,8 +230,9 @@ function readForm(known: Keys, catalogue: Catalogue, report: Report): Form | und
   const file = matchSchema(scenarioSchema(catalogue), known, [], report, hint);
   requireOneWorkload(known["workload"], catalogue, report);
   const raw: unknown = known["faults"];
+  const system = catalogue.protocols.find(({ name }) => name === known["protocol"]);
   const items = (Array.isArray(raw) ? raw : []).map((item, i) =>
-    item === toleratedWord ? undefined : readItem(item, ["faults", i], catalogue.faults, report, hint),
+    item === toleratedWord ? undefined : readItem(item, ["faults", i], catalogue.faults, report, hint, system),
   );
   return file && { file, items: items.filter((item) => item !== undefined) };
 }

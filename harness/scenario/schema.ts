@@ -124,10 +124,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     aliases: aliases.optional(),
     protocol: doc(
       z.enum(protocols, {
-        error: ({ input }) =>
-          input === undefined
-            ? `missing; write "app" with the path of your app's file, or "protocol" with one of ${protocols.join(", ")}`
-            : undefined,
+        error: ({ input }) => describeMissingProtocol(input, protocols),
       }),
       "The protocol under test.",
     ),
@@ -205,7 +202,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     "longest-outage": doc(
       duration,
-      "In some runs, the default strategy stretches one crash, partition or hold up to this long, to outlast timeouts and retention times (default: no outage is longer than its fault says).",
+      "In some runs, the default strategy stretches one crash, partition or hold up to this long, to outlast timeouts and retention times (default: no listed fault is stretched). It also sets the limit of the long outages of `tolerated`.",
       "30s",
     ).optional(),
     settle: doc(
@@ -334,3 +331,10 @@ export const faultSchema = memoizeSchema(({ word, doc, effect, lasts, schema }: 
   const added: Partial<typeof envelope> = lasts === "for" ? { ...moment, for: lasting } : moment;
   return schema.extend(added).meta({ description: `${doc} Its effect: ${effect}.`, not: { anyOf: pairs } });
 });
+
+function describeMissingProtocol(input: unknown, protocols: readonly string[]): string | undefined {
+  if (protocols.length === 0)
+    return 'expected a catalogue with protocols, found none; add your own, or `protocols` from "seedquake"';
+  if (input !== undefined) return undefined;
+  return `missing; write "app" with the path of your app's file, or "protocol" with one of ${protocols.join(", ")}`;
+}

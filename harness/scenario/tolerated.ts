@@ -8,6 +8,7 @@ import { type Catalogue, protocolOf, worldOf } from "./catalogue.ts";
 import { type ReadItem, readItem } from "./items.ts";
 import type { Report } from "./problems/problems.ts";
 import type { ScenarioFile } from "./schema.ts";
+import { checkTolerance } from "./values/tolerance.ts";
 import { faultKinds, type Item } from "./values/tolerated-kinds.ts";
 
 export const toleratedWord = "tolerated";
@@ -53,6 +54,7 @@ export function readTolerated(
   withinUs: number,
   report: Report,
 ): Tolerated {
+  checkTolerance(protocolOf(file, catalogue), cluster.bears, report);
   const at = file.faults?.indexOf(toleratedWord) ?? -1;
   if (at < 0) return nothing;
   const path = ["faults", at];

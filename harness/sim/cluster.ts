@@ -12,6 +12,7 @@ import { hashText, type Roots } from "./core/chance.ts";
 import { FaultableCluster } from "./faultable-cluster.ts";
 import type { Stop } from "./model/budgets.ts";
 import type { ClockError } from "./model/clock-errors.ts";
+import type { DiskRead } from "./model/disk-reads.ts";
 import type { StepPass } from "./model/disk-steps.ts";
 import type { FaultId } from "./model/fault-target.ts";
 import type { NodeState, Sample, TraceRecord } from "./model/trace.ts";
@@ -273,6 +274,10 @@ export class Cluster extends FaultableCluster {
   }
   get samples(): readonly Sample[] {
     return this.recorder.samples;
+  }
+
+  get diskReads(): readonly DiskRead[] {
+    return this.recorder.diskReads;
   }
   /** What the mutation changed; undefined in a world without one. */
   get mutationSeen(): MutationSeen | undefined {

@@ -28,6 +28,7 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
     ...(hasOneRole(setup) && { servers: operations.map(({ heardFrom }) => heardFrom ?? undefined) }),
     trace: cluster.trace,
     samples: cluster.samples,
+    diskReads: cluster.diskReads,
     states: cluster.nodeStates,
     effects: cluster.effectCounts,
     firstEffectsUs: cluster.firstEffectsUs,

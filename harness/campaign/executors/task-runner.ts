@@ -16,7 +16,8 @@ import {
   type RecurrenceTask,
   recurrence,
 } from "../../run/failure/fingerprint.ts";
-import { checkRepetition } from "../../run/failure/forensics.ts";
+import { checkRepetition, withLeakedState } from "../../run/failure/forensics.ts";
+import { FirstRuns } from "../../run/failure/leaked-state.ts";
 import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "../../run/failure/mutation.ts";
 import { type NearbySearch, type NearbyTask, searchNearby } from "../../run/failure/nearby.ts";
 import { type CutResult, type CutTask, tryCut } from "../../run/failure/shrink/cut-tasks.ts";
@@ -180,6 +181,7 @@ export type ResultOf<T extends Task> = Results[T["kind"]];
 /** Keeps what was prepared last: batches of one scenario follow each other. */
 export class TaskRunner {
   private readonly catalogue: Catalogue;
+  private readonly firstRuns = new FirstRuns();
   private key = "";
   private kept: Prepared | undefined;
 
@@ -193,7 +195,7 @@ export class TaskRunner {
     const found = (run: Run): void => outside.found?.(withoutSecrets(run, secrets));
     const suspects = (suspicion: Suspicion): void => outside.suspects?.(withoutSecrets(suspicion, secrets));
     try {
-      const watcher = { ...outside.watcher, shared: "shared" in task ? task.shared : undefined };
+      const watcher = { ...outside.watcher, ...this.firstRuns.watcher, shared: "shared" in task ? task.shared : undefined };
       const result = watchingRuns(watcher, () => this.resultOf(task, { ...outside, found, suspects }));
       if (task.kind === "search" && result !== undefined) {
         // Later tasks send the requests in `shared`, so those keep their secrets.
@@ -262,7 +264,7 @@ export class TaskRunner {
     const interrupted = (): boolean =>
       outside.interrupted?.() === true || (isPlanning && task.shared !== undefined && isLate(task, outside));
     announcing({ ...outside, interrupted }, () =>
-      abandonable(outside.abandoned, () => batch({ ...prepared, plan }, task, outside, runs)),
+      abandonable(outside.abandoned, () => batch({ ...prepared, plan }, task, outside, runs, this.firstRuns)),
     );
     // A strategy that was stopped between its dry runs may have learnt only half of what they tell.
     if (isPlanning || (isStartOverdue(task, outside) && prepared.failedStart?.(task.firstSeed))) this.kept = undefined;
@@ -339,11 +341,18 @@ function find(prepared: Prepared, { firstSeed, runs }: FindTask, begins?: TaskOb
 const minSlowMs = 500;
 
 /** Adds each run to `runs` as soon as it has ended, as the batch may be stopped at any time. */
-function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs: Run[]): void {
+function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs: Run[], firstRuns: FirstRuns): void {
   const isFruitlessEnd = fruitlessEnd();
   const repeat = (i: number): void => {
     if (prepared.world.repeats && runs[i]!.resembles === undefined)
       runs[i] = checkRepetition(prepared, runs[i]!, runOnce(prepared, runs[i]!.seed));
+  };
+  let hasLeaked: boolean | undefined;
+  const unlessLeaked = (run: Run): Run => {
+    // The check takes a run, so the passes of a search go without it.
+    if (run.verdict !== "invalid" && task.scenario.explicit === undefined) return run;
+    hasLeaked ??= firstRuns.hasLeaked(prepared);
+    return hasLeaked ? withLeakedState(run) : run;
   };
   const nowMs = outside.nowMs ?? ((): number => 0);
   let isFirstTooLong = false;
@@ -361,7 +370,7 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
     const onRecording = ({ playedPlan }: PlayedRecording): void => prepared.learn?.(seed, playedPlan?.findings ?? {});
     const run = markBrokenSetUp(
       prepared,
-      runUnlessKnown(prepared, seed, { plan, reuses: "boot", onRecording }, task.knownStalls),
+      unlessLeaked(runUnlessKnown(prepared, seed, { plan, reuses: "boot", onRecording }, task.knownStalls)),
     );
     const tookMs = nowMs() - startMs;
     if (i === 0) isFirstTooLong = tookMs >= (task.maxRepeatedMs ?? Number.POSITIVE_INFINITY);

@@ -5,6 +5,7 @@ import type { Stop } from "../../sim/model/budgets.ts";
 import type { ClockError } from "../../sim/model/clock-errors.ts";
 import type { CommandResults } from "../../sim/model/commands.ts";
 import type { DelayCoverage } from "../../sim/model/delays.ts";
+import type { DiskRead } from "../../sim/model/disk-reads.ts";
 import type { StepCoverage } from "../../sim/model/disk-steps.ts";
 import type { Deadlock, NodeGoroutines } from "../../sim/model/goroutines.ts";
 import type { Healthy } from "../../sim/model/health.ts";
@@ -181,6 +182,7 @@ export interface Recording {
   /** A world whose runs repeat may leave the trace, the samples and the states empty unless it is asked for them. */
   readonly trace: readonly TraceRecord[];
   readonly samples?: readonly Sample[];
+  readonly diskReads?: readonly DiskRead[];
   readonly states?: readonly NodeState[];
   /** By the planned fault's id: how often it had an effect, and when it first did. */
   readonly effects: ReadonlyMap<string, number>;

@@ -298,7 +298,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     for (const note of scenario.notes ?? []) out(`note: ${note}`);
     for (const remark of bare.remarks ?? []) out(remarkLine(remark));
     if (changed !== undefined) out(`note: ${visible(changed)}`);
-    if (traced.digest !== bare.digest) {
+    if (traced.digest !== bare.digest && violation?.check !== "determinism") {
       complain(`internal error in seedquake: the run has a different digest when it is traced (${traced.digest})`, "own-fault");
       return exit.ours;
     }

@@ -33,7 +33,7 @@ export function withLongOutages(context: PlanContext, usual: Transform): Transfo
     const isStretched = longestOutageUs !== undefined && plan.healAtUs > generated.healAtUs;
     const isDue = seed % longOutageEvery === 0 && hasExtraClients !== true;
     if (!isStretched && !isDue) return plan;
-    scale ??= measureScale(context, trial);
+    scale ??= measureScale(context, trial, crashes.slice(1));
     const longOutage = { timerUs: scale.timerUs };
     if (isStretched) return { ...plan, longOutage };
     const chance = new Chance("long outage", seed);
@@ -79,7 +79,8 @@ function addOutage(context: PlanContext, plan: Plan, forUs: number, chance: Chan
   const crash = crashes.find(({ id }) => id !== outage.id);
   if (crash !== undefined && chance.odds(25)) added.push(restartDuring(outage, crash, chance));
   const longer = makeRoom(context, plan, outage, chance);
-  return withFaults(longer, [...longer.faults, ...added]);
+  const others = longer.faults.filter(({ id }) => added.every((one) => one.id !== id));
+  return withFaults(longer, [...others, ...added]);
 }
 
 /** Restarts a server as the outage begins. In a partition, it is one that is cut off. */

@@ -23,17 +23,21 @@ export interface OutageScale {
   readonly timerUs: number;
 }
 
-/** Makes a dry run under these faults, since some timers are set only when a peer stays away. */
+/**
+ * Makes a dry run under these faults, since some timers are set only when a peer stays away.
+ * Halfway through, `restarts` let servers start without their peers.
+ */
 export function measureScale(
   { scenario, source, dryWithoutBug }: PlanContext,
   outages: readonly Omit<PlannedFault, "atUs">[],
+  restarts: readonly Omit<PlannedFault, "atUs">[],
 ): OutageScale {
-  const forUs = Math.min(usualUs, scenario.longestOutageUs ?? usualUs);
+  const forUs = 2 * Math.min(usualUs, scenario.longestOutageUs ?? usualUs);
   const healAtUs = dryRun.outageAtUs + forUs;
   const faults = outages.map((outage) => ({ ...outage, atUs: dryRun.outageAtUs, forUs }));
-  const operations = source
-    .operations(new Chance("outage scale").next, scenario.clients)
-    .filter(({ atUs }) => atUs < healAtUs);
+  const halfwayUs = dryRun.outageAtUs + Math.floor(forUs / 2);
+  for (const crash of restarts) faults.push({ ...crash, atUs: halfwayUs, forUs: 10_000 });
+  const operations = source.operations(new Chance("outage scale").next, scenario.clients).filter(({ atUs }) => atUs < healAtUs);
   const timersUs = new Set<number>();
   let events = 1;
   let endUs = dryRun.outageAtUs;
@@ -43,7 +47,7 @@ export function measureScale(
       const isTimer = effects.kinds[i] === effectKind.setTimer;
       // A lost message counts too, because another outage would let it arrive.
       if (isTimer || effects.kinds[i] === effectKind.send) events++;
-      if (isTimer && !node.isClient) timersUs.add(effects.numbers[i]! - atUs);
+      if (isTimer && !node.isClient) timersUs.add(effects.numbers[i]! - node.clock.elapsedUs(atUs));
     }
   });
   const affordableUs = Math.min(maxUs, Math.ceil((endUs * maxEvents) / events));
@@ -56,13 +60,13 @@ export function measureScale(
  * Generates the length of an outage, in µs. Most are well below the limit, because a run costs
  * in proportion to its length. `statedUs` is the scenario's `longest-outage`.
  */
-export function generateLengthUs(
-  { affordableUs, timerUs }: OutageScale,
-  statedUs: number | undefined,
-  chance: Chance,
-): number {
+export function generateLengthUs({ affordableUs, timerUs }: OutageScale, statedUs: number | undefined, chance: Chance): number {
   const wantedUs = chance.odds(50) ? Math.max(usualUs, 4 * timerUs) : usualUs;
   const limitUs = statedUs ?? Math.min(affordableUs, wantedUs);
-  const [min, max] = chance.pick([[10, 25], [25, 60], [75, 100]] as const);
+  const [min, max] = chance.pick([
+    [10, 25],
+    [25, 60],
+    [75, 100],
+  ] as const);
   return Math.ceil((limitUs * chance.between(min, max)) / 100);
 }

@@ -224,6 +224,10 @@ const campaign = z.looseObject({
       )
       .optional(),
     facts: record(count).describe("For Linux servers: how often each declared fact occurred").optional(),
+    extent: z
+      .looseObject({ longestOutageUs: us, sizes: record(z.array(count)) })
+      .describe("For a protocol under `tolerated`: the longest outage, and by role the numbers of members with which runs began")
+      .optional(),
     longestWatchUs: us.describe("For Linux servers: the longest time for which a run watched them after a restart").optional(),
     search: z
       .looseObject({

@@ -98,3 +98,12 @@ export function checkRepetition(prepared: Prepared, first: Run, second: Run): Ru
     },
   };
 }
+
+/** Replaces the verdict of a run whose code has kept state from earlier runs: see leaked-state.ts. */
+export function withLeakedState(run: Run): Run {
+  const sentence =
+    "state outlives a run: the first run went differently when it was repeated after others. " +
+    "Look for a variable at module level or a static field, and keep that state in the node or on ctx.disk.";
+  const violation = { family: "contract", check: "determinism", code: "determinism", sentence } as const;
+  return { ...run, verdict: "invalid", violation: { ...violation, data: { seed: run.seed }, atUs: run.virtualUs } };
+}

@@ -5,6 +5,7 @@ import type { ChangeCounts } from "../../sim/model/membership.ts";
 import type { ServerActivity } from "../../sim/model/servers.ts";
 import type { Sample, TraceRecord } from "../../sim/model/trace.ts";
 import { type DelaySiteCounts, type DelaySitesData, DelaySiteTotals } from "./delay-sites.ts";
+import { addExtents, type Extent } from "./extent.ts";
 import { type Figures, figuresOf } from "./figures.ts";
 import { Histogram, type HistogramData, type Quantiles } from "./histogram.ts";
 import { addSearches, type SearchFigures } from "./search.ts";
@@ -46,6 +47,8 @@ export interface CampaignMetrics {
   readonly delaySites?: DelaySiteCounts;
   /** See `search` of Run. */
   readonly search?: SearchFigures;
+  /** Only for a protocol under `tolerated`. */
+  readonly extent?: Extent;
   /** The longest time for which a run has watched its servers after a restart. Absent if none has. */
   readonly longestWatchUs?: number;
   /** Present for Linux servers, and only for them: how often each declared fact occurred. */
@@ -159,11 +162,13 @@ export interface MetricsData {
   readonly servers?: ServerTotalsData;
   readonly longestWatchUs?: number;
   readonly search?: SearchFigures;
+  readonly extent?: Extent;
 }
 
 /** What a run contributes to the metrics of its campaign. */
 interface RunFigures {
   readonly search?: SearchFigures;
+  readonly extent?: Extent;
   readonly seed?: number;
   readonly post: MessageFates;
   readonly figures: Figures;
@@ -186,13 +191,15 @@ export class MetricsTotals {
   private readonly stableLatency = new Histogram();
   private membership: ChangeTotals | undefined;
   private delaySites: DelaySiteTotals | undefined;
+  private extent: Extent | undefined;
   private longestWatchUs = 0;
   /** Only for Linux servers. */
   servers: ServerTotals | undefined;
   search: SearchFigures | undefined;
 
-  add({ search, seed, post, figures, traffic, membership, delaySites, activity, verdict }: RunFigures): void {
+  add({ search, extent, seed, post, figures, traffic, membership, delaySites, activity, verdict }: RunFigures): void {
     if (search !== undefined) this.search = addSearches(this.search, search);
+    if (extent !== undefined) this.extent = addExtents(this.extent, extent);
     if (activity !== undefined) {
       this.servers ??= new ServerTotals();
       this.servers.add(activity, verdict === "valid");
@@ -230,9 +237,10 @@ export class MetricsTotals {
     this.delaySites.merge(data);
   }
 
-  merge({ post, traffic, membership, delaySites, servers, search, ...all }: MetricsData): void {
+  merge({ post, traffic, membership, delaySites, servers, search, extent, ...all }: MetricsData): void {
     this.longestWatchUs = Math.max(this.longestWatchUs, all.longestWatchUs ?? 0);
     if (search !== undefined) this.search = addSearches(this.search, search);
+    if (extent !== undefined) this.extent = addExtents(this.extent, extent);
     if (servers !== undefined) {
       this.servers ??= new ServerTotals();
       this.servers.merge(servers);
@@ -257,6 +265,7 @@ export class MetricsTotals {
       ...(this.traffic && { traffic: { ...this.traffic, stableLatency: this.stableLatency.data() } }),
       ...(this.delaySites && { delaySites: this.delaySites.data() }),
       ...(this.search && { search: this.search }),
+      ...(this.extent && { extent: this.extent }),
       ...(this.longestWatchUs > 0 && { longestWatchUs: this.longestWatchUs }),
       ...(this.servers && { servers: this.servers.data() }),
       ...(this.membership && { membership: this.membership }),
@@ -275,6 +284,7 @@ export class MetricsTotals {
       ...this.servers?.counts(),
       ...(this.longestWatchUs > 0 && { longestWatchUs: this.longestWatchUs }),
       ...(this.search && { search: this.search }),
+      ...(this.extent && { extent: this.extent }),
       ...(this.membership && { membership: this.membership }),
     };
   }

@@ -44,7 +44,7 @@ export function faultKinds(
   const { runs, nodeKind, serviceRoles = [], goRoles = [], executableRoles = [], hasCompleteServers = false } = worldOf(system);
   const isProtocol = runs === "protocol";
   const { wiped, forgets, damaged } = completeTolerance(cluster.bears ?? { wiped: 0 });
-
+  const losing = cluster.bears?.role ?? "any";
   const when = (applies: boolean, ...items: Item[]): FaultKind => ({ items: applies ? items : [] });
   const optIn = (name: string, isDeclared: boolean, declaration: string, ...items: Item[]): FaultKind => ({
     items,
@@ -183,7 +183,7 @@ export function faultKinds(
     ...ofProtocols(
       optIn("wiped disks", wiped > 0, "tolerates", {
         name: "wiped-disk",
-        crash: "any",
+        crash: losing,
         disk: "wipe",
         ...rarely,
         ...quickRestart,
@@ -192,15 +192,15 @@ export function faultKinds(
         "lost syncs",
         forgets > 0,
         "tolerates",
-        { name: "old-disk", "old-disk": "any", ...rarely, ...quickRestart },
-        { name: "lost-sync", "lost-sync": "any", ...outage },
+        { name: "old-disk", "old-disk": losing, ...rarely, ...quickRestart },
+        { name: "lost-sync", "lost-sync": losing, ...outage },
       ),
       optIn(
         "damaged data",
         damaged > 0,
         "tolerates",
-        { name: "bit-rot", "bit-rot": "any", ...rarely },
-        { name: "torn-write", "torn-write": "any", ...outage },
+        { name: "bit-rot", "bit-rot": losing, ...rarely },
+        { name: "torn-write", "torn-write": losing, ...outage },
       ),
     ),
     ...(cluster.hasDamagedFiles === true ? [damagedFiles] : []),

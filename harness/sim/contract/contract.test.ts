@@ -19,7 +19,8 @@ const never = (): never => {
 };
 
 describe("a handler that returns something", () => {
-  const promised = "n1 returned a Promise from start; a handler runs to completion, synchronously, and returns nothing";
+  const promised =
+    "n1 returned a Promise from start; a handler runs to completion, synchronously, and returns nothing. Code that needs `await` can run as an app: see docs/guides/apps.md in the seedquake package";
 
   it("as every async handler does, ends the run", () => {
     const handlers = { onStart: async () => undefined } as Handlers;

@@ -65,8 +65,9 @@ export function violationFromResult(node: string, handler: string, result: unkno
   // Otherwise the rejection of a Promise that nobody awaits would end the process.
   if (promise) (result as PromiseLike<unknown>).then(undefined, () => undefined);
   const found = promise ? "a Promise" : `a ${typeof result}`;
+  const advice = promise ? ". Code that needs `await` can run as an app: see docs/guides/apps.md in the seedquake package" : "";
   return {
-    sentence: `${node} returned ${found} from ${handler}; a handler runs to completion, synchronously, and returns nothing`,
+    sentence: `${node} returned ${found} from ${handler}; a handler runs to completion, synchronously, and returns nothing${advice}`,
     code: "handler-returned",
     data: { node, handler, found },
   };

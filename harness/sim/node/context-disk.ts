@@ -17,26 +17,34 @@ export class ContextDisk implements Disk {
   protected readonly faults: DiskFaults;
   protected readonly node: SimNode;
   private readonly logs = new Map<string, ContextLog>();
+  /** The records that were read or written since a restart. They are kept only beside a trace. */
+  protected readonly touched: Set<string> | undefined;
 
   constructor(context: ContextChecks, handler: ActiveHandler, faults: DiskFaults, node: SimNode) {
     this.context = context;
     this.handler = handler;
     this.faults = faults;
     this.node = node;
+    this.touched = node.incarnation > 1 && faults.isTraced ? new Set() : undefined;
   }
 
   read<T>(name: string): T | undefined {
     this.context.check("disk.read");
     const { disk } = this.node;
-    if (disk.sound) return disk.read(name) as T | undefined;
-    this.faults.checkRead(this.node, name);
-    return this.faults.checkValue(this.node, disk.read(name), name) as T | undefined;
+    if (!disk.sound) this.faults.checkRead(this.node, name);
+    const value = disk.sound ? disk.read(name) : this.faults.checkValue(this.node, disk.read(name), name);
+    if (this.touched?.has(name) === false) {
+      this.touched.add(name);
+      this.faults.traceRead(this.node.id, name, value);
+    }
+    return value as T | undefined;
   }
 
   write(name: string, value: unknown): void {
     this.context.check("disk.write");
     const hash = this.context.plain(value, `ctx.disk.write("${name}")`, "value");
     this.record({ kind: "write", name, value }, hash);
+    this.touched?.add(name);
   }
 
   log<Entry>(name: string): Log<Entry> {
@@ -66,6 +74,8 @@ export class ContextDisk implements Disk {
 /** The disk of an app's machine. */
 export class MachineDrive extends ContextDisk implements Drive {
   readonly direct: Disk = directDisk(this.node);
+  /** Its records are directories, which the machine reads and not the program. */
+  protected override readonly touched = undefined;
 
   override record(write: DiskWrite, hash: number): void {
     this.add(write, hash);

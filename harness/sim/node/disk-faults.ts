@@ -5,15 +5,13 @@ import type { Cover } from "../contract/write-order.ts";
 import { type CurrentRoots, finish, mix, randomForFault } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import type { DiskFault, FaultId } from "../model/fault-target.ts";
-import { completeTolerance } from "../model/tolerance.ts";
+import { completeTolerance, coversRole, type Destruction } from "../model/tolerance.ts";
 import type { FaultEffects } from "../trace/fault-effects.ts";
 import type { Monitors } from "../trace/monitors.ts";
 import { digestKind, type Recorder } from "../trace/recorder.ts";
 import { Damaged, type DiskWrite, type Loss } from "./disk.ts";
 import type { SimNode } from "./node.ts";
 
-/** How durable state may be destroyed; see Tolerance. */
-type Destruction = keyof Tolerance;
 const destructions = ["wiped", "forgets", "damaged"] as const satisfies readonly Destruction[];
 
 /** A disk error that carries the fault behind it. */
@@ -46,6 +44,7 @@ interface Dependencies {
   readonly monitors: Monitors;
   /** How much durable state faults may destroy, unless a fault goes beyond it; undefined: any. */
   readonly tolerance: () => Tolerance | undefined;
+  readonly roleOf: (node: NodeId) => string;
 }
 
 export class DiskFaults {
@@ -57,6 +56,12 @@ export class DiskFaults {
 
   constructor(deps: Dependencies) {
     this.deps = deps;
+  }
+
+  /** Keeps what a restarted node has read, for the story. */
+  traceRead(node: NodeId, record: string, value: unknown): void {
+    const { recorder, loop } = this.deps;
+    recorder.diskReads.push({ n: recorder.trace.length, atUs: loop.nowUs, node, record, value });
   }
 
   get isTraced(): boolean {
@@ -267,6 +272,7 @@ export class DiskFaults {
   isTolerated(node: SimNode, how: Destruction, beyond: boolean): boolean {
     const tolerance = this.deps.tolerance();
     if (beyond || node.isClient || tolerance === undefined) return true;
+    if (!coversRole(tolerance, node.role)) return false;
     const tolerated = completeTolerance(tolerance);
     const all = new Set(destructions.flatMap((one) => [...this.destroyed[one]])).add(node.id);
     const max = Math.max(...destructions.map((one) => tolerated[one]));
@@ -277,7 +283,8 @@ export class DiskFaults {
   private mayDestroy(id: FaultId, node: SimNode, how: Destruction, beyond: boolean): boolean {
     if (this.isTolerated(node, how, beyond)) return true;
     const { recorder } = this.deps;
-    const limit = formatServerLimit(completeTolerance(this.deps.tolerance()!)[how]);
+    const tolerance = this.deps.tolerance()!;
+    const limit = coversRole(tolerance, node.role) ? formatServerLimit(completeTolerance(tolerance)[how]) : `no ${node.role}`;
     const says = `is spared: the protocol states that it tolerates ${limit} ${hows[how]}`;
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by: id, isSpared: true });
     return false;
@@ -298,6 +305,8 @@ export class DiskFaults {
     const tolerated = completeTolerance(tolerance);
     const found = destructions.flatMap((how) => {
       const nodes = [...this.destroyed[how]];
+      const others = nodes.filter((node) => !coversRole(tolerance, this.deps.roleOf(node)));
+      if (others.length > 0) return [`${others.join(", ")} ${hows[how]}, which it tolerates only in the role ${tolerance.role}`];
       if (nodes.length <= tolerated[how]) return [];
       return [
         `${nodes.length === 1 ? "1 server" : `${nodes.length} servers`} ${hows[how]} (${nodes.join(", ")}), where it tolerates ${tolerated[how]}`,

@@ -4,6 +4,7 @@ import type { Labels, NodeId } from "../../protocol.ts";
 import { Digest } from "../core/digest.ts";
 import type { EventLoop } from "../core/loop.ts";
 import type { Stop } from "../model/budgets.ts";
+import type { DiskRead } from "../model/disk-reads.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
 import type { Sample, TraceRecord } from "../model/trace.ts";
 
@@ -51,6 +52,7 @@ export class Recorder {
   exporter: Exporter | undefined = undefined;
   readonly trace: TraceRecord[] = [];
   readonly samples: Sample[] = [];
+  readonly diskReads: DiskRead[] = [];
   /** Whether a trace is kept. It changes nothing else. */
   readonly tracing: boolean;
   /** The node whose events and messages the trace leaves out. */

@@ -4,6 +4,7 @@ import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { OperationWords } from "../../words/events.ts";
 import { endOfStop } from "../faults/crash.ts";
+import { withRestartReads } from "../faults/restart-reads.ts";
 import { endSteps, faultSteps } from "../faults/steps.ts";
 import { mentionedValues } from "../relevance.ts";
 import type { CauseStep } from "../step.ts";
@@ -42,7 +43,7 @@ export function sliceSteps(run: TracedRun, words: OperationWords, options: Slice
     const restart = events.of(endOfStop(trace, trace[step.n - 1]!)?.n ?? 0);
     if (restart === undefined) return step;
     restarts.add(restart);
-    return { ...step, changes: describeChanges(restart.changes, mentionedValues(run)) };
+    return { ...withRestartReads(run, step, restart.record), changes: describeChanges(restart.changes, mentionedValues(run)) };
   });
 
   const describe = describerOf(run, words);

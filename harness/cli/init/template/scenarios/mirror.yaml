@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../node_modules/seedquake/schema.json
 description: what was acknowledged stays, under every fault that the protocol states it tolerates
 protocol: ./mirror.ts
-nodes: 3
+nodes: 3..5 # each run has one of these sizes
 clients: 3
 workload:
   register: { operations: 40, within: 5s, mix: { read: 3, write: 2 } }

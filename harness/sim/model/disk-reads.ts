@@ -1,0 +1,13 @@
+/** What the nodes of a protocol find on their disks after a restart. It is kept beside a trace. */
+
+import type { NodeId } from "../../protocol.ts";
+
+/** The first read of a record that the node has not written since its restart. */
+export interface DiskRead {
+  /** The last record of the trace at that time. */
+  readonly n: number;
+  readonly atUs: number;
+  readonly node: NodeId;
+  readonly record: string;
+  readonly value: unknown;
+}
