@@ -313,9 +313,9 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
         return exit.undecided;
       }
     }
-    // The moment at which the memory runs out depends on the machine.
+    // The moment at which the memory runs out depends on the machine, and a nondeterministic run has no fixed digest.
     const isExplained = changed !== undefined && violation !== undefined && earlier?.digest !== bare.digest;
-    const recorded = violation?.check === "out-of-memory" || isExplained ? undefined : earlier;
+    const recorded = ["out-of-memory", "determinism"].includes(violation?.check ?? "") || isExplained ? undefined : earlier;
     if (recorded !== undefined && recorded.digest !== bare.digest) {
       const other = `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}`;
       if (changed !== undefined) {

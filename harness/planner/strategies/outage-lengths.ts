@@ -1,6 +1,7 @@
 /** Chooses how long a long outage lasts, from the timers that a protocol sets during one. */
 
 import type { PlannedFault } from "../../faults/fault.ts";
+import { handlerKind } from "../../sim/contract/handler-kinds.ts";
 import { defaultBudgets, effectKind } from "../../sim/index.ts";
 import { Chance } from "../common/chance.ts";
 import type { PlanContext } from "../common/context.ts";
@@ -39,15 +40,18 @@ export function measureScale(
   for (const crash of restarts) faults.push({ ...crash, atUs: halfwayUs, forUs: 10_000 });
   const operations = source.operations(new Chance("outage scale").next, scenario.clients).filter(({ atUs }) => atUs < healAtUs);
   const timersUs = new Set<number>();
+  // The due time of a timer counts from the start of its node.
+  const startsUs = new Map<string, number>();
   let events = 1;
   let endUs = dryRun.outageAtUs;
-  dryWithoutBug(dryRun.seed, { operations, faults, healAtUs }, (node, _handler, effects, { atUs }) => {
+  dryWithoutBug(dryRun.seed, { operations, faults, healAtUs }, (node, _handler, effects, { atUs, kind }) => {
+    if (kind === handlerKind.start) startsUs.set(node.id, atUs);
     endUs = Math.max(endUs, atUs);
     for (let i = 0; i < effects.count; i++) {
       const isTimer = effects.kinds[i] === effectKind.setTimer;
       // A lost message counts too, because another outage would let it arrive.
       if (isTimer || effects.kinds[i] === effectKind.send) events++;
-      if (isTimer && !node.isClient) timersUs.add(effects.numbers[i]! - node.clock.elapsedUs(atUs));
+      if (isTimer && !node.isClient) timersUs.add(effects.numbers[i]! - (atUs - (startsUs.get(node.id) ?? 0)));
     }
   });
   const affordableUs = Math.min(maxUs, Math.ceil((endUs * maxEvents) / events));
