@@ -1136,7 +1136,7 @@ test("every kind of user module", () => {
       2:13: workload[../my/fault.ts]: unknown key; it belongs to "faults", as an item of that list.
       2:34: workload[../my/workload.ts].wihtin: unknown key; did you mean "within"?
     fault
-      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of add-server, bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, delay-goroutine, delay-thread, disconnect, downgrade, duplicate, equivocate, fail-over, full-disk, gone, half-open, hold, jam, kill, loss, lost-sync, old-disk, operate, partition, pause, power-cut, read-error, recreate, remove-others, remove-server, reorder, replace-server, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, sync-error, terminate, torn-write, upgrade, ./my/fault.ts.
+      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of add-server, bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, disconnect, downgrade, duplicate, equivocate, full-disk, gone, half-open, hold, jam, loss, lost-sync, old-disk, operate, partition, pause, read-error, remove-others, remove-server, reorder, replace-server, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, torn-write, upgrade, ./my/fault.ts.
       3:28: faults[0][../my/fault.ts]: "n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, ./my/selector.ts, server, any, one, minority, majority, all, one client, zone.
       3:33: faults[0].exrta: unknown key; did you mean "extra"?
     selector
