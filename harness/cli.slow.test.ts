@@ -197,10 +197,11 @@ describe("seedquake", () => {
   it("lists what there is, and prints the schema", async () => {
     const { status, out } = await seedquake("list", "calm.yaml");
     expect(status).toBe(0);
-    for (const word of ["calm.yaml", "raft", "no-write-back (B01)", "key-value", "partition"]) expect(out).toContain(word);
+    for (const word of ["calm.yaml", "no-write-back (B01)"]) expect(out).toContain(word);
     // Mutants of protocols that no scenario here uses only fill the screen.
     expect(out).not.toContain("local-reads");
-    expect((await seedquake("list", "calm.yaml", "--all")).out).toContain("local-reads (R12)");
+    const all = await seedquake("list", "calm.yaml", "--all");
+    for (const word of ["local-reads (R12)", "key-value", "partition"]) expect(all.out).toContain(word);
     const schema = JSON.parse((await seedquake("schema")).out);
     expect(schema.$schema).toContain("draft-07");
   });

@@ -7,7 +7,7 @@ import type { Failure } from "../run/failure/failure.ts";
 import type { NearbySearch } from "../run/failure/nearby.ts";
 import type { CampaignMetrics } from "../run/metrics/metrics.ts";
 import type { CountedRemark } from "../sim/model/remarks.ts";
-import type { Scenario } from "../worlds/scenario.ts";
+import type { Scenario, ScenarioHead } from "../worlds/scenario.ts";
 import type { Discoveries } from "./discoveries.ts";
 import type { Distinct } from "./distinct.ts";
 import type { Evidence, Example } from "./findings/evidence.ts";
@@ -97,9 +97,9 @@ export interface UnconfirmedStalls {
   readonly isRefuted?: true;
 }
 
-/** A scenario that needs `--live`, or something that this computer lacks. */
+/** A scenario that needs `--live` or something that this computer lacks, or whose build has failed. */
 export interface SkippedScenario {
-  readonly scenario: Scenario;
+  readonly scenario: ScenarioHead;
   /** What is missing and what to do, without a full stop. */
   readonly reason: string;
   /** It had to run, so the suite does not pass. */
@@ -116,7 +116,7 @@ export interface Suite {
   /** The CPU time of the command until then, with its simulated processes. Absent where other machines have made runs. */
   readonly cpuMs?: number;
   /** Scenarios that were asked for and did not get their turn: the suite was interrupted, or ended early. Absent: none. */
-  readonly notRun?: readonly Scenario[];
+  readonly notRun?: readonly ScenarioHead[];
   /** Absent if there are none. */
   readonly skipped?: readonly SkippedScenario[];
   /** sha256 of the code of the user's own files, when scenarios name some. */

@@ -61,6 +61,7 @@ describe("one scenario", () => {
     ["only (one) [here]/look.yaml", "did you mean 'only (one) [here]/lock.yaml'?"],
     ["scenarios/paxos-harsh.yaml", "did you mean node_modules/seedquake/scenarios/paxos-harsh.yaml?"],
     ["paxos-harsh", "did you mean node_modules/seedquake/scenarios/paxos-harsh.yaml?"],
+    ["raft", "scenarios/raft-harsh.yaml, scenarios/mutants/raft-figure-8.yaml? `seedquake run --grep raft`"],
     ["something/else", "`seedquake list`"],
     ["several", "several/a/counterexample.yaml, several/b/counterexample.yaml"],
     ["empty", "found a folder without one"],

@@ -3,10 +3,12 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { globSync } from "tinyglobby";
-import { catalogueFor, findScenarioFiles, LoadError, readScenario } from "../campaign/project/load.ts";
+import { catalogueFor, findScenarioFiles, LoadError, readScenario, textIfReadable } from "../campaign/project/load.ts";
+import { withoutSupportingFiles } from "../campaign/project/supporting-files.ts";
 import { argument } from "../report/words/names.ts";
 import { type Catalogue, isCase, type Scenario } from "../scenario/index.ts";
 import { closest } from "../text/suggest.ts";
+import type { ScenarioHead } from "../worlds/scenario.ts";
 import { registry } from "./command.ts";
 import { UsageError } from "./usage.ts";
 
@@ -57,7 +59,7 @@ export async function loadNamed(
 /** The files of any number of arguments. `includes`: whether an argument chose this scenario, as a name may mean a single case. */
 export function openScenarios(paths: readonly string[]): {
   readonly files: readonly string[];
-  includes(scenario: Scenario): boolean;
+  includes(scenario: ScenarioHead): boolean;
   /** Whether an argument is this very file, and not a folder or a glob that leads to it. */
   names(file: string): boolean;
 } {
@@ -104,10 +106,8 @@ function inFolder(folder: string): string {
       `${folder}: expected a scenario, found a folder without one; name a scenario file (*.yaml)`,
       "no-such-file",
     );
-  const shown = all.slice(0, maxNamed).map(argument).join(", ");
-  const more = all.length > maxNamed ? ` and ${all.length - maxNamed} more` : "";
   throw new LoadError(
-    `${folder}: expected one scenario, found a folder with ${all.length}; name one of them: ${shown}${more}`,
+    `${folder}: expected one scenario, found a folder with ${all.length}; name one of them: ${nameSome(all)}`,
     "no-such-file",
   );
 }
@@ -137,6 +137,8 @@ function findByName(what: string): OpenedScenario | undefined {
 
 /** The file whose path or name is nearest to what was typed. */
 function suggestFile(what: string): string {
+  const matches = suggestMatches(what);
+  if (matches !== undefined) return matches;
   const known = [...new Set([dirname(what), usualFolders.scenarios].flatMap(scenariosNear))].map(normalizePath);
   const byPath = closest(normalizePath(what), known);
   const sameName = known.find((file) => basename(file) === basename(what));
@@ -156,6 +158,30 @@ function suggestFile(what: string): string {
     known.find((file) => basename(file) === byName) ??
     known.find((file) => basename(file).replace(/\.\w+$/, "") === plain);
   return meant === undefined ? "`seedquake list` shows all scenarios" : `did you mean ${argument(meant)}?`;
+}
+
+/** Names the files that have this word in their path, if there are several. */
+function suggestMatches(word: string): string | undefined {
+  if (!/^\w[\w-]*$/.test(word)) return undefined;
+  const { scenarios: folder } = usualFolders;
+  const depthOf = (file: string): number => file.split("/").length;
+  const candidates = scenariosBelow(folder)
+    .map(normalizePath)
+    .filter((file) =>
+      file
+        .slice(folder.length)
+        .replace(/\.\w+$/, "")
+        .includes(word),
+    );
+  const files = withoutSupportingFiles(candidates, textIfReadable).sort();
+  if (files.length < 2) return files[0] && `did you mean ${argument(files[0])}?`;
+  files.sort((a, b) => depthOf(a) - depthOf(b));
+  return `did you mean one of ${nameSome(files)}? \`seedquake run --grep ${word}\` runs them all`;
+}
+
+function nameSome(files: readonly string[]): string {
+  const more = files.length > maxNamed ? ` and ${files.length - maxNamed} more` : "";
+  return `${files.slice(0, maxNamed).map(argument).join(", ")}${more}`;
 }
 
 /** Not the folders below the working directory, of which there may be very many. */

@@ -15,7 +15,18 @@ import { problemLine, ScenarioError } from "../scenario/index.ts";
 import { complain } from "./terminal.ts";
 import { UsageError } from "./usage.ts";
 
+/** The errors of several files, which are reported together. */
+export class UserErrors extends Error {
+  readonly errors: readonly Error[];
+
+  constructor(errors: readonly Error[]) {
+    super(errors.map(({ message }) => message).join("\n"));
+    this.errors = errors;
+  }
+}
+
 const userErrors = [
+  UserErrors,
   UsageError,
   LoadError,
   UserModuleError,
@@ -36,7 +47,8 @@ export function isUserError(error: unknown): error is Error {
 
 /** Prints a user's error with the codes of its explanations. */
 export function complainAbout(error: Error): void {
-  if (error instanceof ScenarioError)
+  if (error instanceof UserErrors) for (const one of error.errors) complainAbout(one);
+  else if (error instanceof ScenarioError)
     for (const problem of error.problems) complain(problemLine(problem), ...(problem.code === undefined ? [] : [problem.code]));
   else complain(error.message, ...(error instanceof CodedError ? [error.code] : []));
 }

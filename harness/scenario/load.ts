@@ -7,7 +7,7 @@ import type { Mutant } from "../protocol.ts";
 import { operators, parseMutation } from "../sim/index.ts";
 import { closest } from "../text/suggest.ts";
 import { parseDuration, parseShare } from "../text/units.ts";
-import { fullName, type Scenario, type ScenarioName } from "../worlds/scenario.ts";
+import { fullName, type Scenario, type ScenarioHead, type ScenarioName } from "../worlds/scenario.ts";
 import type { System } from "../worlds/world.ts";
 import { type Variant, variants } from "./cases.ts";
 import { type Catalogue, clusterOf, protocolOf, workloadOf, worldOf } from "./catalogue.ts";
@@ -225,7 +225,7 @@ function reportMisspeltKeys(data: Keys, report: Report): void {
   }
 }
 
-function readForm(known: Keys, catalogue: Catalogue, report: Report): Form | undefined {
+export function readForm(known: Keys, catalogue: Catalogue, report: Report): Form | undefined {
   const hint = keyLocations(catalogue);
   const file = matchSchema(scenarioSchema(catalogue), known, [], report, hint);
   requireOneWorkload(known["workload"], catalogue, report);
@@ -371,12 +371,8 @@ function compile(
     [file.strategy, observe, old, zoned].every((key) => key === undefined);
   const extraClients = isLoadOpen ? compileExtraClients(file, cluster.servers) : undefined;
   const notes = [...notesOf(file, protocol), ...readProgramKeys(file, protocol, world, report)];
-  const own = { name: scenarioName(path), ...(variant.name !== undefined && { case: variant.name }) };
   return {
-    file: path,
-    ...own,
-    ...formerNames(own, file.aliases, variant.aliases),
-    description: file.description ?? fullName(own),
+    ...headOf(path, file, variant),
     ...(file.claim === undefined ? {} : { claim: file.claim }),
     ...(notes.length > 0 && { notes }),
     ...(tolerated !== undefined && tolerated.notes.length > 0 && { notesOnPass: tolerated.notes }),
@@ -435,6 +431,21 @@ function claimsOf({
     ...(supports.includes("damaged-files") && { toleratesDamage: true }),
     ...(supports.includes("failover") && { toleratesFailover: true }),
     ...(supports.includes("maintenance") && { toleratesMaintenance: true }),
+  };
+}
+
+/** The names and the description of a case. */
+export function headOf(
+  path: string,
+  file: Pick<ScenarioFile, "aliases" | "description">,
+  variant: Variant,
+): Omit<ScenarioHead, "protocol"> {
+  const own = { name: scenarioName(path), ...(variant.name !== undefined && { case: variant.name }) };
+  return {
+    file: path,
+    ...own,
+    ...formerNames(own, file.aliases, variant.aliases),
+    description: file.description ?? fullName(own),
   };
 }
 

@@ -251,6 +251,9 @@ export interface Scenario {
   readonly line: number;
 }
 
+/** What is known of a scenario before its app has been built. */
+export type ScenarioHead = Pick<Scenario, "file" | "name" | "case" | "aliases" | "description" | "protocol" | "regression">;
+
 /** "raft-harsh", or "raft-harsh.nodes-3" for a case: the name of a scenario in lists, reports and options. */
 export function fullName({ name, case: own }: ScenarioName): string {
   return own === undefined ? name : `${name}.${own}`;

@@ -34,6 +34,8 @@ export interface PoolOptions {
   readonly onSuspicion?: ((scenario: Scenario, suspicion: Suspicion) => void) | undefined;
   /** The caller reports the remarks of its campaigns, so the workers print no warnings. */
   readonly reportsWarnings?: boolean | undefined;
+  /** No later pool will load the same files, so the workers end with this one. */
+  readonly endsWorkers?: boolean | undefined;
   /** See `Reruns.showProgress`. */
   readonly onSearchProgress?: ((scenario: Scenario, text: string) => void) | undefined;
   /** Called during the first run that each worker makes of Linux servers. `job` tells those runs apart. */
@@ -190,6 +192,7 @@ export class Pool implements Executor {
     this.closed = true;
     await Promise.all(
       this.slots.map((slot) => {
+        if (this.options.endsWorkers === true) return slot.worker.terminate();
         if (this.hurried || slot.job !== undefined || idleWorkers.size >= maxIdle) return slot.worker.terminate();
         idleWorkers.set(slot, this.describeLoaded());
         slot.worker.unref();

@@ -40,8 +40,10 @@ export interface Asked {
   readonly own?: string | undefined;
   /** `own` covers their digests too, but cannot tell which one differs. Absent in journals of earlier releases. */
   readonly images?: readonly UsedImage[] | undefined;
-  /** Only --resume compares it, since the machines of shards may have env files of their own. Absent in journals of earlier releases. */
-  readonly inputs?: InputState | undefined;
+  /** By stage. Only --resume compares it, since the machines of shards may have env files of their own. Absent in journals of earlier releases. */
+  readonly inputs?: Readonly<Record<string, InputState>> | undefined;
+  /** If the suite is prepared in stages: the scenario files so far, which are all that `own` and `images` cover. */
+  readonly prepared?: readonly string[] | undefined;
 }
 
 /** Gives the means to write a campaign's entries, by its key. */
@@ -105,11 +107,18 @@ export function beginJournal(folder: string, asked: Asked, shard: Shard | undefi
 }
 
 /** Goes on with a journal, which is ours from here on. A line that a kill has cut off is taken out first. */
-export function continueJournal({ path, head }: JournalFile): JournalOutput {
+export function continueJournal({ path, head }: Omit<JournalFile, "entries">): JournalOutput {
   const text = readFileSync(path, "utf8");
   const entries = text.slice(text.indexOf("\n"), text.lastIndexOf("\n") + 1);
   writeText(path, `${JSON.stringify({ ...head, writer: ourselves() })}${entries}`);
   return outputTo(path);
+}
+
+/** Changes the first line of the journal that this process is writing. */
+export function amendJournal(folder: string, asked: Asked): void {
+  const path = journalIn(folder);
+  const head = JSON.parse(readFileSync(path, "utf8").split("\n", 1)[0]!) as JournalHead;
+  continueJournal({ path, head: { ...head, ...asked } });
 }
 
 function ourselves(): Writer {
@@ -209,7 +218,7 @@ function withInfinity(this: object, key: string, value: unknown): unknown {
     : value;
 }
 
-const told: Readonly<Record<Exclude<keyof Asked, "images" | "inputs">, string>> = {
+const told: Readonly<Record<Exclude<keyof Asked, "images" | "inputs" | "prepared">, string>> = {
   paths: "the scenarios",
   case: "--case",
   grep: "--grep",

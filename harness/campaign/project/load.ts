@@ -47,7 +47,7 @@ function readBeside(scenarioFile: string, written: string): { readonly name: str
   }
 }
 
-function textIfReadable(file: string): string | undefined {
+export function textIfReadable(file: string): string | undefined {
   try {
     return readText(file);
   } catch {

@@ -1,10 +1,14 @@
-/** seedquake list: the scenarios of a folder, and all protocols, workloads and faults, as tables with the user's own first. */
+/** seedquake list: a line for each scenario file, and details on request. It builds and starts no app. */
 
 import { existsSync } from "node:fs";
-import { catalogueForListing, readScenarios } from "../../campaign/project/load.ts";
+import { basename } from "node:path";
+import { catalogueForListing, namedBy, readScenarios } from "../../campaign/project/load.ts";
+import { findEarlyErrors, outlineFiles } from "../../campaign/project/outlines.ts";
 import type { Protocol } from "../../protocol.ts";
 import { visible } from "../../report/words/text.ts";
 import { wrapped } from "../../report/words/wrap.ts";
+import type { Catalogue } from "../../scenario/index.ts";
+import type { Outline } from "../../scenario/outline.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { type Add, registry } from "../command.ts";
 import { openScenarios } from "../open-scenario.ts";
@@ -14,59 +18,92 @@ import { complainAbout } from "../user-errors.ts";
 export const add: Add = (cli, end) => {
   cli
     .command("list")
-    .description("list scenarios, protocols with their mutants, workloads and faults")
+    .description("list scenario files, or the cases and mutants of those that you name")
     .argument("[paths...]", "files, folders or globs (default: scenarios, if that folder exists)")
-    .option("--all", "also the mutants of protocols that no listed scenario uses")
-    .addHelpText("after", "\nExamples:\n  seedquake list\n  seedquake list scenarios/mutants")
+    .option("--all", "list every case, protocol, mutant, workload and fault")
+    .addHelpText(
+      "after",
+      "\nExamples:\n  seedquake list\n  seedquake list scenarios/mutants\n  seedquake list scenarios/raft-harsh.yaml",
+    )
     .action(async (paths: string[], flags: { readonly all?: true }) => end(await list(paths, flags.all === true)));
 };
 
 type Row = readonly string[];
 
 async function list(paths: string[], all: boolean): Promise<number> {
-  const { files, includes } = openScenarios(paths.length === 0 && existsSync("scenarios") ? ["scenarios"] : paths);
-  const catalogue = await catalogueForListing(registry, files);
-  const { scenarios, errors } = readScenarios(files, catalogue);
-  const width = process.stdout.isTTY ? process.stdout.columns : Number.POSITIVE_INFINITY;
-  const print = (head: Row, rows: readonly Row[]): void => {
-    for (const line of tableLines(head, rows, width)) out(line);
-  };
-  const protocols = sortUserPartsFirst(catalogue.protocols, ({ name }) => name);
-  const listed = scenarios.filter(includes);
-  const used = new Set(listed.map(({ protocol }) => protocol));
-  const isListed = ({ name }: Protocol): boolean => all || used.has(name);
+  const { files, includes, names } = openScenarios(paths.length === 0 && existsSync("scenarios") ? ["scenarios"] : paths);
+  const outlines = outlineFiles(files);
+  const detailed = files.filter((file) => all || names(file));
+  const loaded = detailed.filter((file) => !needsBuild(file));
+  const others = [...outlines].filter(([file]) => !loaded.includes(file));
+  const earlyErrors = await findEarlyErrors(registry, new Map(others));
+  const catalogue = await catalogueForListing(registry, loaded);
+  const { scenarios, errors } = readScenarios(loaded, catalogue);
+
+  const brief = others.filter(([file, cases]) => !detailed.includes(file) || cases.length === 0);
+  print(
+    ["FILE", "CASES", "TESTS"],
+    brief.map(([file, cases]) => fileRow(file, cases)),
+  );
+  const unbuilt = others.flatMap(([file, cases]) => (detailed.includes(file) ? cases : []));
+  const listed = [...scenarios, ...unbuilt].filter(includes);
   print(
     ["SCENARIO", "CASE", "PROTOCOL", "EXPECTS", "DESCRIPTION"],
     listed.map((one) => [one.file, one.case ?? "", one.protocol, expectation(one), one.description]),
   );
+  const protocols = sortUserPartsFirst(catalogue.protocols, ({ name }) => name);
+  printMutants(protocols.filter(({ name }) => all || listed.some(({ protocol }) => protocol === name)));
+  if (all || files.length === 0) printCatalogue({ ...catalogue, protocols });
+  if (!all && brief.length > 0) out("The cases of a file: seedquake list <file>");
+  if (!all) out("All protocols, mutants, workloads and faults: seedquake list --all");
+  for (const error of [...earlyErrors, ...errors]) complainAbout(error);
+  return earlyErrors.length + errors.length > 0 ? exit.usage : exit.asExpected;
+}
+
+function needsBuild(file: string): boolean {
+  return [...outlineFiles([file, ...namedBy(file)]).values()].flat().some((one) => one.needsBuild);
+}
+
+function fileRow(file: string, cases: readonly Outline[]): Row {
+  const [first, ...others] = new Set(cases.map(({ protocol }) => basename(protocol)));
+  if (first !== undefined) return [file, `${cases.length}`, others.length === 0 ? first : `${first}, ...`];
+  const { length } = namedBy(file);
+  return [file, `${length}`, length === 0 ? "nothing" : "regressions"];
+}
+
+function printMutants(protocols: readonly Protocol[]): void {
+  print(
+    ["MUTANT OF", "NAME", "ITS MISTAKE"],
+    protocols.flatMap((protocol) =>
+      protocol.mutants.map(({ name, id, breaks }) => [protocol.name, `${name}${id === undefined ? "" : ` (${id})`}`, breaks]),
+    ),
+  );
+}
+
+function printCatalogue({ protocols, workloads, faults }: Catalogue): void {
   print(
     ["PROTOCOL", "MUTANTS", "DESCRIPTION"],
     protocols.map(({ name, mutants, description }) => [name, `${mutants.length}`, description]),
   );
   print(
-    ["MUTANT OF", "NAME", "ITS MISTAKE"],
-    protocols
-      .filter(isListed)
-      .flatMap((protocol) =>
-        protocol.mutants.map(({ name, id, breaks }) => [protocol.name, `${name}${id === undefined ? "" : ` (${id})`}`, breaks]),
-      ),
-  );
-  const unlisted = protocols.flatMap((protocol) => (isListed(protocol) ? [] : protocol.mutants)).length;
-  if (unlisted > 0) out(`${unlisted} mutants of protocols that no scenario here uses: seedquake list --all\n`);
-  print(
     ["WORKLOAD", "WHAT CLIENTS DO"],
-    sortUserPartsFirst(catalogue.workloads, ({ name }) => name).map(({ name, doc }) => [name, doc]),
+    sortUserPartsFirst(workloads, ({ name }) => name).map(({ name, doc }) => [name, doc]),
   );
   print(
     ["FAULT", "WHAT GOES WRONG"],
-    sortUserPartsFirst(catalogue.faults, ({ word }) => word).map(({ word, doc }) => [word, doc]),
+    sortUserPartsFirst(faults, ({ word }) => word).map(({ word, doc }) => [word, doc]),
   );
-  for (const error of errors) complainAbout(error);
-  return errors.length > 0 ? exit.usage : exit.asExpected;
 }
 
-function expectation({ expect }: Scenario): string {
-  return expect.kind === "valid" ? "valid" : `violation: ${expect.check}`;
+function print(head: Row, rows: readonly Row[]): void {
+  const width = process.stdout.isTTY ? process.stdout.columns : Number.POSITIVE_INFINITY;
+  for (const line of tableLines(head, rows, width)) out(line);
+}
+
+function expectation(one: Scenario | Outline): string {
+  if ("expect" in one) return one.expect.kind === "valid" ? "valid" : `violation: ${one.expect.check}`;
+  const { violation } = Object(one.keys["expect"]);
+  return violation === undefined ? "valid" : `violation: ${violation}`;
 }
 
 /** The user's own parts are named by their path. */

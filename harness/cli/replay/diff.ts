@@ -121,7 +121,7 @@ function chooseSides(
   const wrong = flags.mutant === undefined ? own : mutantOf(scenario, flags.mutant, catalogue);
   if (wrong === undefined) {
     throw new UsageError(
-      `${file}: expected --mutant <name>, because the scenario names no mutant; \`seedquake list\` shows the mutants of ${scenario.protocol}`,
+      `${file}: expected --mutant <name>, because the scenario names no mutant; \`seedquake list --all\` shows the mutants of ${scenario.protocol}`,
       "two-to-compare",
     );
   }

@@ -5,20 +5,28 @@ import { complain, exit } from "../terminal.ts";
 export interface Interrupts {
   /** Whether the command was interrupted. */
   readonly came: () => boolean;
+  /** Resolves at the first interrupt. */
+  readonly first: Promise<void>;
   /** Restores the default: from now on an interrupt ends the process. */
   readonly release: () => void;
 }
 
 export function catchInterrupts(doing = "finishing the current runs and writing the reports", onFirst?: () => void): Interrupts {
   let count = 0;
+  let resolveFirst: () => void;
+  const first = new Promise<void>((resolve) => {
+    resolveFirst = resolve;
+  });
   const interrupt = (): void => {
     if (++count > 1) process.exit(exit.interrupted);
     complain(`interrupted: ${doing} (press Ctrl-C again to stop at once)`, "interrupted");
     onFirst?.();
+    resolveFirst();
   };
   process.on("SIGINT", interrupt).on("SIGTERM", interrupt);
   return {
     came: () => count > 0,
+    first,
     release: () => void process.off("SIGINT", interrupt).off("SIGTERM", interrupt),
   };
 }

@@ -6,6 +6,7 @@ import { describeImageChanges, findImageMismatch, type ImageHolder } from "../..
 import { describeInputChange, stateOf } from "../../campaign/journal/input-state.ts";
 import {
   type Asked,
+  amendJournal,
   askedOtherwise,
   beginJournal,
   campaignKey,
@@ -21,38 +22,39 @@ import {
 import type { MergeResult } from "../../campaign/journal/merge.ts";
 import type { Shard } from "../../campaign/journal/slices.ts";
 import type { CampaignOptions } from "../../campaign/loop.ts";
-import type { InputsByFile } from "../../campaign/project/inputs.ts";
 import { earlierCampaign, isOfAnotherVersion } from "../../compat/earlier-journals.ts";
 import { fullName, type Scenario } from "../../scenario/index.ts";
-import { joinInputs } from "../../scenario/inputs.ts";
+import { type Inputs, joinInputs } from "../../scenario/inputs.ts";
 import { complain } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
+
+/** The inputs of the scenarios that are prepared, by a name for their stage. */
+export type InputsByStage = ReadonlyMap<string, Inputs>;
 
 export interface Journals {
   /** For `runCampaign`; they take precedence over the flags. */
   of(scenario: Scenario): Pick<CampaignOptions, "journal" | "hasLongSlices" | "gather" | "runs" | "timeMs">;
   /** The entries of a journal that another version wrote. */
   readonly earlier?: JournalFile["entries"] | undefined;
+  /** Records that another stage is prepared. Absent if no journal is written. */
+  update?(asked: Asked, inputs: InputsByStage): void;
   /** The suite has finished, so the journal is no longer needed. */
   done(): void;
 }
 
-/** `merged`: the journals of shards. In this case no journal is written. */
+interface JournalOptions {
+  readonly inputs: InputsByStage;
+  readonly shard?: Shard | undefined;
+  readonly resume: boolean;
+  /** The journals of shards. In this case no journal is written. */
+  readonly merged?: MergeResult | undefined;
+}
+
 export function openJournals(
   folder: string,
   asked: Asked,
   scenarios: readonly Scenario[],
-  {
-    shard,
-    resume,
-    merged,
-    inputs: byFile,
-  }: {
-    readonly inputs: InputsByFile;
-    readonly shard?: Shard | undefined;
-    readonly resume: boolean;
-    readonly merged?: MergeResult | undefined;
-  },
+  { shard, resume, merged, inputs }: JournalOptions,
 ): Journals {
   if (merged !== undefined) return openMerged(merged, asked, scenarios);
   const writer = writerIn(folder);
@@ -61,7 +63,6 @@ export function openJournals(
       `${folder}: another run (process ${writer}) is writing its reports here; wait until it ends, or choose another folder with --out`,
       "resume",
     );
-  const inputs = joinInputs(scenarios.map((scenario) => byFile.get(scenario.file)!));
   const file = resume ? readJournal(folder) : undefined;
   const isEarlier = file !== undefined && isOfAnotherVersion(file.head, asked);
   if (file !== undefined) {
@@ -69,7 +70,7 @@ export function openJournals(
     const images = isEarlier
       ? undefined
       : describeImageChanges({ who: "that command", images: file.head.images }, thisMachine(asked));
-    const edit = isEarlier ? undefined : file.head.inputs && describeInputChange(file.head.inputs, inputs);
+    const edit = isEarlier ? undefined : findEdit(file.head, inputs);
     // The name of a file says more than the hash of all code.
     const then = { ...file.head, version, edition, own: edit === undefined ? own : asked.own };
     const otherwise = images === undefined ? askedOtherwise(then, asked) : `that ${images}`;
@@ -92,9 +93,10 @@ export function openJournals(
     complain(`${journalIn(folder)}: an earlier run was interrupted here; this run starts again (--resume would continue it)`);
   const continued = isEarlier ? undefined : file;
   const hasLongSlices = file !== undefined && usesLongSlices(file.head);
+  let states = continued?.head.inputs ?? statesOf(inputs);
   const output =
     continued === undefined
-      ? beginJournal(folder, { ...asked, inputs: stateOf(inputs) }, shard, hasLongSlices)
+      ? beginJournal(folder, { ...asked, inputs: states }, shard, hasLongSlices)
       : continueJournal(continued);
   return {
     earlier: isEarlier ? file.entries : undefined,
@@ -102,9 +104,24 @@ export function openJournals(
       const key = campaignKey(scenario);
       return { hasLongSlices, journal: { entries: continued?.entries.get(key) ?? [], ...output(key) } };
     },
+    update(now, all) {
+      states = statesOf(all, states);
+      amendJournal(folder, { ...now, inputs: states });
+    },
     // The journal of a shard is the input of `merge`.
     done: () => shard === undefined && removeJournal(folder),
   };
+}
+
+/** A stage keeps the state in which it was prepared, even if its files have changed since. */
+function statesOf(inputs: InputsByStage, known: Asked["inputs"] = {}): Asked["inputs"] {
+  return Object.fromEntries([...inputs].map(([stage, own]) => [stage, known[stage] ?? stateOf(own)]));
+}
+
+function findEdit({ inputs: states = {} }: Asked, inputs: InputsByStage): string | undefined {
+  return Object.entries(states)
+    .map(([stage, state]) => describeInputChange(state, inputs.get(stage) ?? joinInputs([])))
+    .find((edit) => edit !== undefined);
 }
 
 function openMerged({ asked: then, entries }: MergeResult, asked: Asked, scenarios: readonly Scenario[]): Journals {

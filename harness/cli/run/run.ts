@@ -2,26 +2,21 @@
 
 import { dirname } from "node:path";
 import { Option } from "commander";
-import type { Campaign } from "../../campaign/campaign.ts";
+import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
-import { openExecutor } from "../../campaign/executors/open.ts";
+import { type ExecutorOptions, openExecutor } from "../../campaign/executors/open.ts";
 import { type Asked, edition, readJournal } from "../../campaign/journal/journal.ts";
 import type { MergeResult } from "../../campaign/journal/merge.ts";
-import { inputsOf } from "../../campaign/project/inputs.ts";
-import { catalogueFor, readScenarios } from "../../campaign/project/load.ts";
 import type { Shrinking } from "../../campaign/shrink-failures.ts";
 import { runSuite, type SuiteOptions } from "../../campaign/suite.ts";
-import { exitStatus, uncheckedWarning } from "../../campaign/verdict.ts";
+import { exitStatus } from "../../campaign/verdict.ts";
 import { totalCpuMs } from "../../hosts/live/supervisor/family.ts";
 import { type LogLevel, lookAt, noPaint, reportedFailures } from "../../report/index.ts";
 import { previewLines } from "../../report/reporters/console.ts";
 import { describeSkipped } from "../../report/words/skipped.ts";
 import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
-import { prepare } from "../../run/prepare.ts";
 import { fullName, type StrategyName } from "../../scenario/index.ts";
-import type { OwnFiles } from "../../scenario/user-files.ts";
 import { countOf } from "../../text/count.ts";
-import { warning } from "../../text/notes.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { type Add, registry } from "../command.ts";
 import { openScenarios } from "../open-scenario.ts";
@@ -39,7 +34,6 @@ import {
   shrinkOption,
   strategyOption,
   usualSeed,
-  withStrategy,
   workersOption,
 } from "../options.ts";
 import { ourPackage } from "../package.ts";
@@ -48,7 +42,7 @@ import { setting } from "../setting.ts";
 import { readCurrent } from "../studies/measured.ts";
 import { complain, exit, noteProblem, out, write } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
-import { complainAbout } from "../user-errors.ts";
+import { complainAbout, isUserError } from "../user-errors.ts";
 import { announcer } from "./announce.ts";
 import { BaselineGate } from "./baseline.ts";
 import { ciPrefix, summarize } from "./ci.ts";
@@ -56,15 +50,16 @@ import { destinations, reporterDoc } from "./destinations.ts";
 import { EarlyReports, maxLiveRuns } from "./early-reports.ts";
 import { showFirstRuns } from "./first-run.ts";
 import { catchInterrupts } from "./interrupts.ts";
-import { lostFailures, openJournals } from "./journals.ts";
+import { type Journals, lostFailures, openJournals } from "./journals.ts";
 import { freshSeed, ledgerOf, recordSeeds } from "./ledger.ts";
 import { joinQueue, queueOf } from "./queue.ts";
+import { runStages, type StageOptions } from "./run-stages.ts";
 import { saveFailures } from "./save.ts";
-import { select } from "./select.ts";
 import { readShard } from "./shard.ts";
-import { skipLines, withoutSkipped } from "./skipped.ts";
+import { type PreparedStage, Stages } from "./stages.ts";
 import { Status } from "./status.ts";
-import { asRound, tellWatcher } from "./watch-round.ts";
+import { asRound } from "./watch-round.ts";
+import { describeWholeSuite } from "./whole-suite.ts";
 
 export interface RunFlags {
   readonly seed: number;
@@ -198,76 +193,63 @@ async function begin(paths: string[], flags: RunFlags): Promise<number> {
   return watch(paths, process.argv.slice(2), flags.updateBaseline ? undefined : flags.baseline);
 }
 
+/** The tour runs several commands in one process, of which only the first pays for its start. */
+let isFirstCommand = true;
+
 export async function run(paths: string[], given: RunFlags): Promise<number> {
+  const cpuMsBefore = isFirstCommand ? 0 : totalCpuMs();
+  isFirstCommand = false;
   let flags = withReportsFolder(given);
   const { terminal, beside, files: into } = destinations(flags.reporter, process.env);
   const gate = new BaselineGate(flags);
   const shard = flags.shard === undefined ? undefined : readShard(flags.shard, process.env);
   const address = queueOf(flags);
-  const { files, includes, names } = openScenarios(paths);
-  const catalogue = await catalogueFor(registry, files, flags.live, flags.suggest === true);
-  const inputs = await inputsOf(files, catalogue.own);
-  await tellWatcher(inputs, [flags.out, ...into.map(({ file }) => file)]);
-  const { scenarios: all, errors } = readScenarios(files, catalogue);
-  for (const error of errors) complainAbout(error);
-  if (errors.length > 0) return exit.usage;
+  const opened = openScenarios(paths);
   const note = terminal.live === undefined ? complain : out;
-  const { scenarios: selected, notes } = await select(all.filter(includes), flags, { files, own: catalogue.own });
-  const { runnable, skipped } = withoutSkipped(selected, catalogue, flags.live === true, names);
-  const scenarios = runnable.map((scenario) => withStrategy(scenario, flags.strategy));
-  for (const line of [...notes, ...skipLines(skipped)]) note(line);
-  for (const scenario of flags.suggest === true ? [] : scenarios) {
-    const prepared = prepare(scenario, catalogue);
-    // The runs of such a protocol cannot pass. Other systems get the warning with their result.
-    const unchecked = prepared.world.runs === "protocol" ? uncheckedWarning(prepared) : undefined;
-    if (unchecked !== undefined) note(warning(`${fullName(scenario)}: ${unchecked}`));
-  }
+  if (isUnrestricted(flags)) for (const line of describeWholeSuite(paths)) note(line);
+  const { stages, recorded } = await openStages(opened, flags, note);
   ensureWritable(flags.out);
   for (const { file } of into) ensureWritable(dirname(file), `--reporter, for ${file}`);
   const ledger = ledgerOf(flags.out, flags.ledger);
   if (flags.seed === nextSeedMark && shard !== undefined)
     throw new UsageError("--seed next: each shard has its own ledger; give all of them the same --seed", "selection");
   if (flags.seed === nextSeedMark || flags.seed === randomSeedMark) {
-    const chosen = (): number => (given.seed === nextSeedMark ? freshSeed(ledger, scenarios) : seed("random"));
+    const chosen = (): number => (given.seed === nextSeedMark ? freshSeed(ledger, stages.scenarios) : seed("random"));
     // The interrupted command has made its choice.
     flags = { ...flags, seed: flags.resume === true ? readJournal(flags.out).head.baseSeed : chosen() };
   }
-  const asked = askedOf(paths, flags, catalogue.own, scenarios);
   const status = new Status();
   const say = (line: string): void => {
     status.clear();
     complain(line);
   };
-  // Each worker would make a search of its own, and on real processes their findings may differ.
-  if (scenarios.some(({ live, workload }) => live === true && workload.name === "api")) flags = { ...flags, workers: 1 };
   const listeners = terminal.live === undefined ? {} : announcer(say, flags.shrink !== "none");
-  const expectedTasks = flags.time === undefined ? scenarios.reduce((sum, { runs }) => sum + (flags.runs ?? runs), 0) : undefined;
   const onSearchProgress = (scenario: Scenario, text: string): void => status.search(scenario, text);
   const onFirstRun = terminal.live && showFirstRuns(status, say, flags.verbose === true);
-  const threads = {
-    workers: flags.workers,
-    expectedTasks,
+  const threadsFor = ({ scenarios, catalogue }: PreparedStage): ExecutorOptions => ({
+    workers: workersFor(scenarios, flags),
+    expectedTasks: flags.time === undefined ? scenarios.reduce((sum, { runs }) => sum + (flags.runs ?? runs), 0) : undefined,
+    endsWorkers: stages.all.length > 1,
     registry,
     own: catalogue.own,
     onSearchProgress,
     onFirstRun,
     ...listeners,
-  };
-  const queue = address && (await joinQueue(address, { files, scenarios, catalogue, flags, threads, say }));
-  const journals = openJournals(flags.out, asked, scenarios, {
-    shard,
-    resume: flags.resume === true,
-    merged: flags.merged,
-    inputs,
   });
+  const first = stages.all[0]!.prepared!;
+  const queue =
+    address && (await joinQueue(address, { ...first, files: stages.preparedFiles, flags, threads: threadsFor(first), say }));
+  const journalFlags = { shard, resume: flags.resume === true, merged: flags.merged, inputs: recorded.inputs };
+  const journals = openJournals(flags.out, askedOf(paths, flags, recorded), stages.scenarios, journalFlags);
+  const updateJournal = (): void => journals.update?.(askedOf(paths, flags, stages), stages.inputs);
+  if (recorded !== stages) updateJournal();
 
   const interrupts = catchInterrupts();
   const stopped = (): boolean => interrupts.came() || queue?.lost !== undefined;
-  const look = lookAt(scenarios);
-  if (terminal.live !== undefined && scenarios.length > 0)
-    out(
-      `base seed ${flags.seed}, ${address === undefined ? countOf(flags.workers, "worker") : `on the queue at ${address.shown}`}`,
-    );
+  const { nameWidth, short } = lookAt(stages.expected);
+  const where =
+    address === undefined ? countOf(workersFor(first.scenarios, flags), "worker") : `on the queue at ${address.shown}`;
+  if (terminal.live !== undefined && stages.expected.length > 0) out(`base seed ${flags.seed}, ${where}`);
   const fixedSetting = {
     prefix: ciPrefix(process.env),
     ...(flags.logLevel === undefined ? {} : { logLevel: flags.logLevel }),
@@ -276,7 +258,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   };
   const { measured, scored } = await readCurrent(flags.out);
   const settle = (campaigns: readonly Campaign[]) => ({
-    ...setting(catalogue, flags.out, campaigns),
+    ...setting(stages.catalogue, flags.out, campaigns),
     ...fixedSetting,
     measured,
     scored,
@@ -285,11 +267,10 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const { shrink, futures, runs, slice } = flags;
   const common = { shrink, futures, runs, slice, shard, twice: flags.checkDeterminism === true };
   const early = new EarlyReports(flags.out, (folder, failures) => ({
-    ...setting(catalogue, folder, [{ failures }]),
+    ...setting(stages.catalogue, folder, [{ failures }]),
     ...fixedSetting,
   }));
-  let finished = 0;
-  const options: SuiteOptions = {
+  const options: Omit<SuiteOptions, "onProgress" | "onCampaign"> = {
     baseSeed: flags.seed,
     timeMs: flags.time,
     optionsOf: (scenario) => ({
@@ -300,7 +281,6 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
       onFailure: (failure) => early.writeFailure(scenario, failure, terminal.live && say),
       onRun: scenario.live && early.liveRunWriter(scenario),
     }),
-    examine: (campaign) => gate.examine(campaign, executor, catalogue, stopped),
     // A shard runs everything, as `merge` needs the results of all shards.
     endsWith: flags.bail === true && shard === undefined ? (campaign) => !gate.lets(campaign) : undefined,
     interrupted: stopped,
@@ -310,46 +290,54 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
       flags.time === undefined && queue === undefined
         ? () => status.show("", 0, 1, undefined, () => "analysing the failures")
         : undefined,
-    onProgress: (turn, sinceMs, progress) =>
-      status.campaign(
-        `[${turn + 1}/${scenarios.length}] ${fullName(scenarios[turn]!)}`,
-        sinceMs,
-        progress,
-        queue && `, ${queue.workerSummary}`,
-      ),
-    onCampaign: (done) => {
-      finished = done.length;
+  };
+  let cpuMsOfEnded = 0;
+  const runStage: StageOptions["run"] = async (stage, earlier) => {
+    const { scenarios, catalogue } = stage;
+    const executor: Executor = queue ?? openExecutor({ ...threadsFor(stage), reportsWarnings: true });
+    const total = stages.expected.length;
+    let finished = 0;
+    const onProgress: SuiteOptions["onProgress"] = (turn, sinceMs, progress) => {
+      const title = `[${earlier.length + turn + 1}/${total}] ${fullName(scenarios[turn]!)}`;
+      status.campaign(title, sinceMs, progress, queue && `, ${queue.workerSummary}`);
+    };
+    const onCampaign: SuiteOptions["onCampaign"] = (ofStage) => {
+      finished = ofStage.length;
+      const done = [...earlier, ...ofStage];
       // Several workers that were interrupted leave gaps between their seeds.
-      if (shard === undefined && !(stopped() && (flags.workers > 1 || queue !== undefined))) recordSeeds(ledger, done.at(-1)!);
+      if (shard === undefined && !(stopped() && (executor.workers > 1 || queue !== undefined))) recordSeeds(ledger, done.at(-1)!);
       early.writeCounterexamples(done);
       status.clear();
+      const look = { nameWidth, short, scenarios };
       if (terminal.live !== undefined) write(terminal.live.each(done, reportedFailures(done), settle(done), look));
-    },
+    };
+    const examine: SuiteOptions["examine"] = (campaign) => gate.examine(campaign, executor, catalogue, stopped);
+    const longRuns = () => executor.longRuns?.() ?? [];
+    const stopLogging = queue === undefined ? status.logWhileSilent(() => scenarios[finished], longRuns) : undefined;
+    try {
+      await queue?.open(interrupts.came);
+      return await runSuite(executor, scenarios, catalogue, { ...options, examine, onProgress, onCampaign });
+    } finally {
+      stopLogging?.();
+      // The simulated processes can be counted only while their workers exist.
+      const cpuMs = totalCpuMs();
+      await executor.close();
+      cpuMsOfEnded += Math.max(0, cpuMs - totalCpuMs());
+      status.clear();
+    }
   };
-  const executor: Executor = queue ?? openExecutor({ ...threads, reportsWarnings: true });
-  const work = async (): ReturnType<typeof runSuite> => {
-    await queue?.open(interrupts.came);
-    const result = await runSuite(executor, scenarios, catalogue, options);
-    // The simulated processes can be counted only while their workers exist.
-    return "stale" in result || queue !== undefined ? result : { ...result, cpuMs: totalCpuMs() };
+  const errors: unknown[] = [];
+  const onError = (error: unknown): void => {
+    errors.push(error);
+    if (isUserError(error)) complainAbout(error);
   };
-  const stopLogging =
-    queue === undefined
-      ? status.logWhileSilent(
-          () => scenarios[finished],
-          () => executor.longRuns?.() ?? [],
-        )
-      : undefined;
-  const ran = await work().finally(async () => {
-    stopLogging?.();
-    await executor.close();
-    status.clear();
-  });
+  const ran = await runStages(stages, { ...options, interrupts, run: runStage, onPrepared: updateJournal, onError });
   if ("stale" in ran) {
     complain(ran.stale, "other-digest");
     return exit.undecided;
   }
-  const suite = skipped.length === 0 ? ran : { ...ran, skipped };
+  const suite = queue === undefined ? { ...ran, cpuMs: totalCpuMs() + cpuMsOfEnded - cpuMsBefore } : ran;
+  const { catalogue } = stages;
   const { campaigns } = suite;
   const known = flags.updateBaseline === true && !stopped() ? gate.update(campaigns) : [];
   // Another program may have written into the folder meanwhile.
@@ -376,9 +364,15 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     return exitStatus(counted) === exit.violation ? exit.violation : exit.undecided;
   }
   if (flags.suggest === true) await (await import("./suggest.ts")).printSuggestions(campaigns, catalogue, note);
+  for (const error of errors) if (!isUserError(error)) throw error;
+  return errors.length > 0 ? exit.usage : finalStatus(suite, counted, journals);
+}
+
+/** Says what the suite has left untested. `counted`: its campaigns without those that the baseline covers. */
+function finalStatus({ campaigns, skipped = [] }: Suite, counted: readonly Campaign[], journals: Journals): number {
   const lost = lostFailures(journals, campaigns);
   for (const sentence of lost) complain(sentence, "other-digest");
-  if (skipped.length > 0 && scenarios.length === 0) {
+  if (skipped.length > 0 && campaigns.length === 0) {
     complain(`nothing was tested, because every scenario was skipped; ${skipped[0]!.reason}`);
     return exit.undecided;
   }
@@ -389,13 +383,43 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   return result === exit.asExpected && isIncomplete ? exit.undecided : result;
 }
 
+function workersFor(scenarios: readonly Scenario[], { workers }: RunFlags): number {
+  // Each worker would make a search of its own, and on real processes their findings may differ.
+  return scenarios.some(({ live, workload }) => live === true && workload.name === "api") ? 1 : workers;
+}
+
+/** Whether this machine makes all runs of all scenarios. */
+function isUnrestricted(flags: RunFlags): boolean {
+  const { grep, only, changed, lastFailed, runs, time, slice, shard, queue, merged, resume } = flags;
+  return [flags.case, grep, only, changed, lastFailed, runs, time, slice, shard, queue, merged, resume].every(
+    (one) => one === undefined,
+  );
+}
+
+/** `recorded`: the same files, prepared in the way and as far as the journal of --resume describes them. */
+async function openStages(
+  opened: ReturnType<typeof openScenarios>,
+  flags: RunFlags,
+  note: (line: string) => void,
+): Promise<{ readonly stages: Stages; readonly recorded: Stages }> {
+  // These options compare, reorder or divide the whole suite, so they need all of it at the start.
+  const { shard, queue, merged, time, changed, failedFirst, suggest } = flags;
+  const needsAll = flags.seed === nextSeedMark || [shard, queue, merged, time, changed, failedFirst, suggest].some(Boolean);
+  const reached = flags.resume === true ? readJournal(flags.out).head.prepared : [];
+  const stages = await new Stages(opened, flags, note).open(!needsAll && reached !== undefined);
+  if (reached === undefined || reached.length === 0) return { stages, recorded: stages };
+  const recorded = needsAll ? await new Stages(opened, flags, () => {}).open(true) : stages;
+  return { stages, recorded: await recorded.prepareAgain(reached) };
+}
+
 /** The options that decide which runs are made. --resume and merge compare them. */
-function askedOf(paths: readonly string[], flags: RunFlags, files: OwnFiles | undefined, scenarios: readonly Scenario[]): Asked {
+function askedOf(paths: readonly string[], flags: RunFlags, stages: Stages): Asked {
+  const files = stages.catalogue.own;
   const { case: own, grep, seed: baseSeed, runs, time, bail, checkDeterminism, shrink, strategy, futures } = flags;
   const chose = flags.changed !== undefined || flags.lastFailed === true || flags.chosen !== undefined;
   return {
     paths,
-    chosen: chose ? scenarios.map(fullName) : undefined,
+    chosen: chose ? stages.expected.map(fullName) : undefined,
     case: own,
     grep,
     baseSeed,
@@ -410,5 +434,6 @@ function askedOf(paths: readonly string[], flags: RunFlags, files: OwnFiles | un
     edition,
     own: files?.sha256,
     images: files?.images,
+    prepared: stages.isDivided ? stages.preparedFiles : undefined,
   };
 }

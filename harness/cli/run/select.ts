@@ -2,11 +2,12 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { isSavedRegression } from "../../campaign/project/outlines.ts";
 import { readSummary, type Summary } from "../../report/reporters/summary-schema.ts";
 import { fullName, isCase, isNamed } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
 import { didYouMean } from "../../text/suggest.ts";
-import type { Scenario } from "../../worlds/scenario.ts";
+import type { ScenarioHead } from "../../worlds/scenario.ts";
 import { UsageError } from "../usage.ts";
 import { affectedFiles, type LoadedFiles } from "./changed.ts";
 
@@ -29,15 +30,15 @@ export interface Choice {
   readonly out: string;
 }
 
-export interface Selection {
-  readonly scenarios: readonly Scenario[];
+export interface Selection<T> {
+  readonly scenarios: readonly T[];
   /** Lines that explain the selection to the user. */
   readonly notes: readonly string[];
 }
 
 /** Saved regressions run first, as they are the most likely to fail. */
-function regressionsFirst(scenarios: readonly Scenario[]): readonly Scenario[] {
-  const saved = ({ file, regression }: Scenario): boolean => regression === true || /(^|\/)regressions\//.test(file);
+function regressionsFirst<T extends ScenarioHead>(scenarios: readonly T[]): readonly T[] {
+  const saved = ({ file, regression }: T): boolean => regression === true || isSavedRegression(file);
   return [...scenarios.filter(saved), ...scenarios.filter((scenario) => !saved(scenario))];
 }
 
@@ -53,7 +54,11 @@ export function lastSummary(out: string): Summary | undefined {
   return existsSync(file) ? readSummary(readFileSync(file, "utf8"), file) : undefined;
 }
 
-export async function select(all: readonly Scenario[], choice: Choice, loaded: LoadedFiles): Promise<Selection> {
+export async function select<T extends ScenarioHead>(
+  all: readonly T[],
+  choice: Choice,
+  loaded: LoadedFiles,
+): Promise<Selection<T>> {
   const { grep, only, changed, out } = choice;
   if (choice.failedFirst === true && choice.shard !== undefined)
     throw new UsageError(
@@ -70,7 +75,7 @@ export async function select(all: readonly Scenario[], choice: Choice, loaded: L
     scenarios = scenarios.filter((scenario) => fullName(scenario).includes(grep));
     if (scenarios.length === 0)
       throw new UsageError(
-        `--grep ${grep}: no scenario has a name that contains "${grep}"; \`seedquake list\` shows all names`,
+        `--grep ${grep}: no scenario has a name that contains "${grep}"; \`seedquake list --all\` shows all names`,
         "unknown-name",
       );
   }
@@ -107,7 +112,7 @@ export async function select(all: readonly Scenario[], choice: Choice, loaded: L
   return { scenarios, notes };
 }
 
-function filterByCase(all: readonly Scenario[], name: string): readonly Scenario[] {
+function filterByCase<T extends ScenarioHead>(all: readonly T[], name: string): readonly T[] {
   const found = all.filter((scenario) => isCase(scenario, name));
   if (found.length > 0) return found;
   const known = [...new Set(all.flatMap(({ case: own }) => own ?? []))];
@@ -119,6 +124,6 @@ function filterByCase(all: readonly Scenario[], name: string): readonly Scenario
   );
 }
 
-function formatSelection(some: readonly Scenario[], all: readonly Scenario[]): string {
+function formatSelection(some: readonly ScenarioHead[], all: readonly ScenarioHead[]): string {
   return `${some.length} of ${countOf(all.length, "scenario")}`;
 }

@@ -57,7 +57,7 @@ function harshOf(protocol: string, what: string, folder: string, meant: string |
   } catch (error) {
     if (!(error instanceof LoadError)) throw error;
   }
-  const hint = meant === undefined ? "`seedquake list` shows all scenarios and protocols" : `did you mean ${meant}?`;
+  const hint = meant === undefined ? "`seedquake list --all` shows all scenarios and protocols" : `did you mean ${meant}?`;
   throw new UsageError(
     `${what}: expected a scenario (*.yaml), or a protocol with a scenario in ${folder}/, found neither; ${hint}`,
     "whose-scenario",

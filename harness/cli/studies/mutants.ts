@@ -175,7 +175,7 @@ function chosen(jobs: readonly MutantJob[], names: readonly string[] | undefined
       name,
       jobs.flatMap(({ protocol, mutant }) => [mutant.name, `${protocol}/${mutant.name}`]),
     );
-    const hint = meant === undefined ? "`seedquake list` shows all mutants" : `did you mean "${meant}"?`;
+    const hint = meant === undefined ? "`seedquake list --all` shows all mutants" : `did you mean "${meant}"?`;
     throw new UsageError(`--mutants ${name}: there is no such mutant; ${hint}`, "unknown-name");
   }
   return jobs.filter((job) => called(job).some((name) => names.includes(name)));

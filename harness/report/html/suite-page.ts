@@ -3,7 +3,7 @@
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { amount } from "../../run/metrics/figures.ts";
 import { limitName } from "../../scenario/index.ts";
-import { fullName, type Limit, type Scenario } from "../../worlds/scenario.ts";
+import { fullName, type Limit, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
 import { coverageFiles, coverageFolders } from "../coverage/files.ts";
 import { shareOf, shareText, writtenFiles } from "../coverage/summary.ts";
@@ -58,7 +58,7 @@ function codePart({ codeCoverage }: Campaign, folder: string | undefined): Pick<
   };
 }
 
-function notRunEntry(scenario: Scenario): { readonly name: string; readonly file: string; readonly description: string } {
+function notRunEntry(scenario: ScenarioHead): { readonly name: string; readonly file: string; readonly description: string } {
   return { name: fullName(scenario), file: scenario.file, description: scenario.description };
 }
 

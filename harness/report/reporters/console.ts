@@ -4,7 +4,7 @@ import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { withoutVolatile } from "../../races/names.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { formatUs } from "../../text/units.ts";
-import { fullName, type Scenario } from "../../worlds/scenario.ts";
+import { fullName, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
 import { inspectionLines } from "../failure/inspection.ts";
 import { needsInShort, noReturnSentence } from "../failure/lost.ts";
@@ -355,8 +355,9 @@ export function nameWidth(names: readonly string[]): number {
 }
 
 /** A single scenario always shows its story. With several, those that are as expected are only listed. */
-export function lookAt(scenarios: readonly Scenario[]): Look {
-  return { nameWidth: nameWidth(scenarios.map(fullName)), short: scenarios.length > 1, scenarios };
+export function lookAt(all: readonly ScenarioHead[]): Look {
+  const scenarios = all.filter((one): one is Scenario => "workload" in one);
+  return { nameWidth: nameWidth(all.map(fullName)), short: all.length > 1, scenarios };
 }
 
 function lookOfSuite({ campaigns, notRun = [] }: Suite): Look {

@@ -1,7 +1,7 @@
 /** junit.xml: a testsuite for each scenario file, a testcase for each campaign; valid by the schema of Jenkins' xUnit plugin. */
 
 import type { Campaign, Failure, SkippedScenario, Suite } from "../../campaign/campaign.ts";
-import { fullName, type Scenario } from "../../worlds/scenario.ts";
+import { fullName, type ScenarioHead } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
 import { storyLines } from "../failure/story.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
@@ -72,7 +72,7 @@ function resultOf(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun
   return [{ name: outcome, attributes, text: text === "" ? reason : text }, ...output];
 }
 
-function testcaseAttributes(scenario: Scenario, time: string, shape: Shape): NonNullable<Element["attributes"]> {
+function testcaseAttributes(scenario: ScenarioHead, time: string, shape: Shape): NonNullable<Element["attributes"]> {
   const file = shape === "with files" ? scenario.file : undefined;
   return { name: fullName(scenario), classname: `seedquake.${scenario.protocol}`, file, time };
 }

@@ -17,7 +17,25 @@ const maxCharacters = 1_000_000;
 const maxLevels = 50;
 const maxAliases = 100;
 
+/** Several steps of loading read the same file, so the latest texts are kept with their results. */
+const parsed = new Map<string, Yaml | readonly Flaw[]>();
+let parsedCharacters = 0;
+
 export function readYaml(written: string): Yaml | readonly Flaw[] {
+  let result = parsed.get(written);
+  if (result === undefined) {
+    if (parsedCharacters > maxCharacters) {
+      parsed.clear();
+      parsedCharacters = 0;
+    }
+    result = parseYaml(written);
+    parsed.set(written, result);
+    parsedCharacters += written.length;
+  }
+  return "data" in result ? { ...result, data: structuredClone(result.data) } : result;
+}
+
+function parseYaml(written: string): Yaml | readonly Flaw[] {
   // Old editors end lines with a single carriage return, which YAML takes for a part of the line.
   const text = written.replace(/\r(?!\n)/g, "\n");
   const noText = checkText(text);

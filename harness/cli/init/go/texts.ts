@@ -49,7 +49,7 @@ export function programScenarioText(main: MainPackage): string {
 # Its command-line arguments.${flags}
 args: []
 nodes: 3
-# ${main.workload === undefined ? "TODO: the workload that it serves" : "Chosen by the requests that its source names"}. \`seedquake list\` shows all.
+# ${main.workload === undefined ? "TODO: the workload that it serves" : "Chosen by the requests that its source names"}. \`seedquake list --all\` shows all.
 workload: { ${main.workload ?? "echo"}: { operations: 50, within: 2s } }
 # If it keeps its state on its disk, this adds kills and power cuts:
 # supports: [persistence]

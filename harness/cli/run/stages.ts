@@ -1,0 +1,165 @@
+/** Divides a suite into stages, so that an app is built only when its scenarios are about to run. */
+
+import type { SkippedScenario } from "../../campaign/campaign.ts";
+import { type InputsByFile, inputsOf } from "../../campaign/project/inputs.ts";
+import { joinCatalogues } from "../../campaign/project/join-catalogues.ts";
+import { catalogueFor, readScenarios } from "../../campaign/project/load.ts";
+import { findEarlyErrors, groupByBuild, type Outlines, outlineFiles } from "../../campaign/project/outlines.ts";
+import { uncheckedWarning } from "../../campaign/verdict.ts";
+import { prepare } from "../../run/prepare.ts";
+import type { Catalogue, StrategyName } from "../../scenario/index.ts";
+import { joinInputs } from "../../scenario/inputs.ts";
+import { warning } from "../../text/notes.ts";
+import { fullName, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
+import { registry } from "../command.ts";
+import type { openScenarios } from "../open-scenario.ts";
+import { withStrategy } from "../options.ts";
+import { UsageError } from "../usage.ts";
+import { UserErrors } from "../user-errors.ts";
+import { destinations } from "./destinations.ts";
+import type { InputsByStage } from "./journals.ts";
+import { type Choice, select } from "./select.ts";
+import { skipLines, withoutSkipped } from "./skipped.ts";
+import { tellWatcher } from "./watch-round.ts";
+
+export interface Stage {
+  readonly files: readonly string[];
+  /** The scenarios that the command has selected in these files. */
+  readonly selected: readonly ScenarioHead[];
+  prepared?: PreparedStage;
+}
+
+interface LoadedStage {
+  readonly catalogue: Catalogue;
+  readonly scenarios: readonly Scenario[];
+  readonly inputs: InputsByFile;
+}
+
+/** Its `scenarios` are those that were selected and can run here. */
+export interface PreparedStage extends LoadedStage {
+  readonly skipped: readonly SkippedScenario[];
+}
+
+interface StageFlags extends Choice {
+  readonly reporter: readonly string[];
+  readonly live?: boolean;
+  readonly suggest?: boolean;
+  readonly strategy?: StrategyName;
+}
+
+type Opened = ReturnType<typeof openScenarios>;
+
+export class Stages {
+  /** In the order in which they run. */
+  readonly all: Stage[] = [];
+  /** Whether the files are loaded in several groups, and not as one bundle. */
+  isDivided = false;
+  private readonly opened: Opened;
+  private readonly flags: StageFlags;
+  private readonly note: (line: string) => void;
+
+  constructor(opened: Opened, flags: StageFlags, note: (line: string) => void) {
+    this.opened = opened;
+    this.flags = flags;
+    this.note = note;
+  }
+
+  /**
+   * Selects the scenarios, and prepares the first stage. Unless `mayDivide`, that is the only one.
+   * @throws UserErrors, UserModuleError, UsageError
+   */
+  async open(mayDivide: boolean): Promise<this> {
+    const { files, includes } = this.opened;
+    const outlines: Outlines = outlineFiles(files.length > 1 ? files : []);
+    const groups = files.length > 1 ? groupByBuild(outlines) : [files];
+    this.isDivided = mayDivide && groups.filter((group) => group.length > 0).length > 1;
+    const [first = [], ...later] = this.isDivided ? groups : [groups.flat()];
+    const deferred = new Map(later.flat().map((file) => [file, outlines.get(file)!]));
+    const { catalogue, scenarios, inputs } = await this.load(first, await findEarlyErrors(registry, deferred));
+    const heads = [...scenarios, ...[...deferred.values()].flat()];
+    const { scenarios: selected, notes } = await select(heads.filter(includes), this.flags, { files, own: catalogue.own });
+    for (const line of notes) this.note(line);
+    const loaded = selected.filter((one): one is Scenario => !deferred.has(one.file));
+    if (loaded.length > 0 || selected.length === 0)
+      this.all.push({ files: first, selected: loaded, prepared: this.admit({ catalogue, scenarios: loaded, inputs }) });
+    for (const group of later) {
+      const own = selected.filter(({ file }) => group.includes(file));
+      if (own.length > 0) this.all.push({ files: [...new Set(own.map(({ file }) => file))], selected: own });
+    }
+    await this.prepare(this.all[0]!);
+    return this;
+  }
+
+  /** Builds and loads a stage, unless that has been done. @throws UserErrors, UserModuleError */
+  async prepare(stage: Stage): Promise<PreparedStage> {
+    if (stage.prepared !== undefined) return stage.prepared;
+    const { catalogue, scenarios, inputs } = await this.load(stage.files);
+    const selected = stage.selected.map((head) => {
+      const found = scenarios.find((one) => one.file === head.file && one.case === head.case);
+      if (found !== undefined) return found;
+      throw new UsageError(`${head.file}: its cases have changed since the command began; run it again`, "selection");
+    });
+    stage.prepared = this.admit({ catalogue, scenarios: selected, inputs });
+    return stage.prepared;
+  }
+
+  /** Prepares the stages that an interrupted command had reached, so that their code can be compared. */
+  async prepareAgain(files: readonly string[]): Promise<this> {
+    for (const stage of this.all) if (stage.files.some((file) => files.includes(file))) await this.prepare(stage);
+    return this;
+  }
+
+  /** The files of the stages that are prepared. */
+  get preparedFiles(): readonly string[] {
+    return this.all.flatMap(({ files, prepared }) => (prepared === undefined ? [] : files));
+  }
+
+  get inputs(): InputsByStage {
+    const entries = this.all.flatMap(({ files, prepared }) => {
+      if (prepared === undefined) return [];
+      const inputs = joinInputs(prepared.scenarios.map(({ file }) => prepared.inputs.get(file)!));
+      return [[this.isDivided ? (files[0] ?? "") : "all", inputs] as const];
+    });
+    return new Map(entries);
+  }
+
+  /** Describes the stages that are prepared. */
+  get catalogue(): Catalogue {
+    return joinCatalogues(this.all.flatMap(({ prepared }) => prepared?.catalogue ?? []));
+  }
+
+  /** The scenarios that are prepared and can run. */
+  get scenarios(): readonly Scenario[] {
+    return this.all.flatMap(({ prepared }) => prepared?.scenarios ?? []);
+  }
+
+  /** The same, with those that are not prepared yet. */
+  get expected(): readonly ScenarioHead[] {
+    return this.all.flatMap(({ prepared, selected }) => prepared?.scenarios ?? selected);
+  }
+
+  private async load(files: readonly string[], otherErrors: readonly Error[] = []): Promise<LoadedStage> {
+    const catalogue = await catalogueFor(registry, files, this.flags.live, this.flags.suggest === true);
+    const inputs = await inputsOf(files, catalogue.own);
+    const reports = destinations(this.flags.reporter, process.env).files.map(({ file }) => file);
+    await tellWatcher(inputs, [this.flags.out, ...reports]);
+    const { scenarios, errors } = readScenarios(files, catalogue);
+    if (errors.length + otherErrors.length > 0) throw new UserErrors([...errors, ...otherErrors]);
+    return { catalogue, scenarios, inputs };
+  }
+
+  /** Sets aside the scenarios that cannot run here, and says so. */
+  private admit({ scenarios: selected, catalogue, inputs }: LoadedStage): PreparedStage {
+    const { live, strategy, suggest } = this.flags;
+    const { runnable, skipped } = withoutSkipped(selected, catalogue, live === true, this.opened.names);
+    const scenarios = runnable.map((scenario) => withStrategy(scenario, strategy));
+    for (const line of skipLines(skipped)) this.note(line);
+    for (const scenario of suggest === true ? [] : scenarios) {
+      const prepared = prepare(scenario, catalogue);
+      // The runs of such a protocol cannot pass. Other systems get the warning with their result.
+      const unchecked = prepared.world.runs === "protocol" ? uncheckedWarning(prepared) : undefined;
+      if (unchecked !== undefined) this.note(warning(`${fullName(scenario)}: ${unchecked}`));
+    }
+    return { catalogue, scenarios, inputs, skipped };
+  }
+}

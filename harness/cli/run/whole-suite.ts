@@ -1,0 +1,16 @@
+/** Warns whoever starts all of seedquake's own scenarios, perhaps without meaning to. */
+
+import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { packageFolder } from "../package.ts";
+
+/** Returns no lines for any other folder. */
+export function describeWholeSuite(paths: readonly string[]): string[] {
+  const included = resolve(fileURLToPath(packageFolder), "scenarios");
+  const folder = paths.find((path) => resolve(path) === included)?.replace(/\/$/, "");
+  if (folder === undefined) return [];
+  return [
+    "This is seedquake's whole suite. Allow an hour on two cores; Ctrl-C keeps the results so far.",
+    `To run a part, name a file, a folder or a glob: npx seedquake run '${folder}/raft-*.yaml'`,
+  ];
+}
