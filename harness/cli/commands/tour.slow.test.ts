@@ -10,14 +10,10 @@ const root = join(import.meta.dirname, "../../..");
 
 /** What each stop must print. Seeds, times and node names are left open, as they change with the edition. */
 const findings: readonly (readonly RegExp[])[] = [
-  [/failover linearizable violated/, /write \d+ -> ok .* db1 is killed.* db2 promoted .* read -> /],
-  [/redis\.every-second linearizable violated/, /redis loses power.*\.aof/],
-  [/charged-twice linearizable violated/, /insert into charges .* COMMIT .* insert into charges/],
-  [/oversold as-if-serial violated/, /check then insert: both requests POST \/events\/1\/tickets got 201/],
+  [/reads-locally linearizable violated/, /read \S+ -> /],
+  [/linearizable is violated/],
   [/raft-partitioned-leader\.right 40 runs/, /1 of 1 fault had an effect/],
-  [/election safety violated/, /n\d crashes, .*votedFor n\d -> null/, /faults -> 1,/],
-  [/stale-read\.jsonl: invalid/, /write "draft" .* write "final" .* read -> "draft"/],
-  [/on-workers alerts violated/, /0 of \d+ operations failed/, /WorkerDown is a false alarm/],
+  [/redis\.every-second linearizable violated/, /redis loses power.*\.aof/],
 ];
 
 it("finds each bug that it announces, passes the correct code, and writes the reports", () => {
@@ -38,4 +34,7 @@ it("finds each bug that it announces, passes the correct code, and writes the re
   const reports = [...out.matchAll(/^ +report +(.*)$/gm)].map(([, path]) => resolve(root, path!));
   expect(reports.length).toBeGreaterThanOrEqual(3);
   expect(reports.filter((path) => !existsSync(path))).toEqual([]);
+  expect(resolve(root, out.trim().split("\n").at(-1)!.trim())).toBe(reports[0]);
+  const seed = /violated \(seed (\d+)/.exec(outputs[0]!)![1];
+  expect(out).toContain(`--case reads-locally --seed ${seed}\n`);
 });

@@ -17,15 +17,16 @@ const passed = (name: string) => ({ scenario: { name }, verdict: "as expected" }
 const server = `let sum = 0;
 require("node:http").createServer((q, r) => r.end(String(sum += Number(q.url.slice(1))))).listen(80);`;
 
-function writeApp(name: string, source: string, keys = "runs: 1"): void {
-  write(`${name}.cjs`, source);
+/** Without `source`, the app cannot be built. */
+function writeApp(name: string, source: string | undefined, keys = "runs: 1"): void {
+  if (source !== undefined) write(`${name}.cjs`, source);
   write(
     `${name}.app.ts`,
     `import { defineApp } from "seedquake/app";
     export default defineApp({
       roles: { api: { entry: "./${name}.cjs" } },
       async operate(op, { server }) {
-        const sum = await (await fetch("http://" + server + "/" + (op.delta ?? 0))).json();
+        const sum = await (await fetch("http://" + server + "/" + (op.value ?? 0))).json();
         return op.f === "read" ? sum : undefined;
       },
     });`,
@@ -39,7 +40,7 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "seedquake-stages-"));
   mkdirSync(join(folder, "scenarios"));
   write("plain.yaml", protocol);
-  writeApp("broken", "this is not JavaScript");
+  writeApp("broken", undefined);
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
@@ -47,10 +48,10 @@ it("keeps the results before and after a failed build, which no baseline excuses
   writeApp("good", server);
   const { status, err } = await run("--baseline", "known.json", "--update-baseline");
   expect(status).toBe(2);
-  expect(err).toContain("broken.cjs:1");
+  expect(err).toContain("broken.cjs");
   expect(summary()).toMatchObject({
     campaigns: [passed("plain"), passed("good")],
-    skipped: [{ name: "broken", isError: true, reason: expect.stringContaining("broken.cjs:1") }],
+    skipped: [{ name: "broken", isError: true, reason: expect.stringContaining("broken.cjs") }],
   });
   expect(read("junit.xml")).toContain('errors="1"');
 });
@@ -70,7 +71,7 @@ it.each([
   "cases: { a: { app: ./lost.ts } }",
 ])("reports `%s` in a later file before any run", async (keys) => {
   writeApp("broken", server, keys);
-  expect(await run()).toMatchObject({ status: 2, out: "", err: expect.stringContaining("broken.yaml:3") });
+  expect(await run()).toMatchObject({ status: 2, out: "", err: expect.stringMatching(/broken\.yaml:\d/) });
   expect((await type(folder, "list")).status).toBe(2);
 });
 
@@ -103,7 +104,7 @@ it("merges shards in the order of a single machine", async () => {
 });
 
 it("lists a line for each file of a folder, and the cases of a named file, without a build", async () => {
-  writeApp("broken", "this is not JavaScript", "cases: { a: {}, b: { expect: { violation: linearizable } } }");
+  writeApp("broken", undefined, "cases: { a: {}, b: { expect: { violation: linearizable } } }");
   const { status, out } = await type(folder, "list");
   expect(status).toBe(0);
   expect(out.match(/^scenarios.*/gm)).toEqual([

@@ -1,4 +1,4 @@
-/** npm run picture -- REPORT: writes docs/report.png, the README's picture of the server tutorial's report. Needs chromium and pngquant on the PATH. */
+/** npm run picture -- REPORT [NAME]: writes a picture of a report to docs/NAME (default: report.png). Needs chromium and pngquant on the PATH. */
 
 import { execFileSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
@@ -8,7 +8,6 @@ import { chromium } from "playwright-core";
 
 /** This file runs from dist/harness/dev/bench/. */
 const root = join(import.meta.dirname, "../../../..");
-const picture = join(root, "docs", "report.png");
 /** The picture is shipped in the package, and git keeps every version of it. */
 const maxBytes = 120_000;
 
@@ -31,12 +30,12 @@ async function screenshot(executablePath: string, file: string): Promise<Buffer>
   }
 }
 
-const [report] = process.argv.slice(2);
+const [report, name = "report.png"] = process.argv.slice(2);
 if (report === undefined || !existsSync(report))
-  throw new Error("expected the path of a report.html; follow docs/server-tutorial.md, and name its report");
+  throw new Error("expected the path of a report.html; follow README.md or docs/server-tutorial.md, and name its report");
 const input = await screenshot(findChromium(), report);
 // A palette of 256 colours makes the file much smaller.
 const png = execFileSync("pngquant", ["--nofs", "--strip", "-"], { input });
 if (png.length > maxBytes) throw new Error(`the picture has ${png.length} bytes, more than ${maxBytes}; show less of the page`);
-writeFileSync(picture, png);
-console.log(`wrote docs/report.png, ${png.length} bytes`);
+writeFileSync(join(root, "docs", name), png);
+console.log(`wrote docs/${name}, ${png.length} bytes`);

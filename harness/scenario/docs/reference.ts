@@ -201,7 +201,7 @@ ${Object.entries(momentWords)
   .join("\n")}`;
 
 const protocolsIntro = `
-[protocols/README.md](../../protocols/README.md) leads to the page of each protocol, which lists its options, selectors, goals, invariants and mutants. \`seedquake list\` prints the mutants.`;
+[protocols/README.md](../../protocols/README.md) leads to the page of each protocol, which lists its options, selectors, goals, invariants and mutants. \`seedquake list --all\` prints the mutants.`;
 
 const searching = `
 A strategy decides which of the schedules that a scenario allows are tried. Choose one with \`strategy:\` in the file or \`--strategy\` on the command line.
