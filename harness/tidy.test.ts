@@ -127,6 +127,8 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/project/process-folders.ts": "files",
   "harness/campaign/project/places.ts": "the working directory",
   "harness/campaign/project/supporting-files.ts": "files",
+  "harness/campaign/project/outlines.ts": "files",
+  "harness/campaign/project/join-catalogues.ts": "a hash",
   "harness/campaign/project/foreign-code.ts": "bounds the time of users' code, and keeps it from ending the process",
   "harness/campaign/project/user-modules.ts": "files",
   "harness/campaign/project/written-stacks.ts": "source maps",

@@ -42,7 +42,7 @@ export const stops: readonly Stop[] = [
   },
   {
     title: "Correct Raft passes",
-    says: "The same scenario runs without the bug. A pass says what was tested, and what was not.",
+    says: "The same scenario runs without the bug. A pass says what was tested.",
     args: ["run", raft, "--case", "right", "--runs", "40"],
   },
   {

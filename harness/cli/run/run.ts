@@ -333,6 +333,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   };
   const ran = await runStages(stages, { ...options, interrupts, run: runStage, onPrepared: updateJournal, onError });
   if ("stale" in ran) {
+    interrupts.release();
     complain(ran.stale, "other-digest");
     return exit.undecided;
   }
