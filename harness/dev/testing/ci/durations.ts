@@ -13,7 +13,13 @@ const setUpSeconds = 120;
 const cores = 2;
 const minHeavySeconds = 1;
 /** `npm test` keeps a protocol's whole path from its scenario to its report and replay, and the rules for all sources. */
-const alwaysFast = ["harness/cli/replay/replay.test.ts", "harness/tidy.test.ts", "harness/own-sentences.test.ts"];
+const alwaysFast = [
+  "harness/cli/replay/replay.test.ts",
+  "harness/tidy.test.ts",
+  "harness/links.test.ts",
+  "harness/dev/long-functions.test.ts",
+  "harness/own-sentences.test.ts",
+];
 
 /** @throws Error at a line that is not a number, a tab and a path */
 export function readDurations(root: string): Durations {
