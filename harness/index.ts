@@ -19,6 +19,8 @@ export {
   promise,
   type Sighting,
 } from "./check/invariants/index.ts";
+// This one takes the place of the function of that name above, and also accepts recorded events.
+export { checkLinearizable } from "./check/judge-events.ts";
 export type { Cluster, Fault, PlannedFault, Traits } from "./faults/fault.ts";
 export { faults } from "./faults/index.ts";
 export * from "./protocol.ts";

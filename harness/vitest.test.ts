@@ -54,6 +54,13 @@ describe("toBeLinearizable", () => {
     expect(() => expect(history).not.toBeLinearizable("cas-register", little)).toThrow("found it unknown");
   });
 
+  it("fails with the first error if every read threw", async () => {
+    const history = new HistoryRecorder();
+    history.invoke("anna", { f: "write", value: 1 }).ok();
+    await history.record("ben", { f: "read" }, () => Promise.reject(new TypeError("misspelled")));
+    expect(() => expect(history).toBeLinearizable("register")).toThrow(/found it unknown.*TypeError:\s+misspelled/s);
+  });
+
   it("says what is wrong with what it is given", () => {
     const history = stale();
     expect(() => expect(history).toBeLinearizable("registr")).toThrow('there is no such model; did you mean "register"?');

@@ -8,11 +8,10 @@ import type { Executor } from "./campaign/executors/executor.ts";
 import { openExecutor } from "./campaign/executors/open.ts";
 import { catalogueFor, findScenarioFiles, LoadError, readCases } from "./campaign/project/load.ts";
 import { runCampaign } from "./campaign/run-campaign.ts";
-import { FormatError, HistoryReader, initialState } from "./check/formats/index.ts";
+import { FormatError, initialState } from "./check/formats/index.ts";
 import { HistoryError, type Model, models } from "./check/index.ts";
-import { judgeRecorded } from "./check/judge-recorded.ts";
+import { judgeEvents } from "./check/judge-events.ts";
 import { modelName } from "./check/models/registry.ts";
-import { plainData } from "./check/plain-data.ts";
 import { plainModel } from "./check/plain-model.ts";
 import type { HistoryEvent, HistoryRecorder } from "./check/recorder.ts";
 import { explanation, type Judged } from "./cli/check/check-lines.ts";
@@ -154,20 +153,6 @@ const usualSteps = 10_000_000;
 /** How a test says what the command line has switches for. */
 const inCode = { initial: (value: string) => `{ initial: ${value} }`, nil: "" };
 
-/** @param modelName the model of ours in whose words the events are written; "" for a model of one's own */
-function judgeHistory(
-  history: HistoryRecorder | readonly HistoryEvent[],
-  model: Model,
-  modelName: string,
-  steps: number,
-): Judged {
-  const events = "events" in history ? history.events : history;
-  const reader = new HistoryReader({ format: "jsonl", model: modelName, isFile: false });
-  for (const event of events) reader.feed(`${JSON.stringify(plainData(event))}\n`);
-  const recorded = reader.end();
-  return { judgement: judgeRecorded(recorded, model, { steps }), history: recorded, model, modelName };
-}
-
 function modelOf(model: string | Model, { initial }: LinearizableOptions): Model {
   const found = typeof model === "string" ? models[modelName(model) ?? ""] : (model as Model | undefined) && plainModel(model);
   if (found === undefined)
@@ -193,7 +178,12 @@ expect.extend({
       );
     let judged: Judged;
     try {
-      judged = judgeHistory(received, model, typeof name === "string" ? modelName(name)! : "", options.steps ?? usualSteps);
+      const vocabulary = typeof name === "string" ? modelName(name)! : "";
+      judged = {
+        ...judgeEvents(received, model, vocabulary, { steps: options.steps ?? usualSteps }),
+        model,
+        modelName: vocabulary,
+      };
     } catch (error) {
       if (!(error instanceof FormatError || error instanceof HistoryError)) throw error;
       throw new Error(`toBeLinearizable: ${error.message}`);

@@ -43,7 +43,13 @@ export class HistoryRecorder {
   private readonly recorded: HistoryEvent[] = [];
   private readonly processes = new Map<string, number>();
   private readonly busy = new Map<string, string>();
+  private readonly errors = new Map<string, string>();
   private next = 0;
+
+  /** For each `f`, the first error that an action of `record` has thrown, as text. */
+  get firstErrors(): ReadonlyMap<string, string> {
+    return this.errors;
+  }
 
   /** All events so far. */
   get events(): readonly HistoryEvent[] {
@@ -94,7 +100,12 @@ export class HistoryRecorder {
       .then(action)
       .then(
         (response) => operation.ok(response),
-        (error: unknown) => (error instanceof DidNotHappen ? operation.fail() : operation.info()),
+        (error: unknown) => {
+          if (error instanceof DidNotHappen) operation.fail();
+          else operation.info();
+          const hasText = error instanceof Error || typeof error === "string";
+          if (hasText && !this.errors.has(asked.f)) this.errors.set(asked.f, String(error));
+        },
       );
   }
 

@@ -1,0 +1,97 @@
+/** Judges what a `HistoryRecorder` has recorded, for `toBeLinearizable` and the public `checkLinearizable`. */
+
+import { type FileOperation, FormatError, HistoryReader, type RecordedHistory } from "./formats/index.ts";
+import type { Operation } from "./history.ts";
+import { judgeRecorded } from "./judge-recorded.ts";
+import { checkLinearizable as checkOperations, type LinearizabilityBudget, type LinearizabilityResult } from "./linearizable.ts";
+import type { Model } from "./model.ts";
+import { modelName, models } from "./models/registry.ts";
+import { keyValue } from "./models.ts";
+import { plainData } from "./plain-data.ts";
+import type { HistoryEvent, HistoryRecorder } from "./recorder.ts";
+import { HistoryError } from "./search/order.ts";
+
+type Recorded = HistoryRecorder | readonly HistoryEvent[];
+
+/**
+ * @param vocabulary the included model in whose words the events are written; "" for another model
+ * @throws FormatError or HistoryError when the events are malformed
+ */
+export function judgeEvents(
+  recorded: Recorded,
+  model: Model,
+  vocabulary: string,
+  budget: LinearizabilityBudget,
+): { readonly history: RecordedHistory; readonly judgement: LinearizabilityResult<FileOperation> } {
+  const events = "events" in recorded ? recorded.events : recorded;
+  const reader = new HistoryReader({ format: "jsonl", model: vocabulary, isFile: false });
+  for (const event of events) reader.feed(`${JSON.stringify(plainData(event))}\n`);
+  const history = reader.end();
+  const judgement = judgeRecorded(history, model, budget);
+  const succeeded = new Set(events.flatMap(({ type, f }) => (type === "ok" ? f : [])));
+  const failed = events.find(({ type, f, process }) => type !== "invoke" && typeof process === "number" && !succeeded.has(f));
+  if (judgement.verdict !== "valid" || failed === undefined) return { history, judgement };
+  if (vocabulary === "" ? hasResult(events) : history.observations > 0) return { history, judgement };
+  const error = "firstErrors" in recorded ? recorded.firstErrors.get(failed.f) : undefined;
+  const cause = error === undefined ? "" : ` The first one threw ${error}`;
+  const reason = `the history is inconclusive, because no "${failed.f}" succeeded, and no other result could have been wrong.${cause}`;
+  const { engine, steps, operations } = judgement;
+  return { history, judgement: { verdict: "unknown", reason, engine, steps, operations } };
+}
+
+/** Whether any response does more than repeat the argument of its request. */
+function hasResult(events: readonly HistoryEvent[]): boolean {
+  const requests = new Map<number, string>();
+  for (const { type, process, value } of events) {
+    const text = JSON.stringify(plainData(value ?? null));
+    if (type === "invoke") requests.set(process, text);
+    else if (type === "ok" && (text === "null" || text !== requests.get(process))) return true;
+  }
+  return false;
+}
+
+/**
+ * Checks what a `HistoryRecorder` has recorded, as `toBeLinearizable` does. The verdict is "unknown" if one kind of operation
+ * always failed and no other result could have been wrong.
+ *
+ * @throws HistoryError when the history is malformed
+ */
+export function checkLinearizable<In, Out>(
+  history: Recorded,
+  model: Model<unknown, In, Out>,
+  budget?: LinearizabilityBudget,
+): LinearizabilityResult;
+/**
+ * Is there one order of the operations, within real time, in which each of them does what the model does?
+ *
+ * Failed operations did not happen. Crashed ones ("info") may have taken effect at any time after their invocation, or never.
+ *
+ * @throws HistoryError when the history is malformed
+ */
+export function checkLinearizable<O extends Operation>(
+  history: readonly O[],
+  model: Model<unknown, O["input"], O["output"]>,
+  budget?: LinearizabilityBudget,
+): LinearizabilityResult<O>;
+export function checkLinearizable(
+  history: Recorded | readonly Operation[],
+  model: Model,
+  budget: LinearizabilityBudget = {},
+): LinearizabilityResult {
+  if (!isRecorded(history)) return checkOperations(history, model, budget);
+  // A copy of an included model may have another initial state, and a user's model may have the name of an included one.
+  const named = models[modelName(model.name) ?? ""];
+  const included = model.step === named?.step || model.step === keyValue.step ? named : undefined;
+  try {
+    const used = included === undefined ? model : { ...included, init: model.init };
+    return judgeEvents(history, used, included?.name ?? "", budget).judgement;
+  } catch (error) {
+    throw error instanceof FormatError ? new HistoryError(error.message) : error;
+  }
+}
+
+function isRecorded(history: Recorded | readonly Operation[]): history is Recorded {
+  if (!Array.isArray(history)) return "events" in Object(history);
+  const first: object = Object(history[0]);
+  return "type" in first && !("outcome" in first);
+}
