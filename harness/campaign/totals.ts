@@ -8,6 +8,7 @@ import { itemOf } from "../planner/common/groups.ts";
 import { shapeKey } from "../run/failure/violation-shape.ts";
 import { type FiguresData, FigureTotals } from "../run/metrics/figures.ts";
 import { type MetricsData, MetricsTotals } from "../run/metrics/metrics.ts";
+import { type KindCounts, sumKinds } from "../run/metrics/operation-kinds.ts";
 import { RemarkTotals } from "../run/metrics/remarks.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
@@ -92,6 +93,7 @@ export interface TotalsData {
   /** Absent if 0. */
   readonly withoutWorkload?: number;
   readonly alerts?: Scores;
+  readonly operationKinds?: KindCounts;
   readonly serverRequests?: ServerRequests;
   /** Absent in journals of earlier releases. */
   readonly firstSeeds?: FirstSeedsData;
@@ -136,6 +138,7 @@ export class CampaignTotals {
   unjudged: Unjudged | undefined;
   exceeded: Exceeded | undefined;
   alerts: Scores | undefined;
+  operationKinds: KindCounts = [];
   serverRequests: ServerRequests | undefined;
   coverage: Coverage | undefined;
   /** By the invariant's name. */
@@ -181,6 +184,7 @@ export class CampaignTotals {
     this.metrics.add(run);
     this.alerts = addScores(this.alerts, run.alerts);
     this.serverRequests = addRequests(this.serverRequests, run.serverRequests);
+    this.operationKinds = sumKinds(this.operationKinds.concat(run.operationKinds ?? []));
     this.distinct.add(run.digest);
     if (run.skipsWorkload === true) this.withoutWorkload++;
     else this.behaviours?.add(behaviourOf(run));
@@ -226,6 +230,7 @@ export class CampaignTotals {
     this.metrics.merge(part.metrics);
     this.alerts = addScores(this.alerts, part.alerts);
     this.serverRequests = addRequests(this.serverRequests, part.serverRequests);
+    this.operationKinds = sumKinds(this.operationKinds.concat(part.operationKinds ?? []));
     this.distinct.merge(part.distinct);
     if (part.behaviours === undefined) this.behaviours = undefined;
     else this.behaviours?.merge(part.behaviours);
@@ -273,6 +278,7 @@ export class CampaignTotals {
       ...(this.mixtures.size > 0 && { mixtures: [...this.mixtures] }),
       ...(this.coverage && { coverage: this.coverage }),
       ...(this.alerts && { alerts: this.alerts }),
+      ...(this.operationKinds.length > 0 && { operationKinds: this.operationKinds }),
       ...(this.serverRequests && { serverRequests: this.serverRequests }),
       ...(unjudged === undefined ? {} : { unjudged }),
       ...(exceeded === undefined ? {} : { exceeded }),

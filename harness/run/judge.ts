@@ -27,6 +27,7 @@ import { finalLosses, missedWrites } from "./disruptions.ts";
 import { reachedFunctions } from "./metrics/code.ts";
 import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
 import { type Figures, figuresOf } from "./metrics/figures.ts";
+import { countKinds } from "./metrics/operation-kinds.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun, Violation } from "./run.ts";
 import { searchOf, withFailedTakeover } from "./search-figures.ts";
@@ -63,8 +64,6 @@ export function judgeRun(
   for (const { lock } of recording.migrationWaits ?? [])
     remarks.push({ kind: "warning", text: `requests waited for the migration's ${lock}` });
   const figures = figuresOfRun(prepared, plan, recording);
-  const operations = { asked: plan.operations.filter(({ op }) => !isMaintenance(op)).length, ok: 0, fail: 0, info: 0 };
-  for (const operation of history) if (!isFinalRequest(operation)) operations[operation.outcome]++;
   const alerts = prepared.assess?.(recording)?.scoresOf(seed);
   const effects: Record<string, number> = {};
   for (const { id } of plan.faults) effects[id] = recording.effects.get(id) ?? 0;
@@ -97,7 +96,7 @@ export function judgeRun(
     ...(recording.inputs && { inputs: recording.inputs }),
     virtualUs: endUs,
     ...(recording.postponedUs && { postponedUs: recording.postponedUs }),
-    operations,
+    ...countOperations(prepared, plan, history),
     ...(settled?.tookUs === undefined ? {} : { settledUs: settled.tookUs }),
     effects,
     ...(alerts && { alerts }),
@@ -108,6 +107,16 @@ export function judgeRun(
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
     figures: staleness.length === 0 ? figures : { ...figures, staleness },
   };
+}
+
+function countOperations(
+  { workload }: Prepared,
+  plan: Plan,
+  history: Recording["history"],
+): Pick<Run, "operations" | "operationKinds"> {
+  const operations = { asked: plan.operations.filter(({ op }) => !isMaintenance(op)).length, ok: 0, fail: 0, info: 0 };
+  for (const operation of history) if (!isFinalRequest(operation)) operations[operation.outcome]++;
+  return { operations, ...(workload.script === undefined && { operationKinds: countKinds(history) }) };
 }
 
 function coverageOf({ coverage, unreached = [] }: Finding): Pick<Run, "coverage" | "unreached"> {

@@ -27,6 +27,7 @@ import type { Plan } from "../worlds/scenario.ts";
 import type { DelaySitesData } from "./metrics/delay-sites.ts";
 import type { Extent } from "./metrics/extent.ts";
 import type { Figures } from "./metrics/figures.ts";
+import type { KindCounts } from "./metrics/operation-kinds.ts";
 import type { SearchFigures } from "./metrics/search.ts";
 import type { UsualLogs } from "./metrics/servers.ts";
 
@@ -83,6 +84,8 @@ export interface Run {
   readonly activity?: ServerActivity;
   /** Warnings and unplanned exits; absent if there are none. */
   readonly remarks?: readonly Remark[];
+  /** Absent for a workload with a script, whose search reports what it has exercised. */
+  readonly operationKinds?: KindCounts;
   readonly serverRequests?: ServerRequests;
   /** Only if the app can ask its servers for their roles. */
   readonly roles?: RoleLog;

@@ -5,6 +5,7 @@ import type { ClientOperation, Cluster } from "../sim/index.ts";
 import { countOf } from "../text/count.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
 import { countRequests, soleServerOf } from "./each-server/requests.ts";
+import { lostServers } from "./lost-servers.ts";
 import type { Plan } from "./scenario.ts";
 import type { Settlement } from "./settle.ts";
 import { memberCount, type Setup, type System, toleranceDuring } from "./world.ts";
@@ -16,6 +17,8 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
   const performed = maintenance.flatMap(({ op, outcome }) => (outcome === "ok" ? (op as Op).f : []));
   const steps = cluster.steps.coverage;
   const serverRequests = countRequests(setup.scenario, cluster);
+  const lost = settled?.unanswered.length === 0 ? lostServers(setup, plan, cluster) : [];
+  const remarks = [...(settled?.remarks ?? []), ...lost];
   const withServer = (operation: ClientOperation): RecordedOperation => ({
     ...recordedOperation(operation),
     sentTo: soleServerOf(operation, cluster),
@@ -23,7 +26,7 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
   return {
     history: operations.map(serverRequests !== undefined && cluster.routes.areUsed ? withServer : recordedOperation),
     ...(serverRequests && { serverRequests }),
-    ...(settled?.remarks && { remarks: settled.remarks }),
+    ...(remarks.length > 0 && { remarks }),
     ...(maintenance.length > 0 && { maintenance: maintenance.map(recordedOperation) }),
     ...(hasOneRole(setup) && { servers: operations.map(({ heardFrom }) => heardFrom ?? undefined) }),
     trace: cluster.trace,

@@ -29,6 +29,8 @@ export interface ClientOperation {
   timedOut: boolean;
   /** The node that the client heard from meanwhile: undefined if none, null if several. */
   heardFrom: NodeId | null | undefined;
+  /** The same for the server of a protocol to which it sent the request. */
+  receiver?: NodeId | null | undefined;
 }
 
 interface ClientState {
@@ -124,6 +126,7 @@ export class Operations implements OperationHooks {
       reason: undefined,
       timedOut: false,
       heardFrom: undefined,
+      receiver: undefined,
     };
     const channel = channelNumber.request;
     this.deps.deliver({ kind: eventKind.deliver, node: client, from: client, channel, subject: request, hash, cause: 0 });
@@ -145,6 +148,11 @@ export class Operations implements OperationHooks {
     const operation = this.states.get(client)?.open;
     if (operation !== undefined)
       operation.heardFrom = operation.heardFrom === undefined || operation.heardFrom === id ? id : null;
+  }
+
+  recordReceiver(client: NodeIdentity, { id }: NodeIdentity): void {
+    const operation = this.states.get(client)?.open;
+    if (operation !== undefined) operation.receiver = operation.receiver === undefined || operation.receiver === id ? id : null;
   }
 
   recordCompletion(client: NodeIdentity, { outcome, detail, timedOut, hash, cause, site }: Completion): void {

@@ -196,6 +196,7 @@ export class EffectRunner {
       monitors.message(details[i], node.id, receiver.id, loop.nowUs / 1000);
       if (loop.stop !== undefined) return false;
     }
+    if (numbers[i] === channelNumber.request) this.deps.operations.recordReceiver(node, receiver);
     transport.transmit(node, receiver, numbers[i]!, details[i], hashes[i]!, cause, sites?.[i]);
     return numbers[i] !== channelNumber.answer || this.observeResponse(details[i] as NodeResponse, node, receiver);
   }

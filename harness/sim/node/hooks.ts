@@ -23,6 +23,8 @@ export interface OperationHooks {
   recordInvocation(client: NodeIdentity, hash: number): number;
   /** A client receives something from another node. */
   recordSender(client: NodeIdentity, sender: NodeIdentity): void;
+  /** The client sends a request to this server. */
+  recordReceiver(client: NodeIdentity, receiver: NodeIdentity): void;
   /** A client's handler has stated an outcome. */
   recordCompletion(client: NodeIdentity, completion: Completion): void;
   onClientStarted(node: NodeIdentity): void;

@@ -1,0 +1,58 @@
+/** A pass warns of a kind of operation that never succeeds, and of a server that never serves again. */
+
+import { expect, it } from "vitest";
+import type { Context, Protocol, Request } from "../protocol.ts";
+import { loadScenario } from "../scenario/index.ts";
+import { groupNotes } from "../text/notes.ts";
+import { runInProcess } from "./in-process.ts";
+import { campaignOf, runWith, scenarioWith } from "./testing/store.ts";
+import { tinyCatalogue } from "./testing/tiny.ts";
+
+it.each([
+  [[10, 0], ['the operation "cas" was sent 20 times and never succeeded, so no result of it was checked']],
+  [[10, 1], []],
+  [[9, 0], []],
+] as const)("adds up the kinds of operation over all runs (%j)", ([sent, ok], warnings) => {
+  const runs = [runWith({ operationKinds: [["cas", 10, 0]] }), runWith({ operationKinds: [["cas", sent, ok]] })];
+  expect(groupNotes(campaignOf(scenarioWith(""), runs).notes).warnings).toEqual(warnings);
+});
+
+type Behaviour = (id: string, ms: number) => "serves" | "refuses" | "ignores";
+
+function warningsOf(behaviour: Behaviour, outage = "10ms"): readonly string[] {
+  const create: Protocol["create"] = (ctx: Context) => ({
+    onMessage() {},
+    onRequest(request: Request) {
+      const response = behaviour(ctx.id, ctx.now() - ctx.disk.read<number>("born")!);
+      if (response === "serves") ctx.reply(request, request.id);
+      if (response === "refuses") ctx.fail(request, "no session");
+    },
+    onStart() {
+      ctx.disk.write("born", ctx.disk.read("born") ?? ctx.now());
+      ctx.disk.sync();
+    },
+  });
+  const catalogue = tinyCatalogue(create);
+  const text = `
+protocol: tiny
+nodes: 2
+strategy: random
+workload: { unique-ids: { operations: 60, within: 5s } }
+faults: [{ crash: n1, between: handlers, at: 2s, for: ${outage} }]`;
+  const { verdict, notes } = runInProcess(loadScenario(text, "tiny.yaml", catalogue), catalogue, { runs: 1 });
+  expect(verdict).toBe("as expected");
+  return groupNotes(notes).warnings;
+}
+
+it.each(["refuses", "ignores"] as const)("names a server that %s every request after its restart", (response) => {
+  const warnings = warningsOf((id, ms) => (id === "n1" && ms > 2_000 ? response : "serves"));
+  expect(warnings).toEqual([expect.stringContaining('n1 never served "generate" again')]);
+});
+
+it.each<[string, Behaviour, string?]>([
+  ["recovers late", (id, ms) => (id === "n1" && ms > 2_000 && ms < 4_000 ? "refuses" : "serves")],
+  ["was the primary", (id, ms) => (id === (ms < 2_000 ? "n1" : "n2") ? "serves" : "refuses")],
+  ["is down until the heal", () => "serves", "3s"],
+])("does not name a server that %s", (_, behaviour, outage) => {
+  expect(warningsOf(behaviour, outage)).toEqual([]);
+});

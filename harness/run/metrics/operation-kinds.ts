@@ -1,0 +1,34 @@
+/** Counts operations by their kind, to find a kind that never succeeds. No check can judge the results of such a kind. */
+
+import type { RecordedOperation } from "../../check/checkers/recording.ts";
+import { warning } from "../../text/notes.ts";
+
+/** For each `f`: how many operations were sent, and how many of them succeeded. */
+export type KindCounts = readonly (readonly [kind: string, sent: number, ok: number])[];
+
+/** Fewer operations may all have met a fault. */
+const minSent = 20;
+
+export function countKinds(history: readonly RecordedOperation[]): KindCounts {
+  return sumKinds(history.map(({ input, outcome }) => [input.f, 1, outcome === "ok" ? 1 : 0]));
+}
+
+/** Has one entry for each kind, in alphabetical order. */
+export function sumKinds(counts: KindCounts): KindCounts {
+  const sums = new Map<string, [string, number, number]>();
+  for (const [kind, sent, ok] of counts) {
+    const sum = sums.get(kind) ?? [kind, 0, 0];
+    sum[1] += sent;
+    sum[2] += ok;
+    sums.set(kind, sum);
+  }
+  return [...sums.values()].sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+export function failedKindWarnings(counts: KindCounts): string[] {
+  return counts
+    .filter(([, sent, ok]) => sent >= minSent && ok === 0)
+    .map(([kind, sent]) =>
+      warning(`the operation "${kind}" was sent ${sent} times and never succeeded, so no result of it was checked`),
+    );
+}
