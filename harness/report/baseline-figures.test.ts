@@ -69,6 +69,11 @@ it("compares the value of an exceeded limit", () => {
   expect(all.map((now) => passes(slow(10), now))).toEqual([true, false, true, false]);
 });
 
+it("fails if runs can no longer be judged, unless other seeds explain that", () => {
+  const changes = [{ unknown: 1 }, { unknown: 1, baseSeed: 9_000 }, { unknown: 50, baseSeed: 9_000 }];
+  expect(changes.map((change) => passes(known, { ...known, ...change }))).toEqual([false, true, false]);
+});
+
 it("accepts any figures by an older baseline, and says so", () => {
   const compared = compareWithBaseline("known.json", [worse], record(known).filter(isFailureEntry), false);
   expect(compared.known.has(worse)).toBe(true);

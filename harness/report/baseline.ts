@@ -7,6 +7,7 @@ import { type Evidence, type Match, matches } from "../campaign/findings/evidenc
 import {
   compareLimits,
   compareRows,
+  compareUnjudged,
   exceededLimits,
   type FigureChange,
   knownFiguresOf,
@@ -251,7 +252,7 @@ export function figuresEntryOf({ scenario }: Campaign, entries: readonly Baselin
 function changesOf(campaign: Campaign, entries: readonly BaselineEntry[]): FigureChange[] {
   const known = figuresEntryOf(campaign, entries)?.figures;
   if (known === undefined || campaign.verdict !== "violation") return [];
-  return [...compareRows(campaign, known), ...compareLimits(campaign, known)];
+  return [compareRows, compareLimits, compareUnjudged].flatMap((compare) => compare(campaign, known));
 }
 
 function newFiguresOf(campaign: Campaign, entries: readonly BaselineEntry[]): FigureChange[] {

@@ -23,6 +23,7 @@ import { hasFailureRates } from "../failure-rates.ts";
 import { runBatch, shrinkFailure, unlessHung } from "../unfinished-runs.ts";
 import { isExpected } from "../verdict.ts";
 import type { Evidence, Example, Match } from "./evidence.ts";
+import { seedsOf } from "./known-figures.ts";
 import { loadSavedRun, savedRunOf, scenarioOf, type Unusable } from "./saved-runs.ts";
 
 /** The fields of a baseline's entry that are compared. */
@@ -155,7 +156,8 @@ class Comparer {
   async exampleOf(failure: Failure): Promise<Example | undefined> {
     const fingerprint = await this.fingerprintOf(failure);
     if (fingerprint === undefined) return undefined;
-    const { scenario, baseSeed, runs, failures } = this.campaign;
+    const { scenario, failures } = this.campaign;
+    const { baseSeed, runs } = seedsOf(this.campaign);
     const saved = savedRunOf(failure.scenario, scenario, this.catalogue);
     // The run is too large for a file.
     if (saved.run["plan"] === undefined) return undefined;
@@ -175,7 +177,7 @@ class Comparer {
    * still fails, the first of them in exactly the same way, and its own story is unlike the known ones.
    */
   async findAdded(failures: readonly Failure[]): Promise<{ failure: Failure; matches: Map<Example, Match> } | undefined> {
-    const { baseSeed, runs } = this.campaign;
+    const { baseSeed, runs } = seedsOf(this.campaign);
     const now = failingSeeds(this.campaign);
     const before = this.known.find(({ example }) => example?.seeds !== undefined)?.example?.seeds;
     if (now === undefined || before === undefined) return undefined;

@@ -9,6 +9,7 @@ import { amount, disruptionFigures, neverUs } from "../../run/metrics/figures.ts
 import { limitName } from "../../scenario/index.ts";
 import type { FigureName, Limit, Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
+import { isWorse as isMoreFrequent } from "../failure-rates.ts";
 
 const whole = z.int().min(0);
 const rowSchema = z.strictObject({
@@ -21,6 +22,8 @@ const rowSchema = z.strictObject({
 export const knownFiguresSchema = z.strictObject({
   baseSeed: whole,
   runs: z.int().min(1),
+  /** The number of runs without a verdict. */
+  unjudged: whole.optional(),
   /** The value of each exceeded limit, by its name. */
   limits: z.record(z.string(), z.number().min(0)),
   /** Each tested disruption, by its name. A row without a problem is kept for its seed. */
@@ -84,14 +87,20 @@ function tableOf({ metrics }: Campaign): readonly Disruption[] {
 /** Undefined if it was not measured. Losses that belong to no row count in the last one. */
 function valueIn(row: Disruption | undefined, column: Column): number | undefined {
   if (row === undefined) return undefined;
-  const { uncountedLosses, ...counted } = row;
-  const value = disruptionFigures([counted]).find(({ figure }) => figure === column)?.value;
+  const { uncountedLosses } = row;
+  const value = disruptionFigures([row]).find(({ figure }) => figure === column)?.value;
   if (column !== "lost-writes" || uncountedLosses === undefined) return value;
   return (value ?? 0) + uncountedLosses;
 }
 
-function seedsOf({ baseSeed, runs }: Campaign): Pick<KnownFigures, "baseSeed" | "runs"> {
-  return { baseSeed, runs };
+/** The consecutive seeds of a campaign, without those that make up for skipped disruptions. */
+export function seedsOf({ baseSeed, runs, metrics }: Campaign): Pick<KnownFigures, "baseSeed" | "runs"> {
+  return { baseSeed, runs: runs - (metrics.search?.makeUpRuns ?? 0) };
+}
+
+/** An unconfirmed stall counts as the failure that it resembles. */
+function unjudgedRunsOf({ unknown, unconfirmedStalls = [] }: Campaign): number {
+  return unconfirmedStalls.reduce((left, { runs }) => left - runs, unknown);
 }
 
 /** Whether the campaign has run exactly the seeds of the baseline. */
@@ -112,7 +121,7 @@ export function knownFiguresOf(campaign: Campaign): KnownFigures | undefined {
   const names = exceededLimits(campaign).map(limitName);
   if (names.length + Object.keys(rows).length === 0) return undefined;
   const limits = Object.fromEntries(names.map((name) => [name, campaign.figures[name]!]));
-  return { ...seedsOf(campaign), limits, rows };
+  return { ...seedsOf(campaign), unjudged: unjudgedRunsOf(campaign), limits, rows };
 }
 
 /** The recorded seeds of the rows that the campaign lacks, or that look worse at another seed. */
@@ -160,6 +169,17 @@ function compareCell(campaign: Campaign, name: string, column: Column, known: Ro
 export function compareRows(campaign: Campaign, known: KnownFigures): FigureChange[] {
   const names = new Set([...tableOf(campaign).map(({ name }) => name), ...Object.keys(known.rows)]);
   return [...names].flatMap((name) => columns.flatMap((column) => compareCell(campaign, name, column, known.rows[name]) ?? []));
+}
+
+/** A violation outranks runs without a verdict, so a known one would hide them. */
+export function compareUnjudged(campaign: Campaign, known: KnownFigures): FigureChange[] {
+  const before = { failed: Math.min(known.unjudged ?? 0, known.runs), runs: known.runs };
+  const now = { failed: unjudgedRunsOf(campaign), runs: campaign.runs };
+  const isFirst = before.failed === 0 && hasKnownSeeds(campaign, known);
+  if (now.failed === 0 || !(isFirst || isMoreFrequent(before, now))) return [];
+  const recorded = `the baseline has ${before.failed} of ${before.runs}`;
+  const sentence = `${now.failed} of ${now.runs} runs could not be judged, and ${recorded}`;
+  return [{ check: "unjudged runs", isNew: true, sentence }];
 }
 
 /** Compares the limits that were exceeded then and are now, in the same way. */

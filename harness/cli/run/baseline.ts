@@ -9,6 +9,7 @@ import { withLaterFailures } from "../../campaign/findings/later-failures.ts";
 import { withRemeasured } from "../../campaign/findings/remeasure.ts";
 import { readText, writeText } from "../../campaign/project/load.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";
+import { currentCause } from "../../compat/unmasked-causes.ts";
 import {
   type BaselineEntry,
   baselineText,
@@ -20,6 +21,7 @@ import {
   readBaseline,
   updateBaseline,
 } from "../../report/baseline.ts";
+import { causesOf } from "../../run/failure/violation-shape.ts";
 import { secretsOf } from "../../run/secrets.ts";
 import { type Catalogue, fullName } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
@@ -60,12 +62,7 @@ export class BaselineGate {
   }
 
   /** The campaign with the evidence on whether its failures are the known ones. That takes a few further runs. */
-  async examine(
-    campaign: Campaign,
-    executor: Executor,
-    catalogue: Catalogue,
-    interrupted = (): boolean => false,
-  ): Promise<Campaign> {
+  async examine(campaign: Campaign, executor: Executor, catalogue: Catalogue, interrupted: () => boolean): Promise<Campaign> {
     if (this.file === undefined) return campaign;
     this.maskEntries(campaign, catalogue);
     const known = this.entriesOf(fullName(campaign.scenario));
@@ -78,16 +75,16 @@ export class BaselineGate {
     return withSearches(executor, catalogue, await withEvidence(executor, catalogue, whole, known, this.updates), known);
   }
 
-  /** An entry may quote a password that was not masked when it was recorded, and must still match. */
-  private maskEntries({ scenario }: Campaign, catalogue: Catalogue): void {
-    const secrets = secretsOf(scenario, catalogue);
-    if (secrets.isEmpty) return;
-    // A password may be a part of the name that has replaced it.
-    const mask = (text: string): string => (secrets.mask(secrets.mask(text)) === secrets.mask(text) ? secrets.mask(text) : text);
+  /** Masks the passwords that older entries quote, as they are masked in this campaign's failures. */
+  private maskEntries({ scenario, failures }: Campaign, catalogue: Catalogue): void {
+    const { mask } = secretsOf(scenario, catalogue);
+    const found = failures.flatMap(({ violation }) => causesOf(violation));
     this.entries = this.entries.map((entry) => {
-      if (entry.scenario !== fullName(scenario)) return entry;
-      const { signature, cause } = entry;
-      return { ...entry, ...(signature && { signature: mask(signature) }), ...(cause && { cause: cause.map(mask) }) };
+      if (entry.scenario !== fullName(scenario) || entry.cause === undefined) return entry;
+      const cause = entry.cause.map((known) => currentCause(known, found, mask));
+      // The signature of an assertion has its message.
+      const signature = entry.signature?.replace(entry.cause[0]!, () => cause[0]!);
+      return { ...entry, cause, signature };
     });
   }
 

@@ -1,0 +1,16 @@
+/** A baseline of an earlier release may quote a password that is masked now, and must still match. */
+
+import type { Mask } from "../text/secrets.ts";
+
+/** A cause has either a secret's name or # in its place, depending on the other words. */
+function withoutNames(cause: string): string {
+  const words = cause.split(" ").map((word) => (/\$\w/.test(word) ? "#" : word));
+  return words.join(" ").replace(/#(?: #)+/g, "#");
+}
+
+/** The one of the `found` causes that is `known` with its secrets masked, or else `known`. */
+export function currentCause(known: string, found: readonly string[], mask: Mask): string {
+  const masked = mask(known);
+  if (masked === known || found.includes(known)) return known;
+  return found.find((cause) => withoutNames(cause) === withoutNames(masked)) ?? known;
+}
