@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
 import type { Executor } from "./campaign/executors/executor.ts";
 import { openExecutor } from "./campaign/executors/open.ts";
-import { catalogueFor, findScenarioFiles, LoadError, readCases } from "./campaign/project/load.ts";
+import { catalogueFor, findScenarioFiles, inOrder, LoadError, readAny } from "./campaign/project/load.ts";
 import { runCampaign } from "./campaign/run-campaign.ts";
 import { FormatError, initialState } from "./check/formats/index.ts";
 import { HistoryError, type Model, models } from "./check/index.ts";
@@ -58,9 +58,9 @@ export async function scenarios(paths: string | URL | readonly (string | URL)[],
   const catalogue = await catalogueFor(registry, files);
   let executor: Executor | undefined;
   afterAll(() => executor?.close());
-  for (const file of files) {
+  for (const file of inOrder(files)) {
     describe(file.replaceAll("\\", "/"), () => {
-      for (const scenario of readCases(file, catalogue)) {
+      for (const scenario of readAny(file, catalogue)) {
         // As on the command line, a live scenario runs only where its very file is named.
         const isLeftOut = scenario.live === true && !asked.some((path) => relative(path, file) === "");
         test.skipIf(isLeftOut)(fullName(scenario), { timeout: options.timeoutMs ?? 300_000 }, async ({ annotate, signal }) => {

@@ -1,11 +1,11 @@
-/** The gate as CI meets it: exit statuses through every reporter, the baseline, --bail, --last-failed, --retries, the trend, --watch. */
+/** The gate as CI meets it: exit statuses through every reporter, the baseline, --bail, --retries, the trend. */
 
-import { execFileSync, spawn } from "node:child_process";
-import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { command, environment, type Said, type } from "../dev/testing/command.ts";
+import { environment, type Said, type } from "../dev/testing/command.ts";
 import { baselineText } from "../report/baseline.ts";
 import { reporters } from "../report/index.ts";
 import { scenario } from "../report/testing/sample.ts";
@@ -55,12 +55,6 @@ describe("--bail", () => {
       { file: "suite/c.yaml", name: "suite/c" },
     ]);
     expect(read("reports/junit.xml")).toContain('<skipped type="not run"');
-  });
-
-  it("leaves --last-failed with the one that failed", async () => {
-    const { status, out } = await run("suite", "--last-failed");
-    expect([status, out]).toEqual([1, expect.stringContaining("running 1 of 3 scenarios that failed last time")]);
-    expect(out).toContain("1 scenario: 1 not found");
   });
 });
 
@@ -171,40 +165,5 @@ describe("seedquake trend", () => {
     const lines = read("trend.jsonl");
     await trend("--out", "t");
     expect(read("trend.jsonl")).toBe(lines);
-  });
-});
-
-describe("--watch", () => {
-  it("runs, reruns the scenarios that a change affects, and quits on q", async () => {
-    const child = spawn(
-      process.execPath,
-      [command, "run", "suite/a.yaml", "suite/c.yaml", "--watch", "--workers", "1", "--out", "watched"],
-      {
-        cwd: folder,
-        env: environment,
-      },
-    );
-    let out = "";
-    child.stdout.on("data", (text) => {
-      out += text;
-    });
-    child.stderr.on("data", (text) => {
-      out += text;
-    });
-    const until = async (count: number): Promise<void> => {
-      // The line with the keys ends a round.
-      while (out.split("q: quit").length <= count && child.exitCode === null)
-        await new Promise((resolve) => setTimeout(resolve, 20));
-    };
-    const gone = new Promise((resolve) => child.on("exit", resolve));
-    await until(1);
-    appendFileSync(join(folder, "suite/c.yaml"), "# changed\n");
-    await until(2);
-    child.stdin.write("q");
-    expect(await gone).toBe(0);
-    expect(out).toContain("2 of 2 files: all");
-    expect(out).toMatch(/1 of 2 files: c\.yaml /);
-    expect(out).toMatch(/1 scenario: 1 as expected/);
-    expect(existsSync(join(folder, "watched", "summary.json"))).toBe(true);
   });
 });

@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { ourCacheFolder } from "../../hosts/common/cache.ts";
 import { readsOutside } from "../../hosts/common/inputs.ts";
 import { ancestorsOf, isTooWide, realPathOf, reportFolders } from "../../hosts/common/paths.ts";
 import { type InputPath, type Inputs, joinInputs } from "../../scenario/inputs.ts";
@@ -37,7 +38,7 @@ export function covers({ path, pattern, isShallow }: InputPath, changed: string)
 /** Whether seedquake, git or a package manager writes this path, which is below `folder`. */
 export function isOutput(path: string, folder: string): boolean {
   if (/[\\/](?:node_modules|\.git)(?:$|[\\/])/.test(path.slice(folder.length))) return true;
-  const ours = [...reportFolders, process.env["SEEDQUAKE_CACHE"] || folder].map((one) => resolve(one));
+  const ours = [...reportFolders, ourCacheFolder()].map((one) => resolve(one));
   return ours.some((one) => one.length > folder.length && `${path}${sep}`.startsWith(`${one}${sep}`));
 }
 

@@ -1,0 +1,191 @@
+/** Every feature of the CI gate works for every kind of system. Each test is one cell of that table. */
+
+import { spawnSync } from "node:child_process";
+import { appendFileSync, cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { command, environment, type } from "../../dev/testing/command.ts";
+import { baselineText } from "../../report/baseline.ts";
+import { kinds } from "./testing/kinds.ts";
+import { Project, type Result, scenarioFile } from "./testing/project.ts";
+
+const root = join(command, "../../..");
+
+function expectStatus({ status, text }: Result, expected: number): void {
+  expect(status, text).toBe(expected);
+}
+
+/** Several cells look at the result of one command. */
+function once<Value>(make: () => Value): () => Value {
+  let value: Value | undefined;
+  return () => (value ??= make());
+}
+
+for (const [name, kind] of Object.entries(kinds)) {
+  describe(name, { tags: kind.isInGate ? ["gate"] : [] }, () => {
+    let project: Project;
+    beforeAll(() => {
+      project = new Project(kind);
+      return project.create();
+    });
+    beforeEach(() => project.reset());
+    afterAll(() => project.remove());
+
+    const quick = "--workers 1 --shrink none";
+    const run = (options: string): Result => project.seedquake(`run ${scenarioFile} ${quick} ${options}`);
+    const whole = `--runs ${kind.shardedRuns}`;
+    const outcomeIn = (out: string) =>
+      project.campaignsIn(out).map(({ verdict, runs, digest, failures }) => {
+        return { verdict, runs, digest, seeds: failures.map(({ seed }) => seed) };
+      });
+
+    // These three need the edit "forgets".
+    const failed = once(() => run(`${whole} --out out/broken`));
+    const firstShard = once(() => run(`${whole} --shard 1/2 --out out/1`));
+    const recorded = once(() => {
+      const result = run("--shrink first --save --baseline out/known.json --update-baseline --out out/recorded");
+      expectStatus(result, 0);
+      const suite = "scenarios/regressions.yaml";
+      project.write(suite, project.read(suite).replace(/around: \d+/, "around: 5"));
+      return project.copy("recorded");
+    });
+
+    function saveRegression(): void {
+      project.edit("forgets");
+      cpSync(join(recorded(), "scenarios"), join(project.folder, "scenarios"), { recursive: true });
+    }
+
+    it("run: the exit status, JUnit and summary.json agree", () => {
+      expectStatus(run("--out out/correct"), 0);
+      expect(outcomeIn("out/correct")).toMatchObject([{ verdict: "as expected", runs: 2, seeds: [] }]);
+      expect(project.read("out/correct/junit.xml")).not.toMatch(/<failure|<error|<skipped/);
+      project.edit("forgets");
+      expectStatus(failed(), 1);
+      expect(outcomeIn("out/broken")).toMatchObject([{ verdict: "violation" }]);
+      expect(project.read("out/broken/junit.xml")).toMatch(/<failure[^>]*linearizable/);
+    });
+
+    it("vitest: the broken system fails, and the correct one passes with its regression", () => {
+      const { parent } = project;
+      saveRegression();
+      project.copy("broken");
+      project.edit();
+      project.copy("correct");
+      mkdirSync(join(parent, "node_modules"));
+      symlinkSync(root, join(parent, "node_modules/seedquake"));
+      const files = JSON.stringify([`broken/${scenarioFile}`, `correct/${scenarioFile}`, "correct/scenarios/regressions.yaml"]);
+      writeFileSync(join(parent, "a.test.mjs"), `import { scenarios } from "seedquake/vitest";\nawait scenarios(${files});`);
+      // As if the package were installed, and not linked.
+      writeFileSync(join(parent, "vitest.config.mjs"), "export default { test: { server: { deps: { external: [/dist/] } } } };");
+      const args = [join(root, "node_modules/vitest/vitest.mjs"), "run", "--reporter=json", "--outputFile=a.json"];
+      const { status, stderr } = spawnSync(process.execPath, args, { cwd: parent, env: environment, encoding: "utf8" });
+      expect(status, stderr).toBe(1);
+      const [{ assertionResults, message }] = JSON.parse(readFileSync(join(parent, "a.json"), "utf8")).testResults;
+      expect(assertionResults, message).toMatchObject([
+        { status: "passed", title: expect.stringContaining("regressions/") },
+        { status: "passed", title: expect.stringContaining(".around") },
+        { status: "failed", failureMessages: [expect.stringContaining("linearizable")] },
+        { status: "passed" },
+      ]);
+    });
+
+    it("replay: the printed command repeats the failure, also in a copy of the project", () => {
+      project.edit("forgets");
+      const [, printed] = /^ +replay +npx seedquake (.*)$/m.exec(failed().text)!;
+      const here = project.seedquake(printed!);
+      const copy = project.copy("elsewhere");
+      project.edit();
+      for (const result of [here, project.seedquake(printed!, copy)]) {
+        expectStatus(result, 1);
+        expect(result.text).toContain("linearizable");
+      }
+    });
+
+    it("--save: the regression fails after a harmless edit, and passes after the fix", () => {
+      saveRegression();
+      const line = `run scenarios/regressions.yaml ${quick} --bail --out out/saved`;
+      project.edit("forgets", "harmless");
+      expectStatus(project.seedquake(line), 1);
+      expect(outcomeIn("out/saved").at(-1)).toMatchObject({ verdict: "violation" });
+      project.edit("harmless");
+      expectStatus(project.seedquake(line), 0);
+      expect(outcomeIn("out/saved")).toMatchObject([{ runs: 1 }, { runs: 5 }]);
+    });
+
+    it("--baseline: the known bug passes, also after a harmless edit, and a second bug fails", () => {
+      saveRegression();
+      for (const [edits, status] of [
+        [["forgets"], 0],
+        [["forgets", "harmless"], 0],
+        [["forgets", "crashes"], 1],
+        [["drops"], 1],
+      ] as const) {
+        project.edit(...edits);
+        const result = run("--baseline out/known.json --out out/gate");
+        expect.soft(result.status, `${edits}: ${result.text}`).toBe(status);
+        expect.soft(outcomeIn("out/gate"), `${edits}`).toMatchObject([{ verdict: "violation" }]);
+      }
+    });
+
+    it("--changed: an edit of each input selects the scenario, and an unrelated one does not", async () => {
+      /** The last of many shards has no seed, so the command only selects. */
+      async function selection(options = ""): Promise<string> {
+        const line = `run ${scenarioFile} --changed ${quick} --shard 9/9 --out out/changed${options}`;
+        const { out, err } = await type(project.folder, ...line.split(" "));
+        project.reset();
+        return out + err;
+      }
+      const selected = "running 1 of 1 scenario";
+      project.write("NOTES.md", "");
+      expect.soft(await selection()).toContain(kind.unknownSources ?? "no scenario is affected");
+      for (const file of [scenarioFile, "package-lock.json", kind.edited[0], ...Object.keys(kind.files)]) {
+        appendFileSync(join(project.folder, file), "\n");
+        expect.soft(await selection(), `${file} edited`).toContain(selected);
+      }
+      for (const [file, text] of Object.entries(kind.added ?? {})) {
+        project.write(file, text);
+        expect.soft(await selection(), `${file} added`).toContain(selected);
+      }
+      for (const file of kind.deleted ?? []) {
+        rmSync(join(project.folder, file));
+        expect.soft(await selection(), `${file} deleted`).toContain(selected);
+      }
+      project.write("known.json", baselineText([]));
+      expect.soft(await selection(" --baseline known.json"), "the baseline").toContain(selected);
+    });
+
+    it("--last-failed: only the scenario that failed runs", () => {
+      project.edit("forgets");
+      failed();
+      project.write("out/last/summary.json", project.read("out/broken/summary.json"));
+      expectStatus(project.seedquake(`run --last-failed ${quick} --bail --out out/last`), 1);
+      expect(project.campaignsIn("out/last")).toMatchObject([{ scenario: { name: "store" } }]);
+    });
+
+    it("merge: two shards give the result of one command", () => {
+      project.edit("forgets");
+      failed();
+      firstShard();
+      run(`${whole} --shard 2/2 --out out/2`);
+      for (const shard of ["out/1", "out/2"]) expect(outcomeIn(shard)[0]!.runs).toBeGreaterThan(0);
+      expectStatus(project.seedquake("merge out/1 out/2 --workers 1 --shrink none --out out/merged"), 1);
+      expect(outcomeIn("out/merged")).toEqual(outcomeIn("out/broken"));
+    });
+
+    it("--resume: the result is that of one command, and an edit in between is refused", () => {
+      project.edit("forgets");
+      failed();
+      firstShard();
+      // This is the journal of a command that was killed before its last run.
+      const journal = project.read("out/1/journal.jsonl").replace(/"shard":\{.*?\},/, "");
+      project.write("out/resumed/journal.jsonl", journal);
+      expectStatus(run(`${whole} --resume --out out/resumed`), 1);
+      expect(outcomeIn("out/resumed")).toEqual(outcomeIn("out/broken"));
+      project.write("out/resumed/journal.jsonl", journal);
+      project.edit();
+      const refused = run(`${whole} --resume --out out/resumed`);
+      expect(refused.status, refused.text).toBeGreaterThan(1);
+      expect(refused.text).toContain(kind.edited[0]);
+    });
+  });
+}
