@@ -1,10 +1,10 @@
-/** Follows the README in an empty folder, with the packed package. Its commands need the npm registry. `npm run docs` rewrites its outputs. */
+/** Follows the README and the guide's example chart in an empty folder, with the packed package. Its commands need the npm registry. `npm run docs` rewrites its outputs. */
 
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, it } from "vitest";
-import { blocksOf, expectShown } from "./dev/testing/transcripts.ts";
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from "vitest";
+import { type Block, blocksOf, expectShown } from "./dev/testing/transcripts.ts";
 import { runCommand } from "./dev/testing/tutorials.ts";
 import { installedFiles, shellFiles, writeArchive } from "./hosts/images/testing/build.ts";
 
@@ -16,7 +16,6 @@ afterAll(() => rmSync(folder, { recursive: true }));
 async function provideImage(): Promise<void> {
   const layers = [shellFiles(), installedFiles(["redis-server", "getent"]), [{ name: "data", type: "directory" as const }]];
   await writeArchive(join(project, "images.tar"), [{ name: "redis:7", layers, settings: { WorkingDir: "/data" } }]);
-  for (const name of ["db", "chart"]) appendFileSync(join(project, `scenarios/${name}.yaml`), "images: [../images.tar]\n");
 }
 
 /** Runs a command of seedquake without shrinking, which would take minutes. */
@@ -36,40 +35,82 @@ function storyIn(output: string): string {
   return /^.*? {4}remedy .*?(?=\n\n)/s.exec(story)![0].replace(/^ {4}/gm, "");
 }
 
-it("leads from an empty folder to the results of a compose file and a chart, a suite, a CI gate and a replay", async () => {
-  mkdirSync(join(project, "scenarios"), { recursive: true });
-  symlinkSync(join(import.meta.dirname, ".."), join(folder, "seedquake"));
+/** The blocks from the one that has this file on. */
+function blocksFrom(page: string, file: string, count?: number): readonly Block[] {
+  const blocks = blocksOf(page);
+  return blocks.slice(blocks.findIndex(({ code }) => code.startsWith(`# ${file}\n`))).slice(0, count);
+}
 
+/** Writes the files of these blocks and runs their commands, except for those of seedquake, which it returns. */
+function follow(blocks: readonly Block[]): string[] {
   const commands: string[] = [];
-  for (const { language, code } of blocksOf("README.md")) {
-    if (language === "yaml") writeFileSync(join(project, /^\S+ (\S+)/.exec(code)![1]!), code);
+  for (const { language, code } of blocks) {
+    if (language === "yaml" || language === "ts") {
+      const file = join(project, /^\S+ (\S+)/.exec(code)![1]!);
+      writeFileSync(file, code);
+      if (code.includes("connect:")) appendFileSync(file, "images: [../images.tar]\n");
+    }
     if (language === "sh") commands.push(...code.replace(/ +#.*/g, "").trim().split("\n"));
   }
-  const isSeedquake = (command: string): boolean => command.startsWith("npx seedquake");
-  for (const command of commands.filter((one) => !isSeedquake(one))) {
-    if (command === "docker compose pull") await provideImage();
-    else runCommand(project, command);
-  }
+  const own = commands.filter((command) => command.startsWith("npx seedquake"));
+  for (const command of commands) if (!own.includes(command) && command !== "docker compose pull") runCommand(project, command);
+  return own;
+}
 
-  const [first, chart, suite, record, gate, replay, ...others] = commands.filter(isSeedquake);
+beforeAll(async () => {
+  mkdirSync(project);
+  symlinkSync(join(import.meta.dirname, ".."), join(folder, "seedquake"));
+  follow(blocksOf("README.md").slice(0, 1));
+  await provideImage();
+}, 600_000);
+
+beforeEach(() => {
+  rmSync(join(project, "scenarios"), { recursive: true, force: true });
+  mkdirSync(join(project, "scenarios"));
+});
+
+it("finds the bug in Raft, replays it by its seed, and finds it from vitest", () => {
+  const [run, replay] = follow(blocksFrom("README.md", "scenarios/raft.yaml", 5));
+  const found = runCommand(project, `${run} --workers 1 # exits with 1`);
+  const verdict = /^ {4}linearizable is violated \(seed.*?(?=\n\n)/ms.exec(found)![0];
+  const size = /^ {4}size .*/m.exec(found)![0];
+  expectShown("README.md", "raft", `${verdict}\n...\n${size}`.replace(/^ {4}/gm, ""));
+  expect(runSeedquake(replay!, 1)).toContain("the digest matches");
+
+  const vitest = join(project, "node_modules/vitest");
+  symlinkSync(join(import.meta.dirname, "../node_modules/vitest"), vitest);
+  onTestFinished(() => unlinkSync(vitest));
+  const tested = runCommand(project, "node node_modules/vitest/vitest.mjs run 2>&1 # exits with 1");
+  expect(tested).toContain("linearizable is violated");
+
+  const scenario = join(project, "scenarios/raft.yaml");
+  writeFileSync(scenario, readFileSync(scenario, "utf8").replace(/^mutant:.*\n/m, ""));
+  runSeedquake(run!, 0);
+}, 600_000);
+
+// kubernetes/example.slow.test.ts shows that the fix passes.
+it("finds the bug in the chart", () => {
+  runCommand(project, "npm install --save-dev ioredis");
+  const [run] = follow(blocksFrom("docs/guides/kubernetes.md", "scenarios/chart.yaml", 2));
+  const stranded = runCommand(project, `${run} --workers 1 # exits with 1`);
+  expect(stranded).toContain("liveness is violated");
+  expectShown("docs/guides/results.md", "disruptions", tableIn(stranded));
+}, 1_200_000);
+
+it("leads to the results of a compose file, a suite, a CI gate and a replay", () => {
+  const [first, suite, record, gate, ...others] = follow(blocksFrom("README.md", "compose.yaml"));
   expect(others).toEqual([]);
   const found = runCommand(project, `${first} --workers 1 # exits with 1`);
   expect(found.replace(/\s+/g, " ")).toMatch(/converges is violated .* db loses power/);
   expectShown("README.md", "disruptions", tableIn(found));
-  expectShown("README.md", "story", storyIn(found));
+  expectShown("docs/guides/results.md", "story", storyIn(found));
   const seed = /violated \(seed (\d+)/.exec(found)![1];
-
-  const stranded = runCommand(project, `${chart} --workers 1 # exits with 1`);
-  expect(stranded).toContain("liveness is violated");
-  expectShown("docs/guides/results.md", "disruptions", tableIn(stranded));
-  // Its runs take longest, and add nothing to the remaining commands. kubernetes/example.slow.test.ts shows that the fix passes.
-  rmSync(join(project, "scenarios/chart.yaml"));
 
   const failingRun = ` --runs 1 --seed ${seed}`;
   expect(runSeedquake(suite! + failingRun, 1)).toMatch(/^✗ violation +db /m);
   runSeedquake(record! + failingRun, 0);
   expect(runSeedquake(gate! + failingRun, 0)).toContain("converges is violated (known)");
-  expect(runSeedquake(replay!.replace(/\d+$/, seed!), 1)).toContain("converges is violated");
+  expect(runSeedquake(`npx seedquake replay scenarios/db.yaml --seed ${seed}`, 1)).toContain("converges is violated");
 
   const compose = join(project, "compose.yaml");
   writeFileSync(compose, readFileSync(compose, "utf8").replace("--appendonly yes", "$& --appendfsync always"));

@@ -10,12 +10,13 @@ it("has at most 1,300 words", () => {
   expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(1_300);
 });
 
-it("gives only bugs and figures that the manual has", () => {
+it("gives only bugs and current figures that the manual has", () => {
   const software = section("Bugs found").match(/(?<=^\| \[)[^\]]+/gm)!;
   expect(software.filter((name) => !readPage("docs/bugs-found.md").includes(name))).toEqual([]);
   const figures = section("How well it works").match(/\b\d+ of \d+\b/g)!;
   const measured = ["measurements", "measurements-web", "corpus"].map((name) => readPage(`docs/internals/${name}.md`)).join("");
-  expect(figures.filter((figure) => !measured.includes(`**${figure}**`))).toEqual([]);
+  const current = measured.replace(/^.*†.*$/gm, "");
+  expect(figures.filter((figure) => !current.includes(`**${figure}**`))).toEqual([]);
 });
 
 it.each([
