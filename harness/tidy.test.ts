@@ -106,6 +106,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/findings/changed-inputs.ts": "waits for threads",
   "harness/campaign/findings/known-bugs.ts": "waits for threads",
   "harness/campaign/findings/hidden-stalls.ts": "waits for threads",
+  "harness/campaign/findings/remeasure.ts": "waits for threads",
   "harness/campaign/findings/later-failures.ts": "waits for threads",
   "harness/campaign/queue/checkout.ts": "files",
   "harness/campaign/queue/connection.ts": "the network",

@@ -2,6 +2,7 @@
 
 import type { Scores } from "../alerts/monitoring/scores.ts";
 import type { Coverage } from "../check/coverage.ts";
+import type { Disruption } from "../check/disruptions.ts";
 import type { Code } from "../codes.ts";
 import type { Failure } from "../run/failure/failure.ts";
 import type { NearbySearch } from "../run/failure/nearby.ts";
@@ -11,7 +12,6 @@ import type { Scenario, ScenarioHead } from "../worlds/scenario.ts";
 import type { Discoveries } from "./discoveries.ts";
 import type { Distinct } from "./distinct.ts";
 import type { Evidence, Example } from "./findings/evidence.ts";
-import type { Remeasured } from "./findings/known-figures.ts";
 import type { Unusable } from "./findings/saved-runs.ts";
 import type { CoveredFile } from "./servers/coverage.ts";
 
@@ -84,6 +84,12 @@ export interface Campaign {
   readonly digest: string;
   /** The only place for wall-clock time. It excludes waiting for workers that were busy with another scenario. */
   readonly timing: { readonly wallMs: number; readonly workers: number };
+}
+
+/** What the seeds of a baseline give on the current system, as far as they were run again. */
+interface Remeasured {
+  readonly rows: readonly Disruption[];
+  readonly figures?: Campaign["figures"];
 }
 
 /** Runs that probably have one known failure. */

@@ -33,12 +33,6 @@ export const knownFiguresSchema = z.strictObject({
 export type KnownFigures = z.output<typeof knownFiguresSchema>;
 type Row = z.output<typeof rowSchema>;
 
-/** What the seeds of a baseline give on the current system, as far as they were run again. */
-export interface Remeasured {
-  readonly rows: readonly Disruption[];
-  readonly figures?: Campaign["figures"];
-}
-
 /** A figure that differs from the baseline. */
 export interface FigureChange {
   /** "limit latency", or "disruption power-cut lost-writes". */
