@@ -76,6 +76,8 @@ export function withoutServers(prepared: Prepared, candidate: Candidate, group: 
   const gone = new Set(group);
   const left = candidate.scenario.servers.filter(({ id }) => !gone.has(id));
   if (!roomFor(prepared, left)) return undefined;
+  // The run may fail before it needs a role. Once the bug is fixed, its regression goes on and would miss it.
+  if (candidate.scenario.servers.some(({ role }) => !left.some((server) => server.role === role))) return undefined;
   const less = withoutNodes(prepared, candidate, gone);
   return { ...less, scenario: { ...less.scenario, servers: left } };
 }

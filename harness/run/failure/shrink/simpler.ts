@@ -115,7 +115,9 @@ function plainNames(search: Search): void {
       const [first] = [...values].sort();
       search.accepts(renameValues(search, name, () => first));
     }
-    if (values.every((value) => typeof value === "number" && Number.isInteger(value))) {
+    // A number that the scenario sets is an amount, and correct code need not cope with a lease of 1 ms.
+    const isAmount = Object.hasOwn(Object(search.best.scenario.workload.settings), name);
+    if (!isAmount && values.every((value) => typeof value === "number" && Number.isInteger(value))) {
       const places = new Map(values.map((value, i) => [value, i + 1]));
       if (values.some((value) => places.get(value) !== value))
         search.accepts(renameValues(search, name, (value) => places.get(value)));
