@@ -42,16 +42,19 @@ export function variedPlan(context: VariationContext, seed: number): Plan {
   const { plan } = scenario.explicit!;
   if (isSavedRun(scenario, seed)) return plan;
   const chance = new Chance("variation", seed);
-  const percent = scaleOf(chance, chance.pick([0, 15, 15, 50]));
-  const moved = timeline(plan, context.hasStartUp ? beginningOf(plan) : 0, percent, chance);
-  const healAtUs = moved(plan.healAtUs);
+  const percent = scaleOf(chance, chance.pick([0, 20, 20, 50]));
+  const originUs = context.hasStartUp ? beginningOf(plan) : 0;
+  const moved = timeline(plan, originUs, percent, chance);
+  // On a timeline of their own, operations meet other phases of the faults.
+  const invoked = chance.odds(25) ? timeline(plan, originUs, percent, chance) : moved;
+  const healAtUs = Math.max(moved(plan.healAtUs), invoked(plan.healAtUs));
   const faults = plan.faults.map((saved) => {
     const fault = loosened(context, onTimeline(saved, moved, percent, chance), chance);
     return withinLimit(context, fault, saved, healAtUs);
   });
   return {
     ...plan,
-    operations: plan.operations.map((one) => ({ ...one, atUs: moved(one.atUs) })),
+    operations: plan.operations.map((one) => ({ ...one, atUs: invoked(one.atUs) })),
     faults,
     healAtUs,
     // Changed code may elect another leader in the saved boot.
@@ -82,7 +85,7 @@ function timeline(plan: Plan, originUs: number, percent: number, chance: Chance)
     times.add(plannedUs(fault) ?? 0);
     if (fault.moment === undefined) times.add(fault.atUs + (fault.forUs ?? 0));
   }
-  const spread = chance.pick([0, 10, 50]);
+  const spread = chance.pick([0, 0, 10, 50]);
   const pauseOdds = chance.pick([0, 15, 40]);
   const longestPauseUs = Math.max(slackUs, (plan.healAtUs - originUs) / times.size);
   const moved = new Map<number, number>();
@@ -90,7 +93,9 @@ function timeline(plan: Plan, originUs: number, percent: number, chance: Chance)
   for (const us of [...times].sort((a, b) => a - b)) {
     if (us < originUs) continue;
     newUs += scaled(scaled(us - oldUs, percent), scaleOf(chance, spread));
-    if (chance.odds(us === plan.healAtUs ? 50 : pauseOdds)) newUs += someTime(chance, longestPauseUs);
+    if (chance.odds(pauseOdds)) newUs += someTime(chance, longestPauseUs);
+    // Shrinking puts the heal just after the violation, and the run may end soon after the heal.
+    if (us === plan.healAtUs && chance.odds(60)) newUs += chance.between(0, Math.ceil(2 * longestPauseUs));
     moved.set(us, newUs);
     oldUs = us;
   }

@@ -138,8 +138,8 @@ suite:
     - { file: regressions/lost-ack.yaml, seed: 408, reach: [old leader answers], was: a lost acknowledgement }
 \`\`\`
 
-Each entry is replayed, and then the seeds after it are searched. \`defaults\` sets \`around\`, \`stale\` and \`expect\` for all entries. An entry that no longer
-reaches its goals is stale: the code has changed so much that the replay tests something else. The exit status is 3 then.`;
+Each entry is replayed. The runs of \`around\` then vary its times, durations, crash points and seed, and the last of them is the saved run again. Faults keep their targets and amounts.
+An entry is stale if these runs miss one of its goals, or if it has faults and none has an effect. The exit status is 3 then. \`defaults\` sets \`around\`, \`stale\` and \`expect\` for all entries.`;
 
 const regressions = (
   z.toJSONSchema(suiteSchema.shape.suite.shape.regressions.element, { io: "input", target: "draft-7" }) as Part
