@@ -11,7 +11,7 @@ const root = join(import.meta.dirname, "../../..");
 /** What each stop must print. Seeds, times and node names are left open, as they change with the edition. */
 const findings: readonly (readonly RegExp[])[] = [
   [/reads-locally linearizable violated/, /read \S+ -> /],
-  [/linearizable is violated/],
+  [/linearizable is violated/, /the digest matches/],
   [/raft-partitioned-leader\.right 40 runs/, /1 of 1 fault had an effect/],
   [/redis\.every-second linearizable violated/, /redis loses power.*\.aof/],
 ];
@@ -31,7 +31,7 @@ it("finds each bug that it announces, passes the correct code, and writes the re
   const redis = outputs.find((output) => output.includes("redis.every-second"))!;
   expect(redis.match(/^ +[\d.]+ ms {2}/gm)!.length).toBeLessThanOrEqual(7);
 
-  const reports = [...out.matchAll(/^ +report +(.*)$/gm)].map(([, path]) => resolve(root, path!));
+  const reports = [...out.matchAll(/^ *report +(.*)$/gm)].map(([, path]) => resolve(root, path!));
   expect(reports.length).toBeGreaterThanOrEqual(3);
   expect(reports.filter((path) => !existsSync(path))).toEqual([]);
   expect(resolve(root, out.trim().split("\n").at(-1)!.trim())).toBe(reports[0]);
