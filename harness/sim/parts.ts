@@ -104,10 +104,9 @@ export function createParts(options: ClusterOptions): ClusterParts {
   const routes = new Routes({ random, membership, operations, role: options.policy.role });
   const timers = new Timers(loop);
   const clockFaults = new ClockFaults({ loop, recorder, faultEffects, timers });
-  const roleOf = (node: string): string => options.servers.find(({ id }) => id === node)!.role;
   const tolerance = (): Tolerance | undefined => operator?.tolerance ?? options.tolerance;
   const steps = new StepWatches(loop, random);
-  const diskFaults: DiskFaults = new DiskFaults({ loop, random, recorder, faultEffects, monitors, tolerance, roleOf });
+  const diskFaults: DiskFaults = new DiskFaults({ loop, random, recorder, faultEffects, monitors, tolerance });
   const delays = new GoroutineDelays({ handler, recorder, faultEffects });
   const changing = options.operator;
   const operator: Operator | undefined =

@@ -14,7 +14,7 @@ const maxUs = 600_000_000;
 const maxEvents = defaultBudgets.events / 25;
 
 /** The dry run's seed is used for nothing else. */
-const dryRun = { seed: -2_000, outageAtUs: 1_000_000 } as const;
+const dryRun = { seed: -2_000, outageAtUs: 1_000_000 };
 
 /** What a dry run with a long outage has shown. Times are in µs. */
 export interface OutageScale {

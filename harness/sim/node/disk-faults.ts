@@ -44,7 +44,6 @@ interface Dependencies {
   readonly monitors: Monitors;
   /** How much durable state faults may destroy, unless a fault goes beyond it; undefined: any. */
   readonly tolerance: () => Tolerance | undefined;
-  readonly roleOf: (node: NodeId) => string;
 }
 
 export class DiskFaults {
@@ -52,6 +51,8 @@ export class DiskFaults {
   readonly destroyed: Readonly<Record<Destruction, Set<NodeId>>> = { wiped: new Set(), forgets: new Set(), damaged: new Set() };
   /** Those of them with a file whose bytes were changed. They may refuse to work. */
   readonly withDamagedFiles = new Set<NodeId>();
+  /** The roles of the servers in `destroyed`. */
+  private readonly roles = new Map<NodeId, string>();
   private readonly deps: Dependencies;
 
   constructor(deps: Dependencies) {
@@ -228,7 +229,7 @@ export class DiskFaults {
     if (node.up || node.disk.isEmpty || !this.mayDestroy(id, node, "wiped", beyond)) return;
     const { recorder, monitors, faultEffects } = this.deps;
     node.disk.wipe();
-    if (!node.isClient) this.destroyed.wiped.add(node.id);
+    this.markDestroyed(node, "wiped");
     recorder.addToDigest(digestKind.wipe, node.key, 0);
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "wipe" });
     if (!node.isClient) monitors.node("onWipe", node.id);
@@ -258,7 +259,7 @@ export class DiskFaults {
 
   private recordDestruction(id: FaultId, node: SimNode, how: Destruction, says: string): void {
     const { recorder } = this.deps;
-    if (!node.isClient) this.destroyed[how].add(node.id);
+    this.markDestroyed(node, how);
     // Damage costs nothing until it is read.
     if (!node.isClient && how === "forgets") this.deps.monitors.node("onDataLoss", node.id);
     // The length of the sentence is part of the digest, so rewording one changes the digests of saved runs.
@@ -267,6 +268,12 @@ export class DiskFaults {
   }
 
   // Tolerance
+
+  private markDestroyed({ id, role, isClient }: SimNode, how: Destruction): void {
+    if (isClient) return;
+    this.destroyed[how].add(id);
+    this.roles.set(id, role);
+  }
 
   /** Whether the tolerance allows to destroy this node's state. Clients' disks are not limited. */
   isTolerated(node: SimNode, how: Destruction, beyond: boolean): boolean {
@@ -305,7 +312,7 @@ export class DiskFaults {
     const tolerated = completeTolerance(tolerance);
     const found = destructions.flatMap((how) => {
       const nodes = [...this.destroyed[how]];
-      const others = nodes.filter((node) => !coversRole(tolerance, this.deps.roleOf(node)));
+      const others = nodes.filter((node) => !coversRole(tolerance, this.roles.get(node)!));
       if (others.length > 0) return [`${others.join(", ")} ${hows[how]}, which it tolerates only in the role ${tolerance.role}`];
       if (nodes.length <= tolerated[how]) return [];
       return [
