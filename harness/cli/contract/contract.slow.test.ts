@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { appendFileSync, cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { command, environment, type } from "../../dev/testing/command.ts";
+import { command, environment } from "../../dev/testing/command.ts";
 import { baselineText } from "../../report/baseline.ts";
 import { kinds } from "./testing/kinds.ts";
 import { Project, type Result, scenarioFile } from "./testing/project.ts";
@@ -32,7 +32,7 @@ for (const [name, kind] of Object.entries(kinds)) {
     afterAll(() => project.remove());
 
     const quick = "--workers 1 --shrink none";
-    const run = (options: string): Result => project.seedquake(`run ${scenarioFile} ${quick} ${options}`);
+    const run = (options: string): Promise<Result> => project.seedquake(`run ${scenarioFile} ${quick} ${options}`);
     const whole = `--runs ${kind.shardedRuns}`;
     const outcomeIn = (out: string) =>
       project.campaignsIn(out).map(({ verdict, runs, digest, failures }) => {
@@ -42,32 +42,32 @@ for (const [name, kind] of Object.entries(kinds)) {
     // These three need the edit "forgets".
     const failed = once(() => run(`${whole} --out out/broken`));
     const firstShard = once(() => run(`${whole} --shard 1/2 --out out/1`));
-    const recorded = once(() => {
-      const result = run("--shrink first --save --baseline out/known.json --update-baseline --out out/recorded");
+    const recorded = once(async () => {
+      const result = await run("--shrink first --save --baseline out/known.json --update-baseline --out out/recorded");
       expectStatus(result, 0);
       const suite = "scenarios/regressions.yaml";
       project.write(suite, project.read(suite).replace(/around: \d+/, "around: 5"));
       return project.copy("recorded");
     });
 
-    function saveRegression(): void {
+    async function saveRegression(): Promise<void> {
       project.edit("forgets");
-      cpSync(join(recorded(), "scenarios"), join(project.folder, "scenarios"), { recursive: true });
+      cpSync(join(await recorded(), "scenarios"), join(project.folder, "scenarios"), { recursive: true });
     }
 
-    it("run: the exit status, JUnit and summary.json agree", () => {
-      expectStatus(run("--out out/correct"), 0);
+    it("run: the exit status, JUnit and summary.json agree", async () => {
+      expectStatus(await run("--out out/correct"), 0);
       expect(outcomeIn("out/correct")).toMatchObject([{ verdict: "as expected", runs: 2, seeds: [] }]);
       expect(project.read("out/correct/junit.xml")).not.toMatch(/<failure|<error|<skipped/);
       project.edit("forgets");
-      expectStatus(failed(), 1);
+      expectStatus(await failed(), 1);
       expect(outcomeIn("out/broken")).toMatchObject([{ verdict: "violation" }]);
       expect(project.read("out/broken/junit.xml")).toMatch(/<failure[^>]*linearizable/);
     });
 
-    it("vitest: the broken system fails, and the correct one passes with its regression", () => {
+    it("vitest: the broken system fails, and the correct one passes with its regression", async () => {
       const { parent } = project;
-      saveRegression();
+      await saveRegression();
       project.copy("broken");
       project.edit();
       project.copy("correct");
@@ -89,31 +89,31 @@ for (const [name, kind] of Object.entries(kinds)) {
       ]);
     });
 
-    it("replay: the printed command repeats the failure, also in a copy of the project", () => {
+    it("replay: the printed command repeats the failure, also in a copy of the project", async () => {
       project.edit("forgets");
-      const [, printed] = /^ +replay +npx seedquake (.*)$/m.exec(failed().text)!;
-      const here = project.seedquake(printed!);
+      const [, printed] = /^ +replay +npx seedquake (.*)$/m.exec((await failed()).text)!;
+      const here = await project.seedquake(printed!);
       const copy = project.copy("elsewhere");
       project.edit();
-      for (const result of [here, project.seedquake(printed!, copy)]) {
+      for (const result of [here, await project.seedquake(printed!, copy)]) {
         expectStatus(result, 1);
         expect(result.text).toContain("linearizable");
       }
     });
 
-    it("--save: the regression fails after a harmless edit, and passes after the fix", () => {
-      saveRegression();
+    it("--save: the regression fails after a harmless edit, and passes after the fix", async () => {
+      await saveRegression();
       const line = `run scenarios/regressions.yaml ${quick} --bail --out out/saved`;
       project.edit("forgets", "harmless");
-      expectStatus(project.seedquake(line), 1);
+      expectStatus(await project.seedquake(line), 1);
       expect(outcomeIn("out/saved").at(-1)).toMatchObject({ verdict: "violation" });
       project.edit("harmless");
-      expectStatus(project.seedquake(line), 0);
+      expectStatus(await project.seedquake(line), 0);
       expect(outcomeIn("out/saved")).toMatchObject([{ runs: 1 }, { runs: 5 }]);
     });
 
-    it("--baseline: the known bug passes, also after a harmless edit, and a second bug fails", () => {
-      saveRegression();
+    it("--baseline: the known bug passes, also after a harmless edit, and a second bug fails", async () => {
+      await saveRegression();
       for (const [edits, status] of [
         [["forgets"], 0],
         [["forgets", "harmless"], 0],
@@ -121,7 +121,7 @@ for (const [name, kind] of Object.entries(kinds)) {
         [["drops"], 1],
       ] as const) {
         project.edit(...edits);
-        const result = run("--baseline out/known.json --out out/gate");
+        const result = await run("--baseline out/known.json --out out/gate");
         expect.soft(result.status, `${edits}: ${result.text}`).toBe(status);
         expect.soft(outcomeIn("out/gate"), `${edits}`).toMatchObject([{ verdict: "violation" }]);
       }
@@ -130,10 +130,9 @@ for (const [name, kind] of Object.entries(kinds)) {
     it("--changed: an edit of each input selects the scenario, and an unrelated one does not", async () => {
       /** The last of many shards has no seed, so the command only selects. */
       async function selection(options = ""): Promise<string> {
-        const line = `run ${scenarioFile} --changed ${quick} --shard 9/9 --out out/changed${options}`;
-        const { out, err } = await type(project.folder, ...line.split(" "));
+        const { text } = await run(`--changed --shard 9/9 --out out/changed${options}`);
         project.reset();
-        return out + err;
+        return text;
       }
       const selected = "running 1 of 1 scenario";
       project.write("NOTES.md", "");
@@ -154,36 +153,36 @@ for (const [name, kind] of Object.entries(kinds)) {
       expect.soft(await selection(" --baseline known.json"), "the baseline").toContain(selected);
     });
 
-    it("--last-failed: only the scenario that failed runs", () => {
+    it("--last-failed: only the scenario that failed runs", async () => {
       project.edit("forgets");
-      failed();
+      await failed();
       project.write("out/last/summary.json", project.read("out/broken/summary.json"));
-      expectStatus(project.seedquake(`run --last-failed ${quick} --bail --out out/last`), 1);
+      expectStatus(await project.seedquake(`run --last-failed ${quick} --bail --out out/last`), 1);
       expect(project.campaignsIn("out/last")).toMatchObject([{ scenario: { name: "store" } }]);
     });
 
-    it("merge: two shards give the result of one command", () => {
+    it("merge: two shards give the result of one command", async () => {
       project.edit("forgets");
-      failed();
-      firstShard();
-      run(`${whole} --shard 2/2 --out out/2`);
+      await failed();
+      await firstShard();
+      await run(`${whole} --shard 2/2 --out out/2`);
       for (const shard of ["out/1", "out/2"]) expect(outcomeIn(shard)[0]!.runs).toBeGreaterThan(0);
-      expectStatus(project.seedquake("merge out/1 out/2 --workers 1 --shrink none --out out/merged"), 1);
+      expectStatus(await project.seedquake("merge out/1 out/2 --workers 1 --shrink none --out out/merged"), 1);
       expect(outcomeIn("out/merged")).toEqual(outcomeIn("out/broken"));
     });
 
-    it("--resume: the result is that of one command, and an edit in between is refused", () => {
+    it("--resume: the result is that of one command, and an edit in between is refused", async () => {
       project.edit("forgets");
-      failed();
-      firstShard();
+      await failed();
+      await firstShard();
       // This is the journal of a command that was killed before its last run.
       const journal = project.read("out/1/journal.jsonl").replace(/"shard":\{.*?\},/, "");
       project.write("out/resumed/journal.jsonl", journal);
-      expectStatus(run(`${whole} --resume --out out/resumed`), 1);
+      expectStatus(await run(`${whole} --resume --out out/resumed`), 1);
       expect(outcomeIn("out/resumed")).toEqual(outcomeIn("out/broken"));
       project.write("out/resumed/journal.jsonl", journal);
       project.edit();
-      const refused = run(`${whole} --resume --out out/resumed`);
+      const refused = await run(`${whole} --resume --out out/resumed`);
       expect(refused.status, refused.text).toBeGreaterThan(1);
       expect(refused.text).toContain(kind.edited[0]);
     });

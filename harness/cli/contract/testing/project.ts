@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { processOf } from "../../../dev/testing/command.ts";
+import { type } from "../../../dev/testing/command.ts";
 import type { Summary } from "../../../report/reporters/summary-schema.ts";
 import { type Edit, type Kind, writeImage } from "./kinds.ts";
 
@@ -83,8 +83,8 @@ export class Project {
     return join(this.parent, name);
   }
 
-  seedquake(line: string, folder = this.folder): Result {
-    const { status, out, err } = processOf(folder, line.split(" "));
+  async seedquake(line: string, folder = this.folder): Promise<Result> {
+    const { status, out, err } = await type(folder, ...line.split(" "));
     return { status, text: out + err };
   }
 
