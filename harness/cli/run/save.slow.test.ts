@@ -42,3 +42,13 @@ it("saves paths relative to the regression, and opens one with paths from the wo
   writeFileSync(file, text.replace("../forgetful.ts", "./scenarios/forgetful.ts").replace("../rules.yml", "scenarios/rules.yml"));
   expect(await type(root, ...runSuite)).toMatchObject(failsAgain);
 });
+
+it("resumes a command that has saved a regression", async () => {
+  const project = join(root, "resumed");
+  mkdirSync(join(project, "scenarios"), { recursive: true });
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(project, "scenarios", name), text);
+  // A shard keeps its journal, as an interrupted command does.
+  const args = ["run", "--runs", "2", "--workers", "1", "--shrink", "none", "--save", "--shard", "1/1"];
+  expect((await type(project, ...args)).out).toContain("saved as");
+  expect(await type(project, ...args, "--resume")).toMatchObject({ status: 1, err: "" });
+});

@@ -115,9 +115,11 @@ export class Stages {
   }
 
   get inputs(): InputsByStage {
-    const entries = this.all.flatMap(({ files, prepared }) => {
+    const entries = this.all.flatMap(({ prepared }) => {
       if (prepared === undefined) return [];
-      const inputs = joinInputs(prepared.scenarios.map(({ file }) => prepared.inputs.get(file)!));
+      // An interrupted command with --save adds regressions, which must not prevent its resumption.
+      const files = prepared.scenarios.flatMap(({ file, regression }) => (regression ? [] : file));
+      const inputs = joinInputs(files.map((file) => prepared.inputs.get(file)!));
       return [[this.isDivided ? (files[0] ?? "") : "all", inputs] as const];
     });
     return new Map(entries);

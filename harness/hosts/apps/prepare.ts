@@ -10,7 +10,7 @@ import { didYouMean } from "../../text/suggest.ts";
 import type { System } from "../../worlds/world.ts";
 import type { App, AppRole, ComposeRole, ExecutableRole, GoRole, ImageRole, ServiceRole } from "../common/define.ts";
 import { type HostName, readHosts } from "../common/hosts.ts";
-import { reportPaths } from "../common/inputs.ts";
+import { forgetPathsIn, reportPaths } from "../common/inputs.ts";
 import {
   composeRoleFields,
   containersAreNotLive,
@@ -301,6 +301,7 @@ export async function preparePlatformApp(
     const prepared = { hosted, system: { notes, unavailable }, programs: [client], usedImages };
     return moduleOf(await withClient(prepared, connect, { app: { roles: {} }, path, root: folder, settings }));
   } finally {
+    forgetPathsIn(folder);
     rmSync(folder, { recursive: true, force: true });
   }
 }

@@ -2,6 +2,7 @@
 
 import { resolve } from "node:path";
 import { type InputPath, type Inputs, joinInputs } from "../../scenario/inputs.ts";
+import { isWithin, realPathOf } from "./paths.ts";
 
 /** Recordings that overlap in time get each other's inputs, which is safe. */
 const recordings = new Set<Partial<Inputs>[]>();
@@ -35,6 +36,14 @@ export function reportInputs(inputs: Partial<Inputs>): void {
 /** Reports files or folders. A relative path counts from the working directory. */
 export function reportPaths(paths: readonly string[], how: Omit<InputPath, "path"> = {}): void {
   reportInputs({ paths: paths.map((path) => ({ path: resolve(path), ...how })) });
+}
+
+/** Takes back what was reported of a temporary folder, whose files seedquake has generated. */
+export function forgetPathsIn(folder: string): void {
+  const real = realPathOf(folder) ?? folder;
+  for (const record of recordings)
+    for (const [i, { paths = [], ...rest }] of record.entries())
+      record[i] = { ...rest, paths: paths.filter(({ path }) => !isWithin(path, real)) };
 }
 
 /** Reports images that have no build context. A digest pins an image, so such a name is left out. */
