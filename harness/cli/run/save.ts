@@ -61,7 +61,7 @@ function pathFrom(file: string, path: string): string {
 export function saveRegression(
   name: string,
   explicit: Scenario,
-  { origin, violation, run: { goals, trace }, was }: FoundBug,
+  { origin, violation, run: { trace }, was }: FoundBug,
   catalogue: Catalogue,
 ): SavedRegression {
   if (!/^[A-Za-z0-9][\w.-]{0,99}$/.test(name))
@@ -79,10 +79,10 @@ export function saveRegression(
     writeExplicit(withStableCrashPoints(explicit, trace, catalogue), catalogue, comment, (path) => pathFrom(file, path)),
   );
   const longest = longestDurations(origin, explicit, catalogue);
+  // The goals of the run are not required, because it may reach some only through its bug.
   const fields = {
     file: `${folder}/${name}.yaml`,
     seed: explicit.explicit!.seed,
-    ...(goals.length === 0 ? {} : { reach: goals }),
     ...(Object.keys(longest).length > 0 && { longest }),
     was,
     // With a mutant, the file goes on expecting the violation.
