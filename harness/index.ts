@@ -1,11 +1,12 @@
 /** The public API of the package: run scenarios, check histories, and write protocols, workloads and faults. */
 
-import type { Campaign } from "./campaign/campaign.ts";
+import type { Campaign, Suite as SuiteOf } from "./campaign/campaign.ts";
 import { runFiles } from "./campaign/files.ts";
 import type { InProcessOptions } from "./campaign/in-process.ts";
+import type { Scenario } from "./worlds/scenario.ts";
 
 export { protocols } from "../protocols/index.ts";
-export type { Campaign, Failure, Suite } from "./campaign/campaign.ts";
+export type { Campaign, Failure } from "./campaign/campaign.ts";
 export { type HereOptions, type InProcessOptions, runHere, runInProcess } from "./campaign/in-process.ts";
 export { exitStatus } from "./campaign/verdict.ts";
 export * from "./check/index.ts";
@@ -44,6 +45,9 @@ export { workloads } from "./workloads/index.ts";
 export { type SimpleWorkload, simpleWorkload } from "./workloads/simple.ts";
 export type { Op, PlannedOperation, Workload } from "./workloads/workload.ts";
 export type { Expectation, Plan, Scenario } from "./worlds/scenario.ts";
+
+/** The results of several scenarios, with those that did not run. */
+export type Suite = SuiteOf<Scenario>;
 
 const registry = new URL(`../protocols/index.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url).href;
 

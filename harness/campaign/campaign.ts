@@ -104,16 +104,16 @@ export interface UnconfirmedStalls {
 }
 
 /** A scenario that needs `--live` or something that this computer lacks, or whose build has failed. */
-export interface SkippedScenario {
-  readonly scenario: ScenarioHead;
+export interface SkippedScenario<Left = ScenarioHead> {
+  readonly scenario: Left;
   /** What is missing and what to do, without a full stop. */
   readonly reason: string;
   /** It had to run, so the suite does not pass. */
   readonly isError: boolean;
 }
 
-/** A whole invocation of `seedquake run`. */
-export interface Suite {
+/** A whole invocation of `seedquake run`. `Left` describes a scenario that did not run. */
+export interface Suite<Left = ScenarioHead> {
   readonly campaigns: readonly Campaign[];
   readonly baseSeed: number;
   readonly interrupted: boolean;
@@ -122,9 +122,9 @@ export interface Suite {
   /** The CPU time of the command until then, with its simulated processes. Absent where other machines have made runs. */
   readonly cpuMs?: number;
   /** Scenarios that were asked for and did not get their turn: the suite was interrupted, or ended early. Absent: none. */
-  readonly notRun?: readonly ScenarioHead[];
+  readonly notRun?: readonly Left[];
   /** Absent if there are none. */
-  readonly skipped?: readonly SkippedScenario[];
+  readonly skipped?: readonly SkippedScenario<Left>[];
   /** sha256 of the code of the user's own files, when scenarios name some. */
   readonly own?: string;
 }

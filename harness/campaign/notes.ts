@@ -7,7 +7,7 @@ import type { Settings } from "../races/settings.ts";
 import type { FoundFailure } from "../run/failure/failure.ts";
 import { emptyRun } from "../run/failure/unfinished.ts";
 import { listedLines } from "../run/metrics/delay-sites.ts";
-import { describeExtent } from "../run/metrics/extent.ts";
+import { describeExtent, type Extent } from "../run/metrics/extent.ts";
 import type { Prepared } from "../run/prepared.ts";
 import { type CountedRemark, foldRemarks, maxRemarks, type RemarkKind, remarkKinds } from "../sim/model/remarks.ts";
 import { countOf } from "../text/count.ts";
@@ -43,7 +43,7 @@ export function notesOf(prepared: Prepared, results: Results, requests?: ServerR
     ...ofSystem,
     ...trafficNotes(results),
     ...(scenario.explicit === undefined ? membershipNotes(scenario, results) : []),
-    ...(isPass && metrics.extent ? [describeExtent(metrics.extent)] : []),
+    ...(isPass && metrics.extent ? extentNotes(scenario, metrics.extent) : []),
     ...(isPass ? durationNotes(metrics) : []),
     ...(isPass && results.valid > 0 ? assertionNotes(scenario, metrics) : []),
     ...connectWarnings(metrics.search),
@@ -56,6 +56,11 @@ export function notesOf(prepared: Prepared, results: Results, requests?: ServerR
     ...(isPass ? [...(scenario.notesOnPass ?? []), ...untestedNotes(scenario, maintenance, results)] : []),
   ];
   return { ...(notes.length > 0 && { notes }), ...(areApart && statistics.length > 0 && { statistics }) };
+}
+
+function extentNotes({ limits, longestOutageUs }: Prepared["scenario"], extent: Extent): string[] {
+  if (limits.length === 0 || longestOutageUs !== undefined) return [describeExtent(extent)];
+  return [describeExtent(extent), notTested("long outages, which need a scenario or case without `limits`")];
 }
 
 /** Of each kind. summary.json has the others. */

@@ -172,7 +172,7 @@ function extentOf(prepared: Prepared, seed: number, plan: Plan, recording: Recor
   if (world.policy.hasProcesses || !scenario.faults.some(({ isOptional }) => isOptional)) return {};
   const members = scenarioOfSeed(scenario, seed).servers.filter(({ spare }) => spare !== true);
   const sizes = protocol.roles.map(({ name }) => [name, [members.filter(({ role }) => role === name).length]]);
-  const longestOutageUs = longestOutageOf(prepared, plan, recording.firstEffectsUs ?? new Map());
+  const longestOutageUs = longestOutageOf(prepared, plan, recording.firstEffectsUs ?? new Map(), { countsPauses: true });
   return { extent: { longestOutageUs, sizes: Object.fromEntries(sizes) } };
 }
 

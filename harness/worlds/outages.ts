@@ -9,13 +9,15 @@ export function longestOutageOf(
   { faults }: Pick<Setup, "faults">,
   plan: Plan,
   firstEffectsUs: ReadonlyMap<string, number>,
+  { countsPauses = false } = {},
 ): number {
   let longestUs = 0;
   for (const { id, fault, forUs = Number.POSITIVE_INFINITY } of plan.faults) {
     const { traits = {}, lasts } = faults.get(fault)!;
     const fromUs = firstEffectsUs.get(id);
     const isOut = isCrash(traits) || traits.recreatesNode === true || traits.isolatesNode === true || traits.holdsLinks === true;
-    if (fromUs === undefined || lasts === "moment" || !isOut) continue;
+    const counts = isOut || (countsPauses && fault === "pause");
+    if (fromUs === undefined || lasts === "moment" || !counts) continue;
     longestUs = Math.max(longestUs, Math.min(forUs, plan.healAtUs - fromUs));
   }
   return longestUs;

@@ -42,10 +42,12 @@ function regressionsFirst<T extends ScenarioHead>(scenarios: readonly T[]): read
   return [...scenarios.filter(saved), ...scenarios.filter((scenario) => !saved(scenario))];
 }
 
-/** The full names of scenarios with an unexpected result in the last run, without known failures of a baseline. */
+/** The full names of scenarios that had an unexpected result or could not run last time, without known failures of a baseline. */
 function failedIn(summary: Summary): ReadonlySet<string> {
   const bad = summary.campaigns.filter(({ verdict, known }) => verdict !== "as expected" && known !== true);
-  return new Set(bad.map(({ scenario: { name, case: own } }) => fullName(own === undefined ? { name } : { name, case: own })));
+  const broken = summary.skipped?.filter(({ isError }) => isError) ?? [];
+  const all = [...bad.map(({ scenario }) => scenario), ...broken];
+  return new Set(all.map(({ name, case: own }) => fullName(own === undefined ? { name } : { name, case: own })));
 }
 
 /** The summary of the last run in this reports folder, if there is one. */

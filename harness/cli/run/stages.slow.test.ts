@@ -54,6 +54,7 @@ it("keeps the results before and after a failed build, which no baseline excuses
     skipped: [{ name: "broken", isError: true, reason: expect.stringContaining("broken.cjs") }],
   });
   expect(read("junit.xml")).toContain('errors="1"');
+  expect(await run("--last-failed")).toMatchObject({ status: 2, out: expect.stringContaining("running 1 of 3") });
 });
 
 it("builds nothing for scenarios that are not selected, or that --bail leaves out", async () => {

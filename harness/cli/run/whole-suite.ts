@@ -10,7 +10,7 @@ export function describeWholeSuite(paths: readonly string[]): string[] {
   const folder = paths.find((path) => resolve(path) === included)?.replace(/\/$/, "");
   if (folder === undefined) return [];
   return [
-    "This is seedquake's whole suite. Allow an hour on two cores; Ctrl-C keeps the results so far.",
+    "This is seedquake's whole suite. It takes 40 minutes or more on two cores; Ctrl-C keeps the results so far.",
     `To run a part, name a file, a folder or a glob: npx seedquake run '${folder}/raft-*.yaml'`,
   ];
 }

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
+import type { Scenario, Suite } from "../../index.ts";
 import { type } from "./command.ts";
 import { everything } from "./released/program.ts";
 import { useAdditions } from "./released/program-0.3.0.ts";
@@ -12,6 +13,9 @@ import { useAdditions } from "./released/program-0.3.0.ts";
 const root = join(import.meta.dirname, "../../..");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-released-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** This must keep compiling: programs may read every field of a scenario that did not run. */
+const _leftOut = ({ notRun = [], skipped = [] }: Suite): Scenario[] => [...notRun, ...skipped.map((one) => one.scenario)];
 
 interface Names {
   /** By the entry point's file in dist/. */

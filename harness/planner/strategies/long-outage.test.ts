@@ -6,6 +6,7 @@ import type { Prepared } from "../../run/prepared.ts";
 import { runOnce } from "../../run/simulate.ts";
 import { tiny } from "../../run/testing/tiny.ts";
 import { asExplicit, loadScenario, writeExplicit } from "../../scenario/index.ts";
+import type { Plan } from "../../worlds/scenario.ts";
 
 const general = "clients: 2\nfaults: [tolerated]\n";
 const seeds = Array.from({ length: 40 }, (_, i) => 7 * (i + 1));
@@ -75,6 +76,34 @@ it("lasts up to 30 s, four times the longest timer, or `longest-outage`", () => 
   }
 });
 
+/** The plans of servers that set 20 timers every `beatMs`, and also one of five minutes. */
+function busyPlans(beatMs: number, keys = ""): Plan[] {
+  const create: Protocol["create"] = (ctx) => {
+    const beat = (): void => {
+      for (let i = 0; i < 20; i++) ctx.setTimer("beat", beatMs);
+      ctx.setTimer("repair", 300_000);
+    };
+    return { onStart: beat, onTimer: beat, onMessage() {}, onRequest: (request) => ctx.reply(request, null) };
+  };
+  const prepared = tiny({ create }, general + keys);
+  return seeds.map((seed) => prepared.plan(seed));
+}
+
+it("waits for a timer that no affordable outage outlasts", () => {
+  for (const { healAtUs, longOutage } of busyPlans(80)) {
+    expect(healAtUs).toBeLessThan(290e6);
+    expect(longOutage?.timerUs).toBeGreaterThan(290e6);
+  }
+});
+
+it("keeps an outage and its recovery within the budget of events", () => {
+  // These servers take about 2,000 events per second, so 500 s are half of the budget.
+  const extended = busyPlans(20, "longest-outage: 10m").filter(({ longOutage }) => longOutage);
+  expect(extended).not.toEqual([]);
+  for (const { healAtUs } of extended) expect(3 * healAtUs + 300e6).toBeLessThan(520e6);
+  expect(busyPlans(10).filter(({ longOutage }) => longOutage)).toEqual([]);
+});
+
 it("uses only tolerated faults, and leaves a listed one at its time", () => {
   const keys = "faults: [tolerated, { name: mine, pause: n1, at: 1900ms, for: 50ms }]";
   const all = faultsOf(tiny({ doesNotTolerate: ["partition", "hold", "pause"] }, keys));
@@ -93,4 +122,14 @@ it("states the longest outage and the cluster sizes of a pass", () => {
   const notesOf = (runs: number) => runInProcess(scenario, catalogue, { runs }).notes;
   expect(notesOf(1)).toContainEqual(expect.stringMatching(/^longest outage: (\d+ms|0s); cluster sizes .*: only \d$/));
   expect(notesOf(70)).toContainEqual(expect.stringMatching(/^longest outage: \d\d[.\d]*s; cluster sizes .*: 2, 3$/));
+});
+
+it("counts a pause as an outage", () => {
+  const { scenario, catalogue } = tiny({ doesNotTolerate: ["crash", "partition", "hold"] }, general);
+  expect(runInProcess(scenario, catalogue, { runs: 35 }).metrics.extent?.longestOutageUs).toBeGreaterThan(2e6);
+});
+
+it("says that a pass with `limits` had no long outages", () => {
+  const { scenario, catalogue } = tiny({}, `${general}limits: { unavailable: 3s }`);
+  expect(runInProcess(scenario, catalogue, { runs: 7 }).notes?.join()).toContain("not tested: long outages");
 });

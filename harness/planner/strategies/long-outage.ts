@@ -34,10 +34,13 @@ export function withLongOutages(context: PlanContext, usual: Transform): Transfo
     const isDue = seed % longOutageEvery === 0 && hasExtraClients !== true;
     if (!isStretched && !isDue) return plan;
     scale ??= measureScale(context, trial, crashes.slice(1));
-    const longOutage = { timerUs: scale.timerUs };
+    const roomUs = scale.latestHealUs - plan.healAtUs;
+    // A run that exceeds the budget of events would make a correct protocol inconclusive.
+    if (roomUs <= 0) return plan;
+    const longOutage = { timerUs: scale.recoveryTimerUs };
     if (isStretched) return { ...plan, longOutage };
     const chance = new Chance("long outage", seed);
-    const forUs = generateLengthUs(scale, longestOutageUs, chance);
+    const forUs = Math.min(roomUs, generateLengthUs(scale, longestOutageUs, chance));
     return { ...addOutage(context, plan, forUs, chance), longOutage };
   };
 }

@@ -12,6 +12,8 @@ const usualUs = 30_000_000;
 const maxUs = 600_000_000;
 /** An outage may take this many events, so that it and its recovery stay far below the budget. */
 const maxEvents = defaultBudgets.events / 25;
+/** A whole run may take this many. The rest of the budget allows for an error in the estimate. */
+const maxEventsOfRun = defaultBudgets.events / 2;
 
 /** The dry run's seed is used for nothing else. */
 const dryRun = { seed: -2_000, outageAtUs: 1_000_000 };
@@ -22,6 +24,10 @@ export interface OutageScale {
   readonly affordableUs: number;
   /** The longest timer of a server that such an outage can outlast, or 0. */
   readonly timerUs: number;
+  /** The longest timer of a server for which the recovery waits, or 0. */
+  readonly recoveryTimerUs: number;
+  /** The latest heal after which the time of `withSettleOf` still fits the budget of events. */
+  readonly latestHealUs: number;
 }
 
 /**
@@ -55,9 +61,17 @@ export function measureScale(
     }
   });
   const affordableUs = Math.min(maxUs, Math.ceil((endUs * maxEvents) / events));
-  let timerUs = 0;
-  for (const us of timersUs) if (us < affordableUs) timerUs = Math.max(timerUs, us);
-  return { affordableUs, timerUs };
+  // A clock that drifts makes a timer a little longer than the protocol has asked for.
+  const recoveryTimerUs = longestBelow(timersUs, 1.1 * maxUs);
+  const runUs = (endUs * maxEventsOfRun) / events;
+  const latestHealUs = Math.floor((runUs - scenario.settleUs - recoveryTimerUs) / 3);
+  return { affordableUs, timerUs: longestBelow(timersUs, affordableUs), recoveryTimerUs, latestHealUs };
+}
+
+function longestBelow(timersUs: ReadonlySet<number>, limitUs: number): number {
+  let longestUs = 0;
+  for (const us of timersUs) if (us < limitUs) longestUs = Math.max(longestUs, us);
+  return longestUs;
 }
 
 /**

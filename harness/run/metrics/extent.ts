@@ -3,7 +3,7 @@
 import { formatUs } from "../../text/units.ts";
 
 export interface Extent {
-  /** The longest time for which one fault kept a server down or cut off, in µs. */
+  /** The longest time for which one fault kept a server down, paused or cut off, in µs. */
   readonly longestOutageUs: number;
   /** By role: the numbers of members with which runs began, ascending. */
   readonly sizes: Readonly<Record<string, readonly number[]>>;
