@@ -42,3 +42,19 @@ it("still takes operations", () => {
 it("throws a HistoryError for malformed events", () => {
   expect(() => checkLinearizable([{ process: 0, type: "ok", f: "read", value: 1 }], register)).toThrow(HistoryError);
 });
+
+it("is undecided if every read hangs", () => {
+  const history = new HistoryRecorder();
+  history.invoke("writer", { f: "write", value: 1 }).ok();
+  history.invoke("reader", { f: "read" });
+  expect(checkLinearizable(history, register).verdict).toBe("unknown");
+});
+
+it("counts only the responses that a user's model looks at", () => {
+  const history = new HistoryRecorder();
+  history.invoke("a", { f: "write", value: 1 }).ok("OK");
+  history.invoke("a", { f: "read" }).info();
+  expect(checkLinearizable(history, own).verdict).toBe("unknown");
+  history.invoke("a", { f: "peek" }).ok(1);
+  expect(checkLinearizable(history, own).verdict).toBe("valid");
+});

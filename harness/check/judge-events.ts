@@ -9,6 +9,7 @@ import { modelName, models } from "./models/registry.ts";
 import { keyValue } from "./models.ts";
 import { plainData } from "./plain-data.ts";
 import type { HistoryEvent, HistoryRecorder } from "./recorder.ts";
+import { fingerprint } from "./search/fingerprint.ts";
 import { HistoryError } from "./search/order.ts";
 
 type Recorded = HistoryRecorder | readonly HistoryEvent[];
@@ -29,14 +30,38 @@ export function judgeEvents(
   const history = reader.end();
   const judgement = judgeRecorded(history, model, budget);
   const succeeded = new Set(events.flatMap(({ type, f }) => (type === "ok" ? f : [])));
-  const failed = events.find(({ type, f, process }) => type !== "invoke" && typeof process === "number" && !succeeded.has(f));
+  const failed = events.find(({ f, process }) => typeof process === "number" && !succeeded.has(f));
   if (judgement.verdict !== "valid" || failed === undefined) return { history, judgement };
-  if (vocabulary === "" ? hasResult(events) : history.observations > 0) return { history, judgement };
+  const isObserved = vocabulary === "" ? hasResult(events) && usesResults(model, judgement) : history.observations > 0;
+  if (isObserved) return { history, judgement };
   const error = "firstErrors" in recorded ? recorded.firstErrors.get(failed.f) : undefined;
   const cause = error === undefined ? "" : ` The first one threw ${error}`;
   const reason = `the history is inconclusive, because no "${failed.f}" succeeded, and no other result could have been wrong.${cause}`;
   const { engine, steps, operations } = judgement;
   return { history, judgement: { verdict: "unknown", reason, engine, steps, operations } };
+}
+
+const otherResults: readonly unknown[] = [null, false, true, -1, "", "another result"];
+
+/** Whether another response would have mattered to the model anywhere in the order that was found. It may ignore an "OK". */
+function usesResults(model: Model, { witness }: LinearizabilityResult<FileOperation>): boolean {
+  const order = witness?.();
+  if (order === undefined) return true;
+  const keyOf = (state: unknown): unknown => state && (model.key?.(state) ?? fingerprint(state) ?? state);
+  const states = new Map<string | undefined, unknown>();
+  try {
+    return order.some(({ input, output, outcome }) => {
+      const part = model.partition?.(input);
+      const state = states.has(part) ? states.get(part) : model.init;
+      const next = model.step(state, input, outcome === "ok" ? output : undefined);
+      states.set(part, next);
+      if (next === undefined) return true;
+      return outcome === "ok" && otherResults.some((other) => keyOf(model.step(state, input, other)) !== keyOf(next));
+    });
+  } catch {
+    // A model that throws at a response of another type has looked at it.
+    return true;
+  }
 }
 
 /** Whether any response does more than repeat the argument of its request. */
@@ -52,7 +77,7 @@ function hasResult(events: readonly HistoryEvent[]): boolean {
 
 /**
  * Checks what a `HistoryRecorder` has recorded, as `toBeLinearizable` does. The verdict is "unknown" if one kind of operation
- * always failed and no other result could have been wrong.
+ * never succeeded and no other result could have been wrong.
  *
  * @throws HistoryError when the history is malformed
  */
