@@ -1,7 +1,7 @@
 /** Lists the inputs of each scenario file, for --changed, --watch and --resume. */
 
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { basename, dirname, isAbsolute, join, parse, relative, resolve, sep } from "node:path";
 import { ourCacheFolder } from "../../hosts/common/cache.ts";
 import { readsOutside } from "../../hosts/common/inputs.ts";
 import { ancestorsOf, isTooWide, realPathOf, reportFolders } from "../../hosts/common/paths.ts";
@@ -83,7 +83,30 @@ function inputsOfModule(module: string, files: readonly string[] | undefined): P
   };
 }
 
-/** Adds the targets of symbolic links, and the manifests of packages above the scenario and its code. */
+/** The files that an import without an extension may have found instead, until they were deleted. */
+function namesakesOf(file: string): InputPath[] {
+  const { dir, name } = parse(file);
+  const stems = name === "index" ? [join(dir, name), dir] : [join(dir, name)];
+  return stems.map((stem) => {
+    const pattern = `^${basename(stem).replace(/\W/g, "\\$&")}\\.[jt]sx?$`;
+    return { path: dirname(stem), pattern, isShallow: true, mayBeUntracked: true };
+  });
+}
+
+/** The local files that the compiler's settings in this folder extend. */
+function extendedConfigs(folder: string): InputPath[] {
+  const own = ["tsconfig.json", "jsconfig.json"].map((name) => join(folder, name));
+  const files = new Set(own);
+  for (const file of files) {
+    // These files may have comments, so they are not JSON.
+    const values = isFile(file) ? readFileSync(file, "utf8").match(/"extends"\s*:\s*(?:\[[^\]]*|"[^"]*")/g) : null;
+    for (const name of values?.join().match(/(?<=")\.[^"]*/g) ?? [])
+      files.add(resolve(dirname(file), name.endsWith(".json") ? name : `${name}.json`));
+  }
+  return [...files].slice(own.length).map((path) => ({ path, mayBeUntracked: true }));
+}
+
+/** Adds the targets of symbolic links, and the files that decide what the imports of the code find. */
 function completed(file: string, inputs: Inputs): Inputs {
   const targets = inputs.paths.map((one) => ({ ...one, path: realPathOf(one.path) ?? one.path }));
   const code = targets.map(({ path }) => path).filter((path) => /\.[cm]?[jt]sx?$/.test(path));
@@ -92,7 +115,8 @@ function completed(file: string, inputs: Inputs): Inputs {
   const above = [...folders]
     .filter((folder) => !isTooWide(folder))
     .map((path): InputPath => ({ path, pattern: manifests, isShallow: true, mayBeUntracked: true }));
-  return joinInputs([inputs, { paths: [...targets, ...above] }]);
+  const configs = above.flatMap(({ path }) => extendedConfigs(path));
+  return joinInputs([inputs, { paths: [...targets, ...above, ...configs, ...code.flatMap(namesakesOf)] }]);
 }
 
 /**

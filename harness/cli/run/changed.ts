@@ -1,10 +1,10 @@
 /** --changed: a scenario is left out only if git shows that none of its inputs has changed. */
 
 import { existsSync } from "node:fs";
-import { dirname, join, resolve, sep } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { covers, inputsOf, shownPath } from "../../campaign/project/inputs.ts";
 import { isEnvFile } from "../../hosts/common/env-files.ts";
-import { realPathOf } from "../../hosts/common/paths.ts";
+import { isWithin, realPathOf } from "../../hosts/common/paths.ts";
 import { type InputPath, type Inputs, joinInputs, type SystemKind } from "../../scenario/inputs.ts";
 import type { OwnFiles } from "../../scenario/user-files.ts";
 import { changedFiles, readWorkTree, type WorkTree } from "./git.ts";
@@ -36,6 +36,17 @@ function whyUntracked(input: InputPath, { root, ignored }: WorkTree): string | u
   if (!`${real}${sep}`.startsWith(`${root}${sep}`)) return `${shownPath(real)} is outside the repository`;
   const found = ignored.find((path) => !isEnvFile(path) && covers({ ...input, path: real }, path));
   return found && `git ignores ${shownPath(found)}, whose sources are unknown`;
+}
+
+/** A changed link changes what is read at its target, and a changed target what is read through its links. */
+function throughLinks(changed: readonly string[], { links }: WorkTree): string[] {
+  const direct = [...new Set(changed.flatMap((path) => [path, realPathOf(path) ?? path]))];
+  const linked = links.flatMap((link) => {
+    const target = realPathOf(link);
+    if (target === undefined) return [];
+    return direct.filter((path) => isWithin(path, target)).map((path) => join(link, relative(target, path)));
+  });
+  return [...direct, ...linked];
 }
 
 /** The Dockerfiles whose folders have changes, except those whose image a compose file names. */
@@ -72,8 +83,9 @@ export async function affectedFiles(
   { ref, baseline }: { readonly ref: string | undefined; readonly baseline: string | undefined },
 ): Promise<{ readonly affected: readonly string[]; readonly notes: readonly string[] }> {
   const here = process.cwd();
-  const changed = changedFiles(here, ref);
+  const edited = changedFiles(here, ref);
   const tree = readWorkTree(here);
+  const changed = throughLinks(edited, tree);
   // In seedquake's own repository, the harness and the built-in protocols can change too.
   const isSeedquake = existsSync(join(here, "harness/protocol.ts"));
   const shared: InputPath[] = [];

@@ -70,13 +70,23 @@ export interface WorkTree {
   /** What exists and is ignored. A folder ends in a separator. */
   readonly ignored: readonly string[];
   readonly dockerfiles: readonly string[];
+  /** The symbolic links that git tracks. */
+  readonly links: readonly string[];
 }
 
 export function readWorkTree(folder: string): WorkTree {
   const root = realpathSync(rootOf(folder, "--changed"));
   const list = (...args: string[]): string[] =>
     splitPaths(git(["ls-files", "-z", "--others", "--exclude-standard", ...args], root)).map((path) => join(root, path));
-  return { root, ignored: list("--ignored", "--directory"), dockerfiles: list("--cached", "*Dockerfile*", "*Containerfile*") };
+  const links = splitPaths(git(["ls-files", "-z", "--stage"], root))
+    .filter((line) => line.startsWith("120000 "))
+    .map((line) => join(root, line.slice(line.indexOf("\t") + 1)));
+  return {
+    root,
+    links,
+    ignored: list("--ignored", "--directory"),
+    dockerfiles: list("--cached", "*Dockerfile*", "*Containerfile*"),
+  };
 }
 
 export interface Commit {

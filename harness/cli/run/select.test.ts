@@ -1,7 +1,7 @@
 /** Which scenarios run: after changes in a real git repository, after failures, by what they import. */
 
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -194,6 +194,34 @@ describe("--changed", () => {
     expect(await names(all, { changed: true })).toEqual(["a", expect.any(String)]);
   });
 
+  it.each<[string, string, () => void]>([
+    ["a link gets another target", "../lib/link.js", () => renameSync("lib/spare", "lib/link.js")],
+    ["the file that it found is deleted", "../lib/x", () => rmSync("lib/x.ts")],
+    ["an extended tsconfig changes", "../lib/y.js", () => write("config/base.json", "{ }")],
+  ])("sees that an import may find another file if %s", async (_, name, edit) => {
+    for (const file of ["lib/x.ts", "lib/x.js", "lib/y.js"]) write(file);
+    symlinkSync("x.js", "lib/link.js");
+    symlinkSync("y.js", "lib/spare");
+    write("lib/tsconfig.json", '{ "extends": ["../config/base"] }');
+    write("config/base.json", "{}");
+    write("scenarios/pa.ts", `import "${name}";`);
+    commit();
+    edit();
+    expect(await names(all, { changed: true })).toEqual(["a", expect.any(String)]);
+  });
+
+  it("follows a link inside a folder that is an input", async () => {
+    for (const file of ["chart/Chart.yaml", "common/pod.yaml"]) write(file);
+    symlinkSync("../common", "chart/templates");
+    commit();
+    write("common/pod.yaml", "kind: Pod");
+    const { file } = all[0]!;
+    const inputs = { chart: joinInputs([{ paths: [{ path: join(home, "chart") }] }]) };
+    const own = { ...(await bundleUserModules([file]))!, names: { [file]: { chart: "chart" } }, inputs };
+    const { scenarios } = await select([all[0]!], { out: "reports", changed: true }, { files: [file], own });
+    expect(scenarios).toHaveLength(1);
+  });
+
   it("follows the references of an OpenAPI document", async () => {
     write("s.yaml", "workload: { api: { openapi: ./api.yaml } }");
     write("api.yaml", "{ openapi: 3.0.0, paths: { /a: { $ref: './a b.yaml' } } }");
@@ -251,6 +279,12 @@ describe("the order and selection of scenarios", () => {
     ]);
     write("reports/summary.json", "{");
     await expect(names(all, { lastFailed: true })).rejects.toThrow(/^reports\/summary\.json: /);
+  });
+
+  it("--last-failed: also a scenario that could not be built", async () => {
+    const skipped = [all[0]!, all[3]!].map((one, i) => ({ scenario: one, reason: "no", isError: i === 0 }));
+    write("reports/summary.json", summaryReporter.render({ ...suite, skipped }, setting));
+    expect(await names(all, { lastFailed: true })).toEqual(["abd", "mutants/raft-local-reads", expect.any(String)]);
   });
 
   it("--failed-first: all, in another order", async () => {
