@@ -28,6 +28,8 @@ export interface Campaign {
   readonly moreCodes?: readonly Code[];
   /** Why, in a sentence. */
   readonly reason: string;
+  /** Every reason for which the runs prove too little, even if something worse decides the verdict. Absent for a pass. */
+  readonly shortfalls?: readonly { readonly code: Code; readonly reason: string }[];
   readonly runs: number;
   /** How many runs were planned, if `--time` ended the campaign before that and it found no violation. */
   readonly cutShortOf?: number | undefined;
@@ -90,7 +92,11 @@ export interface Campaign {
 interface Remeasured {
   readonly rows: readonly Disruption[];
   readonly figures?: Campaign["figures"];
+  readonly gaps?: Gaps;
 }
+
+/** The fields that say what a campaign has left untested. */
+export type Gaps = Pick<Campaign, "runs" | "unknown" | "unconfirmedStalls" | "shortfalls" | "operations">;
 
 /** Runs that probably have one known failure. */
 export interface UnconfirmedStalls {

@@ -38,7 +38,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   const { scenario } = prepared;
   const { baseSeed, failures, timing } = end;
   const judgement = applyRules(prepared, totals, end) ?? passOf(prepared, totals, baseSeed);
-  const { verdict, code, cause, reason } = judgement;
+  const { verdict, code, cause, reason, shortfalls } = judgement;
   const exceeded = exceededFaultModel(prepared, totals);
   const isCutShort = end.cutShortOf !== undefined && totals.counts.invalid === 0 && !end.interrupted;
   const cutShort = isCutShort ? `; cut short by --time after only ${totals.runs} of ${end.cutShortOf} runs` : "";
@@ -63,6 +63,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
     ...(code === undefined ? {} : { code }),
     ...(moreCodes.length === 0 ? {} : { moreCodes }),
     reason: `${reason}${cutShort}${exceeded}`,
+    ...(shortfalls && { shortfalls }),
     ...(isCutShort && { cutShortOf: end.cutShortOf }),
     ...results,
     ...notesOf(prepared, { ...results, failures, notes }, requests),

@@ -7,7 +7,7 @@ import { afterAll, expect, it } from "vitest";
 import { runInProcess } from "../campaign/in-process.ts";
 import { catalogueFor } from "../campaign/project/load.ts";
 import { type } from "../dev/testing/command.ts";
-import { compareWithBaseline, updateBaseline } from "../report/baseline.ts";
+import { compareWithBaseline, isFailureEntry, updateBaseline } from "../report/baseline.ts";
 import { loadScenario } from "../scenario/index.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-rates-"));
@@ -56,7 +56,7 @@ it("the baseline of any of 50 base seeds accepts the campaigns of the other 49",
   expect(new Set(campaigns.map(({ invalid }) => invalid)).size).toBeGreaterThan(5);
   for (const recorded of campaigns) {
     const entries = updateBaseline([], [recorded]);
-    expect(entries).toMatchObject([{ failed: recorded.invalid, runs: 40 }]);
+    expect(entries.filter(isFailureEntry)).toMatchObject([{ failed: recorded.invalid, runs: 40 }]);
     expect(compareWithBaseline("b.json", campaigns, entries, false).known.size).toBe(50);
   }
 });

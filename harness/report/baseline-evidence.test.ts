@@ -12,7 +12,14 @@ import { violationShape } from "../run/failure/violation-shape.ts";
 import { prepare } from "../run/prepare.ts";
 import { loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
-import { type BaselineEntry, baselineText, compareWithBaseline, readBaseline, updateBaseline } from "./baseline.ts";
+import {
+  type BaselineEntry,
+  baselineText,
+  compareWithBaseline,
+  isFailureEntry,
+  readBaseline,
+  updateBaseline,
+} from "./baseline.ts";
 
 type Write = Request<{ f: "read" | "write"; value: number }>;
 
@@ -80,7 +87,9 @@ async function examine(code: Code, entries: readonly BaselineEntry[], records: b
 }
 
 async function record(code: Code, entries: readonly BaselineEntry[] = []): Promise<readonly BaselineEntry[]> {
-  return readBaseline(baselineText(updateBaseline(entries, [await examine(code, entries, true)])), "known.json");
+  return readBaseline(baselineText(updateBaseline(entries, [await examine(code, entries, true)])), "known.json").filter(
+    isFailureEntry,
+  );
 }
 
 async function gate(code: Code, entries: readonly BaselineEntry[], options = {}) {

@@ -74,6 +74,19 @@ it("fails if runs can no longer be judged, unless other seeds explain that", () 
   expect(changes.map((change) => passes(known, { ...known, ...change }))).toEqual([false, true, false]);
 });
 
+it("fails if runs can no longer be judged in a scenario without rows and limits", () => {
+  const plain = failing([]);
+  expect([0, 1].map((unknown) => passes(plain, { ...plain, unknown }))).toEqual([true, false]);
+  const older = record(plain).filter(isFailureEntry);
+  const compared = compareWithBaseline("known.json", [{ ...plain, unknown: 1 }], older, false);
+  expect([compared.known.size, compared.remarks!.join()]).toEqual([1, expect.stringContaining("has no figures")]);
+});
+
+it("fails if less than half as many runs of an unknown scenario can be judged", () => {
+  const of8 = (unknown: number): Campaign => ({ ...failing([]), failures: [], verdict: "unknown", runs: 8, unknown });
+  expect([6, 7].map((unknown) => passes(of8(4), of8(unknown)))).toEqual([true, false]);
+});
+
 it("accepts any figures by an older baseline, and says so", () => {
   const compared = compareWithBaseline("known.json", [worse], record(known).filter(isFailureEntry), false);
   expect(compared.known.has(worse)).toBe(true);

@@ -8,6 +8,7 @@ import {
   describeBaselineEntry,
   describeRates,
   failuresOf,
+  isFailureEntry,
   isKnown,
   readBaseline,
   updateBaseline,
@@ -20,6 +21,8 @@ const signature = "led to by an answer";
 const stale: BaselineEntry = { scenario: name, verdict: "violation", check: "linearizable", signature };
 const failure: Failure = { ...sample.failures[0]!, signature };
 const violated: Campaign = { ...sample, failures: [failure] };
+
+const updateFailures: typeof updateBaseline = (...args) => updateBaseline(...args).filter(isFailureEntry);
 
 function failing(...checks: readonly (readonly [family: Failure["violation"]["family"], check: string])[]): Campaign {
   const failures = checks.map(([family, check], i) => ({
@@ -37,7 +40,7 @@ it("neither accepts a search that was cut short, nor forgets what it did not rea
   for (const campaign of [{ ...violated, coverage }, empty]) {
     const { known, fixed } = compareWithBaseline(file, [campaign], entries, false);
     expect([known.size, fixed]).toEqual([0, []]);
-    expect(updateBaseline(entries, [campaign])).toEqual(entries);
+    expect(updateFailures(entries, [campaign])).toEqual(entries);
   }
 });
 
@@ -123,10 +126,10 @@ describe("a suite against its baseline", () => {
 
   it("is rewritten with the current failures in a stable order, keeping other scenarios and the user's notes", () => {
     const old = [{ ...stale, note: "issue 412" }, gone, elsewhere];
-    const now = updateBaseline(old, [failing(["linearizable", "linearizable"], ["liveness", "liveness"]), valid]);
+    const now = updateFailures(old, [failing(["linearizable", "linearizable"], ["liveness", "liveness"]), valid]);
     const counts = { failed: 3, runs: violated.runs };
     expect(now).toEqual([elsewhere, { ...stale, ...counts, note: "issue 412" }, { ...stale, ...counts, check: "liveness" }]);
-    expect(updateBaseline(now.toReversed(), [])).toEqual(now);
+    expect(updateFailures(now.toReversed(), [])).toEqual(now);
     expect(readBaseline(baselineText(now), file)).toEqual(now);
     const bare = now.map(({ signature: _story, failed: _failed, runs: _runs, ...rest }) => rest);
     expect(baselineText(bare)).toMatchInlineSnapshot(`
@@ -152,7 +155,7 @@ describe("the rate of a known failure", () => {
     ...more,
   });
   const of40 = (...failures: Failure[]): Campaign => ({ ...violated, runs: 40, failures });
-  const recorded = updateBaseline([], [of40(one(8))]);
+  const recorded = updateFailures([], [of40(one(8))]);
   const passes = (campaign: Campaign, entries = recorded): boolean =>
     compareWithBaseline(file, [campaign], entries, false).known.has(campaign);
   const always = of40(one(40));
@@ -166,7 +169,7 @@ describe("the rate of a known failure", () => {
 
   it("is that of the whole check, whichever signature its runs are counted under", () => {
     const other = { signature: "another", seed: 7 };
-    const both = updateBaseline([], [of40(one(1), one(19, other))]);
+    const both = updateFailures([], [of40(one(1), one(19, other))]);
     expect(both.map(({ failed }) => failed)).toEqual([19, 1]);
     expect(passes(of40(one(19), one(1, other)), both)).toBe(true);
     expect(passes(of40(one(20), one(20, other)), both)).toBe(false);
@@ -174,7 +177,7 @@ describe("the rate of a known failure", () => {
 
   it("counts a run once if every run is shrunk", () => {
     const all = of40(one(1, { seed: 1, otherSeeds: [2, 3] }), one(1, { seed: 2 }), one(1, { seed: 3 }));
-    expect(updateBaseline([], [all])).toMatchObject([{ failed: 3, runs: 40 }]);
+    expect(updateFailures([], [all])).toMatchObject([{ failed: 3, runs: 40 }]);
   });
 
   it("is not compared with an entry without counts or under --bail, and the report says so", () => {
@@ -191,7 +194,7 @@ describe("the rate of a known failure", () => {
     const searched = { ...always, coverage: { findings: 1 } as Coverage };
     for (const campaign of [searched, { ...always, scenario: { ...always.scenario, strategy: "coverage" as const } }]) {
       expect(passes(campaign)).toBe(true);
-      expect(updateBaseline([], [campaign])).toEqual([stale]);
+      expect(updateFailures([], [campaign])).toEqual([stale]);
     }
   });
 });

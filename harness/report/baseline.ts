@@ -5,12 +5,14 @@ import { idOf } from "../campaign/failure-groups.ts";
 import { type FailureRate, failedRunsOf, hasFailureRates, isWorse } from "../campaign/failure-rates.ts";
 import { type Evidence, type Match, matches } from "../campaign/findings/evidence.ts";
 import {
+  compareGaps,
   compareLimits,
   compareRows,
-  compareUnjudged,
   exceededLimits,
   type FigureChange,
+  hasFigures,
   knownFiguresOf,
+  needsFigures,
 } from "../campaign/findings/known-figures.ts";
 import { isExpected } from "../campaign/verdict.ts";
 import { changesNote, describeSearch } from "../run/failure/nearby.ts";
@@ -251,8 +253,8 @@ export function figuresEntryOf({ scenario }: Campaign, entries: readonly Baselin
 
 function changesOf(campaign: Campaign, entries: readonly BaselineEntry[]): FigureChange[] {
   const known = figuresEntryOf(campaign, entries)?.figures;
-  if (known === undefined || campaign.verdict !== "violation") return [];
-  return [compareRows, compareLimits, compareUnjudged].flatMap((compare) => compare(campaign, known));
+  if (known === undefined || !hasFigures(campaign)) return [];
+  return [compareRows, compareLimits, compareGaps].flatMap((compare) => compare(campaign, known));
 }
 
 function newFiguresOf(campaign: Campaign, entries: readonly BaselineEntry[]): FigureChange[] {
@@ -267,9 +269,9 @@ function remarksOnFigures(campaign: Campaign, entries: readonly BaselineEntry[],
     ...newLimitsOf(campaign, entries).map((check) => `${check} is new`),
     ...changesOf(campaign, entries).map(({ isNew, sentence }) => `${isNew ? "new" : "not counted as new"}: ${sentence}`),
   ];
-  if (figuresEntryOf(campaign, entries) === undefined && knownFiguresOf(campaign) !== undefined)
+  if (figuresEntryOf(campaign, entries) === undefined && needsFigures(campaign))
     remarks.push(
-      `${file} has no figures of its limits and disruptions, so worse ones would pass; add them with --update-baseline`,
+      `${file} has no figures of its limits, disruptions and undecided runs, so worse ones would pass; add them with --update-baseline`,
     );
   return remarks.map((remark) => `${fullName(campaign.scenario)}: ${remark}`);
 }

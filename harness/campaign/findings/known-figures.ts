@@ -9,7 +9,7 @@ import { amount, disruptionFigures, neverUs } from "../../run/metrics/figures.ts
 import { limitName } from "../../scenario/index.ts";
 import type { FigureName, Limit, Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
-import { isWorse as isMoreFrequent } from "../failure-rates.ts";
+import { knownGapsOf, knownGapsSchema, newGaps } from "./known-gaps.ts";
 
 const whole = z.int().min(0);
 const rowSchema = z.strictObject({
@@ -21,9 +21,7 @@ const rowSchema = z.strictObject({
 /** The values are counts, or times in µs. */
 export const knownFiguresSchema = z.strictObject({
   baseSeed: whole,
-  runs: z.int().min(1),
-  /** The number of runs without a verdict. */
-  unjudged: whole.optional(),
+  ...knownGapsSchema.shape,
   /** The value of each exceeded limit, by its name. */
   limits: z.record(z.string(), z.number().min(0)),
   /** Each tested disruption, by its name. A row without a problem is kept for its seed. */
@@ -92,9 +90,9 @@ export function seedsOf({ baseSeed, runs, metrics }: Campaign): Pick<KnownFigure
   return { baseSeed, runs: runs - (metrics.search?.makeUpRuns ?? 0) };
 }
 
-/** An unconfirmed stall counts as the failure that it resembles. */
-function unjudgedRunsOf({ unknown, unconfirmedStalls = [] }: Campaign): number {
-  return unconfirmedStalls.reduce((left, { runs }) => left - runs, unknown);
+/** Whether a baseline can accept the campaign, and keeps figures of it. */
+export function hasFigures({ verdict, scenario, runs }: Campaign): boolean {
+  return verdict !== "as expected" && verdict !== "interrupted" && runs > 0 && scenario.testCommand === undefined;
 }
 
 /** Whether the campaign has run exactly the seeds of the baseline. */
@@ -103,9 +101,9 @@ export function hasKnownSeeds(campaign: Campaign, known: KnownFigures): boolean 
   return baseSeed === known.baseSeed && runs === known.runs;
 }
 
-/** What a baseline records. Undefined without a violation, or without a row or an exceeded limit. */
+/** What a baseline records. Undefined unless `hasFigures`. */
 export function knownFiguresOf(campaign: Campaign): KnownFigures | undefined {
-  if (campaign.verdict !== "violation") return undefined;
+  if (!hasFigures(campaign)) return undefined;
   const rows: Record<string, Row> = {};
   for (const row of tableOf(campaign)) {
     if (row.seed === undefined || row.resumption.kind === "untested") continue;
@@ -113,9 +111,14 @@ export function knownFiguresOf(campaign: Campaign): KnownFigures | undefined {
     rows[row.name] = { seed: row.seed, ...Object.fromEntries(values) };
   }
   const names = exceededLimits(campaign).map(limitName);
-  if (names.length + Object.keys(rows).length === 0) return undefined;
   const limits = Object.fromEntries(names.map((name) => [name, campaign.figures[name]!]));
-  return { ...seedsOf(campaign), unjudged: unjudgedRunsOf(campaign), limits, rows };
+  return { baseSeed: campaign.baseSeed, ...knownGapsOf(campaign), runs: seedsOf(campaign).runs, limits, rows };
+}
+
+/** Whether the campaign has any figure that a baseline without figures accepts unseen. */
+export function needsFigures(campaign: Campaign): boolean {
+  const { limits, rows, unjudged, shortfalls } = knownFiguresOf(campaign) ?? {};
+  return Object.keys({ ...limits, ...rows }).length > 0 || (unjudged ?? 0) > 0 || shortfalls !== undefined;
 }
 
 /** The recorded seeds of the rows that the campaign lacks, or that look worse at another seed. */
@@ -165,15 +168,10 @@ export function compareRows(campaign: Campaign, known: KnownFigures): FigureChan
   return [...names].flatMap((name) => columns.flatMap((column) => compareCell(campaign, name, column, known.rows[name]) ?? []));
 }
 
-/** A violation outranks runs without a verdict, so a known one would hide them. */
-export function compareUnjudged(campaign: Campaign, known: KnownFigures): FigureChange[] {
-  const before = { failed: Math.min(known.unjudged ?? 0, known.runs), runs: known.runs };
-  const now = { failed: unjudgedRunsOf(campaign), runs: campaign.runs };
-  const isFirst = before.failed === 0 && hasKnownSeeds(campaign, known);
-  if (now.failed === 0 || !(isFirst || isMoreFrequent(before, now))) return [];
-  const recorded = `the baseline has ${before.failed} of ${before.runs}`;
-  const sentence = `${now.failed} of ${now.runs} runs could not be judged, and ${recorded}`;
-  return [{ check: "unjudged runs", isNew: true, sentence }];
+/** Compares what the runs have left untested. */
+export function compareGaps(campaign: Campaign, known: KnownFigures): FigureChange[] {
+  const recorded = hasKnownSeeds(campaign, known) ? campaign : campaign.remeasured?.gaps;
+  return newGaps(campaign, recorded, known).map((gap) => ({ ...gap, isNew: true }));
 }
 
 /** Compares the limits that were exceeded then and are now, in the same way. */

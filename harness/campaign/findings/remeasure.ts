@@ -5,7 +5,8 @@ import type { Campaign } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
 import { runCampaign } from "../run-campaign.ts";
 import { runBatch } from "../unfinished-runs.ts";
-import { compareLimits, hasKnownSeeds, type KnownFigures, seedsToRemeasure } from "./known-figures.ts";
+import { compareLimits, hasFigures, hasKnownSeeds, type KnownFigures, seedsToRemeasure } from "./known-figures.ts";
+import { widerGaps } from "./known-gaps.ts";
 
 /** Adds `remeasured` to a failing campaign whose seeds are not those of its baseline. */
 export async function withRemeasured(
@@ -15,18 +16,21 @@ export async function withRemeasured(
   known: KnownFigures,
   interrupted: () => boolean,
 ): Promise<Campaign> {
-  if (campaign.verdict !== "violation" || hasKnownSeeds(campaign, known)) return campaign;
+  if (!hasFigures(campaign) || hasKnownSeeds(campaign, known)) return campaign;
   const { scenario } = campaign;
   const batches = seedsToRemeasure(campaign, known).map((firstSeed) =>
     runBatch(executor, { kind: "batch", scenario, firstSeed, count: 1, once: true }),
   );
   const rows = (await Promise.all(batches)).flatMap((runs) => runs?.[0]?.search?.disruptions ?? []);
-  if (compareLimits(campaign, known).length === 0) return { ...campaign, remeasured: { rows } };
+  const doubts = [...compareLimits(campaign, known), ...widerGaps(campaign, known)];
+  if (doubts.length === 0) return { ...campaign, remeasured: { rows } };
 
-  // A limit judges all runs together.
+  // Limits and gaps concern all runs together.
   const { baseSeed, runs } = known;
   const options = { baseSeed, runs, shrink: "none", analyses: false, interrupted } as const;
   const again = await runCampaign(executor, scenario, catalogue, options);
   const isComplete = again.runs >= runs;
-  return { ...campaign, remeasured: { rows, ...(isComplete && { figures: again.figures }) } };
+  // Without all recorded runs, nothing clears the campaign's own gaps.
+  const whole = isComplete ? { figures: again.figures, gaps: again } : { gaps: campaign };
+  return { ...campaign, remeasured: { rows, ...whole } };
 }

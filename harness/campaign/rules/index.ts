@@ -86,7 +86,7 @@ const entries: readonly Entry[] = [
   ...shortfalls.map((entry): Entry => ({ ...entry, verdict: "inconclusive" })),
 ];
 
-export interface Judgement extends Finding {
+export interface Judgement extends Finding, Pick<Campaign, "shortfalls"> {
   readonly verdict: Campaign["verdict"];
   /** The other findings. */
   readonly notes: readonly string[];
@@ -102,5 +102,8 @@ export function applyRules(prepared: Prepared, totals: CampaignTotals, ending: E
   if (worst === undefined) return undefined;
   const explained = new Set(found.flatMap(({ explains = [] }) => explains));
   const notes = others.flatMap(({ rule, asNote, finding }) => (explained.has(rule) ? [] : (asNote?.(finding.reason) ?? [])));
-  return { ...worst.finding, verdict: worst.verdict, notes: worst.verdict === "as expected" ? [] : notes };
+  const { finding, verdict } = worst;
+  if (verdict === "as expected") return { ...finding, verdict, notes: [] };
+  const own = found.flatMap(({ rule, finding: { code, reason } }) => (code && gaps.includes(rule) ? { code, reason } : []));
+  return { ...finding, verdict, notes, ...(own.length > 0 && { shortfalls: own }) };
 }

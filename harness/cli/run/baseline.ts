@@ -100,7 +100,7 @@ export class BaselineGate {
 
   /** Whether a scenario ends at its first failure. One with known failures does not, as a new one may follow. */
   bails(scenario: Scenario): boolean {
-    return this.bail && !this.entries.some((entry) => entry.scenario === fullName(scenario));
+    return this.bail && !this.entriesOf(fullName(scenario)).some(isFailureEntry);
   }
 
   entriesOf(scenario: string): BaselineEntry[] {

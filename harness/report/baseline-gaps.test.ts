@@ -1,0 +1,40 @@
+/** A known failure does not hide that a scenario has become inconclusive. */
+
+import { expect, it } from "vitest";
+import { ThisThread } from "../campaign/executors/this-thread.ts";
+import { withRemeasured } from "../campaign/findings/remeasure.ts";
+import { runInProcess } from "../campaign/in-process.ts";
+import { tiny } from "../run/testing/tiny.ts";
+import { baselineText, compareWithBaseline, figuresEntryOf, readBaseline, updateBaseline } from "./baseline.ts";
+
+/** Its server is always too slow, and ignores the first requests of ten. */
+function run(ignored: number, baseSeed = 1) {
+  const { scenario, catalogue } = tiny(
+    {
+      roles: [{ name: "server", default: 1, min: 1 }],
+      client: { target: "any", tryMs: 50, timeoutMs: 50, retry: false },
+      create(ctx) {
+        let requests = 0;
+        return { onMessage() {}, onRequest: (request) => void (++requests > ignored && ctx.reply(request, null)) };
+      },
+    },
+    "network: { latency: 2ms }\nlimits: { latency: 1ms }\nrequire: { answered: 90% }\nruns: 2",
+  );
+  return { catalogue, campaign: runInProcess(scenario, catalogue, { baseSeed }) };
+}
+
+it.each([
+  [0, 0, []],
+  [0, 3, ["not-answered"]],
+  [3, 4, []],
+  [3, 8, ["successes"]],
+])("with %d ignored requests then and %d now, %j is new at any seeds", async (before, now, checks) => {
+  const entries = readBaseline(baselineText(updateBaseline([], [run(before).campaign])), "known.json");
+  for (const { catalogue, campaign } of [run(now), run(now, 50)]) {
+    const figures = figuresEntryOf(campaign, entries)!.figures!;
+    const whole = await withRemeasured(new ThisThread(catalogue), catalogue, campaign, figures, () => false);
+    const { known, newFigures } = compareWithBaseline("known.json", [whole], entries, false);
+    expect(newFigures?.get(whole)?.map(({ check }) => check) ?? []).toEqual(checks);
+    expect(known.has(whole)).toBe(checks.length === 0);
+  }
+});
