@@ -13,10 +13,13 @@ import { matchSchema } from "./problems/match-schema.ts";
 import { formatProblem, type Path, type Report, ScenarioError, type ScenarioProblem } from "./problems/problems.ts";
 import { readYaml } from "./text/yaml.ts";
 
+/** The default of `around`, in runs. */
+export const usualAround = 50;
+
 const someRuns = { error: "expected a number of runs such as 50 runs" };
 const around = doc(
   z.string(someRuns).regex(/^\d{1,6} runs?$/, someRuns),
-  "The number of runs that search nearby: variations of a counterexample, or the next seeds of a scenario (default: 50 runs).",
+  "The number of runs that search nearby: variations of a counterexample, or the next seeds of a scenario (default: 50 runs). In place of that default, `--save` writes 500 for a short run of a protocol.",
   "50 runs",
 );
 const stale = doc(
@@ -83,7 +86,7 @@ export function readSuite(text: string, file: string): readonly Regression[] | u
   const { defaults = {}, regressions } = read.suite;
   return regressions.map((one, i) => {
     const settings = {
-      around: "50 runs",
+      around: `${usualAround} runs`,
       stale: "fail",
       expect: "valid",
       ...definedFields(defaults),
@@ -166,7 +169,7 @@ export function regressionScenarios(
 export function withRegression(text: string | undefined, line: string): string {
   const head = `description: bugs that were found once and must not return
 suite:
-  defaults: { around: 50 runs, stale: fail, expect: valid }
+  defaults: { around: ${usualAround} runs, stale: fail, expect: valid }
   regressions:
 `;
   const before = text === undefined ? head : text.endsWith("\n") ? text : `${text}\n`;

@@ -9,12 +9,17 @@ import { isExpected } from "../../campaign/verdict.ts";
 import { folderName } from "../../report/index.ts";
 import { longestDurations, withStableCrashPoints } from "../../run/failure/regression.ts";
 import type { TracedRun, Violation } from "../../run/run.ts";
+import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import { type Catalogue, flow, fullName, type Scenario, withRegression, writeExplicit } from "../../scenario/index.ts";
+import { readSuite, usualAround } from "../../scenario/suite.ts";
 import { UsageError } from "../usage.ts";
 
 /** The suite file, and the folder for its counterexamples. */
 const suite = "scenarios/regressions.yaml";
 const folder = "regressions";
+
+/** A short run of a protocol takes milliseconds, so its regression can afford many variations. */
+const cheap = { maxEvents: 2_000, around: "500 runs" } as const;
 
 export interface SavedRegression {
   readonly file: string;
@@ -61,7 +66,7 @@ function pathFrom(file: string, path: string): string {
 export function saveRegression(
   name: string,
   explicit: Scenario,
-  { origin, violation, run: { trace }, was }: FoundBug,
+  { origin, violation, run: { trace, events }, was }: FoundBug,
   catalogue: Catalogue,
 ): SavedRegression {
   if (!/^[A-Za-z0-9][\w.-]{0,99}$/.test(name))
@@ -89,6 +94,10 @@ export function saveRegression(
     ...(explicit.mutant === undefined ? {} : { expect: "as-written" }),
   };
   const before = existsSync(suite) ? readText(suite) : undefined;
-  writeText(suite, withRegression(before, flow(fields)));
+  const usual = withRegression(before, flow(fields));
+  const isCheap = !worldOf(protocolOf(explicit, catalogue)).policy.hasProcesses && events <= cheap.maxEvents;
+  // A suite with a number of its own keeps that.
+  const getsMoreRuns = isCheap && explicit.mutant === undefined && readSuite(usual, suite)?.at(-1)?.around === usualAround;
+  writeText(suite, getsMoreRuns ? withRegression(before, flow({ ...fields, around: cheap.around })) : usual);
   return { file, suite };
 }
