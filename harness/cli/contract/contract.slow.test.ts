@@ -46,7 +46,7 @@ for (const [name, kind] of Object.entries(kinds)) {
       const result = await run("--shrink first --save --baseline out/known.json --update-baseline --out out/recorded");
       expectStatus(result, 0);
       const suite = "scenarios/regressions.yaml";
-      project.write(suite, project.read(suite).replace(/around: \d+/, "around: 5"));
+      project.write(suite, project.read(suite).replace(/around: \d+/g, "around: 5"));
       return project.copy("recorded");
     });
 

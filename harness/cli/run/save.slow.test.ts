@@ -34,6 +34,7 @@ it("saves paths relative to the regression, and opens one with paths from the wo
   const text = readFileSync(file, "utf8");
   expect(text).toMatch(/^protocol: "?\.\.\/forgetful\.ts"?$/m);
   expect(text).toContain("../rules.yml");
+  expect(readFileSync(join(scenarios, "regressions.yaml"), "utf8")).toContain("around: 500 runs");
 
   const failsAgain = { status: 1, out: expect.stringContaining("linearizable is violated") };
   const runSuite = ["run", "project/scenarios/regressions.yaml", "--bail", "--workers", "1", "--shrink", "none"];
