@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, expectTypeOf, it } from "vitest";
 import type { Scenario, Suite } from "../../index.ts";
 import { type } from "./command.ts";
 import { everything } from "./released/program.ts";
@@ -15,7 +15,7 @@ const folder = mkdtempSync(join(tmpdir(), "seedquake-released-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** This must keep compiling: programs may read every field of a scenario that did not run. */
-const _leftOut = ({ notRun = [], skipped = [] }: Suite): Scenario[] => [...notRun, ...skipped.map((one) => one.scenario)];
+expectTypeOf<Suite>().toExtend<{ notRun?: readonly Scenario[]; skipped?: readonly { scenario: Scenario }[] }>();
 
 interface Names {
   /** By the entry point's file in dist/. */
