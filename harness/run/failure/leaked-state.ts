@@ -23,6 +23,7 @@ export class FirstRuns {
 
   readonly watcher: RunWatcher = {
     recorded: (prepared, seed, plan, options, digest) => {
+      if (!prepared.world.repeats) return;
       // A process gets new modules in each run.
       if (prepared.world.policy.hasProcesses || this.byCode.has(codeOf(prepared))) return;
       // A run that its caller steers cannot be repeated from here.
