@@ -290,20 +290,23 @@ function crashOne(
   only: ProcessOnly | undefined,
 ): () => void {
   let state: "up" | "armed" | "down" = "up";
+  let hasDiskFault = false;
   const onCrashed = (): void => {
     state = "down";
     if (disk === "wipe") world.wipe(id, node, beyond === true);
     if (forUs !== undefined) world.later(forUs, end);
   };
   const end = (): void => {
-    if (losesUnsynced === true) world.removeDiskFault(id, node);
+    if (hasDiskFault) world.removeDiskFault(id, node);
+    hasDiskFault = false;
     if (state === "armed") world.disarmCrash(id, node);
     if (state === "down") world.restart(id, node, only);
     if (state === "down" && resetsClients === true) for (const client of world.clients) world.disconnect(id, client, node, "one");
     state = "up";
   };
   const prepareDisk = (): void => {
-    if (losesUnsynced === true) world.addDiskFault(id, node, { kind: "drops" });
+    hasDiskFault = losesUnsynced === true;
+    if (hasDiskFault) world.addDiskFault(id, node, { kind: "drops" });
   };
   const crashNow = (): void => {
     prepareDisk();
