@@ -48,7 +48,7 @@ export const unmeasuredLimits: Rule = ({ scenario }, totals) => {
     const rows = totals.metrics.search?.disruptions ?? [];
     const prefix = `the limit ${limitName(limit)} has no value`;
     if (!rows.some((row) => hasValue(row, limit)))
-      return { code: "nothing-checked", reason: `${prefix}, because ${whyUnmeasured(totals)}` };
+      return { code: "nothing-checked", reason: `${prefix} for any row, because ${whyUnmeasured(totals)}` };
     const [first, ...others] = rows.filter((row) => !hasValue(row, limit) && isRequired(row, totals));
     if (first === undefined) continue;
     const why = first.resumption.kind === "untested" ? first.resumption.reason : "its lost writes could not be counted";

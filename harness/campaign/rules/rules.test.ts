@@ -131,7 +131,7 @@ describe("the limits on standard disruptions", () => {
   ])("`%s` without a value is inconclusive (%#)", (limit, rows) => {
     const { verdict, code, reason } = judge(limit, rows);
     expect([verdict, code]).toEqual(["inconclusive", "nothing-checked"]);
-    expect(reason).toMatch(/^the limit \S+ has no value, because no .*; /);
+    expect(reason).toMatch(/^the limit \S+ has no value for any row, because no .*; /);
   });
 
   it("leave the search as it is without them", () => {

@@ -36,14 +36,14 @@ describe("what a green suite could have found", () => {
     );
     expect(confidenceLines(all, [measured])).toEqual([
       "what was tested:",
-      "  raft: 2000 runs (2 h of virtual time), about 1498 different; 2 of 4 faults had an effect (not quiet); 2 of 2 goals reached; caught both planted mutants; the general scenario finds 38 of 41 mutants, half of them within 34 runs",
+      "  raft: 2000 runs (2 h of virtual time), about 1498 different; 2 of 4 faults had an effect (no effect: quiet); 2 of 2 goals reached; caught both planted mutants; the general scenario finds 38 of 41 mutants, half of them within 34 runs",
     ]);
   });
 
   it("counts no fault as one without effect that the exhaustive search does not play", () => {
     const searched = of({}, { strategy: "exhaustive" });
     expect(confidenceLines(suite(searched), [])[1]).toContain("; faults only as deviations; ");
-    expect(confidenceLines(suite(searched, of({})), [])[1]).toContain("; 1 of 2 faults had an effect (not quiet); ");
+    expect(confidenceLines(suite(searched, of({})), [])[1]).toContain("; 1 of 2 faults had an effect (no effect: quiet); ");
   });
 
   it("says what was not measured", () => {

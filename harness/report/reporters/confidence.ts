@@ -243,10 +243,10 @@ function line({
 
 const maxNamedFaults = 3;
 
-/** "23 of 24 faults had an effect (not tolerated-wipes)" */
+/** "23 of 24 faults had an effect (no effect: tolerated-wipes)" */
 function effects({ effective, items, unplanned = 0 }: Confidence["faults"], ineffective: readonly string[] = []): string {
   const more = ineffective.length > maxNamedFaults ? ` and ${ineffective.length - maxNamedFaults} more` : "";
-  const names = ineffective.length === 0 ? "" : ` (not ${ineffective.slice(0, maxNamedFaults).join(", ")}${more})`;
+  const names = ineffective.length === 0 ? "" : ` (no effect: ${ineffective.slice(0, maxNamedFaults).join(", ")}${more})`;
   if (unplanned === 0) return `${effective} of ${count(items, "fault")} had an effect${names}`;
   return `tried ${items - unplanned} of ${count(items, "possible fault")}, and ${effective} had an effect${names}`;
 }
