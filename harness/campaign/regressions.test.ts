@@ -1,6 +1,7 @@
 /** A regression fails after edits that leave its bug, passes after the fix, and is stale once its faults do nothing. */
 
 import { describe, expect, it } from "vitest";
+import { variedPlan } from "../planner/variations.ts";
 import type { Protocol, Request } from "../protocol.ts";
 import { longestDurations, withStableCrashPoints } from "../run/failure/regression.ts";
 import { prepare } from "../run/prepare.ts";
@@ -75,6 +76,15 @@ describe("a regression", () => {
   ])("is stale if it has faults and none has an effect (%#)", (faults, keys, codes) => {
     expect(codesOf(counterexample(faults), store({ isFixed: true }), keys)).toEqual(codes);
   });
+});
+
+it("gives an app's request much more time before the next fault in several variations", () => {
+  const [, around] = scenariosOf(counterexample("{ crash: n1, between: handlers, at: 6ms, for: 1ms }"), store());
+  const { scenario, faults } = prepare(around!, store());
+  const context = { scenario, faults, doesNotTolerate: [], hasStartUp: true };
+  const plans = Array.from({ length: 49 }, (_, i) => variedPlan(context, 8 + i));
+  const gapsUs = plans.map((plan) => plan.faults[0]!.atUs - plan.operations[0]!.atUs);
+  expect(gapsUs.filter((us) => us > 150_000).length).toBeGreaterThan(2);
 });
 
 describe("a saved crash point", () => {

@@ -26,6 +26,12 @@ const briefUs = 1_000;
 /** Without a stated limit, a fault may grow by half and by this much, in µs. */
 const slackUs = 50_000;
 
+/**
+ * An edit can slow an app's requests by far more than the gaps of a shrunk plan. So in one of
+ * `every` variations, all gaps grow by up to `maxUs`.
+ */
+const widening = { every: 7, maxUs: 500_000 } as const;
+
 /** The last run is the saved one, so that its goals and effects count against staleness. */
 function isSavedRun({ from, runs }: Scenario, seed: number): boolean {
   return runs > 1 && seed === from! + runs - 1;
@@ -44,9 +50,12 @@ export function variedPlan(context: VariationContext, seed: number): Plan {
   const chance = new Chance("variation", seed);
   const percent = scaleOf(chance, chance.pick([0, 20, 20, 50]));
   const originUs = context.hasStartUp ? beginningOf(plan) : 0;
-  const moved = timeline(plan, originUs, percent, chance);
+  const isWidened = context.hasStartUp && seed % widening.every === 0;
+  const addedUs = isWidened ? chance.between(0, widening.maxUs) : 0;
+  const newTimeline = () => timeline(plan, originUs, percent, addedUs, chance);
+  const moved = newTimeline();
   // On a timeline of their own, operations meet other phases of the faults.
-  const invoked = chance.odds(25) ? timeline(plan, originUs, percent, chance) : moved;
+  const invoked = chance.odds(25) ? newTimeline() : moved;
   const healAtUs = Math.max(moved(plan.healAtUs), invoked(plan.healAtUs));
   const faults = plan.faults.map((saved) => {
     const fault = loosened(context, onTimeline(saved, moved, percent, chance), chance);
@@ -79,7 +88,7 @@ const scaled = (us: number, percent: number): number => Math.ceil((us * percent)
  * Gives each time of the plan a new one, by changing the gaps after `originUs`. The order stays,
  * so that outages which followed each other do not come to overlap.
  */
-function timeline(plan: Plan, originUs: number, percent: number, chance: Chance): (us: number) => number {
+function timeline(plan: Plan, originUs: number, percent: number, addedUs: number, chance: Chance): (us: number) => number {
   const times = new Set([plan.healAtUs, ...plan.operations.map(({ atUs }) => atUs)]);
   for (const fault of plan.faults) {
     times.add(plannedUs(fault) ?? 0);
@@ -92,7 +101,7 @@ function timeline(plan: Plan, originUs: number, percent: number, chance: Chance)
   let [oldUs, newUs] = [originUs, originUs];
   for (const us of [...times].sort((a, b) => a - b)) {
     if (us < originUs) continue;
-    newUs += scaled(scaled(us - oldUs, percent), scaleOf(chance, spread));
+    newUs += addedUs + scaled(scaled(us - oldUs, percent), scaleOf(chance, spread));
     if (chance.odds(pauseOdds)) newUs += someTime(chance, longestPauseUs);
     // Shrinking puts the heal just after the violation, and the run may end soon after the heal.
     if (us === plan.healAtUs && chance.odds(60)) newUs += chance.between(0, Math.ceil(2 * longestPauseUs));
