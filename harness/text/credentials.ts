@@ -51,7 +51,9 @@ export function mayBePassword(text: string): boolean {
 }
 
 function linesOf(text: string): string[] {
-  const lines = text.split(/[\r\n]+/).map((line) => line.trim());
+  // A block scalar of YAML has its value on the next line.
+  const joined = text.replace(/([\w.-]{1,100}): +[|>][+-]? *\r?\n(?= +(\S+) *$)/gm, "$1: $2\n");
+  const lines = joined.split(/[\r\n]+/).map((line) => line.trim());
   return lines.filter((line) => !line.startsWith("#"));
 }
 

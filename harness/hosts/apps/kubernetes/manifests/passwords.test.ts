@@ -28,6 +28,7 @@ it.each([
   "primary_conninfo = 'host=db password=plum-tree'",
   '{"user":"app","secretKey":"plum-tree"}',
   "  default_pass: plum-tree",
+  "password: >-\n  plum-tree",
   "<password>plum-tree</password>",
   "amqp://app:plum-tree@queue/",
   "app:plum-tree@tcp(db)/shop",
