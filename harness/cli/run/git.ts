@@ -74,16 +74,29 @@ export interface WorkTree {
   readonly links: readonly string[];
 }
 
+function linksBelow(root: string): string[] {
+  return splitPaths(git(["ls-files", "-z", "--stage"], root))
+    .filter((line) => line.startsWith("120000 "))
+    .map((line) => join(root, line.slice(line.indexOf("\t") + 1)));
+}
+
+/** The symbolic links that git tracks. There are none without git, or outside a repository. */
+export function trackedLinks(folder: string): string[] {
+  try {
+    return linksBelow(realpathSync(rootOf(folder, "--watch")));
+  } catch (error) {
+    if (error instanceof UsageError) return [];
+    throw error;
+  }
+}
+
 export function readWorkTree(folder: string): WorkTree {
   const root = realpathSync(rootOf(folder, "--changed"));
   const list = (...args: string[]): string[] =>
     splitPaths(git(["ls-files", "-z", "--others", "--exclude-standard", ...args], root)).map((path) => join(root, path));
-  const links = splitPaths(git(["ls-files", "-z", "--stage"], root))
-    .filter((line) => line.startsWith("120000 "))
-    .map((line) => join(root, line.slice(line.indexOf("\t") + 1)));
   return {
     root,
-    links,
+    links: linksBelow(root),
     ignored: list("--ignored", "--directory"),
     dockerfiles: list("--cached", "*Dockerfile*", "*Containerfile*"),
   };

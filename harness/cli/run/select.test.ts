@@ -11,9 +11,9 @@ import { summaryReporter } from "../../report/reporters/summary.ts";
 import { scenario, setting, suite } from "../../report/testing/sample.ts";
 import { joinInputs } from "../../scenario/inputs.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { changedFiles, headCommit } from "./git.ts";
+import { changedFiles, headCommit, trackedLinks } from "./git.ts";
 import { type Choice, select } from "./select.ts";
-import { causeOf, foldersOf, nextRound, roundArgs } from "./watch.ts";
+import { causeOf, foldersOf, nextRound, roundArgs, withLinks } from "./watch.ts";
 
 let home: string;
 const before = process.cwd();
@@ -287,6 +287,12 @@ describe("the order and selection of scenarios", () => {
     expect(await names(all, { lastFailed: true })).toEqual(["abd", "mutants/raft-local-reads", expect.any(String)]);
   });
 
+  it("--last-failed: also a scenario that --bail did not reach", async () => {
+    write("reports/summary.json", summaryReporter.render({ ...suite, notRun: [all[0]!] }, setting));
+    const note = expect.stringContaining("failed or did not run");
+    expect(await names(all, { lastFailed: true })).toEqual(["abd", "mutants/raft-local-reads", note]);
+  });
+
   it("--failed-first: all, in another order", async () => {
     last();
     await expect(names(all, { failedFirst: true, shard: "1/2" })).rejects.toMatchObject({ code: "selection" });
@@ -347,4 +353,19 @@ describe("--watch", () => {
       "3",
     ]);
   });
+});
+
+it("--watch follows links in both directions", () => {
+  for (const file of ["chart/Chart.yaml", "common/pod.yaml", "lib/x.js", "src/other.js"]) write(file);
+  symlinkSync("../common", "chart/templates");
+  symlinkSync("../lib", "src/lib");
+  expect(trackedLinks(home)).toEqual([]);
+  git("init");
+  git("add", ".");
+  symlinkSync("x.js", "lib/untracked.js");
+  const paths = ["chart", "lib/x.js"].map((name) => ({ path: join(home, name) }));
+  const inputs = new Map([["a.yaml", withLinks(joinInputs([{ paths }]), trackedLinks(home))]]);
+  expect(foldersOf(inputs, [])).toEqual(["chart", "common", "lib", "src"].map((name) => join(home, name)));
+  const changes = ["common/pod.yaml", "src/lib", "lib/untracked.js", "src/other.js"];
+  expect(changes.map((name) => affectedBy([join(home, name)], inputs).length)).toEqual([1, 1, 1, 0]);
 });

@@ -42,11 +42,11 @@ function regressionsFirst<T extends ScenarioHead>(scenarios: readonly T[]): read
   return [...scenarios.filter(saved), ...scenarios.filter((scenario) => !saved(scenario))];
 }
 
-/** The full names of scenarios that had an unexpected result or could not run last time, without known failures of a baseline. */
+/** The full names of scenarios that had an unexpected result or did not run last time, without known failures of a baseline. */
 function failedIn(summary: Summary): ReadonlySet<string> {
   const bad = summary.campaigns.filter(({ verdict, known }) => verdict !== "as expected" && known !== true);
   const broken = summary.skipped?.filter(({ isError }) => isError) ?? [];
-  const all = [...bad.map(({ scenario }) => scenario), ...broken];
+  const all = [...bad.map(({ scenario }) => scenario), ...broken, ...(summary.notRun ?? [])];
   return new Set(all.map(({ name, case: own }) => fullName(own === undefined ? { name } : { name, case: own })));
 }
 
@@ -108,7 +108,8 @@ export async function select<T extends ScenarioHead>(
       notes.push(`--last-failed: ${why}, so all scenarios run`);
     } else if (choice.lastFailed === true) {
       scenarios = bad;
-      notes.push(`running ${formatSelection(bad, all)} that failed last time`);
+      const what = last?.notRun?.length ? "failed or did not run" : "failed";
+      notes.push(`running ${formatSelection(bad, all)} that ${what} last time`);
     } else scenarios = [...bad, ...scenarios.filter((scenario) => !bad.includes(scenario))];
   }
   return { scenarios, notes };

@@ -7,11 +7,12 @@ import { basename, dirname, join, resolve } from "node:path";
 import { setTimeout as after } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { covers, type InputsByFile, inputsOf, isOutput } from "../../campaign/project/inputs.ts";
-import { ancestorsOf, reportFolders } from "../../hosts/common/paths.ts";
+import { ancestorsOf, isWithin, realPathOf, reportFolders } from "../../hosts/common/paths.ts";
 import { type InputPath, type Inputs, joinInputs } from "../../scenario/inputs.ts";
 import { countOf } from "../../text/count.ts";
 import { openScenarios } from "../open-scenario.ts";
 import { complain, exit, out, paint } from "../terminal.ts";
+import { trackedLinks } from "./git.ts";
 import type { RoundMessage } from "./watch-round.ts";
 
 const program = fileURLToPath(new URL("../../cli.js", import.meta.url));
@@ -31,7 +32,7 @@ export function nextRound(cause: Cause, inputs: InputsByFile, last: readonly str
   const all = [...inputs.keys()];
   if (cause === "all") return all;
   if (cause === "same") return all.filter((file) => last.includes(file));
-  const changed = [...cause];
+  const changed = [...cause].flatMap((path) => [path, realPathOf(path) ?? path]);
   return all.filter((file) => inputs.get(file)!.paths.some((input) => changed.some((path) => covers(input, path))));
 }
 
@@ -70,9 +71,24 @@ export function foldersOf(inputs: InputsByFile, given: readonly string[]): reado
   return [...new Set([...ofInputs, ...given.map((folder) => realpathSync(folder))])].sort();
 }
 
+/** Adds the targets of the links inside an input, and the links that lead to an input. */
+export function withLinks(inputs: Inputs, links: readonly string[]): Inputs {
+  const paths = links.flatMap((link): InputPath[] => {
+    const target = realPathOf(link);
+    if (target === undefined) return [];
+    if (inputs.paths.some((input) => isWithin(link, input.path) && covers(input, link))) return [{ path: target }];
+    if (!inputs.paths.some((input) => covers(input, target))) return [];
+    // Only the folder of a link reports that it has another target.
+    const pattern = `^${basename(link).replace(/\W/g, "\\$&")}$`;
+    return [{ path: dirname(link), pattern, isShallow: true }];
+  });
+  return joinInputs([inputs, { paths }]);
+}
+
 /** The inputs that the scenario files name now, with those that the rounds have reported. */
 class WatchedInputs {
   named: InputsByFile = new Map();
+  links: readonly string[] = [];
   private readonly reported = new Map<string, Inputs>();
   private readonly shared: readonly InputPath[];
 
@@ -83,7 +99,7 @@ class WatchedInputs {
 
   get all(): InputsByFile {
     const more = (file: string): Partial<Inputs>[] => [this.reported.get(file) ?? {}, { paths: this.shared }];
-    return new Map([...this.named].map(([file, inputs]) => [file, joinInputs([inputs, ...more(file)])]));
+    return new Map([...this.named].map(([file, inputs]) => [file, withLinks(joinInputs([inputs, ...more(file)]), this.links)]));
   }
 
   /** `files`: those of the round. */
@@ -219,6 +235,7 @@ export async function watch(paths: readonly string[], typed: readonly string[], 
     for (let cause: Cause | "quit" = "all"; cause !== "quit"; cause = await queue.take()) {
       await waitForBuild(queue);
       inputs.named = await inputsOf(openScenarios(paths).files, undefined, builtIn);
+      inputs.links = trackedLinks(process.cwd());
       const dependencies = inputs.all;
       watcher.listen(foldersOf(dependencies, folders));
       const chosen = new Set([...nextRound(cause, dependencies, last), ...(typeof cause === "string" ? [] : unfinished)]);
