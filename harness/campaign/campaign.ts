@@ -29,7 +29,7 @@ export interface Campaign {
   /** Why, in a sentence. */
   readonly reason: string;
   /** Every reason for which the runs prove too little, even if something worse decides the verdict. Absent for a pass. */
-  readonly shortfalls?: readonly { readonly code: Code; readonly reason: string }[];
+  readonly shortfalls?: readonly { readonly code: Code; readonly reason: string; readonly subjects?: readonly string[] }[];
   readonly runs: number;
   /** How many runs were planned, if `--time` ended the campaign before that and it found no violation. */
   readonly cutShortOf?: number | undefined;

@@ -1,6 +1,5 @@
 /** Derives what a campaign has tested from the runs in which each check, limit and claim saw something. */
 
-import { failedKindWarnings } from "../run/metrics/operation-kinds.ts";
 import { repeatedBoots } from "../run/metrics/search.ts";
 import type { Prepared } from "../run/prepared.ts";
 import { isOfDisruptions, limitName } from "../scenario/index.ts";
@@ -31,7 +30,7 @@ export function countTestingRuns({ checkers }: Prepared, totals: CampaignTotals)
   return Math.max(0, totals.counts.valid - unseen - repeatedBoots(totals.metrics.search));
 }
 
-/** The notes of a pass on its workload, kinds of operation, checks and limits that saw nothing in any run. */
+/** The notes of a pass on its workload, checks and limits that saw nothing in any run. */
 export function unseenNotes(prepared: Prepared, totals: CampaignTotals): string[] {
   const { scenario, workload } = prepared;
   if (scenario.expect.kind !== "valid" || scenario.explicit !== undefined || totals.runs === 0) return [];
@@ -43,5 +42,5 @@ export function unseenNotes(prepared: Prepared, totals: CampaignTotals): string[
   const notes: string[] = [];
   if (checks.length > 0) notes.push(`checks that observed nothing in any run: ${checks.join(", ")}`);
   if (limits.length > 0) notes.push(`limits that had no value in any run: ${limits.map(limitName).join(", ")}`);
-  return [...failedKindWarnings(totals.operationKinds), ...notes.map(notTested)];
+  return notes.map(notTested);
 }

@@ -2,6 +2,7 @@
 
 import { expect, it } from "vitest";
 import type { Context, Protocol, Request } from "../protocol.ts";
+import { tiny } from "../run/testing/tiny.ts";
 import { loadScenario } from "../scenario/index.ts";
 import { groupNotes } from "../text/notes.ts";
 import { runInProcess } from "./in-process.ts";
@@ -55,4 +56,12 @@ it.each<[string, Behaviour, string?]>([
   ["is down until the heal", () => "serves", "3s"],
 ])("does not name a server that %s", (_, behaviour, outage) => {
   expect(warningsOf(behaviour, outage)).toEqual([]);
+});
+
+it("also warns of a kind of operation beside a failure", () => {
+  const create: Protocol["create"] = (ctx) => ({ onMessage() {}, onRequest: (request) => ctx.fail(request, "no") });
+  const { scenario, catalogue } = tiny({ create }, "limits: { messages: 1 }\nruns: 3");
+  const { verdict, notes } = runInProcess(scenario, catalogue, {});
+  expect(verdict).toBe("violation");
+  expect(groupNotes(notes).warnings).toContainEqual(expect.stringContaining("never succeeded"));
 });

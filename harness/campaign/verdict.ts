@@ -1,6 +1,7 @@
 /** Makes the result of a campaign from its totals: the verdict of the rules, its notes, and what a pass rules out. Pure. */
 
 import { describeCoverage } from "../check/coverage.ts";
+import { failedKindWarnings } from "../run/metrics/operation-kinds.ts";
 import type { Prepared } from "../run/prepared.ts";
 import { enumerates } from "../run/seeds.ts";
 import { countOf } from "../text/count.ts";
@@ -49,6 +50,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
     ...(unchecked === undefined ? [] : [warning(unchecked)]),
     ...upgradeNotes(scenario, totals),
     ...otherRunNotes(failures),
+    ...(scenario.expect.kind === "valid" ? failedKindWarnings(totals.operationKinds) : []),
     ...judgement.notes,
     ...(results.notes ?? []),
   ];

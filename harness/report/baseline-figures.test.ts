@@ -69,6 +69,18 @@ it("compares the value of an exceeded limit", () => {
   expect(all.map((now) => passes(slow(10), now))).toEqual([true, false, true, false]);
 });
 
+it.each([
+  [55, 6, true],
+  [56, 6, false],
+  [999, 5, true],
+])("after 5 lost writes, %d at other seeds and %d at the recorded ones pass: %s", (now, again, expected) => {
+  const inRow = { ...failing([row("kill", now, 1, 7)]), remeasured: { rows: [row("kill", again)] } };
+  expect(passes(failing([row("kill", 5)]), inRow)).toBe(expected);
+  const losing = (lost: number) => failing([], losses, { "lost-writes": lost });
+  const remeasured = { rows: [], figures: losing(again).figures };
+  expect(passes(losing(5), { ...losing(now), remeasured })).toBe(expected);
+});
+
 it("fails if runs can no longer be judged, unless other seeds explain that", () => {
   const changes = [{ unknown: 1 }, { unknown: 1, baseSeed: 9_000 }, { unknown: 50, baseSeed: 9_000 }];
   expect(changes.map((change) => passes(known, { ...known, ...change }))).toEqual([false, true, false]);

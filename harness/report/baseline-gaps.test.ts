@@ -4,8 +4,9 @@ import { expect, it } from "vitest";
 import { ThisThread } from "../campaign/executors/this-thread.ts";
 import { withRemeasured } from "../campaign/findings/remeasure.ts";
 import { runInProcess } from "../campaign/in-process.ts";
+import type { Protocol } from "../protocol.ts";
 import { tiny } from "../run/testing/tiny.ts";
-import { baselineText, compareWithBaseline, figuresEntryOf, readBaseline, updateBaseline } from "./baseline.ts";
+import { baselineText, compareWithBaseline, figuresEntryOf, isKnown, readBaseline, updateBaseline } from "./baseline.ts";
 
 /** Its server is always too slow, and ignores the first requests of ten. */
 function run(ignored: number, baseSeed = 1) {
@@ -37,4 +38,27 @@ it.each([
     expect(newFigures?.get(whole)?.map(({ check }) => check) ?? []).toEqual(checks);
     expect(known.has(whole)).toBe(checks.length === 0);
   }
+});
+
+const crashAfter = (fact: string): string => `{ name: ${fact}, crash: n1, after: { fact: ${fact} }, for: 1ms }`;
+
+it.each(["reach: [a, b]", `faults: [${crashAfter("a")}, ${crashAfter("b")}]`])("accepts each item of `%s` separately", (keys) => {
+  function reaching(...names: string[]) {
+    const create: Protocol["create"] = (ctx) => ({
+      onMessage() {},
+      onRequest(request) {
+        ctx.reply(request, null);
+        for (const name of names) {
+          ctx.sometimes(name);
+          ctx.fact(name, {});
+        }
+      },
+    });
+    const roles = [{ name: "server", default: 1, min: 1 }];
+    const { scenario, catalogue } = tiny({ roles, goals: ["a", "b"], create }, `${keys}\nruns: 2`);
+    return runInProcess(scenario, catalogue, {});
+  }
+  const [one, none] = [reaching("b"), reaching()];
+  expect(isKnown(one, updateBaseline([], [none]))).toBe(true);
+  expect(isKnown(none, updateBaseline([], [one]))).toBe(false);
 });

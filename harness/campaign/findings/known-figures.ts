@@ -57,6 +57,18 @@ function isWorse(figure: FigureName, allowed: number, before = 0, now = 0): bool
   return before <= allowed || now > factor * before + (margins[figure] ?? 0);
 }
 
+/** A value is far worse if it exceeds the known one times this factor, plus its margin. */
+const farFactor = 10;
+
+/**
+ * Whether other seeds explain a worse value. `again` is what the recorded seeds give now.
+ * An unchanged system repeats `before`, so other seeds alone never fail the gate.
+ */
+function isDueToSeeds(figure: FigureName, allowed: number, before: number, now: number, again: number): boolean {
+  const isFarWorse = now > farFactor * Math.max(before, allowed) + (margins[figure] ?? 0);
+  return isFarWorse ? again <= before : !isWorse(figure, allowed, before, again);
+}
+
 function limitOn(column: Column, { limits }: Scenario): number | undefined {
   return limits.find(({ figure }) => figure === column)?.most;
 }
@@ -158,11 +170,13 @@ function compareCell(campaign: Campaign, name: string, column: Column, known: Ro
   const value = amount(column, valueIn(worse, column)!);
   const sentence = `${column} was ${value} ${inRow} (seed ${worse.seed}), and ${recorded}`;
   if (worse === measured[0]) return { check, isNew: true, sentence };
-  const same = amount(column, valueIn(again, column)!);
-  return { check, isNew: false, sentence: `${sentence}; its seed ${again!.seed} now gives ${same}` };
+  const repeated = valueIn(again, column)!;
+  const isNew = !isDueToSeeds(column, allowed, before ?? 0, valueIn(worse, column)!, repeated);
+  const same = amount(column, repeated);
+  return { check, isNew, sentence: `${sentence}; its seed ${again!.seed} now gives ${same}` };
 }
 
-/** Compares the table of disruptions. Where a recorded seed was run again, that run decides. */
+/** Compares the table of disruptions. Where a recorded seed was run again, that run may clear a worse value. */
 export function compareRows(campaign: Campaign, known: KnownFigures): FigureChange[] {
   const names = new Set([...tableOf(campaign).map(({ name }) => name), ...Object.keys(known.rows)]);
   return [...names].flatMap((name) => columns.flatMap((column) => compareCell(campaign, name, column, known.rows[name]) ?? []));
@@ -186,7 +200,7 @@ export function compareLimits(campaign: Campaign, known: KnownFigures): FigureCh
     const values = `${name} was ${amount(figure, now)}, and the baseline has ${amount(figure, before)}`;
     return {
       check: `limit ${name}`,
-      isNew: again === undefined || isWorse(figure, most, before, again),
+      isNew: again === undefined || !isDueToSeeds(figure, most, before, now, again),
       sentence: again === undefined ? values : `${values}; its seeds now give ${amount(figure, again)}`,
     };
   });

@@ -9,7 +9,7 @@ export const knownGapsSchema = z.strictObject({
   runs: z.int().min(1),
   /** The number of runs without a verdict. */
   unjudged: z.int().min(0).optional(),
-  /** The codes of the reasons for which the scenario is inconclusive, or would be without its failures. */
+  /** The codes of the reasons for which the scenario is inconclusive, or would be without its failures, and their subjects. */
   shortfalls: z.array(z.string()).optional(),
   /** The share of successful operations, if too few were answered. */
   succeededPpm: z.int().min(0).optional(),
@@ -22,8 +22,11 @@ interface Gap {
   readonly sentence: string;
 }
 
+const keyOf = (code: string, subject: string): string => `${code} ${subject}`;
+
 export function knownGapsOf({ runs, unknown, unconfirmedStalls = [], shortfalls, operations }: Gaps): KnownGaps {
-  const codes = shortfalls && [...new Set(shortfalls.map(({ code }) => code))];
+  const keys = shortfalls?.flatMap(({ code, subjects = [] }) => [code, ...subjects.map((one) => keyOf(code, one))]);
+  const codes = keys && [...new Set(keys)];
   const succeededPpm = Math.floor((operations.ok * 1e6) / Math.max(1, operations.asked));
   return {
     runs,
@@ -45,8 +48,11 @@ export function widerGaps(campaign: Gaps, known: KnownGaps): Gap[] {
   const judged = ({ unjudged = 0, runs }: KnownGaps): number => 1 - unjudged / runs;
   const gaps: Gap[] = [];
   if (judged(now) < (known.unjudged ? judged(known) / 2 : 1)) gaps.push(unjudgedGap(now, known));
-  for (const { code, reason } of campaign.shortfalls ?? [])
+  for (const { code, reason, subjects = [] } of campaign.shortfalls ?? []) {
+    const added = subjects.filter((one) => !known.shortfalls?.includes(keyOf(code, one)));
     if (!known.shortfalls?.includes(code)) gaps.push({ check: code, sentence: reason });
+    else if (added.length > 0) gaps.push({ check: code, sentence: `${code} now also applies to "${added.join('" and "')}"` });
+  }
   if (now.succeededPpm !== undefined && 2 * now.succeededPpm < (known.succeededPpm ?? 0)) {
     const [share, before] = [formatShare(now.succeededPpm), formatShare(known.succeededPpm!)];
     gaps.push({ check: "successes", sentence: `${share} of the operations succeeded, and the baseline has ${before}` });

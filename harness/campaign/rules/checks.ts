@@ -26,7 +26,9 @@ export const missedGoals: Rule = ({ scenario, world }, totals) => {
   const near = closest(missed[0]!, Object.keys(totals.metrics.metrics().assertions ?? {}));
   const hint = near === undefined || near === missed[0] ? "" : `; did you mean "${near}"?`;
   const reason = `${countOf(totals.runs, "run")} never reached the ${goals}, which the scenario lists under "reach"${hint}`;
-  return scenario.regression === true ? { code: "stale", reason: `stale: ${reason}` } : { code: "goal-not-reached", reason };
+  const subjects = missed.map((goal) => secrets.mask(goal));
+  if (scenario.regression === true) return { code: "stale", reason: `stale: ${reason}`, subjects };
+  return { code: "goal-not-reached", reason, subjects };
 };
 
 export const unprovenAlerts: Rule = ({ scenario }, { alerts }) => {

@@ -62,6 +62,7 @@ export const ineffectiveFault: Rule = (prepared, totals) => {
   const { scenario } = prepared;
   // Such a strategy puts other faults in the place of those that recur.
   const replaced = replacesFaults(strategyOf(scenario));
+  const reasons = new Map<string, string>();
   for (const [id, { planned, effective }] of totals.effects) {
     const item = scenario.faults.find((one) => one.id === id);
     if (effective > 0 || item?.isOptional === true || (replaced && item !== undefined && "every" in item.when)) continue;
@@ -71,9 +72,10 @@ export const ineffectiveFault: Rule = (prepared, totals) => {
     const why =
       planned === 0 ? "was never planned" : `was planned ${planned === 1 ? "once" : `${planned} times`}, but never had an effect`;
     const more = planned === 0 && totals.runs < fewRuns ? "; try more runs, as each run generates different times" : "";
-    return { code: "no-effect", reason: `the fault ${id} ${why}: the campaign shows nothing about it${hint}${more}` };
+    reasons.set(id, `the fault ${id} ${why}: the campaign shows nothing about it${hint}${more}`);
   }
-  return undefined;
+  const [reason] = reasons.values();
+  return reason === undefined ? undefined : { code: "no-effect", reason, subjects: [...reasons.keys()] };
 };
 
 /** What the runs lacked for a fault to have an effect, if that is known. */

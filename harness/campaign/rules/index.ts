@@ -104,6 +104,6 @@ export function applyRules(prepared: Prepared, totals: CampaignTotals, ending: E
   const notes = others.flatMap(({ rule, asNote, finding }) => (explained.has(rule) ? [] : (asNote?.(finding.reason) ?? [])));
   const { finding, verdict } = worst;
   if (verdict === "as expected") return { ...finding, verdict, notes: [] };
-  const own = found.flatMap(({ rule, finding: { code, reason } }) => (code && gaps.includes(rule) ? { code, reason } : []));
+  const own = found.flatMap(({ rule, finding: { code, ...rest } }) => (code && gaps.includes(rule) ? { code, ...rest } : []));
   return { ...finding, verdict, notes, ...(own.length > 0 && { shortfalls: own }) };
 }

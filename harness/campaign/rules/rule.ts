@@ -16,6 +16,8 @@ export interface Finding {
   /** Absent for a violation that `seedquake explain` does not know. */
   readonly code?: Code | undefined;
   readonly reason: string;
+  /** The goals or faults that it concerns. A baseline accepts each of them separately. */
+  readonly subjects?: readonly string[];
   /** A further code that the reason names. */
   readonly cause?: Code | undefined;
 }
