@@ -356,7 +356,10 @@ export function updateBaseline(entries: readonly BaselineEntry[], campaigns: rea
       const search = example && searches?.get(example);
       return search !== undefined && "found" in search && search.found !== undefined;
     });
-  const all = [...entries.filter((entry) => !names.has(entry.scenario) || stillFails(entry)), ...noted, ...measured];
+  const kept = entries.filter((entry) => !names.has(entry.scenario) || stillFails(entry));
+  // A failure that stays keeps its scenario's figures, unless this campaign has new ones.
+  const figures = entries.filter((entry) => !isFailureEntry(entry) && kept.some(({ scenario }) => scenario === entry.scenario));
+  const all = [...kept, ...figures, ...noted, ...measured];
   const byKey = new Map(all.map((entry) => [keyOf(entry), entry]));
   return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }
