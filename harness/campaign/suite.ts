@@ -9,6 +9,7 @@ import { withAnalyses } from "./findings/analyses.ts";
 import { inTurn } from "./in-turn.ts";
 import { conflictOf } from "./journal/inputs.ts";
 import type { CampaignOptions, Progress } from "./loop.ts";
+import { reportedHash } from "./project/join-catalogues.ts";
 import { pollMs, runCampaign } from "./run-campaign.ts";
 import { runBatch } from "./unfinished-runs.ts";
 
@@ -91,7 +92,7 @@ export async function runSuite(
     interrupted: interrupted(),
     wallMs: Math.round(performance.now() - startedAt),
     ...(campaigns.length === scenarios.length ? {} : { notRun: scenarios.slice(campaigns.length) }),
-    ...(catalogue.own === undefined ? {} : { own: catalogue.own.sha256 }),
+    ...(catalogue.own === undefined ? {} : { own: reportedHash(catalogue.own) }),
   };
 }
 

@@ -10,6 +10,8 @@ export interface OwnFiles {
   readonly url: string;
   /** The hash of the bundle's code. */
   readonly sha256: string;
+  /** The hash of each module in it. */
+  readonly sourceHashes?: readonly string[];
   /** For each scenario file, the module behind each path that it writes. Modules are named by their path from the working directory. */
   readonly names: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** The modules that stand for the keys `compose` and `images`. `names` has each under the JSON of those keys. */

@@ -37,12 +37,20 @@ function joinOwnFiles(all: readonly OwnFiles[]): OwnFiles {
   return {
     ...all[0]!,
     sha256: createHash("sha256").update(hashes.join()).digest("hex"),
+    sourceHashes: all.flatMap(({ sourceHashes = [] }) => sourceHashes),
     names: Object.assign({}, ...all.map(({ names }) => names)),
     platformApps: Object.assign({}, ...all.map(({ platformApps }) => platformApps)),
     inputs: Object.assign({}, ...all.map(({ inputs }) => inputs)),
     exported: Object.assign({}, ...all.map(({ exported }) => exported)),
     images: all.flatMap(({ images = [] }) => images),
   };
+}
+
+/** The hash of the user's code in reports. It is the same whether the files were bundled together or apart. */
+export function reportedHash({ sha256, sourceHashes }: OwnFiles): string {
+  if (sourceHashes === undefined) return sha256;
+  const sorted = [...new Set(sourceHashes)].sort();
+  return createHash("sha256").update(sorted.join()).digest("hex");
 }
 
 function distinct<T>(items: readonly T[], nameOf: (item: T) => string): T[] {

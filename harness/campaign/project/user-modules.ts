@@ -116,7 +116,7 @@ export async function bundleUserModules(
   });
   return {
     url: keep(bundled, apps),
-    sha256: hashOf(bundled),
+    ...hashesOf(bundled),
     names,
     inputs: records.byName,
     images: [...apps.values()].flatMap(({ usedImages = [] }) => usedImages),
@@ -143,7 +143,12 @@ function checkProgramPaths(file: string, own: readonly string[]): void {
     );
 }
 
-function hashOf({ code }: Bundle): string {
+function hashesOf({ code, map }: Bundle): Pick<OwnFiles, "sha256" | "sourceHashes"> {
+  // The entry module comes last, and only lists the files that are bundled together.
+  return { sha256: hashOf(code), sourceHashes: map.sourcesContent.slice(0, -1).map((text) => hashOf(text ?? "")) };
+}
+
+function hashOf(code: string): string {
   // The bundle imports seedquake by its address, which differs from one checkout to the next.
   const portable = code.replaceAll(new URL("../../../", import.meta.url).href, "");
   return createHash("sha256").update(portable).digest("hex");
@@ -235,7 +240,11 @@ function keep({ code, map }: Bundle, apps: Apps = new Map()): string {
 
 interface Bundle {
   readonly code: string;
-  readonly map: { readonly sources: readonly string[]; readonly mappings: string };
+  readonly map: {
+    readonly sources: readonly string[];
+    readonly sourcesContent: readonly (string | null)[];
+    readonly mappings: string;
+  };
 }
 
 type Apps = ReadonlyMap<string, PreparedApp>;

@@ -88,6 +88,7 @@ function checkout(waitMs: number): string {
     "right.js": protocolThat(wait),
     "right.yaml": scenarioOf("right.js"),
     ...app,
+    ...appThat("flaky", "if (Math.random() < 0.002) process.exit(1)", "strategy: random\nruns: 2000"),
     "app.app.js": app["app.app.js"]!.replace('"./app.cjs"', '"./app.cjs", envFile: "./.env"'),
     ".env": "STATUS=200",
     "seldom.cjs": "",
@@ -194,7 +195,7 @@ describe.runIf(isThere).concurrent("a campaign on a queue", () => {
     expect(intruder.said).toContain("WRONGPASS");
     expect(intruder.said).not.toContain("s3cr3t");
 
-    const line = "run app.yaml toy.yaml --bail";
+    const line = "run app.yaml flaky.yaml --bail";
     const coordinator = seedquake(here, `${line} ${queue}`, trusting);
     const others = [otherCode!, otherPackages!, otherSettings!].map((folder) => seedquake(folder, `worker ${queue}`, trusting));
     await coordinator.says("rejected this campaign: version mismatch in the project's code");

@@ -1,6 +1,7 @@
 /** Prepares and runs the stages of a suite in turn, and adds up their results. */
 
 import type { Campaign, SkippedScenario, Suite } from "../../campaign/campaign.ts";
+import { reportedHash } from "../../campaign/project/join-catalogues.ts";
 import type { StaleJournal, SuiteOptions } from "../../campaign/suite.ts";
 import type { ScenarioHead } from "../../worlds/scenario.ts";
 import type { Interrupts } from "./interrupts.ts";
@@ -59,6 +60,6 @@ export async function runStages(stages: Stages, options: StageOptions): Promise<
     wallMs: Math.round(performance.now() - startedAt),
     ...(notRun.length > 0 && { notRun }),
     ...(skipped.length > 0 && { skipped }),
-    ...(own !== undefined && { own: own.sha256 }),
+    ...(own !== undefined && { own: reportedHash(own) }),
   };
 }

@@ -104,6 +104,19 @@ it("merges shards in the order of a single machine", async () => {
   expect(summary()).toMatchObject({ campaigns: [passed("plain"), passed("broken")] });
 });
 
+it("reports the same hash of the code whether apps are built together or in turn", async () => {
+  writeApp("broken", server);
+  writeApp("good", server);
+  const hashAfter = async (...flags: string[]) => {
+    await run(...flags);
+    return Object(summary()).own;
+  };
+  const inTurn = await hashAfter();
+  expect(await hashAfter("--seed", "next")).toBe(inTurn);
+  write("good.cjs", `${server} sum *= 1;`);
+  expect(await hashAfter()).not.toBe(inTurn);
+});
+
 it("lists a line for each file of a folder, and the cases of a named file, without a build", async () => {
   writeApp("broken", undefined, "cases: { a: {}, b: { expect: { violation: linearizable } } }");
   const { status, out } = await type(folder, "list");
