@@ -1,5 +1,4 @@
 /** The kinds of file that 0.4.0 added, as that release wrote them: counterexamples of upgrades, a baseline with counts, and a saved race. */
-// @module-tag gate
 
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -45,7 +45,7 @@ describe.skipIf(unsupportedPlatform() !== undefined || lacks("gcc"))("the files 
   });
 });
 
-describe("the files of a Node.js server, with their digests:", { tags: "gate" }, () => {
+describe("the files of a Node.js server, with their digests:", () => {
   testFiles("node", {
     hangs: ["liveness is violated", "6ef6d572a5ec8e1f"],
     errors: ["liveness is violated", "5a572c365385a8fd"],

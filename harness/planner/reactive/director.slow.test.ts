@@ -25,7 +25,7 @@ const general = ["workload: { records: { operations: 60, within: 3s } }", "fault
 const raft = (...lines: string[]) => write("raft.yaml", "app: ./server.app.ts", "clients: 4", ...general, ...lines);
 const searchOf = () => JSON.parse(read("reports/summary.json")).campaigns[0].metrics.search;
 
-it("finds a stale read, and saves a plan that repeats it", { tags: "gate" }, async () => {
+it("finds a stale read, and saves a plan that repeats it", async () => {
   const { said, status } = await run(raft("env: { BUG: local-read }"), "--runs", "20", "--bail", "--shrink", "none");
   expect(status, said).toBe(1);
   expect(read(counterexampleIn(said))).toMatch(/via: n\d/);

@@ -79,7 +79,7 @@ it.each([
     `for (const name of "ab") await q("INSERT INTO items (name) VALUES ($1) ON CONFLICT DO NOTHING", [name]);`,
     undefined,
   ],
-])("starts two replicas of an app that %s", { tags: "gate" }, async (_name, start, expected) => {
+])("starts two replicas of an app that %s", async (_name, start, expected) => {
   const app = withPostgres(
     items,
     `const q = (...all) => pool.query(...all);

@@ -30,7 +30,7 @@ function scenarioOf(fields: string, lines: readonly string[] = [], client = oper
   return write("db.yaml", "app: ./db.app.ts", workload, "settle: 3s", ...lines);
 }
 
-describe("a server in C", { tags: "gate" }, () => {
+describe("a server in C", () => {
   const faults = ["supports: [persistence]", "faults: [tolerated]", "start: warm"];
 
   it("passes under all faults that it tolerates", async () => {

@@ -71,7 +71,7 @@ const readThenUpdate = (read: string, update: string): unknown[] => [
 const withPg = readThenUpdate("select balance", "update accounts");
 
 describe.skipIf(lacks("postgres"))("requests", () => {
-  it.skipIf(lacksIsolation())("finds only the races of a shop with jest and Express 5", { tags: "gate" }, async () => {
+  it.skipIf(lacksIsolation())("finds only the races of a shop with jest and Express 5", async () => {
     const run = await race("npm test -- test/shop", { isIsolated: true });
     const found = run.findings.map(({ severity, race }) => [severity, race.route, race.partner?.route ?? race.variation]);
     expect(found.sort(), run.output).toEqual([
