@@ -46,7 +46,8 @@ for (const [name, kind] of Object.entries(kinds)) {
       const result = await run("--shrink first --save --baseline out/known.json --update-baseline --out out/recorded");
       expectStatus(result, 0);
       const suite = "scenarios/regressions.yaml";
-      project.write(suite, project.read(suite).replace(/around: \d+/g, "around: 5"));
+      // Fewer variations save time. Those of a Node.js app are cheap, so it keeps what --save has written.
+      if (name !== "node-app") project.write(suite, project.read(suite).replace(/around: \d+/g, "around: 5"));
       return project.copy("recorded");
     });
 
@@ -109,7 +110,7 @@ for (const [name, kind] of Object.entries(kinds)) {
       expect(outcomeIn("out/saved").at(-1)).toMatchObject({ verdict: "violation" });
       project.edit("harmless");
       expectStatus(await project.seedquake(line), 0);
-      expect(outcomeIn("out/saved")).toMatchObject([{ runs: 1 }, { runs: 5 }]);
+      expect(outcomeIn("out/saved")).toMatchObject([{ runs: 1 }, { runs: name === "node-app" ? 50 : 5 }]);
     });
 
     it("--baseline: the known bug passes, also after a harmless edit, and a second bug fails", async () => {
