@@ -90,6 +90,10 @@ export class ClusterStage implements Stage {
     return this.isUp(node) && this.listens(node);
   }
 
+  isAvailable(node: NodeId): boolean {
+    return this.cluster.isReady(node);
+  }
+
   standingOf(node: NodeId): Standing {
     if (this.cluster.isGone(node)) return "removed";
     return this.cluster.operator?.standingOf(node) ?? "member";

@@ -30,6 +30,8 @@ export interface Stage {
   isDown(node: NodeId): boolean;
   /** Whether it is up, and has finished its start. */
   isReady(node: NodeId): boolean;
+  /** Whether a pod passes its probes. */
+  isAvailable?(node: NodeId): boolean;
   /** A server that is gone counts as removed. */
   standingOf(node: NodeId): Standing;
   /** Runs for this long, in µs, or until `isOver` returns true after a message or a response. */

@@ -5,8 +5,9 @@ import { type CopyEvidence, directedOperation, directedTimeoutMs } from "../../.
 import type { Op } from "../../../workloads/workload.ts";
 import type { Response } from "../requests.ts";
 import { stopWordOf } from "../stops.ts";
+import { restart } from "./restarts.ts";
 import type { Site } from "./site.ts";
-import { isExcluded, noLeader, noReplica, replicaOf, restart, type Strike, takeoverOf, type Untested } from "./strikes.ts";
+import { isExcluded, noLeader, noReplica, replicaOf, type Strike, takeoverOf, type Untested } from "./strikes.ts";
 
 /** A cluster that has just recovered may refuse a switchover for a while. */
 const switchoverAttempts = { count: 5, pauseUs: 3_000_000 } as const;

@@ -6,23 +6,9 @@ import type { NodeId } from "../../../protocol.ts";
 import { linksBetween } from "../outages.ts";
 import { isPod, podAloneUs, stopWordOf } from "../stops.ts";
 import { leaveBehind, switchOver } from "./administration.ts";
+import { awaitReady, restart, restartInTurn, stopAll } from "./restarts.ts";
 import type { Site } from "./site.ts";
-import {
-  awaitExit,
-  downUs,
-  exitDeadlineOf,
-  inapplicable,
-  isExcluded,
-  isOrderly,
-  noLeader,
-  noReplica,
-  replicaOf,
-  restart,
-  type Strike,
-  stopParams,
-  takeoverOf,
-  type Untested,
-} from "./strikes.ts";
+import { inapplicable, isExcluded, noLeader, noReplica, replicaOf, type Strike, takeoverOf, type Untested } from "./strikes.ts";
 
 export interface StandardDisruption {
   /** Which of the five runs has it, from 0. */
@@ -52,7 +38,6 @@ const ownRequests = { count: 5, everyUs: 1_000_000 } as const;
 const overlapUs = 1_000_000;
 
 const cannotCut = inapplicable("an exclusion keeps a server from being cut off");
-const allExcluded = inapplicable("every server is excluded from this fault");
 
 export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisruption>> = {
   "cut-off": { run: 0, needs: ["partition"], cluster: "several", subject: "leader", predicate: "is cut off", play: cutOffLeader },
@@ -257,7 +242,7 @@ function recreateReplica(site: Site): Strike | Untested {
   useDirectly(site, replica, cut.untilUs);
   cut.end();
   const outageEndUs = stage.nowUs;
-  const isReady = site.awaitReady(replica);
+  const isReady = awaitReady(site, replica);
   if (isReady) useDirectly(site, replica, Number.POSITIVE_INFINITY);
   stopAvoiding();
   return { servers: [replica], outageEndUs, isStuck: !isReady };
@@ -270,59 +255,6 @@ function useDirectly({ load, stage, requests }: Site, node: NodeId, untilUs: num
       if (stage.isReady(node) && requests.openAt(node) === 0) requests.send(node, kind);
       load.writeUntil(() => false, Math.min(untilUs, stage.nowUs + ownRequests.everyUs / 2));
     }
-}
-
-/**
- * As an operator would do it: the leader comes last, and the cluster recovers before the next server stops. A controller has its own order,
- * and waits only until the last one is ready.
- */
-function restartInTurn(site: Site): Strike | Untested {
-  const { plan } = site;
-  const placeOf = (node: NodeId): number => plan.containers?.[node]?.rolloutPlace ?? -1;
-  const left = site.running
-    .filter((node) => site.members.includes(node) && site.allows(stopWordOf(plan, node), node))
-    .sort((a, b) => placeOf(a) - placeOf(b));
-  if (left.length === 0) return allExcluded;
-  const servers: NodeId[] = [];
-  while (left.length > 0) {
-    const last = servers.at(-1);
-    const isBack = last === undefined || (placeOf(last) < 0 ? site.awaitRecovery() : site.awaitReady(last));
-    if (!isBack) return { servers, isStuck: true };
-    const uncontrolled = left.filter((node) => placeOf(node) < 0);
-    const next = uncontrolled.find((node) => node !== site.leader) ?? left[0]!;
-    left.splice(left.indexOf(next), 1);
-    servers.push(next);
-    restart(site, stopWordOf(plan, next), next);
-  }
-  return { servers };
-}
-
-function stopAll(site: Site, word: string): Strike | Untested {
-  const { load, stage, members } = site;
-  const servers = members.filter((node) => site.allows(word, node));
-  if (servers.length === 0) return allExcluded;
-  // A power cut strikes all at one moment. A process that is told to stop is down from a time of its own.
-  const batches = isOrderly(word) ? servers.map((node) => [node]) : [servers];
-  if (word === "power-cut") load.writeBurst();
-  const untilUs = site.endOfOutage(Number.POSITIVE_INFINITY);
-  // A job that has finished has no process to stop, so its machine stays up.
-  const hasEnded = (node: NodeId): boolean => stage.isDown(node) || stage.isUp(node);
-  let open = batches.map((nodes) => ({
-    end: site.begin(word, stopParams(site, word, nodes)),
-    isDown: () => nodes.every(hasEnded),
-  }));
-  const exitedUs = exitDeadlineOf(site, servers);
-  awaitExit(site, () => open.every(({ isDown }) => isDown()), Math.min(untilUs, exitedUs));
-  load.writeUntil(() => false, Math.min(untilUs, stage.nowUs + downUs.all));
-  // With a short `longest-outage`, some start again while others are still shutting down.
-  while (open.length > 0) {
-    awaitExit(site, () => open.some(({ isDown }) => isDown()), exitedUs);
-    const due = open.filter(({ isDown }) => isDown() || stage.nowUs >= exitedUs);
-    for (const { end } of due) end();
-    open = open.filter((batch) => !due.includes(batch));
-  }
-  const total = new Set([...members, ...site.stores]).size;
-  return { servers, ...(servers.length < total && { subject: `${servers.length} of ${total} servers` }) };
 }
 
 function loseLeader(site: Site): Strike | Untested {

@@ -18,7 +18,6 @@ const usualStreak = 8;
 const minInterruptionUs = 250_000;
 /** Without roles, nothing shows that a server has caught up. It gets at least this long, in µs. */
 const minCatchUpUs = 5_000_000;
-const readinessPollUs = 100_000;
 
 export class Site {
   readonly stage: Stage;
@@ -126,15 +125,6 @@ export class Site {
     const hasCopies = list.leaders !== "asked" && this.running.length > 1;
     const caughtUpUs = wholeUs + (hasCopies ? Math.max(minCatchUpUs, plan.failoverUs) : 0);
     return load.writeUntil(() => stage.nowUs >= caughtUpUs && load.worksSince(wholeUs) && this.isWhole(fromUs), untilUs);
-  }
-
-  /** Writes until this server is ready, whatever else has recovered, and returns whether it is. A controller notices that at once, but may then wait. */
-  awaitReady(node: NodeId): boolean {
-    const { load, stage, list, plan } = this;
-    if (!load.writeUntil(() => stage.isReady(node), stage.nowUs + list.recoveryUs, readinessPollUs)) return false;
-    const minReadyUs = plan.containers?.[node]?.minReadyUs ?? 0;
-    if (minReadyUs > 0) load.writeUntil(() => false, stage.nowUs + minReadyUs);
-    return true;
   }
 
   /** After the wait for recovery has timed out: writes a little longer, since one late failure need not mean that writes have stopped. */
