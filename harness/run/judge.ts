@@ -125,10 +125,11 @@ function coverageOf({ coverage, unreached = [] }: Finding): Pick<Run, "coverage"
 
 /** The fields that only a run with a violation has. */
 function failureOf(violation: Violation, prepared: Prepared, plan: Plan, recording: PlayedRecording): Partial<Run> {
-  const { playedPlan, destroyed = [], cutsFirstStart } = recording;
+  const { playedPlan, findings, destroyed = [], cutsFirstStart } = recording;
   return {
     violation: withPlaceOfHang(withFailedTakeover(violation, prepared, plan, recording), recording),
     ...(playedPlan && { playedPlan }),
+    ...(findings?.periods && { periods: findings.periods }),
     ...(destroyed.length > 0 && { destroyed }),
     ...(cutsFirstStart && { cutsFirstStart }),
   };

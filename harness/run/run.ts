@@ -23,7 +23,7 @@ import type { Remark } from "../sim/model/remarks.ts";
 import type { RoleLog } from "../sim/model/roles.ts";
 import type { ServerActivity } from "../sim/model/servers.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
-import type { Plan } from "../worlds/scenario.ts";
+import type { Findings, Plan } from "../worlds/scenario.ts";
 import type { DelaySitesData } from "./metrics/delay-sites.ts";
 import type { Extent } from "./metrics/extent.ts";
 import type { Figures } from "./metrics/figures.ts";
@@ -80,6 +80,8 @@ export interface Run {
   readonly delaySites?: DelaySitesData;
   /** For a reactive run that has failed: the ordinary plan that repeats it. */
   readonly playedPlan?: Plan;
+  /** For a run of the standard disruptions that has failed: when each was played. */
+  readonly periods?: Findings["periods"];
   /** Only for Linux servers. */
   readonly activity?: ServerActivity;
   /** Warnings and unplanned exits; absent if there are none. */

@@ -27,10 +27,10 @@ export function searchOf(
   if (!world.policy.hasConnections && plan.profile === undefined) return {};
   const hasReplicas = new Set(scenario.servers.map(({ role }) => role)).size < scenario.servers.length;
   const isSearched = world.policy.planner === "profiles" || (hasReplicas && scenario.faults.some(({ isOptional }) => isOptional));
-  const { steps = { ran: [], crashed: [] }, firstEffectsUs = new Map(), healAtUs, roles, playedPlan } = recording;
+  const { steps = { ran: [], crashed: [] }, firstEffectsUs = new Map(), healAtUs, roles, findings } = recording;
   if (!isSearched && roles === undefined) return {};
   const losses = lossesOf(prepared, plan, recording);
-  const hasLostLeader = playedPlan?.findings?.hasLostLeader === true || lostLeaderOf(losses, recording) !== undefined;
+  const hasLostLeader = findings?.hasLostLeader === true || lostLeaderOf(losses, recording) !== undefined;
   const search: SearchFigures = {
     ...(plan.bootSeed !== undefined && { sharedBoots: { [plan.bootSeed]: 1 } }),
     failovers: roles === undefined ? (recording.failovers ?? 0) : failoversIn(roles).length,
@@ -39,7 +39,7 @@ export function searchOf(
     lostLeaders: Number(hasLostLeader),
     ...(roles && { statuses: { seed, byServer: roles.initial } }),
     ...disruptionsOf(prepared, recording, missed),
-    ...(playedPlan?.findings?.disruptions !== undefined && madeUpBy(seed) !== undefined && { makeUpRuns: 1 }),
+    ...(findings?.disruptions !== undefined && madeUpBy(seed) !== undefined && { makeUpRuns: 1 }),
     profiles: plan.profile === undefined ? {} : { [plan.profile]: 1 },
     longestOutageUs: longestOutageOf(prepared, { ...plan, healAtUs }, firstEffectsUs),
     steps,
@@ -50,10 +50,9 @@ export function searchOf(
 /** Only the run that was directed has them. Its plan may be changed and run again. */
 function disruptionsOf(
   prepared: Prepared,
-  { playedPlan, history, remarks = [] }: PlayedRecording,
+  { findings, history, remarks = [] }: PlayedRecording,
   missed: readonly string[],
 ): Partial<SearchFigures> {
-  const findings = playedPlan?.findings;
   if (findings?.disruptions === undefined) return {};
   const { isRead } = clientFactsOf(prepared);
   const rows = completeDisruptions(findings, history, prepared.workload.findLostWrites, ({ input }) => !isRead(input), missed);

@@ -290,8 +290,6 @@ export interface Plan {
   readonly healAtUs: number;
   /** The run adds faults and a later heal as it goes, and chooses among the operations. It records what it has done as an ordinary plan. */
   readonly reactive?: ReactivePlan | undefined;
-  /** In the plan that such a run has recorded: what it has learned. Counterexamples do not keep it. */
-  readonly findings?: Findings | undefined;
   /** The faults begin when the servers listen, while `ready` has yet to form the cluster. See `Scenario.start`. */
   readonly start?: "forming" | undefined;
 }

@@ -219,7 +219,7 @@ export class Simulation {
     const judgesAlerts = monitoring !== undefined && !skipsWorkload;
     return {
       ...withVersions(recordingOf(setup, plan, this.cluster, this.settled), setup.scenario, this.rollouts),
-      ...(stage === undefined ? postponedUs > 0 && { postponedUs } : { playedPlan: plan }),
+      ...(stage === undefined ? postponedUs > 0 && { postponedUs } : { playedPlan: plan, findings: stage.findings }),
       ...(failovers !== undefined && { failovers }),
       ...(skipsWorkload && { skipsWorkload }),
       ...(judgesAlerts && { monitored: monitoring.resultOf(plan) }),
@@ -251,7 +251,7 @@ export class Simulation {
   }
 
   /** A run that has ended early keeps its faults for a moment, so that the plan does not heal at the time of the violation. */
-  private playedPlan({ operations, faults, findings }: ClusterStage): Plan {
+  private playedPlan({ operations, faults }: ClusterStage): Plan {
     const { reactive: _reactive, ...plan } = this.plan;
     const healAtUs = Math.max(plan.healAtUs, this.cluster.nowUs + (this.failovers === undefined ? 1 : 0));
     return {
@@ -259,7 +259,6 @@ export class Simulation {
       operations,
       faults: [...plan.faults, ...faults],
       healAtUs,
-      ...(Object.keys(findings).length > 0 && { findings }),
     };
   }
 

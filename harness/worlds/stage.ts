@@ -20,7 +20,7 @@ export interface StageListener {
 export interface Stage {
   readonly nowUs: number;
   listener: StageListener | undefined;
-  /** The recorded plan gets them, also if the run ends early. */
+  /** The recording gets them, also if the run ends early. */
   readonly findings: Findings;
   /** Given if the servers can be asked for their roles. */
   readonly roles?: Roles | undefined;

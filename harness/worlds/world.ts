@@ -108,6 +108,8 @@ export interface World {
 export interface PlayedRecording extends Recording {
   /** For a reactive plan: the ordinary one that repeats its run, with the times at which things really happened. */
   readonly playedPlan?: Plan;
+  /** What the director of a reactive plan has measured, such as the table of disruptions. */
+  readonly findings?: Findings | undefined;
 }
 
 /**

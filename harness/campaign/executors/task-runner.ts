@@ -367,7 +367,7 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
     }
     const startMs = nowMs();
     const seed = task.firstSeed + i;
-    const onRecording = ({ playedPlan }: PlayedRecording): void => prepared.learn?.(seed, playedPlan?.findings ?? {});
+    const onRecording = ({ findings = {} }: PlayedRecording): void => prepared.learn?.(seed, findings);
     const run = markBrokenSetUp(
       prepared,
       unlessLeaked(runUnlessKnown(prepared, seed, { plan, reuses: "boot", onRecording }, task.knownStalls)),

@@ -45,7 +45,10 @@ export function runUnlessKnown(prepared: Prepared, seed: number, options: RunOpt
   return groupKeyOf(full) === key ? full : { ...full, refutesShortWait: true };
 }
 
-function asUnconfirmed({ violation, playedPlan: _plan, destroyed: _destroyed, ...run }: Run, key: string): Run {
+function asUnconfirmed(
+  { violation, playedPlan: _plan, periods: _periods, destroyed: _destroyed, ...run }: Run,
+  key: string,
+): Run {
   const unknown = `it probably has a known violation of ${violation!.check}, which was not confirmed`;
   return { ...run, verdict: "unknown", unknown, unknownCode: "not-judged", resembles: key };
 }

@@ -44,11 +44,11 @@ export function confirmStall(runOnce: RunOnce, setup: Setup, plan: Plan, seed: n
   // These callbacks have a state, and their runs only plan or explain others.
   if ((options.observer ?? options.step ?? options.survey ?? options.purpose) !== undefined) return first.recording;
   if (options.shortWait?.hasExpired === true) return first.recording;
-  const { playedPlan, failovers } = first.recording;
+  const { playedPlan, findings, failovers } = first.recording;
   if (playedPlan === undefined) return confirm(runOnce, first, { setup, plan, seed, options });
   // The further runs are those that the counterexample would get.
   const confirmed = confirm(runOnce, first, { setup, plan: playedPlan, seed, options: { ...options, director: undefined } });
-  return { ...confirmed, playedPlan, ...(failovers !== undefined && { failovers }) };
+  return { ...confirmed, playedPlan, findings, ...(failovers !== undefined && { failovers }) };
 }
 
 function confirm(runOnce: RunOnce, first: Trial, original: Given): PlayedRecording {

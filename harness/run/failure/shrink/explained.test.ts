@@ -51,7 +51,7 @@ it("tries the named operations with the faults between them, moved to the beginn
 });
 
 it("begins with the disruption during which the write was lost, and falls back to all later faults", () => {
-  const run = runOf([14], { plan: { ...plan, findings: { periods } } });
+  const run = runOf([14], { periods });
   const lostFrom = (count: number) => (history: readonly unknown[]) => ({
     acknowledged: [],
     lost: history.length >= count ? ["o14"] : [],

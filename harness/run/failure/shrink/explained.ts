@@ -14,7 +14,7 @@ import type { TracedRun } from "../../run.ts";
 import { type Candidate, partsOf } from "./search.ts";
 
 /** What a failing run shows of itself. */
-export type Explained = Pick<TracedRun, "plan" | "history" | "trace" | "judgements" | "violation" | "effects">;
+export type Explained = Pick<TracedRun, "plan" | "history" | "trace" | "judgements" | "violation" | "effects" | "periods">;
 
 /** Many timers of servers have a period that divides this, so a plan that moves by a multiple of it meets them in the same phase. */
 const secondUs = 1_000_000;
@@ -96,12 +96,12 @@ function outagesOf({ faults, healAtUs }: Plan, { trace, effects }: Explained): O
 /** In a run of the standard disruptions: the faults of the first one at whose end the write was missing, or else of the one that it belongs to. */
 function ofDisruption(
   outages: readonly Outage[],
-  { plan, history }: Explained,
+  { periods: played = {}, history }: Explained,
   write: string,
   findLostWrites: Workload["findLostWrites"],
 ): Outage[] | undefined {
   const { invokedAtUs } = history.find(({ id }) => id === write)!;
-  const periods = Object.values(plan.findings?.periods ?? {}).filter(({ toUs }) => toUs >= invokedAtUs);
+  const periods = Object.values(played).filter(({ toUs }) => toUs >= invokedAtUs);
   const until = (endUs: number): RecordedOperation[] => history.filter((one) => one.invokedAtUs <= endUs);
   const period = periods.find(({ toUs }) => findLostWrites?.(until(toUs))?.lost.includes(write)) ?? periods[0];
   return period && outages.filter(({ fromUs }) => fromUs >= period.fromUs && fromUs <= period.toUs);
@@ -126,9 +126,8 @@ function operationsAround(
 }
 
 function planWith(whole: Plan, operations: readonly PlannedOperation[], outages: readonly Outage[], endUs: number): Plan {
-  const { findings: _, ...rest } = whole;
   return {
-    ...rest,
+    ...whole,
     operations,
     faults: outages.map(({ fault }) => fault),
     healAtUs: Math.min(whole.healAtUs, endUs + millisecondUs),
