@@ -158,6 +158,15 @@ const lastFormatWith = {
   healthOnlyAtStart: 7,
   /** The wall clocks of executables on different machines agree to the nanosecond. */
   identicalWallClocks: 7,
+
+  /** A system call fails for flags that Linux ignores. */
+  refusedFlags: 8,
+  /** The mounts of a container can be renamed and replaced, are missing from /proc, and share one device number. */
+  hiddenMounts: 8,
+  /** The host name of a compose service is its name, also in a new container. */
+  lastingHostNames: 8,
+  /** Containers that are stopped together never exchange their addresses. */
+  reservedAddresses: 8,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(
