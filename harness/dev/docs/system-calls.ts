@@ -22,7 +22,8 @@ This page lists what the [simulated machine](machine.md#linux-servers) offers to
 | absent | It fails as it does on real systems that lack it, so there is no warning. A program that dies of it before it goes on with its work gets no verdict. |
 | missing | It fails, and a warning names it. A program that dies of it gets no verdict ([\`cannot-host\`](errors.md#cannot-host)). |
 
-Any call, flag or option that is not listed is missing, and so is any other path under \`/dev\`, \`/proc\` and \`/sys\`.`;
+Any call, flag or option that is not listed is missing, and so is any other path under \`/dev\`, \`/proc\` and \`/sys\`.
+Flags that Linux ignores are ignored.`;
 
 const degrees = ["full", "partial", "absent", "missing"];
 const codes = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ");

@@ -9,7 +9,7 @@ import type { CallObserver } from "./runner.ts";
 import { compile, simulate } from "./testing/hosted.ts";
 
 /** The C files in testing/. See probe.h there. */
-const probes = ["aio", "extremes", "files", "memory", "overlaps", "polling", "processes", "signals"];
+const probes = ["aio", "extremes", "files", "flags", "memory", "overlaps", "polling", "processes", "signals"];
 /** Even seeds run a static build, and every fourth is repeated. */
 const seeds = Array.from({ length: process.env["SEEDQUAKE_ALL"] ? 20 : 2 }, (_, i) => i + 1);
 

@@ -74,6 +74,8 @@ export interface FeatureOptions {
   readonly absent?: Constants;
   /** The names of the constants that are missing under `legacy.sparseKernel`. Only for Choices. */
   readonly recent?: readonly string[];
+  /** The bits that Linux ignores, apart from those that are listed. Only for Flags. */
+  readonly ignored?: number;
   /** The error for what is not supported. Default: EINVAL. */
   readonly error?: ErrorName;
 }
@@ -113,20 +115,28 @@ export abstract class Features {
 
 const hex = (value: number): string => `0x${(value >>> 0).toString(16)}`;
 
+/** The value of `ignored` for a call that does not validate its flags. */
+export const otherBits = ~0;
+
 /** An argument that combines bits. */
 export class Flags extends Features {
   private readonly supportedBits: number;
+  private readonly ignoredBits: number;
 
   constructor(subject: string, supported: Constants, options: FeatureOptions = {}) {
     super(subject, supported, options);
     this.supportedBits = Object.values(supported).reduce((bits, value) => bits | value, 0);
+    this.ignoredBits = this.all.reduce((bits, { value }) => bits & ~value, options.ignored ?? 0);
   }
 
-  check(task: Task, flags: number): void {
-    const others = flags & ~this.supportedBits;
-    if (others === 0) return;
+  /** Returns the flags without the bits that Linux ignores. */
+  check(task: Task, flags: number): number {
+    let others = flags & ~this.supportedBits;
+    if (others === 0) return flags;
+    if (!task.kernel.legacy.refusedFlags) others &= ~this.ignoredBits;
+    if (others === 0) return flags & this.supportedBits;
     const feature = this.all.find(({ value }) => (value & others) !== 0);
-    this.refuse(task, feature, `the flags ${hex(others)}`);
+    return this.refuse(task, feature, `the flags ${hex(others)}`);
   }
 }
 

@@ -43,11 +43,13 @@ const mapFlags = new Flags(
   {
     notes: { ...noted(mapHints, "It has no effect."), MAP_GROWSDOWN: "The mapping does not grow." },
     absent: named("MAP_SYNC"),
+    ignored: ~mman.MAP_TYPE,
     error: "EOPNOTSUPP",
   },
 );
 const protections = new Flags("mprotect", named("PROT_READ PROT_WRITE PROT_EXEC PROT_GROWSDOWN"), {
   notes: { PROT_GROWSDOWN: "Only for the stack of the main thread." },
+  ignored: mman.PROT_SEM,
 });
 const remapFlags = new Flags("mremap", named("MREMAP_MAYMOVE MREMAP_FIXED"), { missing: named("MREMAP_DONTUNMAP") });
 const syncFlags = new Flags("msync", named("MS_ASYNC MS_INVALIDATE MS_SYNC"));
@@ -99,7 +101,8 @@ function map(thread: Thread, hint: number, size: number, given: number, flags: n
   if (size === 0 || (flags & (MAP_SHARED | MAP_PRIVATE)) === 0) fail("EINVAL");
   // As on a machine that has reserved no huge pages.
   if (size < 0 || (flags & mman.MAP_HUGETLB) !== 0) fail("ENOMEM");
-  mapFlags.check(thread, flags);
+  const hasUnknownFlags = mapFlags.check(thread, flags) !== flags;
+  if (hasUnknownFlags && (flags & mman.MAP_TYPE) === mman.MAP_SHARED_VALIDATE) fail("EOPNOTSUPP");
   const isShared = (flags & MAP_SHARED) !== 0;
   const protection = given & (PROT_READ | PROT_WRITE | PROT_EXEC);
   const length = pageEnd(size);
@@ -132,9 +135,9 @@ function unmap({ memory }: Thread, start: number, length: number): void {
   memory.unmap(start, pageEnd(start + length));
 }
 
-function protect(thread: Thread, start: number, length: number, protection: number): void {
+function protect(thread: Thread, start: number, length: number, given: number): void {
   const { memory: space } = thread;
-  protections.check(thread, protection);
+  const protection = protections.check(thread, given);
   if ((protection & mman.PROT_GROWSDOWN) !== 0) {
     // The dynamic loader does this for a library that needs an executable stack.
     if ((space.regions.at(start) ?? fail("ENOMEM")).backing !== stackBacking || start % PAGE_SIZE !== 0) fail("EINVAL");

@@ -9,9 +9,11 @@ import {
   CLONE_DETACHED,
   CLONE_FILES,
   CLONE_FS,
+  CLONE_IO,
   CLONE_PARENT,
   CLONE_PARENT_SETTID,
   CLONE_PIDFD,
+  CLONE_PTRACE,
   CLONE_SETTLS,
   CLONE_SIGHAND,
   CLONE_SYSVSEM,
@@ -65,6 +67,8 @@ const cloneFlags = new Flags(
   {
     notes: { CLONE_THREAD: takeTurns, CLONE_FS: onlyTogether, CLONE_FILES: onlyTogether, CLONE_SIGHAND: onlyTogether },
     missing: { CLONE_PARENT, CLONE_PIDFD },
+    // These have no effect without a tracer and an I/O scheduler.
+    ignored: CLONE_PTRACE | CLONE_IO,
   },
 );
 const waitFlags = new Flags("wait4", { WNOHANG, WUNTRACED, WCONTINUED, __WALL }, { missing: { __WNOTHREAD } });

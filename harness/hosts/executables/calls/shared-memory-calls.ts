@@ -16,19 +16,22 @@ import {
   MFD_NOEXEC_SEAL,
   PROT_READ,
   PROT_WRITE,
+  SHM_EXEC,
   SHM_HUGETLB,
   SHM_NORESERVE,
   SHM_RDONLY,
+  SHM_REMAP,
+  SHM_RND,
 } from "../../linux/abi/memory.ts";
 import { integers, words } from "../../linux/abi/structures.ts";
 import { fail } from "../../linux/failure.ts";
 import type { Kernel } from "../../linux/kernel.ts";
 import { memoryBytes, userId } from "../../linux/limits.ts";
-import { type CallTable, Choices, each, Flags, full, missing, partial } from "../../linux/support.ts";
+import { type CallTable, Choices, each, Flags, full, missing, otherBits, partial } from "../../linux/support.ts";
 import { sharedMemoryFolder } from "../../linux/tree/disk-volume.ts";
 import { Tree } from "../../linux/tree/tree.ts";
 import { AddressSpaces } from "../memory/address-space.ts";
-import { pageEnd } from "../memory/layout.ts";
+import { pageEnd, pageStart } from "../memory/layout.ts";
 import { MemoryFile } from "../memory/memory-file.ts";
 import type { Backing } from "../memory/regions.ts";
 import type { Thread } from "../tasks/tasks.ts";
@@ -41,8 +44,12 @@ const fileFlags = new Flags(
   { MFD_CLOEXEC, MFD_ALLOW_SEALING },
   { notes: { MFD_ALLOW_SEALING: "Adding a seal is missing." }, absent: { MFD_HUGETLB, MFD_NOEXEC_SEAL, MFD_EXEC } },
 );
-const getFlags = new Flags("shmget", { IPC_CREAT, IPC_EXCL, SHM_NORESERVE }, { absent: { SHM_HUGETLB }, error: "ENOMEM" });
-const attachFlags = new Flags("shmat", { SHM_RDONLY });
+const getFlags = new Flags(
+  "shmget",
+  { IPC_CREAT, IPC_EXCL, SHM_NORESERVE },
+  { absent: { SHM_HUGETLB }, ignored: otherBits, error: "ENOMEM" },
+);
+const attachFlags = new Flags("shmat", { SHM_RDONLY }, { missing: { SHM_REMAP, SHM_EXEC }, ignored: otherBits });
 const controlCommands = new Choices("shmctl", { IPC_RMID, IPC_STAT }, { missing: { IPC_SET } });
 
 interface Segment extends Backing {
@@ -106,11 +113,12 @@ function getSegment(thread: Thread, key: number, size: number, flags: number): n
   return segments.nextId++;
 }
 
-function attach(thread: Thread, id: number, hint: number, flags: number): number {
+function attach(thread: Thread, id: number, address: number, flags: number): number {
   attachFlags.check(thread, flags);
+  const hint = (flags & SHM_RND) === 0 ? address : pageStart(address);
   const segment = thread.kernel.part(Segments).get(id);
   const length = segment.copy.size;
-  const staysReadOnly = flags === SHM_RDONLY;
+  const staysReadOnly = (flags & SHM_RDONLY) !== 0;
   if (hint !== 0 && thread.memory.regions.within(hint, hint + length).length > 0) fail("EINVAL");
   const start = placeMapping(thread.memory, hint, length, hint === 0 ? 0 : MAP_FIXED);
   const protection = staysReadOnly ? PROT_READ : PROT_READ | PROT_WRITE;

@@ -2,13 +2,19 @@
 
 import { O_ACCMODE, O_RDONLY, O_WRONLY, PAGE_SIZE } from "../../linux/abi/files.ts";
 import {
+  MAP_32BIT,
   MAP_FIXED,
+  MAP_FIXED_NOREPLACE,
+  MAP_GROWSDOWN,
+  MAP_HUGETLB,
   MAP_LOCKED,
   MAP_NORESERVE,
   MAP_POPULATE,
   MAP_PRIVATE,
   MAP_SHARED,
+  MAP_SHARED_VALIDATE,
   MAP_SYNC,
+  MAP_TYPE,
   MS_ASYNC,
   MS_INVALIDATE,
   MS_SYNC,
@@ -27,7 +33,11 @@ import type { GoTask } from "./task.ts";
 const mapFlags = new Flags(
   "mmap",
   { MAP_SHARED, MAP_PRIVATE, MAP_FIXED, MAP_NORESERVE, MAP_POPULATE, MAP_LOCKED },
-  { absent: { MAP_SYNC }, error: "EOPNOTSUPP" },
+  {
+    absent: { MAP_SYNC },
+    ignored: ~(MAP_TYPE | MAP_32BIT | MAP_GROWSDOWN | MAP_HUGETLB | MAP_FIXED_NOREPLACE),
+    error: "EOPNOTSUPP",
+  },
 );
 const syncFlags = new Flags("msync", { MS_ASYNC, MS_INVALIDATE, MS_SYNC });
 
@@ -49,7 +59,8 @@ function mapFile(
   const isShared = (flags & MAP_SHARED) !== 0;
   const isWritable = (protection & PROT_WRITE) !== 0;
   const accessMode = file.flags & O_ACCMODE;
-  mapFlags.check(task, flags);
+  const hasUnknownFlags = mapFlags.check(task, flags) !== flags;
+  if (hasUnknownFlags && (flags & MAP_TYPE) === MAP_SHARED_VALIDATE) fail("EOPNOTSUPP");
   if (offset % PAGE_SIZE !== 0) fail("EINVAL");
   if (!file.isSeekable) fail("ENODEV");
   if (!(file instanceof DiskFile)) return task.kernel.unsupported("mmap of a file that is not on the disk", "ENODEV");

@@ -9,7 +9,6 @@ import {
   AT_SYMLINK_FOLLOW,
   O_ACCMODE,
   O_APPEND,
-  O_ASYNC,
   O_CLOEXEC,
   O_CREAT,
   O_DIRECT,
@@ -49,7 +48,7 @@ import { isAssertionFile } from "../assertions/sink.ts";
 import { fail } from "../failure.ts";
 import { type OpenFile, typeOf } from "../open-file.ts";
 import { finishOpening } from "../pipes.ts";
-import { absent, type CallTable, Flags, full, partial } from "../support.ts";
+import { absent, type CallTable, Flags, full, otherBits, partial } from "../support.ts";
 import type { Result, Task } from "../task.ts";
 import { DiskVolume } from "../tree/disk-volume.ts";
 import { type Existing, pathAt, type Resolved, Tree } from "../tree/tree.ts";
@@ -66,7 +65,8 @@ const openFlags = new Flags(
   },
   {
     notes: { O_DIRECT: "Offsets and lengths must be multiples of 512. The address of the buffer is not checked." },
-    missing: { O_ASYNC },
+    // O_ASYNC is among these, since only fcntl can turn its signals on.
+    ignored: otherBits,
     error: "EOPNOTSUPP",
   },
 );
@@ -121,8 +121,7 @@ function openUnnamed(task: Task, directory: number, name: string, flags: number,
 }
 
 function openAt(task: Task, directory: number, at: number, givenFlags: number, mode: number): Result {
-  const flags = (givenFlags & O_PATH) === 0 ? givenFlags : givenFlags & flagsWithPath;
-  openFlags.check(task, flags);
+  const flags = openFlags.check(task, (givenFlags & O_PATH) === 0 ? givenFlags : givenFlags & flagsWithPath);
   // A leak of descriptors must not keep a program from reporting it.
   if (!task.descriptors.hasRoom() && isAssertionFile(task.kernel, pathAt(task, at)))
     return task.descriptors.add(openPath(task, directory, pathAt(task, at), flags), flags, 0, Number.POSITIVE_INFINITY);

@@ -26,7 +26,7 @@ import { msOfTimespec } from "../abi/structures.ts";
 import { fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";
 import { type FileWatcher, OpenFile, type Status } from "../open-file.ts";
-import { type CallTable, Flags, full } from "../support.ts";
+import { type CallTable, Flags, full, otherBits } from "../support.ts";
 import type { Arguments, Result, Task } from "../task.ts";
 import { waitUntilReady, withSynonyms } from "./waiting.ts";
 
@@ -201,6 +201,7 @@ const eventFlags = new Flags(
       EPOLLET: "A pipe or socket reports EPOLLOUT again only after it was full, or with another event.",
       EPOLLEXCLUSIVE: "Every instance gets the event, as Linux allows.",
     },
+    ignored: otherBits,
   },
 );
 
@@ -218,7 +219,7 @@ function control(task: Task, epollFd: number, operation: number, fd: number, at:
   }
   if (operation !== EPOLL_CTL_ADD && operation !== EPOLL_CTL_MOD) fail("EINVAL");
   const flags = event.readInt32LE();
-  eventFlags.check(task, flags);
+  const events = eventFlags.check(task, flags);
   const mayBeExclusive = operation === EPOLL_CTL_ADD && !(file instanceof Epoll) && (flags & ~bitsWithExclusive) === 0;
   if ((flags & EPOLLEXCLUSIVE) !== 0 && !mayBeExclusive) fail("EINVAL");
   if (operation === EPOLL_CTL_ADD && known !== undefined) fail("EEXIST");
@@ -226,7 +227,7 @@ function control(task: Task, epollFd: number, operation: number, fd: number, at:
   const interest = known ?? epoll.add(fd, file);
   if ((interest.mode & EPOLLEXCLUSIVE) !== 0) fail("EINVAL");
   interest.mode = flags & modeBits;
-  interest.wanted = (flags & ~modeBits) | POLLERR | POLLHUP;
+  interest.wanted = (events & ~modeBits) | POLLERR | POLLHUP;
   interest.data = Buffer.from(event.subarray(epollEventLayout.data));
   if (interest.events !== 0) epoll.list(interest);
 }

@@ -15,6 +15,7 @@ import {
   MSG_NOSIGNAL,
   MSG_OOB,
   MSG_PEEK,
+  MSG_PROBE,
   MSG_TRUNC,
   MSG_WAITALL,
   MSG_WAITFORONE,
@@ -26,7 +27,7 @@ import { lengthOf, readBuffers, scatter } from "../abi/vectors.ts";
 import { attempt, waitFor, writeStream } from "../blocking.ts";
 import { Failure, fail } from "../failure.ts";
 import { maxDataBytes } from "../limits.ts";
-import { type CallTable, Flags, full, partial } from "../support.ts";
+import { type CallTable, Flags, full, otherBits, partial } from "../support.ts";
 import type { Arguments, Extent, Result, Task } from "../task.ts";
 import { addressAt, giveAddress, maxAddressBytes, socketOf } from "./arguments.ts";
 import { controlMessages, decodeControl, encodeControl } from "./control-messages.ts";
@@ -52,7 +53,8 @@ const sendFlags = new Flags(
   { MSG_DONTWAIT, MSG_NOSIGNAL, MSG_EOR, MSG_CONFIRM, MSG_DONTROUTE, MSG_MORE, MSG_ZEROCOPY, MSG_WAITALL },
   {
     notes: { MSG_MORE: "A stream sends at once. It is missing for UDP." },
-    missing: { MSG_OOB },
+    missing: { MSG_OOB, MSG_PROBE },
+    ignored: otherBits,
     absent: { MSG_FASTOPEN },
     error: "EOPNOTSUPP",
   },
@@ -63,6 +65,7 @@ const receiveFlags = new Flags(
   {
     notes: { MSG_ERRQUEUE: "The queue is always empty.", MSG_WAITALL: "Waiting with MSG_PEEK is missing." },
     missing: { MSG_OOB },
+    ignored: otherBits,
   },
 );
 
