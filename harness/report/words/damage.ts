@@ -1,0 +1,61 @@
+/** Orders disruptions by the damage that they did. */
+
+import type { Disruption, Resumption } from "../../check/disruptions.ts";
+
+/** Two outages differ only if both limits are exceeded, since timers alone cause smaller gaps. */
+const minGap = { us: 2_000_000, factor: 1.25 } as const;
+
+/** Explains `isClearlyWorse` to the reader. */
+export const meaningOfWorse =
+  "another case keeps the writes that this one loses, resumes where this one does not, or is faster by over 2 s and a fifth";
+
+/** An outage that ends only with its fault may last for any time. */
+const outageLevels: Readonly<Record<Resumption["kind"], number>> = {
+  untested: 0,
+  uninterrupted: 0,
+  resumed: 0,
+  returned: 1,
+  never: 2,
+};
+
+function outageUs({ resumption }: Disruption): number {
+  if (resumption.kind === "never") return Number.MAX_SAFE_INTEGER;
+  return "afterUs" in resumption ? resumption.afterUs : 0;
+}
+
+/** Undefined if losses were not counted. */
+function lossLevel({ writes }: Disruption): number | undefined {
+  if (writes === undefined) return undefined;
+  return writes.lost > 0 ? 2 : Number(writes.missed !== undefined);
+}
+
+/** What was not tested or not counted is neither better nor worse. */
+export function isClearlyWorse(row: Disruption, other: Disruption): boolean {
+  const [kind, otherKind] = [row.resumption.kind, other.resumption.kind];
+  if (kind === "untested" || otherKind === "untested") return false;
+  if ((lossLevel(row) ?? 0) > (lossLevel(other) ?? Number.POSITIVE_INFINITY)) return true;
+  if (outageLevels[kind] + outageLevels[otherKind] > 0) return outageLevels[kind] > outageLevels[otherKind];
+  const otherUs = outageUs(other);
+  return outageUs(row) > Math.max(otherUs + minGap.us, otherUs * minGap.factor);
+}
+
+/** Lost writes count before any outage. Undefined if no row did damage. */
+export function worstOf(rows: readonly Disruption[]): Disruption | undefined {
+  return highest(rows, (row) => [
+    row.writes?.lost ?? 0,
+    row.writes?.missed ?? 0,
+    outageLevels[row.resumption.kind],
+    outageUs(row),
+  ]);
+}
+
+/** Undefined if no row interrupted the writes. */
+export function longestOf(rows: readonly Disruption[]): Disruption | undefined {
+  return highest(rows, (row) => [outageUs(row)]);
+}
+
+function highest(rows: readonly Disruption[], rankOf: (row: Disruption) => number[]): Disruption | undefined {
+  const ranked = rows.map((row) => ({ row, rank: rankOf(row) }));
+  ranked.sort((a, b) => b.rank.map((value, i) => value - a.rank[i]!).find((gap) => gap !== 0) ?? 0);
+  return ranked.find(({ rank }) => rank.some((value) => value > 0))?.row;
+}
