@@ -17,7 +17,7 @@ import type { MaintenanceKind } from "../workloads/servers/maintenance.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { type Policy, policies } from "./policy.ts";
 import type { PurposeOptions } from "./purpose.ts";
-import type { Format, OldVersion, Plan, Scenario } from "./scenario.ts";
+import type { Findings, Format, OldVersion, Plan, Scenario } from "./scenario.ts";
 import type { ShortWait } from "./short-wait.ts";
 import type { Director } from "./stage.ts";
 
