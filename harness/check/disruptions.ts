@@ -47,11 +47,16 @@ export type Resumption =
 export interface WriteCounts {
   readonly acknowledged: number;
   readonly lost: number;
+  /** In a row, this is the time during which the lost writes were made. Isolated losses have none. */
+  readonly lostUs?: number;
   /** In a run whose history is wrong: how many others some read lacks, although the last reads have them. */
   readonly missed?: number;
 }
 
-/** One row of the table. */
+/** The figures that one run has measured for a disruption. */
+export type Sample = Pick<Disruption, "seed" | "resumption" | "afterFaultUs" | "writes" | "uncountedLosses">;
+
+/** One row of the table. If several runs have measured it, all fields but `samples` are those of the worst. */
 export interface Disruption {
   readonly name: DisruptionName;
   /** "primary is cut off". */
@@ -80,4 +85,23 @@ export interface Disruption {
   readonly sparesVolume?: true;
   /** In the last row of a run: the lost writes that no read assigns to one of its rows. */
   readonly uncountedLosses?: number;
+  /** It is set if several runs have measured the row. `extremes` has the ends of each figure's range. */
+  readonly samples?: { readonly count: number; readonly extremes: readonly Sample[] };
+}
+
+/** Returns the samples that a row has kept, beginning with its own. */
+export function samplesOf(row: Disruption): Sample[] {
+  return [row, ...(row.samples?.extremes ?? [])];
+}
+
+/** Returns the longest time without successful writes in µs, which is infinite if they never resumed. */
+export function interruptionUs({ resumption }: Sample): number {
+  if (resumption.kind === "never") return Number.POSITIVE_INFINITY;
+  return "afterUs" in resumption ? resumption.afterUs : 0;
+}
+
+/** Returns the first sample with the largest value, or undefined if none has a value. */
+export function worstBy<T>(samples: readonly T[], figure: (sample: T) => number | undefined): T | undefined {
+  const max = Math.max(...samples.flatMap((sample) => figure(sample) ?? []));
+  return samples.find((sample) => figure(sample) === max);
 }

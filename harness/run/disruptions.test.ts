@@ -62,6 +62,19 @@ it("does not trust another client's read from before the disruption", () => {
   expect(complete(history).map(({ writes }) => writes?.lost)).toEqual([1, 0]);
 });
 
+it("gives the time of the losses, without that between two separate ones", () => {
+  const values = Array.from({ length: 20 }, (_, i) => i);
+  const findings = { disruptions: [row("kill")], periods: { kill: { fromUs: 0, toUs: 195 } } };
+  const periodOf = (...lost: number[]) => {
+    const history = historyOf(
+      ...values,
+      values.filter((value) => !lost.includes(value)),
+    );
+    return completeDisruptions(findings, history, lostFromSet("add"), ({ input }) => input.f === "add")[0]!.writes!.lostUs;
+  };
+  expect([periodOf(3), periodOf(3, 4, 5), periodOf(3, 6, 9), periodOf(1, 2, 17, 19)]).toEqual([undefined, 20, 60, 30]);
+});
+
 it("takes a stale read for no loss", () => {
   expect(countsOf(1, 2, [], 3, 4, [1], [1, 2, 3, 4])).toEqual(["0 of 2", "0 of 2"]);
 });
@@ -93,7 +106,7 @@ it("merges the rows of several runs in any order", () => {
   });
   const [first, second] = [figures(row("pause", { seed: 1 }), row("kill")), figures(row("pause"), row("kill", { seed: 2 }))];
   for (const sum of [addSearches(first, second), addSearches(second, first)])
-    expect(sum.disruptions).toEqual([row("pause", { seed: 1 }), row("kill", { seed: 2 })]);
+    expect(sum.disruptions).toMatchObject([row("pause", { seed: 1 }), row("kill", { seed: 2 })]);
 });
 
 it("counts apart the writes that only some reads lack", () => {

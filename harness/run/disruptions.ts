@@ -1,7 +1,7 @@
 /** Completes the rows of a run of the standard disruptions with what only its whole history shows. */
 
 import type { RecordedOperation } from "../check/checkers/recording.ts";
-import type { Disruption } from "../check/disruptions.ts";
+import type { Disruption, WriteCounts } from "../check/disruptions.ts";
 import { isFinalRequest } from "../check/final-requests.ts";
 import type { Remark } from "../sim/model/remarks.ts";
 import type { Workload } from "../workloads/workload.ts";
@@ -111,21 +111,38 @@ function countWrites(
     const found = i === last ? final : lostUntil(endUs);
     return { covered: new Set(found?.acknowledged), lost: new Set(found?.lost) };
   });
-  const counts: ({ acknowledged: number; lost: number } | undefined)[] = endsUs.map(() => ({ acknowledged: 0, lost: 0 }));
-  const count = (period: number, lost: number): void => {
-    const own = counts[period];
-    if (own !== undefined) counts[period] = { acknowledged: own.acknowledged + 1, lost: own.lost + lost };
-  };
-  for (const { id, invokedAtUs } of history) {
+  const periods = endsUs.map((): CountedWrite[] | undefined => []);
+  for (const write of history) {
+    const { id, invokedAtUs } = write;
     const own = endsUs.findIndex((endUs) => invokedAtUs <= endUs);
     if (own < 0 || !states[last]!.covered.has(id)) continue;
     const isMissing = ({ covered, lost }: (typeof states)[number], i: number): boolean =>
       i >= own && (lost.has(id) || !covered.has(id));
     const lostIn = states[last]!.lost.has(id) ? states.findIndex(isMissing) : -1;
-    if (lostIn !== own) count(own, 0);
+    if (lostIn !== own) periods[own]?.push({ write, isLost: false });
     if (lostIn < 0) continue;
-    if (states[lostIn]!.lost.has(id)) count(lostIn, 1);
-    else counts.fill(undefined, lostIn);
+    if (states[lostIn]!.lost.has(id)) periods[lostIn]?.push({ write, isLost: true });
+    else periods.fill(undefined, lostIn);
   }
-  return counts;
+  return periods.map((writes) => writes && countsOf(writes));
+}
+
+interface CountedWrite {
+  readonly write: RecordedOperation;
+  readonly isLost: boolean;
+}
+
+/** So many kept writes in a row end a period of losses. Fewer may have gone to another primary or shard. */
+const minKeptStreak = 8;
+
+function countsOf(writes: readonly CountedWrite[]): WriteCounts {
+  const lost = writes.flatMap(({ write, isLost }, index) => (isLost ? { index, atUs: write.invokedAtUs } : []));
+  const clients = new Set(writes.map(({ write }) => write.client));
+  const streak = Math.max(minKeptStreak, clients.size);
+  let lostUs = 0;
+  for (const [i, { index, atUs }] of lost.entries()) {
+    const previous = lost[i - 1];
+    if (previous !== undefined && index - previous.index <= streak) lostUs += atUs - previous.atUs;
+  }
+  return { acknowledged: writes.length, lost: lost.length, ...(lostUs > 0 && { lostUs }) };
 }

@@ -23,7 +23,7 @@ it("shows the worst sample of a row, in any order", () => {
   for (let count = 2; count <= ascending.length; count++) {
     const runs = ascending.slice(0, count).map((row) => runOf(row));
     for (const ordered of [runs, runs.toReversed()])
-      expect(judge("", ...ordered).metrics.search!.disruptions).toEqual([ascending[count - 1]]);
+      expect(judge("", ...ordered).metrics.search!.disruptions).toMatchObject([ascending[count - 1]!]);
   }
 });
 

@@ -135,7 +135,7 @@ export function readAnalysis(json: unknown): FailureAnalysis | undefined {
   );
 }
 
-const disruption = z.looseObject({
+const sampledDisruption = z.looseObject({
   name: z.string().describe(`${disruptionNames.join(", ")}; later versions may have further ones`),
   label: z.string(),
   seed: count.optional().describe("The run that has it; absent if that run was not made"),
@@ -157,6 +157,7 @@ const disruption = z.looseObject({
     .looseObject({
       acknowledged: count,
       lost: count,
+      lostUs: us.optional().describe("The time during which the lost writes were made"),
       missed: count.optional().describe("In a run with a violation: further ones that only some reads lack"),
     })
     .optional()
@@ -169,6 +170,18 @@ const disruption = z.looseObject({
     .looseObject({ isSeen: z.boolean(), reason: z.string().optional() })
     .optional()
     .describe("For falls-behind: whether the replica needed a snapshot or a full copy, and if not, why"),
+});
+
+const disruption = sampledDisruption.extend({
+  samples: z
+    .looseObject({
+      count,
+      extremes: z
+        .array(sampledDisruption.pick({ seed: true, resumption: true, afterFaultUs: true, writes: true }))
+        .describe("The samples at the ends of each figure's range"),
+    })
+    .optional()
+    .describe("Present if several runs have measured the row. Its other fields are those of the worst"),
 });
 
 const serverStatus = z.looseObject({

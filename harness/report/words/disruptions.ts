@@ -5,14 +5,15 @@ import type { SearchFigures } from "../../run/metrics/search.ts";
 import type { Run } from "../../run/run.ts";
 import type { ServerRole } from "../../sim/model/roles.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
+import { describeLosses, describeResumption } from "./disruption-cells.ts";
 import { replayCommand } from "./names.ts";
 import { visible } from "./text.ts";
 
 export interface DisruptionRow {
   readonly label: string;
-  /** "3.8 s", "never", "not tested: writes never resumed". */
+  /** "3.8 s", "3.8 to 7.1 s in 3 runs", "never", "not tested: writes never resumed". */
   readonly resumption: string;
-  /** "16 of 27", "0 of 44; some reads lack 3". Empty if they were not counted. */
+  /** "16 of 27 (1.6 s of writes)", "0 of 44; some reads lack 3". Empty if they were not counted. */
   readonly lost: string;
   /** "bad": writes were lost or missed, or never resumed. */
   readonly result: "good" | "bad" | "untested";
@@ -28,24 +29,31 @@ export interface DisruptionTable {
   /** The heading of `lost` is absent if no row has a count. */
   readonly head: { readonly label: string; readonly resumption: string; readonly lost?: string };
   readonly rows: readonly DisruptionRow[];
-  /** Explains the marks of some labels. */
+  /** It says what the times leave out, and explains the marks of some labels. */
   readonly footnote?: string;
 }
 
 type Replayed = Pick<Scenario, "file" | "case" | "strategy">;
 
+const startNote = "times exclude container start-up";
 const marks = { inferred: "*", spared: "†" } as const;
+
+function hasStartedServer({ name, resumption }: Disruption): boolean {
+  const startsNone = ["cut-off", "pause", "stays-down", "replica-stays-down", "switchover"];
+  return resumption.kind !== "untested" && !startsNone.includes(name);
+}
 
 /** Undefined if there are no rows. */
 export function disruptionTable(scenario: Replayed, disruptions: readonly Disruption[] = []): DisruptionTable | undefined {
   if (disruptions.length === 0) return undefined;
-  const hasLosses = disruptions.some(({ writes }) => writes !== undefined);
+  const hasLosses = disruptions.some((row) => describeLosses(row) !== undefined);
   const rows = disruptions.map((disruption) => rowOf(scenario, disruption, hasLosses));
   const footnotes = [
     ...(disruptions.some(({ isInferred }) => isInferred) ? [`${marks.inferred} the leader is inferred from the traffic`] : []),
     ...(disruptions.some(({ sparesVolume }) => sparesVolume)
       ? [`${marks.spared} not tested: the loss of unsynced writes on the shared volume`]
       : []),
+    ...(disruptions.some(hasStartedServer) ? [startNote] : []),
   ];
   return {
     head: { label: "disruption", resumption: "writes resume after", ...(hasLosses && { lost: "acknowledged writes lost" }) },
@@ -68,35 +76,14 @@ export function disruptionsOfRun(
 function rowOf(scenario: Replayed, disruption: Disruption, hasLosses: boolean): DisruptionRow {
   const { label, seed, isInferred, sparesVolume, resumption, writes } = disruption;
   const isBad = resumption.kind === "never" || (writes?.lost ?? 0) > 0 || writes?.missed !== undefined;
-  const missed = writes?.missed === undefined ? "" : `; some reads lack ${writes.missed}`;
   const uncounted = hasLosses && resumption.kind !== "untested" ? "not known" : "";
   return {
     label: `${visible(label)}${isInferred === true ? marks.inferred : ""}${sparesVolume === true ? marks.spared : ""}`,
     resumption: describeResumption(disruption),
-    lost: writes === undefined ? uncounted : `${writes.lost} of ${writes.acknowledged}${missed}`,
+    lost: describeLosses(disruption) ?? uncounted,
     result: isBad ? "bad" : resumption.kind === "untested" ? "untested" : "good",
     ...(seed !== undefined && { seed, replay: replayCommand(scenario.file, seed, scenario.case, scenario.strategy) }),
   };
-}
-
-function describeResumption({ resumption, servers }: Disruption): string {
-  switch (resumption.kind) {
-    case "uninterrupted":
-      return "no interruption";
-    case "resumed":
-      return inSeconds(resumption.afterUs);
-    case "returned":
-      return `only after ${servers.length > 1 ? "they" : "it"} returned (${inSeconds(resumption.afterUs)})`;
-    case "never":
-      return "never";
-    case "untested":
-      return `not tested: ${visible(resumption.reason)}`;
-  }
-}
-
-/** An interruption is never shown as 0.0 s. */
-function inSeconds(us: number): string {
-  return `${(Math.max(1, Math.round(us / 100_000)) / 10).toFixed(1)} s`;
 }
 
 /** The label of each role for one server and for several, in the order of the line. */

@@ -1,7 +1,7 @@
 /** Measures runs in virtual time, and checks the results against a scenario's limits. */
 
 import { type Checker, valid } from "../../check/checkers/checker.ts";
-import type { Disruption } from "../../check/disruptions.ts";
+import type { Disruption, Sample } from "../../check/disruptions.ts";
 import { isBound, isCount, limitName } from "../../scenario/index.ts";
 import { formatUs } from "../../text/units.ts";
 import type { FigureName, Limit } from "../../worlds/scenario.ts";
@@ -114,7 +114,7 @@ export function disruptionFigures(rows: readonly Disruption[], lostInRun = 0): M
 }
 
 /** The time of a row that `writes-resume` judges, in µs. */
-export function downtimeUs({ resumption, afterFaultUs }: Disruption): number {
+export function downtimeUs({ resumption, afterFaultUs }: Sample): number {
   if (resumption.kind === "uninterrupted" || resumption.kind === "untested") return 0;
   return resumption.kind === "never" ? neverUs : (afterFaultUs ?? resumption.afterUs);
 }

@@ -1,9 +1,9 @@
 /** Adds up how far the search of an app went: its profiles, its longest outage, and the steps on disk at which it crashed a server. */
 
-import { type Disruption, disruptionNames } from "../../check/disruptions.ts";
+import type { Disruption } from "../../check/disruptions.ts";
 import type { StepCoverage } from "../../sim/model/disk-steps.ts";
 import type { ServerStatus } from "../../sim/model/roles.ts";
-import { downtimeUs } from "./figures.ts";
+import { mergeRows } from "./samples.ts";
 
 export interface SearchFigures {
   /** The number of runs of each profile. */
@@ -37,29 +37,6 @@ export function repeatedBoots(search: SearchFigures | undefined): number {
 
 /** Files with random names have endless steps. The first in alphabetical order are kept, which does not depend on the order of runs. */
 export const maxSteps = 2_000;
-
-/** The figures by which two samples of a row are compared, the most important first. The larger one is shown. */
-function rankOf(row: Disruption): number[] {
-  const { resumption, writes, omission, seed } = row;
-  return [
-    Number(resumption.kind !== "untested"),
-    Number(resumption.kind === "never"),
-    writes?.lost ?? 0,
-    writes?.missed ?? 0,
-    Number(writes !== undefined),
-    downtimeUs(row),
-    // Of two samples that were not tested, the one that got further has the better reason.
-    Number(seed !== undefined && omission !== "skipped"),
-    -(seed ?? Number.MAX_SAFE_INTEGER),
-  ];
-}
-
-/** Each disruption keeps its worst sample, whatever the order of the runs. */
-function mergeRows(rows: readonly Disruption[]): Disruption[] {
-  const ranked = rows.map((row) => ({ row, rank: rankOf(row) }));
-  ranked.sort((a, b) => b.rank.map((value, i) => value - a.rank[i]!).find((gap) => gap !== 0) ?? 0);
-  return disruptionNames.flatMap((name) => ranked.find(({ row }) => row.name === name)?.row ?? []);
-}
 
 export function addSearches(sum: SearchFigures | undefined, more: SearchFigures): SearchFigures {
   const union = (a: readonly string[] = [], b: readonly string[] = []): string[] => [...new Set([...a, ...b])].sort();
