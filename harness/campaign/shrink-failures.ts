@@ -1,8 +1,10 @@
 /** The second half of the campaign loop: shrinks the failures, and puts those of one bug together. */
 
 import { findingOf } from "../check/coverage.ts";
+import type { Disruption } from "../check/disruptions.ts";
 import type { Failure, FailureTask, FoundFailure } from "../run/failure/failure.ts";
 import { shrinkBudget } from "../run/failure/shrink/shrink.ts";
+import { addSearches, type SearchFigures } from "../run/metrics/search.ts";
 import { ServerTotals } from "../run/metrics/servers.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
@@ -44,6 +46,8 @@ export interface ShrinkOptions {
   readonly interrupted?: () => boolean;
   /** Called when all runs are done. Shrinking their failures follows, which seldom needs more than one worker. */
   readonly onRan?: () => void;
+  /** Gets the standard disruptions so far, before any failure is traced or shrunk. */
+  readonly onTable?: ((rows: readonly Disruption[]) => void) | undefined;
   /** Gets each unexpected failure of Linux servers as it was found, because shrinking it takes minutes. */
   readonly onUnshrunk?: ((failure: Failure) => void) | undefined;
   /** With `timeMs`: gets each distinct failure as soon as it is shrunk, after which the runs go on. */
@@ -54,6 +58,11 @@ export interface ShrinkOptions {
 type Parts = readonly CampaignTotals[];
 
 const isSearched = ({ coverage }: CampaignTotals): boolean => (coverage?.findings ?? 0) > 0;
+
+function disruptionsIn(parts: Parts): readonly Disruption[] {
+  const searches = parts.flatMap(({ metrics }) => metrics.search ?? []);
+  return searches.reduce<SearchFigures | undefined>(addSearches, undefined)?.disruptions ?? [];
+}
 
 export class Shrinker {
   private readonly dispatch: Dispatch;
@@ -172,6 +181,7 @@ export class Shrinker {
     const { dispatch, prepared, isLocal, limitMs } = this;
     const { scenario } = prepared;
     const { futures, analyses, interrupted, onUnshrunk } = this.options;
+    if (groups.length > 0) this.options.onTable?.(disruptionsIn(parts));
     const untilMs = limitMs === undefined ? undefined : performance.timeOrigin + performance.now() + limitMs;
     const common = { kind: "failure", scenario, futures, analyses, untilMs, isLocal } as const;
     const tasks = groups.map(({ first: run }): FailureTask => ({ ...common, run, budget: this.budgetOf(run) }));

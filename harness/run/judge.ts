@@ -24,6 +24,7 @@ import { firstEffects, longestOutageOf, withSettleOf } from "../worlds/outages.t
 import type { Plan } from "../worlds/scenario.ts";
 import type { PlayedRecording } from "../worlds/world.ts";
 import { finalLosses, missedWrites } from "./disruptions.ts";
+import { failedDisruptionOf } from "./failed-disruption.ts";
 import { reachedFunctions } from "./metrics/code.ts";
 import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
 import { type Figures, figuresOf } from "./metrics/figures.ts";
@@ -150,7 +151,7 @@ function searchAndWritesOf(
   plan: Plan,
   recording: PlayedRecording,
   finding: Finding,
-): Pick<Run, "search" | "extent" | "writes"> {
+): Pick<Run, "search" | "extent" | "writes" | "disruption"> {
   const findLostWrites = prepared.world.policy.hasConnections ? prepared.workload.findLostWrites : undefined;
   // Other runs may be allowed to read stale data.
   const isWrong = finding.verdict === "invalid" && finding.violation.family === "checker";
@@ -161,8 +162,11 @@ function searchAndWritesOf(
     lost: found.lost.length,
     ...(missed.length > 0 && { missed: missed.length }),
   };
+  const { search } = searchOf(prepared, seed, plan, recording, missed);
+  const disruption = search?.disruptions && failedDisruptionOf(finding, search.disruptions, recording, findLostWrites);
   return {
-    ...searchOf(prepared, seed, plan, recording, missed),
+    ...(search && { search }),
+    ...(disruption && { disruption }),
     ...extentOf(prepared, seed, plan, recording),
     ...(writes && { writes }),
   };

@@ -12,7 +12,7 @@ import type {
   WorldKind,
 } from "../check/checkers/recording.ts";
 import type { Coverage, Unreached } from "../check/coverage.ts";
-import type { WriteCounts } from "../check/disruptions.ts";
+import type { Disruption, WriteCounts } from "../check/disruptions.ts";
 import type { Code } from "../codes.ts";
 import type { SilentCheck } from "../sim/index.ts";
 import type { DiskRead } from "../sim/model/disk-reads.ts";
@@ -93,6 +93,8 @@ export interface Run {
   readonly roles?: RoleLog;
   /** Only if the workload can count lost writes, and the run has read its data at the end. */
   readonly writes?: WriteCounts;
+  /** Only beside a violation that a row of the standard disruptions shows too. */
+  readonly disruption?: FailedDisruption;
   /** Only with executables. */
   readonly inputs?: RunInputs;
   readonly virtualUs: number;
@@ -122,6 +124,20 @@ export interface Run {
   readonly slow?: { readonly tookMs: number; readonly plan: Plan };
   /** With `observe`: how each alert fared. */
   readonly alerts?: Scores;
+}
+
+/** The standard disruption that a violation is due to. */
+export interface FailedDisruption {
+  readonly row: Disruption;
+  /** "loss": it has lost a write that the violation names. "outage": writes never resumed. */
+  readonly damage: "loss" | "outage";
+  /** Its period in this run, in µs. */
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** The ids of its faults. */
+  readonly faults: readonly string[];
+  /** Set if this run was shrunk. The row then has the figures of the run as it was found. */
+  readonly isShrunk?: true;
 }
 
 /** A run with everything kept. Its digest equals that of the bare run. */

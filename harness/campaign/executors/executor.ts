@@ -51,6 +51,8 @@ export interface ShrinkProgress {
   /** What is left. */
   readonly operations: number;
   readonly faults: number;
+  /** For Linux servers: the share of the budget that is spent, from 0 to 1. */
+  readonly spent?: number;
 }
 
 /** A single run that is still going on. */
@@ -58,7 +60,9 @@ export interface LongRun extends Pick<Position, "seed" | "event" | "atUs"> {
   readonly scenario: Scenario;
   /** Why it is made: as a seed of the campaign, to plan one, or again for the report of a failure. */
   readonly purpose: "seed" | "plan" | "failure";
-  /** While its servers are starting: the last error of `ready`, or their latest output. */
+  /** How long it has been going on, in real ms. */
+  readonly elapsedMs: number;
+  /** While its servers are starting: how many are up. A start that is stuck has the last error of `ready`, or their latest output. */
   readonly waitsFor?: string;
 }
 

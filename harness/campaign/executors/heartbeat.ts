@@ -71,10 +71,11 @@ export function keepWait({ text }: Heart, reason: string): void {
 }
 
 /** What the start of the current run is waiting for. An entry script is rehearsed before any time passes, so its latest line stands for that. */
-export function waitOf(heart: Heart): string | undefined {
+export function waitOf(heart: Heart, isSetUpStuck: boolean): string | undefined {
   const { atUs, printed } = positionOf(heart);
   const line = atUs === 0 ? printed.findLast((one) => one.trim() !== "") : undefined;
-  return line === undefined ? readLine(heart.text, lastLines.count) || undefined : `its set-up last printed: ${line}`;
+  if (line === undefined) return readLine(heart.text, lastLines.count) || undefined;
+  return isSetUpStuck ? `its set-up last printed: ${line}` : "its set-up is running";
 }
 
 function readLine(text: Uint16Array, index: number): string {

@@ -2,6 +2,7 @@
 
 import { getHeapStatistics } from "node:v8";
 import { threadData } from "../../hosts/common/thread-data.ts";
+import type { SearchFigures } from "../../run/metrics/search.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { describeForeignError } from "../project/foreign-code.ts";
@@ -30,6 +31,8 @@ export interface PoolOptions {
   readonly hurriedMs?: number;
   /** Called as soon as a run has a violation, which may be long before its batch ends. */
   readonly onViolation?: ((scenario: Scenario, run: Found) => void) | undefined;
+  /** Called as soon as a run of the standard disruptions has ended, whatever the order of the seeds. */
+  readonly onMeasured?: ((scenario: Scenario, seed: number, search: SearchFigures) => void) | undefined;
   /** Called when a search has seen a violation and has yet to confirm it; once, however many workers see it. */
   readonly onSuspicion?: ((scenario: Scenario, suspicion: Suspicion) => void) | undefined;
   /** The caller reports the remarks of its campaigns, so the workers print no warnings. */
@@ -69,6 +72,8 @@ const idleWorkers = new Map<WorkerSlot, string>();
 const maxIdle = 4;
 
 const minLongRunMs = 5_000;
+/** A set-up counts as stuck when it has taken this long, since no virtual time passes in it. */
+const minStuckMs = 60_000;
 
 /** A handler that uses no processor is given up after this many times as long. */
 const maxTimeoutFactor = 20;
@@ -164,10 +169,13 @@ export class Pool implements Executor {
       const { job, run, beats } = slot;
       const { seed, event, atUs } = positionOf(slot);
       if (job === undefined || run === undefined || performance.now() - run.sinceMs < minLongRunMs) return [];
-      const waitsFor = waitOf(slot);
+      const elapsedMs = performance.now() - run.sinceMs;
+      const waitsFor = waitOf(slot, elapsedMs >= minStuckMs);
       if (event === 0 && waitsFor === undefined) return [];
       const purpose = beats[beatAt.planning] === 1 ? "plan" : job.task.kind === "batch" ? "seed" : "failure";
-      return [{ scenario: job.task.scenario, purpose, seed, event, atUs, ...(waitsFor !== undefined && { waitsFor }) }];
+      return [
+        { scenario: job.task.scenario, purpose, seed, event, atUs, elapsedMs, ...(waitsFor !== undefined && { waitsFor }) },
+      ];
     });
   }
 
@@ -268,7 +276,7 @@ export class Pool implements Executor {
       seen: -1,
       seenAt: readClocks(),
     };
-    worker.on("message", ({ id, result, error, thrown, found, suspicion, searchProgress, firstRun }: WorkerMessage) => {
+    worker.on("message", ({ id, result, error, thrown, found, measured, suspicion, searchProgress, firstRun }: WorkerMessage) => {
       const { job, pool } = slot;
       if (job === undefined || job.id !== id) return;
       if (firstRun !== undefined) {
@@ -281,6 +289,10 @@ export class Pool implements Executor {
       }
       if (suspicion !== undefined) {
         pool.suspect(job.task.scenario, suspicion);
+        return;
+      }
+      if (measured !== undefined) {
+        if (!slot.unneeded) pool.options.onMeasured?.(job.task.scenario, measured.seed, measured.search!);
         return;
       }
       if (found !== undefined) {

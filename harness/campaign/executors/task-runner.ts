@@ -123,6 +123,8 @@ export interface Suspicion {
 export interface TaskObserver extends Watch {
   /** Called before each run of a batch or a search, with its index. */
   readonly begins?: (index: number) => void;
+  /** Called with each run of a batch that has rows of the table, before it is repeated. */
+  readonly measured?: (run: Pick<Run, "seed" | "search">) => void;
   /** Called with each run of a batch that has a violation. */
   readonly found?: (run: Run) => void;
   /** Called when a batch's search has confirmed a violation. */
@@ -193,10 +195,11 @@ export class TaskRunner {
   do<T extends Task>(task: T, outside: TaskObserver = {}): ResultOf<T> {
     const secrets = secretsOf(task.scenario, this.catalogue);
     const found = (run: Run): void => outside.found?.(withoutSecrets(run, secrets));
+    const measured: TaskObserver["measured"] = (run) => outside.measured?.(withoutSecrets(run, secrets));
     const suspects = (suspicion: Suspicion): void => outside.suspects?.(withoutSecrets(suspicion, secrets));
     try {
       const watcher = { ...outside.watcher, ...this.firstRuns.watcher, shared: "shared" in task ? task.shared : undefined };
-      const result = watchingRuns(watcher, () => this.resultOf(task, { ...outside, found, suspects }));
+      const result = watchingRuns(watcher, () => this.resultOf(task, { ...outside, found, measured, suspects }));
       if (task.kind === "search" && result !== undefined) {
         // Later tasks send the requests in `shared`, so those keep their secrets.
         const { shared, ...reported } = result as Searched;
@@ -378,6 +381,7 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
     const isSlow = run.verdict === "invalid" && tookMs >= minSlowMs && prepared.world.repeats;
     runs.push(isSlow ? { ...run, slow: { tookMs, plan: run.playedPlan ?? plan } } : run);
     if (run.brokenSetUp !== undefined && task.opens === true && i === 0) return;
+    if (run.search?.disruptions !== undefined) outside.measured?.({ seed, search: run.search });
     if (run.verdict === "invalid" && run.brokenSetUp === undefined) outside.found?.(run);
     if (task.twice) repeat(i);
     if ((task.bail && run.verdict === "invalid") || (task.opens === true && isFruitlessEnd(run))) break;

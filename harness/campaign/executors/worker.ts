@@ -39,9 +39,9 @@ export interface WorkerJob {
 }
 
 /** A run with a violation. `isOfServers`: of Linux servers, whose runs are slow to repeat. */
-export type Found = Pick<Run, "seed" | "violation" | "coverage"> & { readonly isOfServers?: boolean };
+export type Found = Pick<Run, "seed" | "violation" | "coverage" | "disruption"> & { readonly isOfServers?: boolean };
 
-/** What a worker says about a job. Only `found`, `suspicion`, `firstRun` and `searchProgress` may come before its last word. */
+/** What a worker says about a job. Only `found`, `measured`, `suspicion`, `firstRun` and `searchProgress` may come before its last word. */
 export interface WorkerMessage {
   readonly id: number;
   readonly result?: unknown;
@@ -51,6 +51,7 @@ export interface WorkerMessage {
   readonly thrown?: string;
   /** A run of a batch that goes on has a violation. */
   readonly found?: Found;
+  readonly measured?: Pick<Run, "seed" | "search">;
   readonly suspicion?: Suspicion;
   readonly searchProgress?: string;
   readonly firstRun?: FirstRunEvent;
@@ -134,10 +135,12 @@ const observer: TaskObserver = {
     ends: () => beat(0, 0, wide[wideAt.atUs]!),
   },
   begins,
-  found({ seed, violation, coverage, activity }) {
+  measured: (measured) => say({ id: job, measured }),
+  found({ seed, violation, coverage, activity, disruption }) {
     if (announced.has(violation!.check)) return;
     announced.add(violation!.check);
-    say({ id: job, found: { seed, violation: violation!, ...(coverage && { coverage }), isOfServers: activity !== undefined } });
+    const details = { ...(coverage && { coverage }), ...(disruption && { disruption }) };
+    say({ id: job, found: { seed, violation: violation!, ...details, isOfServers: activity !== undefined } });
   },
   suspects: (suspicion) => say({ id: job, suspicion }),
   plans(isPlanning) {

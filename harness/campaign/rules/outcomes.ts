@@ -1,5 +1,6 @@
 /** The rules on what the runs have found, and on runs that are missing or have no verdict. */
 
+import { describeFailure } from "../../run/damage.ts";
 import { limits } from "../../run/metrics/figures.ts";
 import type { Run } from "../../run/run.ts";
 import { countOf } from "../../text/count.ts";
@@ -19,7 +20,7 @@ export const unexpectedViolation: Rule = ({ scenario }, totals) => {
   const run = others.find(({ cutsFirstStart }) => cutsFirstStart !== true) ?? others[0];
   if (run === undefined) return undefined;
   const violation = run.violation!;
-  const reason = `seed ${run.seed} violates ${violation.check}: ${violation.sentence}`;
+  const reason = `seed ${run.seed} violates ${violation.check}: ${describeFailure(run)}`;
   if (expect.kind === "valid") return { code: codeOf(violation), reason };
   return { code: "other-violation", cause: codeOf(violation), reason: `expected a violation of ${expect.check}, but ${reason}` };
 };

@@ -69,7 +69,13 @@ export function* cutDown(dispatch: Dispatch, prepared: Prepared, task: FailureTa
   while (!isOver()) {
     const { plan } = best.candidate;
     if (faultCount(plan) <= small.faults && plan.operations.length <= small.operations) break;
-    dispatch.onCut?.({ seed: run.seed, runs, operations: plan.operations.length, faults: faultCount(plan) });
+    dispatch.onCut?.({
+      seed: run.seed,
+      runs,
+      operations: plan.operations.length,
+      faults: faultCount(plan),
+      spent: workUs / maxWorkUs,
+    });
     while (pending.length < Math.max(1, dispatch.workers)) {
       const next = nextCut(current(), pending.at(-1)?.ifRejected ?? belief);
       if (next === undefined) break;

@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Search } from "./search.ts";
 
 const mark =
   /^(?:\/\/|#|--) Written by `seedquake init`, which replaces this file only while it is unchanged \(([\da-f]{8})\)\.\r?\n/m;
@@ -34,8 +35,7 @@ export interface Started {
   readonly lines: readonly string[];
   readonly next: readonly string[];
   readonly hasFailed?: boolean;
-  /** A scenario to try, from the project's folder, and the options with which to run it. */
-  readonly search?: readonly string[] | undefined;
+  readonly search?: Search | undefined;
 }
 
 /** Like `writeGenerated`, and returns a line that says what became of the file. */

@@ -16,10 +16,8 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
-import { Command } from "commander";
 import { argument } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
-import { formatUs } from "../../text/units.ts";
 import type { Add } from "../command.ts";
 import { duration } from "../options.ts";
 import { ourPackage, packageFolder } from "../package.ts";
@@ -36,6 +34,7 @@ import { isChart, kubernetesInputsOf } from "./kubernetes/inputs.ts";
 import { findDatabases, unsimulatedServices } from "./live/databases.ts";
 import { initCommand, initLiveNode } from "./live/init-live.ts";
 import { type Folder, planProject, projectName, withAdditions } from "./project.ts";
+import { type Search, searchBriefly } from "./search.ts";
 import { findServer, namedServer } from "./server.ts";
 import { type StoreOptions, scenarioNames } from "./stores/init-store.ts";
 import { type Codebase, readCodebase } from "./survey/codebase.ts";
@@ -142,33 +141,15 @@ const needsLive = ({ base }: Server): boolean => unsimulatedServices(base).lengt
 const initServer = (server: Server, progress?: (line: string) => void, limits?: TimeLimits): Promise<Written> =>
   needsLive(server) ? initLiveNode(server, progress, limits) : initApp(server, progress, { limits });
 const searchOf = ({ isRunnable, isLive, scenario }: Written): Result["search"] =>
-  isRunnable ? [scenario, ...(isLive === true ? ["--live"] : ["--runs", "200"])] : undefined;
+  isRunnable ? { args: [scenario, ...(isLive === true ? ["--live"] : ["--runs", "200"])] } : undefined;
 
 interface Result {
   readonly lines: readonly string[];
   /** What to type next. */
   readonly next: readonly string[];
   readonly hasFailed?: boolean | undefined;
-  /** For a server that works: its scenario, from the project's folder, and the options with which to run it. */
-  readonly search?: readonly string[] | undefined;
-}
-
-/** Runs a scenario until its first failure, and by default starts no run after a minute. Returns the exit status of `run`. */
-async function searchBriefly(project: string, [scenario, ...options]: readonly string[], timeMs?: number): Promise<number> {
-  const time = timeMs === undefined ? undefined : formatUs(timeMs * 1_000);
-  const args = ["run", scenario!, "--time", time ?? "60s", ...options, "--bail"];
-  out(
-    `\nsearching for ${time ?? "a minute"}, plus the time to finish a run and to explain a failure: seedquake ${args.join(" ")}`,
-  );
-  const [cli, before] = [new Command(), process.cwd()];
-  let status: number = exit.asExpected;
-  (await import("../run/run.ts")).add(cli, (own) => {
-    status = own;
-  });
-  // Reports and counterexamples name files from the project's folder.
-  process.chdir(project);
-  await cli.parseAsync(args, { from: "user" }).finally(() => process.chdir(before));
-  return status;
+  /** Only for a server that works. */
+  readonly search?: Search | undefined;
 }
 
 /** Adds the files for the server with this entry, and changes nothing else. @throws UsageError */

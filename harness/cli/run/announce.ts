@@ -3,6 +3,7 @@
 import type { ExecutorOptions } from "../../campaign/executors/open.ts";
 import { isExpected } from "../../campaign/verdict.ts";
 import { usualWidth, wrapped } from "../../report/words/wrap.ts";
+import { describeFailure } from "../../run/damage.ts";
 import type { Violation } from "../../run/run.ts";
 import { visible } from "../../text/data.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
@@ -24,13 +25,14 @@ export function announcer(print: (line: string) => void, shrinks: boolean): List
       if (isExpected(scenario, violation)) return;
       for (const line of wrapped(describeViolation(scenario, violation), "confirmed: ", "  ", usualWidth)) print(line);
     },
-    onViolation(scenario, { seed, violation, coverage, isOfServers = false }) {
+    onViolation(scenario, run) {
+      const { seed, violation, coverage, isOfServers = false } = run;
       if (!shrinks && !isOfServers) return;
       // What a search has found is not shrunk, and its report follows at once.
       if (violation === undefined || isExpected(scenario, violation) || (coverage?.findings ?? 0) > 0) return;
       const what = `${fullName(scenario)}: ${violation.check} is violated`;
-      if (!said.has(what))
-        print(`found at seed ${seed}, to be ${shrinks ? "shrunk" : "repeated"}: ${describeViolation(scenario, violation)}`);
+      const found = describeViolation(scenario, { ...violation, sentence: describeFailure(run) });
+      if (!said.has(what)) print(`found at seed ${seed}, to be ${shrinks ? "shrunk" : "repeated"}: ${found}`);
       said.add(what);
     },
   };

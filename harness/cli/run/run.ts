@@ -48,6 +48,7 @@ import { BaselineGate } from "./baseline.ts";
 import { ciPrefix, summarize } from "./ci.ts";
 import { destinations, reporterDoc } from "./destinations.ts";
 import { EarlyReports, maxLiveRuns } from "./early-reports.ts";
+import { EarlyRows } from "./early-rows.ts";
 import { showFirstRuns } from "./first-run.ts";
 import { catchInterrupts } from "./interrupts.ts";
 import { type Journals, lostFailures, openJournals } from "./journals.ts";
@@ -98,6 +99,8 @@ export interface RunFlags {
   readonly strategy?: StrategyName;
   /** The results of shards. They are combined instead of running the seeds. */
   readonly merged?: MergeResult;
+  /** At this value of `performance.now()`, the command ends as after an interrupt. */
+  readonly deadlineMs?: number;
 }
 
 export const add: Add = (cli, end) => {
@@ -219,21 +222,16 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     flags = { ...flags, seed: flags.resume === true ? readJournal(flags.out).head.baseSeed : chosen() };
   }
   const status = new Status();
-  const say = (line: string): void => {
-    status.clear();
-    complain(line);
-  };
-  const listeners = terminal.live === undefined ? {} : announcer(say, flags.shrink !== "none");
-  const onSearchProgress = (scenario: Scenario, text: string): void => status.search(scenario, text);
-  const onFirstRun = terminal.live && showFirstRuns(status, say, flags.verbose === true);
+  const say = (line: string): void => status.print(line);
+  const rows = new EarlyRows(say, setting(stages.catalogue, flags.out, []));
+  const listeners = terminal.live && listenersOf(flags, status, rows, say);
   const threadsFor = ({ scenarios, catalogue }: PreparedStage): ExecutorOptions => ({
     workers: workersFor(scenarios, flags),
     expectedTasks: flags.time === undefined ? scenarios.reduce((sum, { runs }) => sum + (flags.runs ?? runs), 0) : undefined,
     endsWorkers: stages.all.length > 1,
     registry,
     own: catalogue.own,
-    onSearchProgress,
-    onFirstRun,
+    onSearchProgress: (scenario, text) => status.search(scenario, text),
     ...listeners,
   });
   const first = stages.all[0]!.prepared!;
@@ -245,7 +243,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   if (recorded !== stages) updateJournal();
 
   const interrupts = catchInterrupts();
-  const stopped = (): boolean => interrupts.came() || queue?.lost !== undefined;
+  const stopped = (): boolean => interrupts.came() || queue?.lost !== undefined || isOverdue(flags);
   const { nameWidth, short } = lookAt(stages.expected);
   const where =
     address === undefined ? countOf(workersFor(first.scenarios, flags), "worker") : `on the queue at ${address.shown}`;
@@ -277,6 +275,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
       ...common,
       bail: gate.bails(scenario),
       ...journals.of(scenario),
+      onTable: terminal.live && ((all) => rows.printTable(scenario, all)),
       onUnshrunk: terminal.live && ((failure) => say(previewLines(scenario, failure, settle([])).join("\n"))),
       onFailure: (failure) => early.writeFailure(scenario, failure, terminal.live && say),
       onRun: scenario.live && early.liveRunWriter(scenario),
@@ -313,7 +312,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     };
     const examine: SuiteOptions["examine"] = (campaign) => gate.examine(campaign, executor, catalogue, stopped);
     const longRuns = () => executor.longRuns?.() ?? [];
-    const stopLogging = queue === undefined ? status.logWhileSilent(() => scenarios[finished], longRuns) : undefined;
+    const stopLogging = queue === undefined ? status.logWhileSilent(() => scenarios[finished], longRuns, flags) : undefined;
     try {
       await queue?.open(interrupts.came);
       return await runSuite(executor, scenarios, catalogue, { ...options, examine, onProgress, onCampaign });
@@ -369,6 +368,15 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   return errors.length > 0 ? exit.usage : finalStatus(suite, counted, journals);
 }
 
+/** What a terminal shows of single runs. */
+function listenersOf(flags: RunFlags, status: Status, rows: EarlyRows, say: (line: string) => void): Partial<ExecutorOptions> {
+  return {
+    ...announcer(say, flags.shrink !== "none"),
+    onFirstRun: showFirstRuns(status, say, flags.verbose === true),
+    onMeasured: (scenario, seed, search) => rows.addRun(scenario, seed, search),
+  };
+}
+
 /** Says what the suite has left untested. `counted`: its campaigns without those that the baseline covers. */
 function finalStatus({ campaigns, skipped = [] }: Suite, counted: readonly Campaign[], journals: Journals): number {
   const lost = lostFailures(journals, campaigns);
@@ -382,6 +390,10 @@ function finalStatus({ campaigns, skipped = [] }: Suite, counted: readonly Campa
   const isIncomplete = lost.length > 0 || required !== undefined;
   const result = exitStatus(counted);
   return result === exit.asExpected && isIncomplete ? exit.undecided : result;
+}
+
+function isOverdue({ deadlineMs = Infinity }: RunFlags): boolean {
+  return performance.now() >= deadlineMs;
 }
 
 function workersFor(scenarios: readonly Scenario[], { workers }: RunFlags): number {

@@ -3,13 +3,13 @@ import type { Scenario } from "../../worlds/scenario.ts";
 import { Status, shrinkingText } from "./status.ts";
 
 it("shows the progress of shrinking", () => {
-  expect(shrinkingText(0, 3)).toBe("shrinking failures: 0 of 3 done");
+  expect(shrinkingText(0, 3)).toBe("explaining a failure (0 of 3 done)");
   expect(shrinkingText(1, 3, [{ seed: 14, runs: 640, operations: 5, faults: 1 }])).toBe(
-    "shrinking failures: 1 of 3 done; seed 14: 640 runs so far, 5 operations and 1 fault left",
+    "shrinking seed 14 (1 of 3 done): now 5 operations and 1 fault",
   );
 });
 
-const scenarioOf = (name: string, workload: string): Scenario => ({ name, workload: { name: workload } }) as Scenario;
+const scenarioOf = (name: string, workload: string): Scenario => ({ name, runs: 3, workload: { name: workload } }) as Scenario;
 
 it.each([
   [scenarioOf("shop", "api"), "shop: still starting the app"],
@@ -32,12 +32,12 @@ it.each([
 });
 
 it.each([
-  ["seed", "raft: seed 7 is still running: 1.4 s of virtual time, 52000 events"],
+  ["seed", "raft: seed 7, at 1.4 s of virtual time; probably over 40 s left"],
   ["plan", "raft: 40 tries"],
 ] as const)("logs a long run every 30 s, but no dry run in the place of its search: %s", (purpose, text) => {
   vi.useFakeTimers();
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-  const run = { scenario: scenarioOf("raft", "key-value"), purpose, seed: 7, event: 52_000, atUs: 1_400_000 };
+  const run = { scenario: scenarioOf("raft", "key-value"), purpose, seed: 7, event: 52_000, atUs: 1_400_000, elapsedMs: 20_000 };
   const status = new Status();
   status.search(run.scenario, "40 tries");
   const stop = status.logWhileSilent(
@@ -62,12 +62,13 @@ function linesOf(act: (status: Status) => void): unknown[] {
   return lines;
 }
 
-it("logs what a slow start is waiting for, every 10 s", () => {
+it("logs what a slow start is waiting for, and the time until a deadline", () => {
   const run = {
     scenario: scenarioOf("db", "set"),
     purpose: "plan",
     seed: -1,
     event: 9,
+    elapsedMs: 9_000,
     atUs: 2e6,
     waitsFor: "WRONGPASS",
   } as const;
@@ -76,10 +77,11 @@ it("logs what a slow start is waiting for, every 10 s", () => {
     status.logWhileSilent(
       () => run.scenario,
       () => [run],
+      { deadlineMs: performance.now() + 50_000 },
     );
     vi.advanceTimersByTime(30_500);
   });
-  expect(lines).toEqual([6, 16, 26].map((s) => `after ${s} s: db: a dry run is starting, at 2 s of virtual time: WRONGPASS\n`));
+  expect(lines).toEqual(["after 35 s: db: dry run, starting: WRONGPASS; up to 20 s left\n"]);
 });
 
 it("estimates the rest after a slow first run, and then from the later runs alone", () => {
@@ -92,6 +94,18 @@ it("estimates the rest after a slow first run, and then from the later runs alon
     }
     vi.advanceTimersByTime(10_000);
   });
-  expect(lines[0]).toBe("after 20 s: db: 1 run, 0 violations; about 100 s for the other 5\n");
-  expect(lines.at(-1)).toBe("after 60 s: db: 4 runs, 0 violations; about 20 s for the other 2\n");
+  expect(lines[0]).toBe("after 20 s: db: 1 of 6 runs, 0 violations; about 100 s left\n");
+  expect(lines.at(-1)).toBe("after 60 s: db: 4 of 6 runs, 0 violations; about 10 s left\n");
+});
+
+it("estimates the rest of shrinking from the share of its budget", () => {
+  const lines = linesOf((status) => {
+    status.logWhileSilent(() => undefined);
+    for (const spent of [0, 0.1, 0.1]) {
+      const smaller = [{ seed: 1, runs: 3, operations: 9, faults: 1, spent }];
+      status.campaign("db", 0, { phase: "shrink", runs: 0, of: 1, smaller });
+      vi.advanceTimersByTime(10_000);
+    }
+  });
+  expect(lines).toEqual(["after 30 s: db: shrinking seed 1: now 9 operations and 1 fault; up to 70 s left\n"]);
 });

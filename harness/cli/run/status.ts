@@ -1,7 +1,7 @@
 /** The progress bar: runs per second, violations, time left. Without a terminal, a long campaign logs a line now and then. */
 
 import { SingleBar } from "cli-progress";
-import type { LongRun } from "../../campaign/executors/executor.ts";
+import type { LongRun, ShrinkProgress } from "../../campaign/executors/executor.ts";
 import type { Progress } from "../../campaign/loop.ts";
 import { count, formatRoughDuration } from "../../report/words/text.ts";
 import { visible } from "../../text/data.ts";
@@ -11,15 +11,29 @@ import { complain } from "../terminal.ts";
 const logEveryMs = 30_000;
 /** A start that takes less time needs no line in a log. */
 const quietMs = 5_000;
-/** How often the start of servers is looked at, and how often a log gets a line about it. */
-const startEveryMs = { look: 1_000, log: 10_000 } as const;
+/** How often the line beside the bar is renewed during a long run. */
+const lookEveryMs = 1_000;
+
+/** What is known about a command's length before any run has ended. Times are in ms. */
+interface Extent {
+  readonly runs?: number;
+  readonly workers?: number;
+  readonly time?: number;
+  /** A value of `performance.now()`. */
+  readonly deadlineMs?: number;
+}
 
 export class Status {
   private readonly bar: SingleBar | undefined;
   private readonly startedMs = performance.now();
   private shown = false;
   private loggedMs = Number.NEGATIVE_INFINITY;
-  private latest: string | undefined;
+  private latest: (Progress & { readonly name: string }) | undefined;
+  /** When the current phase is expected to end, by `performance.now()`. */
+  private endsAtMs: number | undefined;
+  /** The failure that is being shrunk: when that began, and its last share of the budget. */
+  private shrunk: { readonly seed: number; readonly sinceMs: number; spent: number } | undefined;
+  private extent: Extent = {};
   /** The first result of the current campaign. What came before it is not repeated, so it says little about the later runs. */
   private first: { readonly sinceMs: number; readonly atMs: number; readonly runs: number } | undefined;
   /** By the scenario's name. */
@@ -28,7 +42,7 @@ export class Status {
   /** `format`: that of cli-progress. */
   constructor(format = "{title}{bar} {what}") {
     const isWatched = process.stdout.isTTY && process.env["CI"] === undefined;
-    this.bar = isWatched ? new SingleBar({ format, clearOnComplete: true, hideCursor: true, barsize: 20 }) : undefined;
+    this.bar = isWatched ? new SingleBar({ format, clearOnComplete: true, hideCursor: true, barsize: 10 }) : undefined;
   }
 
   get isShown(): boolean {
@@ -48,11 +62,13 @@ export class Status {
     const isFirst = phase === "run" && this.first?.sinceMs !== sinceMs;
     if (isFirst) this.first = { sinceMs, atMs: performance.now(), runs };
     const leftMs = phase === "run" && time === undefined ? (of - runs) * this.msPerRun(runs, resumed) : 0;
-    const done = `${count(runs, "run")}, ${count(violations ?? 0, "violation")}${leftMs >= quietMs ? `; about ${roughly(leftMs)} for the other ${of - runs}` : ""}`;
-    this.latest = `${name}: ${phase === "shrink" ? shrinkingText(runs, of, smaller) : done}`;
+    if (phase !== this.latest?.phase) this.endsAtMs = undefined;
+    this.latest = { ...progress, name };
+    if (phase === "shrink") this.estimateShrinking(smaller?.[0]);
+    else this.endsAtMs = performance.now() + (time === undefined ? leftMs : time.of - time.elapsed);
     if (isFirst && this.bar === undefined && violations === 0 && runs - resumed === 1 && leftMs >= quietMs)
-      this.stage(this.latest);
-    if (phase === "shrink") this.show(`${name} `, runs, of, undefined, () => shrinkingText(runs, of, smaller));
+      this.stage(this.lineOf(undefined)!);
+    if (phase === "shrink") this.show(`${name} `, runs, of, undefined, () => shrinkingText(runs, of, smaller) + this.estimate());
     else if (time === undefined) this.show(`${name} `, runs, of, leftMs, () => `${runs}/${of} ${rate}`);
     // With --time the bar shows the time, as the number of runs is not known.
     else
@@ -63,6 +79,36 @@ export class Status {
         Math.max(0, time.of - time.elapsed),
         () => `${runs} ${rate}`,
       );
+  }
+
+  private estimateShrinking(progress: ShrinkProgress | undefined): void {
+    if (progress === undefined) return;
+    const { seed, spent = 0 } = progress;
+    if (this.shrunk?.seed !== seed) this.shrunk = { seed, sinceMs: performance.now(), spent: 0 };
+    if (spent <= this.shrunk.spent) return;
+    this.shrunk.spent = spent;
+    this.endsAtMs = this.shrunk.sinceMs + (performance.now() - this.shrunk.sinceMs) / spent;
+  }
+
+  /** "; about 40 s left", or nothing while there is no basis for it. */
+  private estimate(run?: LongRun): string {
+    const { deadlineMs = Infinity, time, runs, workers = 1 } = this.extent;
+    const nowMs = performance.now();
+    const endsAtMs = run?.purpose === "failure" ? undefined : this.endsAtMs;
+    // Shrinking often ends before its budget does.
+    const word = this.latest?.phase === "shrink" ? "up to" : "about";
+    if (endsAtMs !== undefined && endsAtMs > nowMs && endsAtMs < deadlineMs) return `; ${word} ${roughly(endsAtMs - nowMs)} left`;
+    if (Number.isFinite(deadlineMs)) return `; up to ${roughly(Math.max(1, deadlineMs - nowMs))} left`;
+    if (run?.purpose !== "seed" || this.latest !== undefined || time !== undefined) return "";
+    const laterRounds = Math.ceil((runs ?? run.scenario.runs) / workers) - 1;
+    return laterRounds > 0 ? `; probably over ${roughly(laterRounds * run.elapsedMs)} left` : "";
+  }
+
+  /** The current step and the time left. Undefined if nothing has reported progress. */
+  private lineOf(run: LongRun | undefined): string | undefined {
+    const { latest } = this;
+    if (run !== undefined && latest?.smaller?.[0] === undefined) return longRunText(run) + this.estimate(run);
+    return latest && `${latest.name}: ${progressText(latest)}${this.estimate()}`;
   }
 
   private msPerRun(runs: number, resumed: number): number {
@@ -87,41 +133,26 @@ export class Status {
   }
 
   /**
-   * Logs a line every 30 s while no bar is shown, until the returned function is called. It needs a timer, because the first run of a
-   * scenario may wait minutes for the search for races. `current`: the first scenario that has not finished. A long run is logged
-   * also while the bar is shown, as the bar stands still then.
+   * Keeps the line of progress up to date, until the returned function is called. Without a bar, it
+   * logs that line every 30 s. It needs a timer, because a run or a search may take minutes.
+   * `current` is the first scenario that has not finished.
    */
-  logWhileSilent(current: () => Scenario | undefined, longRuns: () => readonly LongRun[] = () => []): () => void {
-    const sinceMs = performance.now();
-    const timer = setInterval(() => {
-      const after = `after ${roughly(performance.now() - sinceMs)}`;
+  logWhileSilent(
+    current: () => Scenario | undefined,
+    longRuns: () => readonly LongRun[] = () => [],
+    extent: Extent = {},
+  ): () => void {
+    this.extent = extent;
+    const update = (): void => {
       // The progress of a search says more than one of its dry runs.
       const run = longRuns().find(({ purpose, scenario }) => purpose !== "plan" || !this.searches.has(fullName(scenario)));
-      if (run?.waitsFor !== undefined && this.bar === undefined) return;
-      if (run !== undefined) {
-        this.clear();
-        complain(`${after}: ${longRunText(run)}`);
-      } else if (!this.shown) complain(`${after}: ${this.latest ?? idleText(current(), this.searches)}`);
-    }, logEveryMs).unref();
-    const stopShowing = this.showStarts(longRuns);
-    return () => {
-      clearInterval(timer);
-      stopShowing();
+      const line = this.lineOf(run) ?? idleText(current(), this.searches);
+      const { latest } = this;
+      if (this.bar === undefined) this.stage(line);
+      else if (latest === undefined || (latest.phase === "run" && (run !== undefined || !this.shown)))
+        this.show("", latest?.time?.elapsed ?? latest?.runs ?? 0, latest?.time?.of ?? latest?.of ?? 1, undefined, () => line);
     };
-  }
-
-  /** Shows what a slow start is waiting for, until the returned function is called. */
-  private showStarts(longRuns: () => readonly LongRun[]): () => void {
-    let shownMs = Number.NEGATIVE_INFINITY;
-    const timer = setInterval(() => {
-      const run = longRuns().find(({ waitsFor }) => waitsFor !== undefined);
-      // The start of a later run is like that of the first, and the figures of the campaign say more.
-      const everyMs = this.latest === undefined ? startEveryMs.log : logEveryMs;
-      if (run === undefined || (this.bar === undefined ? performance.now() - shownMs < everyMs : this.latest !== undefined))
-        return;
-      shownMs = performance.now();
-      this.stage(longRunText(run));
-    }, startEveryMs.look).unref();
+    const timer = setInterval(update, this.bar === undefined ? logEveryMs : lookEveryMs).unref();
     return () => clearInterval(timer);
   }
 
@@ -134,8 +165,20 @@ export class Status {
     this.shown = true;
   }
 
+  /** Prints a message in the place of the bar, which returns with the next progress. */
+  print(text: string): void {
+    this.hide();
+    complain(text);
+  }
+
   clear(): void {
     this.latest = undefined;
+    this.endsAtMs = undefined;
+    this.shrunk = undefined;
+    this.hide();
+  }
+
+  private hide(): void {
     if (this.shown) this.bar?.stop();
     this.shown = false;
   }
@@ -148,25 +191,30 @@ function idleText(scenario: Scenario | undefined, searches: ReadonlyMap<string, 
   return `${name}: ${searches.get(name) ?? (scenario.workload.name === "api" ? "still starting the app" : "waiting for the first runs")}`;
 }
 
-/** "raft: seed 7 is still running: 1.4 s of virtual time, 52000 events" */
-function longRunText({ scenario, purpose, seed, event, atUs, waitsFor }: LongRun): string {
-  const what = {
-    seed: (seed ?? 0) < 0 ? "a dry run" : `seed ${seed}`,
-    plan: "a dry run",
-    failure: "a run for the report of a failure",
+function progressText({ phase, runs, of, violations = 0, time, smaller }: Progress): string {
+  if (phase === "shrink") return shrinkingText(runs, of, smaller);
+  const done = time === undefined ? `${runs} of ${count(of, "run")}` : count(runs, "run");
+  return `${done}, ${count(violations, "violation")}`;
+}
+
+/** "raft: seed 7, at 1.4 s of virtual time" */
+function longRunText({ scenario, purpose, seed = -1, atUs, waitsFor }: LongRun): string {
+  const step = {
+    seed: seed < 0 ? "dry run" : `seed ${seed}`,
+    plan: "dry run",
+    failure: "explaining a failure",
   }[purpose];
-  if (waitsFor !== undefined)
-    return `${fullName(scenario)}: ${what} is starting, at ${formatRoughDuration(atUs)} of virtual time: ${visible(waitsFor)}`;
-  return `${fullName(scenario)}: ${what} is still running: ${formatRoughDuration(atUs)} of virtual time, ${count(event, "event")}`;
+  const state = waitsFor === undefined ? `at ${formatRoughDuration(atUs)} of virtual time` : `starting: ${visible(waitsFor)}`;
+  return `${visible(fullName(scenario))}: ${step}, ${state}`;
 }
 
 function roughly(ms: number): string {
   return ms < 120_000 ? `${Math.ceil(ms / 1_000)} s` : `${Math.round(ms / 60_000)} min`;
 }
 
-/** "shrinking failures: 1 of 3 done; seed 14: 640 runs so far, 5 operations and 1 fault left" */
+/** "shrinking seed 14 (1 of 3 done): now 5 operations and 1 fault" */
 export function shrinkingText(done: number, of: number, [first]: Progress["smaller"] = []): string {
-  const text = `shrinking failures: ${done} of ${of} done`;
-  if (first === undefined) return text;
-  return `${text}; seed ${first.seed}: ${count(first.runs, "run")} so far, ${count(first.operations, "operation")} and ${count(first.faults, "fault")} left`;
+  const others = of > 1 ? ` (${done} of ${of} done)` : "";
+  if (first === undefined) return `explaining a failure${others}`;
+  return `shrinking seed ${first.seed}${others}: now ${count(first.operations, "operation")} and ${count(first.faults, "fault")}`;
 }

@@ -76,7 +76,7 @@ export class AppRun {
     const view = runViewOf(app, options, (node) => this.readiness.machines.get(node));
     this.containers = app.platform?.createRun(view) ?? new ComposeRun(view);
     this.machineOptions = { ...app.machineOptions, ...(app.hasContainers && { addressing: this.containers.addressing }) };
-    this.readiness = new Readiness(scenario.clients, app.hasContainers ? this.containers : undefined);
+    this.readiness = new Readiness(scenario.clients, app.hasContainers ? this.containers : undefined, app.platform?.relays);
     const needsStart = isAwaited(app.definition) || app.nativePrograms.length > 0;
     this.waits = needsStart && (instruments?.directedStarts.size ?? 0) === 0 && workload.runsToEnd !== true;
     this.clients = { workload: workload.name, names: scenario.clients, asked: new Map(), committed: new Map() };

@@ -41,6 +41,7 @@ import type { Boot } from "./lifetime/legacy/last-starts.ts";
 import { RunRecovery } from "./lifetime/run-recovery.ts";
 import { runInspector } from "./open-run.ts";
 import { withServerWords } from "./server-faults.ts";
+import { describeServersUp } from "./startup/progress.ts";
 import { statusClientId } from "./status/machine.ts";
 import type { StatusRun } from "./status/status-run.ts";
 import { withMigrators } from "./upgrades/app-deployment.ts";
@@ -395,17 +396,17 @@ function runUntilReady(
   onListening?: () => void,
 ): number | undefined {
   let shownUp = -1;
-  let deafCount = readiness.deaf.length;
+  let { deaf } = readiness;
   const lastUs = (waits ? 4 : 1) * readiness.longestStartMs * 1_000;
   for (let atUs = 0; atUs <= lastUs; atUs += 1_000) {
-    const up = readiness.awaitedCount - deafCount;
-    if (up > shownUp) printing.onStage(`${up} of ${readiness.awaitedCount} servers are up`);
+    const up = readiness.countUp(deaf);
+    if (up > shownUp) printing.onStage(describeServersUp(up, readiness.awaitedCount));
     shownUp = Math.max(shownUp, up);
     cluster.runUntil(atUs);
     if (cluster.stop !== undefined) break;
-    deafCount = readiness.deaf.length;
-    if (deafCount === 0) onListening?.();
-    if (waits ? readiness.areClientsReady : deafCount === 0) {
+    deaf = readiness.deaf;
+    if (deaf.length === 0) onListening?.();
+    if (waits ? readiness.areClientsReady : deaf.length === 0) {
       printing.onStage("the app is ready, and the clients have begun");
       return atUs;
     }

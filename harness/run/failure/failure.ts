@@ -3,6 +3,7 @@
 import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { asExplicit, type Catalogue } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
+import { disruptionAfterShrinking } from "../failed-disruption.ts";
 import { prepare } from "../prepare.ts";
 import { asCounterexample, type Prepared } from "../prepared.ts";
 import type { Run, TracedRun, Violation } from "../run.ts";
@@ -143,6 +144,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     run: {
       ...(stoppable(watch.interrupted, () => withRelatedRuns(left, traced)) ?? traced),
       ...(run.writes && { writesAsFound: run.writes }),
+      ...disruptionAfterShrinking(run, traced),
     },
     before: small.before,
     after: small.after,

@@ -7,6 +7,7 @@ import { builtInClients } from "../../../hosts/clients/index.ts";
 import { argument } from "../../../report/words/names.ts";
 import { formatUs } from "../../../text/units.ts";
 import { type Started, usersText, writeAndDescribe } from "../generated.ts";
+import type { Search } from "../search.ts";
 import { folder as scenarios } from "../server.ts";
 import { connectOf } from "./entry.ts";
 import { type FoundImages, lookForImages } from "./images.ts";
@@ -159,6 +160,11 @@ function observeStore(setUp: StoreSetUp, guess: Draft, file: string, { limitMs, 
   return settle(setUp, guess, observerFor(file, limitMs));
 }
 
+/** The primary stays down only in the fourth run of the standard disruptions. */
+function searchOf(name: string, { hasFailover }: Draft): Search {
+  return { args: [join(scenarios, name), "--runs", hasFailover ? "4" : "3"], hasLongRuns: true };
+}
+
 /** Undefined if no client recognizes a service. */
 export async function initStore(stack: Stack, options: StoreOptions): Promise<Started | undefined> {
   const { project } = options;
@@ -193,7 +199,7 @@ export async function initStore(stack: Stack, options: StoreOptions): Promise<St
       ...(images.settings.size === 0 && archive === undefined ? [`note: ${archiveNote}`] : []),
     ],
     next: ["next", ...[...steps, `npx seedquake run ${argument(file)}`].map((step) => `  ${step}`)],
-    search: outcome === "works" || (isUsers && !isBlocked) ? [join(scenarios, name), "--runs", "3"] : undefined,
+    search: outcome === "works" || (isUsers && !isBlocked) ? searchOf(name, draft) : undefined,
     hasFailed: outcome === "fails" || setUp.selectionOf(draft).problem !== undefined,
   };
 }

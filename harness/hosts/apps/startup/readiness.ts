@@ -18,6 +18,7 @@ import type { ContainerRun } from "../containers/platform.ts";
 import { sleep, withTimeout } from "../timers.ts";
 import { Diagnosis } from "./diagnosis.ts";
 import { HopelessStart, isUnfinishedJob } from "./hopeless.ts";
+import { startProgress } from "./progress.ts";
 import { Restarts } from "./restarts.ts";
 
 /** How long an app may take until all clients are ready, in virtual ms. */
@@ -52,8 +53,11 @@ export class Readiness {
   /** How long this app may take until all clients are ready, in virtual ms. */
   readonly longestStartMs: number;
   private readonly containers: ContainerRun | undefined;
+  /** The nodes that stand for the Services of Kubernetes. They are not counted as servers. */
+  private readonly relays: readonly NodeId[];
 
-  constructor(clients: readonly NodeId[], containers?: ContainerRun) {
+  constructor(clients: readonly NodeId[], containers?: ContainerRun, relays: readonly NodeId[] = []) {
+    this.relays = relays;
     this.containers = containers;
     this.longestStartMs = containers?.longestStartMs ?? longestStartMs;
     this.clients = clients;
@@ -67,7 +71,13 @@ export class Readiness {
 
   /** How many servers the start waits for. */
   get awaitedCount(): number {
-    return (this.containers === undefined ? this.servers : this.machines).size;
+    if (this.containers === undefined) return this.servers.size;
+    return [...this.machines.keys()].filter((id) => !this.relays.includes(id)).length;
+  }
+
+  /** How many of those are not among `deaf`. */
+  countUp(deaf: readonly NodeId[]): number {
+    return this.awaitedCount - deaf.filter((id) => !this.relays.includes(id)).length;
   }
 
   /** Why the first start of a container is not over. */
@@ -173,10 +183,13 @@ function watchStart(
 ): (obstacle: Obstacle) => void {
   const hopeless = new HopelessStart();
   const { longestStartMs: limitMs } = readiness;
+  const progressOf = startProgress(limitMs);
   let shown = "";
   return ({ why, thrown, isPermanent = false }) => {
     const atMs = host.elapsed();
-    const progress = readiness.withLatestLine(why);
+    const up = readiness.countUp(readiness.deaf);
+    const state = { atMs, up, of: readiness.awaitedCount, isRefused: readiness.isRefused };
+    const progress = progressOf(state, () => readiness.withLatestLine(why));
     if (progress !== shown && readiness.machines.size > 0) printing.onWait(readiness.mask(progress));
     shown = progress;
     if (atMs >= limitMs || isStartOverdue()) {

@@ -1,0 +1,57 @@
+/** Words what a standard disruption has done, with the figures of its row. */
+
+import type { WriteCounts } from "../check/disruptions.ts";
+import { countOf } from "../text/count.ts";
+import type { FailedDisruption, Run } from "./run.ts";
+
+/** The verbs in the labels of the table, each with its past tense. */
+const pastTenses = new Map([
+  ["is", "was"],
+  ["are", "were"],
+  ["restarts", "restarted"],
+  ["returns", "returned"],
+  ["begins", "began"],
+  ["stays", "stayed"],
+  ["falls", "fell"],
+  ["stop", "stopped"],
+  ["stops", "stopped"],
+  ["start", "started"],
+  ["starts", "started"],
+  ["lose", "lost"],
+  ["loses", "lost"],
+]);
+
+const subjects = new Map([
+  ["primary", "the primary"],
+  ["leader", "the leader"],
+  ["server", "the server"],
+  ["replica", "a replica"],
+  ["follower", "a follower"],
+  ["another", "another server"],
+]);
+
+/** "when the primary was cut off", or "during the rolling restart" for a label without a verb. */
+export function occasionOf(label: string, conjunction: "when" | "after"): string {
+  const [first = "", ...rest] = label.split(" ");
+  if (!rest.some((word) => pastTenses.has(word))) return `${conjunction === "when" ? "during" : conjunction} the ${label}`;
+  const predicate = rest.map((word) => pastTenses.get(word) ?? word);
+  return [conjunction, subjects.get(first) ?? first, ...predicate].join(" ");
+}
+
+/** "79 of 124 acknowledged writes were lost" */
+export function describeLoss({ lost, acknowledged }: WriteCounts): string {
+  return `${lost} of ${countOf(acknowledged, "acknowledged write")} ${lost === 1 ? "was" : "were"} lost`;
+}
+
+/** A sentence without a capital and a full stop. */
+export function describeDamage({ row, damage }: FailedDisruption): string {
+  if (damage === "outage") return `writes did not resume ${occasionOf(row.label, "after")}`;
+  return `${describeLoss(row.writes!)} ${occasionOf(row.label, "when")}`;
+}
+
+/** What a failing run has shown. A checker's sentence on a loss lists every value that was read. */
+export function describeFailure({ violation, disruption }: Pick<Run, "violation" | "disruption">): string {
+  if (disruption === undefined) return violation!.sentence;
+  const damage = describeDamage(disruption);
+  return disruption.damage === "loss" ? damage : `${damage}: ${violation!.sentence}`;
+}
