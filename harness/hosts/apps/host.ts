@@ -112,7 +112,9 @@ function enterRun(app: BundledApp): () => void {
   dropNotices();
   app.discovery.clear();
   // Without a Node role, only clients run JavaScript, and nothing under test can keep its state there.
-  const restoreGlobals = leadGlobals({ warns: app.hosted.roles.some((role) => "entry" in role) });
+  const hasNodeRole = app.hosted.roles.some((role) => "entry" in role);
+  const hasUserCode = hasNodeRole || app.hosted.connect?.isWholeClient !== true;
+  const restoreGlobals = leadGlobals({ warns: hasNodeRole, hasUserCode });
   return () => {
     restoreGlobals();
     printNotices(fileURLToPath(new URL(".", app.folder)), app.machineOptions.mask);

@@ -33,6 +33,8 @@ export interface HostedApp {
     readonly target: Omit<PlainTarget, "password">;
     /** For `tlsWithId`, if the string asks for TLS. */
     readonly tlsId?: string | undefined;
+    /** Whether the app adds no function of its own, such as `operate`, to the built-in client. */
+    readonly isWholeClient?: boolean;
   };
   readonly roles: readonly (HostedRole | HostedNativeRole | HostedService)[];
   /** The names of its facts. */

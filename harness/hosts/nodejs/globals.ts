@@ -46,10 +46,10 @@ let restore: () => void = () => {};
 
 /**
  * Redirects the globals to the running process until the returned function is called. `warns`: whether to warn about
- * leaked state.
+ * leaked state. `hasUserCode`: whether any JavaScript of the user runs.
  */
-export function leadGlobals({ warns } = { warns: true }): () => void {
-  if (depth++ === 0) restore = installRedirects(warns);
+export function leadGlobals({ warns = true, hasUserCode = true } = {}): () => void {
+  if (depth++ === 0) restore = installRedirects(warns, hasUserCode);
   let isReleased = false;
   return () => {
     if (isReleased) return;
@@ -58,7 +58,7 @@ export function leadGlobals({ warns } = { warns: true }): () => void {
   };
 }
 
-function installRedirects(warns: boolean): () => void {
+function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
   // Node makes these on first use, which `pipe` causes. In a run that would count as an escape.
   void [process.stdout, process.stderr];
   const stopWatching = watchEscapes(currentProcess);
@@ -68,6 +68,7 @@ function installRedirects(warns: boolean): () => void {
   const forgetLines = nameLines(
     () => currentProcess()?.origin,
     () => currentProcess()?.loop.occasion,
+    hasUserCode,
   );
   const replaced: Replacement[] = [];
   const put = (holder: object, name: string, value: unknown): void => {

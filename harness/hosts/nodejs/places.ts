@@ -83,11 +83,17 @@ let isTraced = false;
 
 /**
  * Attaches the user's source lines to effects until the returned function is called. `earlier` returns the line that
- * scheduled the current work, and `occasion` the segment that set it going.
+ * scheduled the current work, and `occasion` the segment that set it going. Without `hasUserCode` there are no
+ * such lines, so no stack is captured.
  */
-export function nameLines(earlier: () => string | undefined, occasion: () => Segment | undefined): () => void {
+export function nameLines(
+  earlier: () => string | undefined,
+  occasion: () => Segment | undefined,
+  hasUserCode: boolean,
+): () => void {
   isTraced = false;
   findSitesWith(() => {
+    if (!hasUserCode) return withOccasion(undefined, occasion());
     isTraced = true;
     return withOccasion(lineWithCallers() ?? earlier(), occasion());
   });

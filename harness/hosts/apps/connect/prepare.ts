@@ -130,12 +130,13 @@ export async function prepareClient(request: ConnectRequest): Promise<PreparedCl
     unsupportedOperations: client.unsupportedOperations?.(target) ?? {},
     guarantee: client.guarantee(target),
   };
+  const isWholeClient = Object.values(request.app).every((field) => typeof field !== "function");
   return {
     bundle: reason !== undefined ? undefined : await bundleClient(request, client.modules, files),
     hosted: {
       roles: servers.roles,
       operates: true,
-      connect: { written: request.written, settings: request.settings, target: plain, tlsId: tls?.id },
+      connect: { written: request.written, settings: request.settings, target: plain, tlsId: tls?.id, isWholeClient },
     },
     system: {
       ...(request.app.operate === undefined && { builtInClient }),
