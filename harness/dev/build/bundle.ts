@@ -42,7 +42,12 @@ export async function bundleProgram(): Promise<readonly string[]> {
     supported: { "dynamic-import": false },
     define: { "import.meta.url": "__url", "import.meta.resolve": "__addressOfLibrary" },
     banner: {
-      js: "(function (module, require, __import, __url, __addressOf) { const __addressOfLibrary = (name) => __addressOf(name + '.js');",
+      js: [
+        "(function (module, require, __import, __url, __addressOf) {",
+        "const __addressOfLibrary = (name) => __addressOf(name + '.js');",
+        // The global is a getter, which each simulated system call would invoke several times.
+        "const { Buffer } = globalThis;",
+      ].join(" "),
     },
     footer: { js: "})" },
     plugins: [importsByLoader, ownAddresses, lazyLibraries, englishOnly, unmappedLibraries],

@@ -1,5 +1,6 @@
 /** Runs one thread up to its next system call or fault, and handles that. */
 
+import { systemCalls } from "../linux/abi/amd64.ts";
 import { PROT_READ, PROT_WRITE } from "../linux/abi/memory.ts";
 import { RLIMIT_STACK } from "../linux/abi/process.ts";
 import { SA_RESTART, SEGV_ACCERR, SI_KERNEL, SIGSEGV, SIGSYS, SIGTRAP } from "../linux/abi/signals.ts";
@@ -70,6 +71,17 @@ const quietCallNames = new Set([
 ]);
 
 const dispatcher = new Dispatcher<Thread>(executableCalls);
+const interrupted = -errorNumber("EINTR");
+
+/** By the number of a call: whether it is one of these. That is faster than a lookup by name. */
+function tableOf(names: ReadonlySet<string>): readonly boolean[] {
+  const length = Math.max(...systemCalls.values()) + 1;
+  return Array.from({ length }, (_, number) => names.has(dispatcher.entryOf(number).name));
+}
+
+const isMemoryCall = tableOf(memoryCallNames);
+const isClockCall = tableOf(clockCallNames);
+const isQuietCall = tableOf(quietCallNames);
 
 /** Called for each system call that has returned or begun to wait. */
 export type CallObserver = (thread: Thread, call: Call, result: number | Blocked) => void;
@@ -250,16 +262,15 @@ export class Runner {
     thread.call = { entry, number, args };
     if (name === "sched_yield") this.busyWaits.onYield(thread, pause);
     const isLoader = rip >= loader.start && rip < loader.end;
-    const isFree = (memoryCallNames.has(name) || isLoader) && this.freeCalls < maxFreeCalls;
+    const isFree = (isMemoryCall[number] || isLoader) && this.freeCalls < maxFreeCalls;
     this.freeCalls = isFree ? this.freeCalls + 1 : 0;
-    if (!isFree) this.charge(thread, name);
+    if (!isFree) this.charge(thread, name, isClockCall[number]);
     if (!(isFree && isLoader) && this.delays.holdBeforeCall(thread, name)) return true;
     this.handle(thread, entry.handler);
     return !isFree || thread.blocked !== undefined || thread.hasEnded;
   }
 
-  private charge(thread: Thread, name: string): void {
-    const isClock = clockCallNames.has(name);
+  private charge(thread: Thread, name: string, isClock = false): void {
     thread.clockCalls = isClock ? thread.clockCalls + 1 : 0;
     if (!isClock && name !== "sched_yield") {
       thread.yields = 0;
@@ -273,7 +284,7 @@ export class Runner {
     const call = thread.call!;
     const { name } = call.entry;
     const { nowMs } = this.kernel;
-    if (!quietCallNames.has(name)) this.pageCache.flush();
+    if (!isQuietCall[call.number]) this.pageCache.flush();
     thread.process.table.calling = thread;
     const result = invoke(handler, thread, call.args, thread.callFiles);
     thread.process.table.calling = undefined;
@@ -290,7 +301,7 @@ export class Runner {
     if (!thread.hasNewContext) thread.setRegister(registers.rax, result);
     thread.hasNewContext = false;
     // The mask of a call such as ppoll stays in force only for a signal that has interrupted it.
-    if (result !== -errorNumber("EINTR")) restoreMask(thread);
+    if (result !== interrupted) restoreMask(thread);
   }
 
   private isWaitOver(thread: Thread, blocked: Blocked): boolean {
@@ -321,7 +332,7 @@ export class Runner {
     const { number } = nextSignal(thread)!;
     if (typeof onSignal === "function") return onSignal;
     const restarts = onSignal === "restart" && (process.actions[number]!.flags & SA_RESTART) !== 0;
-    if (!restarts) return () => -errorNumber("EINTR");
+    if (!restarts) return () => interrupted;
     thread.setRegister(registers.rip, thread.rip - syscallBytes);
     thread.setRegister(registers.rax, thread.call!.number);
     return undefined;

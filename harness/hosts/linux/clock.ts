@@ -86,11 +86,13 @@ export class Clock {
   /** Infinite if there is no timer. */
   get nextTimerMs(): number {
     let next = Number.POSITIVE_INFINITY;
+    if (this.timers.size === 0) return next;
     for (const { dueMs } of this.timers) next = Math.min(next, dueMs);
     return next;
   }
 
   runDueTimers(): void {
+    if (this.timers.size === 0) return;
     for (const timer of this.timers) {
       if (!this.hasReached(timer.dueMs)) continue;
       this.timers.delete(timer);

@@ -21,7 +21,8 @@ export class Dispatcher<T extends Task> {
   /** `numbers`: those of all calls, if the host has calls of its own. */
   constructor(table: CallTable<T>, numbers: ReadonlyMap<string, number> = systemCalls) {
     for (const name of Object.keys(table)) if (!numbers.has(name)) throw new Error(`there is no system call ${name}`);
-    for (const [name, number] of numbers) {
+    // V8 interns the keys of an object, so that comparing these names only compares pointers.
+    for (const [name, number] of Object.entries(Object.fromEntries(numbers))) {
       const { handler, error, degree } = table[name] ?? {};
       this.entries[number] = { name, pattern: argumentPatternOf(name), handler: handler ?? refusal(name, error, degree) };
     }
@@ -47,9 +48,11 @@ export function recordProgress({ kernel, tid }: Task, name: string, args: Readon
   else if (waits || result >= 0) absent.onCall(tid, name, waits, kernel.nowMs);
 }
 
+const ioError = -errorNumber("EIO");
+const noSpace = -errorNumber("ENOSPC");
+
 /** Whether a result is an error that only a fault of the disk causes. */
-export const isDiskError = (result: number | Blocked): boolean =>
-  result === -errorNumber("EIO") || result === -errorNumber("ENOSPC");
+export const isDiskError = (result: number | Blocked): boolean => result === ioError || result === noSpace;
 
 /** What handles a call whose wait has ended. Undefined: its usual handler. */
 export function continuationOf({ isOver, onTimeout, finish, resume }: Blocked): Handler | undefined {

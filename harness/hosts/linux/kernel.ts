@@ -81,6 +81,7 @@ export class Kernel {
   update(): void {
     this.clock.update();
     this.clock.runDueTimers();
+    if (this.pollers.size === 0) return;
     for (const poll of this.pollers) poll();
   }
 

@@ -12,8 +12,8 @@ export interface Status {
   readonly device?: number;
   readonly inode?: number;
   /** The owner. Default: the caller. */
-  readonly uid?: number;
-  readonly gid?: number;
+  readonly uid?: number | undefined;
+  readonly gid?: number | undefined;
   readonly links?: number;
   readonly size?: number;
   /** The space that it takes on the disk. Default: its size. */

@@ -30,6 +30,8 @@ export class DescriptorTable<T> {
 
   /** The numbers in use, in ascending order. */
   get numbers(): number[] {
-    return this.slots.flatMap((value, fd) => (value === undefined ? [] : fd));
+    const numbers: number[] = [];
+    for (let fd = 0; fd < this.slots.length; fd++) if (this.slots[fd] !== undefined) numbers.push(fd);
+    return numbers;
   }
 }

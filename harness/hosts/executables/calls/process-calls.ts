@@ -33,9 +33,8 @@ import {
   WUNTRACED,
 } from "../../linux/abi/process.ts";
 import { CLD_CONTINUED, CLD_STOPPED, SIGCHLD, SIGCONT } from "../../linux/abi/signals.ts";
-import { integers, wordIn } from "../../linux/abi/structures.ts";
-import { decodeText } from "../../linux/abi/text.ts";
-import { fail } from "../../linux/failure.ts";
+import { integers } from "../../linux/abi/structures.ts";
+import { errorNumber, fail } from "../../linux/failure.ts";
 import { rusageBytes } from "../../linux/process-calls.ts";
 import { Socket } from "../../linux/sockets/socket.ts";
 import { absent, type CallTable, Choices, Flags, full, partial } from "../../linux/support.ts";
@@ -43,6 +42,7 @@ import { giveOptional, type Result } from "../../linux/task.ts";
 import { pathAt } from "../../linux/tree/tree.ts";
 import { remark } from "../../machine/activity.ts";
 import { maxProcesses } from "../limits.ts";
+import { readTextList } from "../memory/text-lists.ts";
 import { commands, registers } from "../stub/protocol.ts";
 import { execute } from "../tasks/exec.ts";
 import { endProcess, infoOfExit, removeThread, statusOfExit } from "../tasks/exit.ts";
@@ -137,17 +137,6 @@ function clone(thread: Thread, flags: number, stack = 0, parentTidAt = 0, childT
   return { isOver: () => process.hasExecuted || process.exitStatus !== undefined, finish: () => id, onSignal: "wait" };
 }
 
-/** A list of pointers to texts that ends with a null pointer. */
-function textsAt({ memory }: Thread, at: number): string[] {
-  const texts: string[] = [];
-  for (let next = at; next !== 0; next += 8) {
-    const pointer = wordIn(memory.read(next, 8), 0);
-    if (pointer === 0) break;
-    texts.push(decodeText(memory.readText(pointer, maxArgumentBytes, "E2BIG")));
-  }
-  return texts;
-}
-
 function executeAt(thread: Thread, directory: number, at: number, argvAt: number, environmentAt: number, flags: number): void {
   executeFlags.check(thread, flags);
   let path = pathAt(thread, at);
@@ -157,7 +146,9 @@ function executeAt(thread: Thread, directory: number, at: number, argvAt: number
     thread.descriptors.descriptor(directory);
     path = isOwn ? `/dev/fd/${directory}` : `/dev/fd/${directory}/${path}`;
   }
-  execute(thread, path, textsAt(thread, argvAt), textsAt(thread, environmentAt));
+  const argv = readTextList(thread.memory, argvAt, maxArgumentBytes);
+  const environment = readTextList(thread.memory, environmentAt, maxArgumentBytes);
+  execute(thread, path, argv, environment);
 }
 
 /** The status of a child that a wait with these options would report. */
@@ -176,7 +167,8 @@ function waitForChild(
   const children = process.children.filter(
     (child) => isWanted(child) && (child.exitSignal === SIGCHLD || (options & __WALL) !== 0),
   );
-  if (children.length === 0) fail("ECHILD");
+  // Servers poll for children at each tick, and an exception costs more than the call.
+  if (children.length === 0) return -errorNumber("ECHILD");
   const hasChanged = (child: LinuxProcess): boolean => statusToReport(child, options) !== undefined;
   const child = children.find(hasChanged);
   if (child === undefined && (options & WNOHANG) !== 0) return report();

@@ -150,10 +150,11 @@ export class ThreadDelays {
 
   private delayAtCall(thread: Thread, side: "before" | "after", call: string, address: number): number | undefined {
     const { group, label } = this.identityOf(thread);
-    let point = group[side].get(call);
+    const points = side === "before" ? group.before : group.after;
+    let point = points.get(call);
     if (point === undefined) {
       point = { line: `${group.name} ${side} ${call}`, passes: 0, callSites: new Map() };
-      group[side].set(call, point);
+      points.set(call, point);
       this.faults.ran({ line: point.line, operation: call, isOwn: true });
     }
     point.passes++;

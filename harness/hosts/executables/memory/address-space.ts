@@ -39,6 +39,16 @@ const hugePageBytes = 2 ** 21;
 
 export type Access = "read" | "write" | "execute";
 
+/** Copies the bytes before the first zero, if there is one. For a path, loops are faster than the native methods of Buffer. */
+function copyOfText(bytes: Buffer): Buffer | undefined {
+  let length = 0;
+  while (length < bytes.length && bytes[length] !== 0) length++;
+  if (length === bytes.length) return undefined;
+  const text = Buffer.allocUnsafe(length);
+  for (let i = 0; i < length; i++) text[i] = bytes[i]!;
+  return text;
+}
+
 /** All address spaces of a kernel. A part of it. */
 export class AddressSpaces {
   readonly all = new Set<AddressSpace>();
@@ -96,7 +106,8 @@ export class AddressSpace implements Memory {
   readText(address: number, maxBytes: number = PATH_MAX, ifLonger: ErrorName = "ENAMETOOLONG"): Buffer {
     if (this.regions.at(address) === undefined) fail("EFAULT");
     const near = this.stub.peek(address);
-    if (near?.includes(0) === true) return Buffer.from(near.subarray(0, near.indexOf(0)));
+    const text = near && copyOfText(near);
+    if (text !== undefined) return text;
     for (let length = Math.min(512, maxBytes); ; length = Math.min(16 * length, maxBytes)) {
       const bytes = this.stub.read(address, length);
       if (bytes.includes(0)) return bytes.subarray(0, bytes.indexOf(0));

@@ -27,13 +27,15 @@ export interface Region {
   /** Where in the backing it begins. */
   readonly offset: number;
   /** True for a shared mapping of a file that was opened only for reading. */
-  readonly staysReadOnly?: boolean;
+  readonly staysReadOnly?: boolean | undefined;
   /** MADV_DONTFORK. */
-  readonly isLeftOutOfFork?: boolean;
+  readonly isLeftOutOfFork?: boolean | undefined;
 }
 
 function partOf(region: Region, start: number, end: number): Region {
-  return { ...region, start, end, offset: region.offset + start - region.start };
+  const { protection, isShared, backing, staysReadOnly, isLeftOutOfFork } = region;
+  const offset = region.offset + start - region.start;
+  return { start, end, protection, isShared, backing, offset, staysReadOnly, isLeftOutOfFork };
 }
 
 function canMerge(a: Region | undefined, b: Region | undefined): boolean {

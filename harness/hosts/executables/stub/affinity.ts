@@ -32,7 +32,6 @@ export class Affinity {
   /** The mask with the one processor, while this thread is pinned. */
   private chosen: Buffer | undefined;
   private resumesLeft = 0;
-  private readonly masks = new WeakMap<RealProcess, Buffer>();
 
   constructor(zygote: RealProcess) {
     this.zygote = zygote;
@@ -45,8 +44,8 @@ export class Affinity {
     if (this.allowed.length === 0) return;
     if (this.resumesLeft <= 1) this.choose();
     this.resumesLeft--;
-    if (this.masks.get(stub) === this.chosen) return;
-    this.masks.set(stub, this.chosen!);
+    if (stub.affinityMask === this.chosen) return;
+    stub.affinityMask = this.chosen;
     setAffinity(stub, 0, this.chosen!);
   }
 

@@ -89,7 +89,8 @@ export class CommandQueue implements Batch {
   /** As `writeWord`, whose checks of ranges are too slow here. */
   private setWord(at: number, value: number): void {
     this.view.setUint32(at, value, true);
-    this.view.setInt32(at + 4, Math.min(Math.floor(value / 2 ** 32), 2 ** 31 - 1), true);
+    const isSmall = (value | 0) === value;
+    this.view.setInt32(at + 4, isSmall ? value >> 31 : Math.min(Math.floor(value / 2 ** 32), 2 ** 31 - 1), true);
   }
 
   /** Returns where the bytes go. The buffer may be a new one then. */

@@ -18,6 +18,20 @@ const queue = new CommandQueue();
 
 type Transfer = (fd: number, bytes: Buffer, at: number, length: number, position: null) => number;
 
+/** In the bundle, each use of an imported function looks it up in its module again. */
+const read: Transfer = readSync;
+const write: Transfer = writeSync;
+
+let roundTrips = 0;
+
+/**
+ * How often this thread has waited for a real stub. Steps from the tape do not count. The count varies
+ * slightly between equal runs, since ticks and moves to another processor take round trips too.
+ */
+export function realRoundTrips(): number {
+  return roundTrips;
+}
+
 function transfer(call: Transfer, fd: number, bytes: Buffer, at: number, length: number): number {
   for (;;) {
     let count = 0;
@@ -33,7 +47,7 @@ function transfer(call: Transfer, fd: number, bytes: Buffer, at: number, length:
 
 /** Reads from `have` on until the buffer has at least `count` bytes, but no more than `max`. Returns how many it has. */
 export function receive(fd: number, bytes: Buffer, have: number, count: number, max = count): number {
-  while (have < count) have += transfer(readSync, fd, bytes, have, max - have);
+  while (have < count) have += transfer(read, fd, bytes, have, max - have);
   return have;
 }
 
@@ -42,6 +56,8 @@ export class RealProcess {
   readonly scratch: number;
   /** Called before it runs its program. Its forks inherit this. */
   onResume: ((process: RealProcess) => void) | undefined;
+  /** The processors to which it is pinned. Its forks inherit this too. */
+  affinityMask: Buffer | undefined;
   readonly pid: number;
   private readonly ends: ChannelEnds;
   private isClosed = false;
@@ -62,8 +78,9 @@ export class RealProcess {
   exchange({ bytes, length }: Batch, expected: number, into: Buffer): number {
     // Its descriptors may belong to another file by now.
     if (this.isClosed) throw new Error("a command was sent to a stub that is closed");
+    roundTrips++;
     if (expected === responses.report) this.onResume?.(this);
-    for (let at = 0; at < length; ) at += transfer(writeSync, this.ends.commands, bytes, at, length - at);
+    for (let at = 0; at < length; ) at += transfer(write, this.ends.commands, bytes, at, length - at);
     if (expected === responses.report) return this.receiveReport(into);
     if (expected >= 0) return this.receiveMemory(expected, into);
     return receive(this.ends.reports, into, 0, expected === responses.word ? 8 : registerBytes + fpBytes);
@@ -117,6 +134,7 @@ export class RealProcess {
     };
     queue.add(commands.fork);
     const child = new RealProcess(this.awaitWord(), ends, this.scratch);
+    child.affinityMask = this.affinityMask;
     child.onResume = this.onResume;
     if (child.pid > 0) return child;
     child.close();

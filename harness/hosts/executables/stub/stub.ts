@@ -1,6 +1,6 @@
 /** The simulator's side of one stub: queues its commands, and reads its responses. */
 
-import { statSync } from "node:fs";
+import { type Stats, statSync } from "node:fs";
 import { systemCalls } from "../../linux/abi/amd64.ts";
 import { O_RDONLY, O_RDWR } from "../../linux/abi/files.ts";
 import { SIGTRAP } from "../../linux/abi/signals.ts";
@@ -70,6 +70,8 @@ const reportView = new DataView(reportBytes.buffer);
 /** The stub whose memory the windows in `reportBytes` still show. */
 let windowOwner: Stub | undefined;
 
+const noProcess = -1;
+
 const reportWord = (at: number): number => reportView.getUint32(at, true) + reportView.getInt32(at + 4, true) * 2 ** 32;
 const numberOf = (name: string): number => systemCalls.get(name)!;
 
@@ -77,18 +79,23 @@ const numberOf = (name: string): number => systemCalls.get(name)!;
 export class Stub {
   readonly addresses: StubAddresses;
   readonly group: Group;
-  /** Its number in the group. */
-  readonly id: number;
   private readonly channel: Channel;
   private readonly queue = new CommandQueue();
+  /** A loader maps each file several times in a row. */
+  private lastFile: { readonly path: string; readonly stats: Stats | undefined } | undefined;
 
   /** Without a parent, it has no program. */
   constructor(group: Group, addresses: StubAddresses, parent?: Stub) {
     this.group = group;
-    this.id = parent === undefined ? group.create(operations.createStub) : group.create(operations.forkStub, parent.id);
-    this.queue.target = this.id;
     this.channel = group.channel;
     this.addresses = addresses;
+    this.queue.target = parent === undefined ? noProcess : group.create(operations.forkStub, parent.id);
+  }
+
+  /** Its number in the group. The process is created at its first use, since a spawned command replaces its stub at once. */
+  get id(): number {
+    if (this.queue.target === noProcess) this.queue.target = this.group.create(operations.createStub);
+    return this.queue.target;
   }
 
   /** Queues a command. */
@@ -106,7 +113,7 @@ export class Stub {
   tryCall(name: string, ...args: number[]): number {
     this.forgetWindows();
     this.send(commands.tryCall, numberOf(name), ...args);
-    this.queue.sendTo(this.channel, responses.word, inbox);
+    this.exchange(responses.word, inbox);
     return wordIn(inbox, 0);
   }
 
@@ -120,7 +127,8 @@ export class Stub {
   withFile(path: string, isWritable: boolean, use: (fd: number) => void): void {
     this.write(this.addresses.scratch, Buffer.from(`${path}\0`));
     // The call ignores the last arguments. With them, a tape does not match once the file has changed.
-    const { ino = 0, size = 0, ctimeMs = 0 } = statSync(path, { throwIfNoEntry: false }) ?? {};
+    if (this.lastFile?.path !== path) this.lastFile = { path, stats: statSync(path, { throwIfNoEntry: false }) };
+    const { ino = 0, size = 0, ctimeMs = 0 } = this.lastFile.stats ?? {};
     this.call("open", this.addresses.scratch, isWritable ? O_RDWR : O_RDONLY, 0, ino, size, Math.round(ctimeMs * 1_000));
     use(nextDescriptor);
     this.call("close", nextDescriptor);
@@ -138,7 +146,7 @@ export class Stub {
     if (known !== undefined && known.length >= length) return Buffer.from(known.subarray(0, length));
     this.send(commands.read, address, length);
     const result = Buffer.allocUnsafe(length);
-    const count = this.queue.sendTo(this.channel, length, result);
+    const count = this.exchange(length, result);
     return count === length ? result : result.subarray(0, count);
   }
 
@@ -158,7 +166,7 @@ export class Stub {
   getContext(): Buffer {
     this.send(commands.getContext);
     const context = Buffer.allocUnsafe(registerBytes + fpBytes);
-    this.queue.sendTo(this.channel, responses.context, context);
+    this.exchange(responses.context, context);
     return context;
   }
 
@@ -181,7 +189,7 @@ export class Stub {
   /** Runs the loaded thread until it makes a system call, faults or yields. */
   resume(isOneInstruction: boolean): Report {
     this.send(commands.resume, Number(isOneInstruction));
-    this.queue.sendTo(this.channel, responses.report, reportBytes);
+    this.exchange(responses.report, reportBytes);
     windowOwner = this;
     const failure = reportView.getUint32(reportLayout.failure, true);
     if (failure !== 0) throw new StubError(`the real system call ${failure >> 12} has failed with the error ${failure & 0xfff}`);
@@ -218,7 +226,7 @@ export class Stub {
 
   /** A real fork. The child has the same memory, slots and loaded thread. */
   fork(): Stub {
-    this.settle();
+    if (this.queue.length > 0) this.settle();
     return new Stub(this.group, this.addresses, this);
   }
 
@@ -229,7 +237,13 @@ export class Stub {
 
   close(): void {
     this.forgetWindows();
-    this.group.remove(this.id);
+    if (this.queue.target !== noProcess) this.group.remove(this.id);
+  }
+
+  /** Sends the queued commands. See `exchange` of Channel. */
+  private exchange(expected: number, into: Buffer): number {
+    this.queue.target = this.id;
+    return this.queue.sendTo(this.channel, expected, into);
   }
 
   private forgetWindows(): void {

@@ -77,7 +77,13 @@ export class TapedGroup implements Channel {
     if (expected === operations.remove) this.reads.forget(batch.target);
     const isReplaying = this.real === undefined && this.place !== undefined;
     const known = isReplaying ? this.run.tape.follow(this.place!, batch, expected) : undefined;
-    if (known === undefined) return this.guarded(() => this.exchangeForReal(batch, expected, into));
+    if (known === undefined) {
+      try {
+        return this.exchangeForReal(batch, expected, into);
+      } catch (error) {
+        this.fail(error);
+      }
+    }
     const response = expected === operations.readFile ? this.reads.decode(batch, known) : known;
     into.set(response);
     if (expected === responses.report) into.writeUInt32LE(0, reportLayout.ticks);
@@ -117,9 +123,13 @@ export class TapedGroup implements Channel {
     try {
       return work();
     } catch (error) {
-      this.run.failure ??= (error as Error).message;
-      throw error;
+      this.fail(error);
     }
+  }
+
+  private fail(error: unknown): never {
+    this.run.failure ??= (error as Error).message;
+    throw error;
   }
 
   private exchangeForReal(batch: Batch, expected: number, into: Buffer): number {

@@ -6,6 +6,7 @@ import { SIG_IGN, SIGCHLD } from "../../linux/abi/signals.ts";
 import { decodeText } from "../../linux/abi/text.ts";
 import { type Credentials, credentialsOf } from "../../linux/container.ts";
 import { errorNameOf, fail } from "../../linux/failure.ts";
+import type { Contents } from "../../linux/files/read-only-file.ts";
 import type { OpenFile } from "../../linux/open-file.ts";
 import { randomBytesOf } from "../../linux/task.ts";
 import { Tree } from "../../linux/tree/tree.ts";
@@ -28,6 +29,9 @@ const maxNameLength = 15;
 /** The id of the timer of setitimer(2), which alone survives. */
 export const intervalTimerId = -1;
 
+/** A file that can change has new `Contents` each time, so it is never found here. */
+const knownHeaders = new WeakMap<Contents, Elf | undefined>();
+
 /** @throws Failure EACCES unless it is a regular file that may be executed */
 function openExecutable(thread: Thread, path: string): OpenFile {
   const { node } = thread.kernel.part(Tree).find(thread, AT_FDCWD, path, true);
@@ -37,7 +41,8 @@ function openExecutable(thread: Thread, path: string): OpenFile {
 
 function loadableOf(thread: Thread, file: OpenFile): Loadable {
   const contents = contentsOfFile(file);
-  const elf = Elf.read(contents);
+  const elf = knownHeaders.get(contents) ?? Elf.read(contents);
+  knownHeaders.set(contents, elf);
   if (elf === undefined && isElf(contents))
     thread.kernel.unsupported(`an executable that is not for x86-64 (${file.path})`, "ENOEXEC");
   if (

@@ -75,16 +75,16 @@ function mapFile(space: AddressSpace, { elf, open }: Loadable, at: number): numb
     const start = pageStart(bias + segment.address);
     const fileEnd = bias + segment.address + segment.fileBytes;
     const memoryEnd = pageEnd(bias + segment.address + segment.memoryBytes);
-    const common = { protection: protectionOf(segment), isShared: false };
+    const protection = protectionOf(segment);
     if (segment.fileBytes > 0) {
-      const region = { ...common, start, end: pageEnd(fileEnd), backing, offset: pageStart(segment.offset) };
+      const region = { start, end: pageEnd(fileEnd), protection, isShared: false, backing, offset: pageStart(segment.offset) };
       space.map(region);
       space.hookLocks(region);
       if (segment.memoryBytes > segment.fileBytes && fileEnd < region.end)
         space.overwrite([fileEnd], Buffer.alloc(region.end - fileEnd));
     }
     const zeroStart = segment.fileBytes > 0 ? pageEnd(fileEnd) : start;
-    if (zeroStart < memoryEnd) space.map({ ...common, start: zeroStart, end: memoryEnd, offset: 0 });
+    if (zeroStart < memoryEnd) space.map({ start: zeroStart, end: memoryEnd, protection, isShared: false, offset: 0 });
   }
   return bias;
 }
@@ -129,7 +129,9 @@ function buildStack(space: AddressSpace, launch: Launch, auxiliary: Partial<Reco
   const argv = pushAll(launch.argv);
   const values = { ...auxiliary, AT_EXECFN, AT_PLATFORM: pushText("x86_64"), AT_RANDOM: push(launch.random) };
   const pairs = Object.entries(values).flatMap(([name, value]) => [auxiliaryKeys[name as keyof typeof auxiliaryKeys], value]);
-  const vector = Buffer.concat([argv.length, ...argv, 0, ...environment, 0, ...pairs, 0, 0].map((value) => words(value)));
+  const entries = [argv.length, ...argv, 0, ...environment, 0, ...pairs, 0, 0];
+  const vector = Buffer.alloc(8 * entries.length);
+  for (const [i, entry] of entries.entries()) writeWord(vector, 8 * i, entry);
   push(Buffer.alloc((top - vector.length) % 16));
   push(vector);
   space.write(top, Buffer.concat(pieces.reverse()));

@@ -135,7 +135,14 @@ export class Thread implements Task {
   }
 
   payloadOfVectors(at: number, count: number): Buffer {
-    return Buffer.concat(readBuffers(this.memory, at, count).map(({ address, length }) => this.payload(address, length)));
+    const buffers = readBuffers(this.memory, at, count);
+    const pieces: Buffer[] = [];
+    for (const [i, { address, length }] of buffers.entries()) {
+      // Databases fill a file by repeating one block of zeroes, which is read only once.
+      const isRepeated = buffers[i - 1]?.address === address && buffers[i - 1]?.length === length;
+      pieces.push(isRepeated ? pieces[i - 1]! : this.payload(address, length));
+    }
+    return Buffer.concat(pieces);
   }
 
   findProcess(pid: number): LinuxProcess | undefined {
@@ -171,7 +178,8 @@ export class Thread implements Task {
     }
     const { newRegisters } = this;
     for (let i = 0; i < newRegisters.length; i += 2) stub.send(commands.setRegister, newRegisters[i], newRegisters[i + 1]);
-    newRegisters.length = 0;
+    // Setting the length to 0 would free the storage, which the next call needs again.
+    while (newRegisters.length > 0) newRegisters.pop();
   }
 }
 

@@ -6,7 +6,9 @@ const firstEscape = 0xdc00;
 const maxCharacterBytes = 4;
 
 export function decodeText(bytes: Buffer): string {
-  if (isUtf8(bytes)) return bytes.toString();
+  const decoded = bytes.toString();
+  // Node.js decodes an invalid byte as the replacement character.
+  if (!decoded.includes("\ufffd")) return decoded;
   let text = "";
   let at = 0;
   while (at < bytes.length) {

@@ -21,6 +21,8 @@ export const lengthOf = (buffers: readonly Extent[]): number => buffers.reduce((
 
 /** Fills the buffers in turn, and returns the number of bytes. */
 export function scatter(memory: Memory, buffers: readonly Extent[], bytes: Buffer): number {
+  const first = buffers[0];
+  if (first !== undefined && bytes.length <= first.length) return memory.write(first.address, bytes);
   let done = 0;
   for (const { address, length } of buffers) done += memory.write(address, bytes.subarray(done, done + length));
   return done;

@@ -12,6 +12,7 @@ import { TcpSocket } from "../sockets/tcp.ts";
 import { UdpSocket } from "../sockets/udp.ts";
 import type { Arguments, Blocked, ProcessState, Task } from "../task.ts";
 
+const syncCalls = new Set(["sync", "fsync", "fdatasync", "msync"]);
 const receivingCalls = new Set(["read", "readv", "recvfrom", "recvmsg"]);
 /** The calls by which a program learns about the connection in their first argument. */
 const socketCalls = new Set([...receivingCalls, "write", "writev", "sendto", "sendmsg", "sendfile", "connect", "getsockopt"]);
@@ -71,7 +72,7 @@ export class FailedCalls {
       this.lastDiskError = isShort
         ? `a full disk cut ${name} short`
         : `${name} failed with ${getSystemErrorName(result as number)}`;
-    } else if (name.endsWith("sync") || this.repeatsFailedCall(task, name, args[0], result)) {
+    } else if (syncCalls.has(name) || this.repeatsFailedCall(task, name, args[0], result)) {
       this.disk.onSuccess(nowMs);
       this.diskByProcess.get(task.process)?.onSuccess(nowMs);
     } else if (typeof result !== "number") return;
@@ -90,7 +91,7 @@ export class FailedCalls {
 
   /** The thread waits for new work, so it has dealt with any loss. */
   onWait(task: Task): void {
-    this.unhandled.delete(task);
+    if (this.unhandled.size > 0) this.unhandled.delete(task);
   }
 
   /** What may explain the end of this thread's process. One that merely exits may pass on the failure of another, as a script does. */

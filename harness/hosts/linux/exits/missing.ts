@@ -59,6 +59,7 @@ export class MissingFeatures {
 
   /** Called after each system call. `name`: that of the call, if it has succeeded or waits. */
   onCall(tid: number, name: string | undefined, isCleanExit = false): void {
+    if (this.unhandled.size === 0) return;
     for (const [what, owner] of this.unhandled) {
       if (owner === undefined) this.unhandled.set(what, tid);
       else if (owner === tid && (isCleanExit || continuingCalls.has(name ?? ""))) this.unhandled.delete(what);

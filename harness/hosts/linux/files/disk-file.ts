@@ -54,7 +54,10 @@ const entryTypes = { file: S_IFREG, directory: S_IFDIR, link: S_IFLNK } as const
 export const typeOfEntry = ({ kind, mode }: Pick<Entry, "kind" | "mode">): number => mode & S_IFMT || entryTypes[kind];
 
 export function statusOnDisk(disk: Disk, path: string, status: FileStatus): Status {
-  return { ...status, device: disk.deviceAt(path), mode: typeOfEntry(status) | status.mode };
+  // In Node.js 20, a spread that is followed by a new key creates a hidden class each time.
+  const { inode, uid, gid, links, size, allocatedBytes, changedMs } = status;
+  const mode = typeOfEntry(status) | status.mode;
+  return { mode, device: disk.deviceAt(path), inode, uid, gid, links, size, allocatedBytes, changedMs };
 }
 
 export class DiskFile extends OpenFile implements Inode {

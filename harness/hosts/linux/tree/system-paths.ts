@@ -73,16 +73,12 @@ function describeProcessor(cpu: number, { cpus }: Kernel): string[] {
 /** See proc_pid_stat(5). */
 function describeProcess(process: ProcessState, { tid, name, state }: ThreadState): string {
   const { parentPid, groupId, sessionId, startedNs } = process;
-  const fields = new Array<string | number>(52).fill(0);
-  // The manual counts the fields from 1.
-  const set = (position: number, ...values: (string | number)[]): void =>
-    void fields.splice(position - 1, values.length, ...values);
-  set(1, tid, `(${name})`, state, parentPid, groupId, sessionId);
-  set(8, -1);
-  set(18, 20);
-  set(20, threadCountOf(process));
-  set(22, Math.floor(startedNs / tickNs), virtualPages * PAGE_SIZE, residentPages);
-  return fields.join(" ");
+  const ids = `${tid} (${name}) ${state} ${parentPid} ${groupId} ${sessionId}`;
+  const terminal = "0 -1";
+  const scheduling = `20 0 ${threadCountOf(process)} 0 ${Math.floor(startedNs / tickNs)}`;
+  const memory = `${virtualPages * PAGE_SIZE} ${residentPages}`;
+  // The fields 9 to 17 and 25 to 52 are zero.
+  return `${ids} ${terminal}${" 0".repeat(9)} ${scheduling} ${memory}${" 0".repeat(28)}`;
 }
 
 function describeLimit(name: string, process: ProcessState, resource: number, unit: string): string {

@@ -119,7 +119,7 @@ function nodeOf(
   const load = () => contentsOf(encodeText(text(task, process, thread, cpu)));
   const mode = write === undefined ? 0o444 : 0o644;
   // As on Linux, the files of the kernel report the size 0.
-  const status = (): Status => ({ ...statusAt(path, S_IFREG | mode), size: path.startsWith("/etc/") ? load().size : 0 });
+  const status = (): Status => ({ size: path.startsWith("/etc/") ? load().size : 0, ...statusAt(path, S_IFREG | mode) });
   if (write === undefined) return { type: S_IFREG, status, open: () => new ReadOnlyFile(path, status(), load) };
   const open = (_opener: Task, flags: number): OpenFile => {
     const file = new SettingFile(path, status(), load);

@@ -2,13 +2,13 @@
 
 import { basename, dirname } from "node:path/posix";
 import { isNameTooLong } from "../../machine/disk/file-system.ts";
-import { AT_FDCWD, MAXSYMLINKS, S_IFDIR, S_IFLNK } from "../abi/files.ts";
+import { AT_FDCWD, MAXSYMLINKS, S_IFDIR, S_IFLNK, S_IFREG } from "../abi/files.ts";
 import { decodeText } from "../abi/text.ts";
 import type { Credentials } from "../container.ts";
 import { errorNameOf, fail } from "../failure.ts";
 import type { Kernel } from "../kernel.ts";
 import { type Listed, typeOf } from "../open-file.ts";
-import type { Task } from "../task.ts";
+import type { Task, ThreadState } from "../task.ts";
 import { DiskVolume, sharedMemoryFolder } from "./disk-volume.ts";
 import { directoryNode, systemMountPoints, systemVolume } from "./system-volume.ts";
 import { hashOfName, inodeOfPath, type Node, type Volume } from "./volume.ts";
@@ -27,6 +27,16 @@ export interface Existing extends Resolved {
   readonly node: Node;
 }
 
+const ownFolder = "/proc/self/";
+
+/** A file in `ownFolder`. Its node generates the text whenever it is opened. */
+interface OwnFile {
+  readonly name: string;
+  /** The thread that it describes. */
+  readonly thread: ThreadState;
+  readonly resolved: Resolved;
+}
+
 const childOf = (directory: string, name: string): string => (directory === "/" ? `/${name}` : `${directory}/${name}`);
 
 /** A part of the kernel. */
@@ -38,6 +48,8 @@ export class Tree {
   private readonly kernel: Kernel;
   /** In a container: who has resolved the latest path, and so owns a file that is created there. */
   private caller: Credentials | undefined;
+  /** The last such file that each task has resolved. Servers read their memory use there at each tick. */
+  private readonly ownFiles = new WeakMap<Task, OwnFile>();
   private readonly mounts = new Map<string, Volume>();
   /** The directories above mount points, with the names that lead to these. They exist even if the disk lacks them. */
   private readonly implied = new Map<string, Set<string>>();
@@ -68,6 +80,18 @@ export class Tree {
   resolve(task: Task, directory: number, name: string, follows: boolean, createsFile = false): Resolved {
     if (name === "") fail("ENOENT");
     this.caller = task.process.credentials;
+    if (!name.startsWith(ownFolder)) return this.walk(task, directory, name, follows, createsFile);
+    const known = this.ownFiles.get(task);
+    if (known?.name === name && known.thread === task.process.mainThread) return known.resolved;
+    const resolved = this.walk(task, directory, name, follows, createsFile);
+    const isDirect = resolved.path === `/proc/${task.process.pid}/${name.slice(ownFolder.length)}`;
+    // A link can change, and so can the subfolders for descriptors and threads.
+    if (isDirect && resolved.node?.type === S_IFREG && !name.includes("/", ownFolder.length))
+      this.ownFiles.set(task, { name, thread: task.process.mainThread, resolved });
+    return resolved;
+  }
+
+  private walk(task: Task, directory: number, name: string, follows: boolean, createsFile: boolean): Resolved {
     const wanted = name.startsWith("/") ? name : `${this.startOf(task, directory)}/${name}`;
     let needsDirectory = name.endsWith("/");
     const left = wanted.split("/").reverse();

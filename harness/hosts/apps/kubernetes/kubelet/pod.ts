@@ -69,7 +69,9 @@ export class Pod implements Process, ContainerGroup, PodContext {
   }
 
   get programChanges(): number {
-    return this.processes.reduce((sum, { programChanges }) => sum + programChanges, this.past.programChanges);
+    let changes = this.past.programChanges;
+    for (const { instance } of this.all) changes += instance?.process.programChanges ?? 0;
+    return changes;
   }
 
   get nextMs(): number | undefined {

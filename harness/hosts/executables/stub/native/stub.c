@@ -319,10 +319,11 @@ static void add_windows(word *r) {
       length = 4;
       break;
     case __NR_poll: case __NR_ppoll: case __NR_open: case __NR_stat: case __NR_lstat: case __NR_access: case __NR_readlink:
+    case __NR_execve: case __NR_unlink: case __NR_chmod:
       address = r[RDI];
       length = PATH_WINDOW;
       break;
-    case __NR_openat: case __NR_newfstatat: case __NR_statx: case __NR_writev: case __NR_rt_sigprocmask:
+    case __NR_openat: case __NR_newfstatat: case __NR_statx: case __NR_writev: case __NR_rt_sigprocmask: case __NR_connect:
       address = r[RSI];
       length = PATH_WINDOW;
       break;
