@@ -161,12 +161,14 @@ const lastFormatWith = {
 
   /** A system call fails for flags that Linux ignores. */
   refusedFlags: 8,
-  /** The mounts of a container can be renamed and replaced, are missing from /proc, and share one device number. */
+  /** The mounts of a container can be renamed and replaced, are missing from /proc, and may let a rename or a link cross them. */
   hiddenMounts: 8,
   /** The host name of a compose service is its name, also in a new container. */
   lastingHostNames: 8,
   /** Containers that are stopped together never exchange their addresses. */
   reservedAddresses: 8,
+  /** The log does not say why a container has outlived its grace period. */
+  unexplainedKills: 8,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(
