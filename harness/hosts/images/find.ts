@@ -5,14 +5,12 @@ import { statSync } from "node:fs";
 import { join, relative } from "node:path";
 import { readEntry, writeEntry } from "../common/cache.ts";
 import { type Archive, type ListedImage, listImages } from "./archive.ts";
+import { type EngineProblem, engineProblemOf } from "./engine-problems.ts";
 import { ImageError, NotInstalledError, quoted } from "./error.ts";
 import { indexFolder, isUnpacked, removeUnused, unpack, withDraft } from "./store.ts";
 
 const platform = "linux/amd64";
 const engines = ["docker", "podman"];
-/** How Docker and Podman report that they lack an image, or that their client has no engine. Neither has an exit status for it. */
-const absence =
-  /no such (?:image|object)|image not known|failed to find image|(?:cannot|failed to) connect to (?:the docker|podman)/i;
 const timeoutsMs = { inspect: 60_000, save: 1_800_000 };
 
 export interface WantedImage {
@@ -113,24 +111,27 @@ async function save(engine: string, id: string, wanted: WantedImage): Promise<Li
 }
 
 async function fromEngine(wanted: WantedImage): Promise<ListedImage> {
-  const problems: string[] = [];
-  let hasFailed = false;
+  const problems: EngineProblem[] = [];
   for (const engine of engines) {
     const args = ["image", "inspect", "--format", "{{.Id}}", wanted.name];
     const { status, stdout, stderr, error } = spawnSync(engine, args, { encoding: "utf8", timeout: timeoutsMs.inspect });
     if (status === 0 && /^(?:sha256:)?[0-9a-f]{64}$/.test(stdout.trim())) return save(engine, stdout.trim(), wanted);
     if (Object(error).code === "ENOENT") continue;
-    const lines = (error?.message ?? stderr).trim().split("\n");
-    const missing = lines.find((line) => absence.test(line));
-    hasFailed ||= missing === undefined;
-    problems.push(`${engine}: ${missing ?? (lines.join(" ") || `exit status ${status}`)}`);
+    problems.push(engineProblemOf(engine, (error?.message ?? stderr).trim() || `exit status ${status}`));
   }
-  const subject = `the image ${wanted.name} of ${wanted.whose} was not found`;
+  const image = `the image ${wanted.name} of ${wanted.whose}`;
   const archives = "list an archive of `docker save` or an OCI layout under `images`";
   if (problems.length === 0)
-    throw new NotInstalledError(withAlternative(`${subject}, as neither Docker nor Podman is installed; ${archives}`, wanted));
-  const message = withAlternative(`${subject} (${problems.join("; ")}); run \`${wanted.remedy}\`, or ${archives}`, wanted);
-  throw hasFailed ? new ImageError(message) : new NotInstalledError(message);
+    throw new NotInstalledError(
+      withAlternative(`${image} was not found, as neither Docker nor Podman is installed; ${archives}`, wanted),
+    );
+  // The first engine is the one that a pull would use.
+  const { engine, advice } = problems[0]!;
+  const subject = advice === undefined ? `${image} was not found` : `${engine} could not look for ${image}`;
+  const quotes = problems.map((one) => `${one.engine}: ${one.quote}`).join("; ");
+  const remedy = advice ?? `run \`${wanted.remedy}\``;
+  const message = withAlternative(`${subject} (${quotes}); ${remedy}, or ${archives}`, wanted);
+  throw problems.every(({ isMissing }) => isMissing) ? new NotInstalledError(message) : new ImageError(message);
 }
 
 /** The unpacked images, in the order of `wanted`. No engine is asked if there are `archives`. @throws ImageError */

@@ -232,15 +232,15 @@ echo "$1" >> ${at("calls")}
 });
 
 it.each([
-  ["Error response from daemon: No such image: db:2", true],
-  ["Error: inspecting object: db:2: image not known", true],
-  ["Cannot connect to the Docker daemon. Is the docker daemon running?", true],
-  ["permission denied while trying to connect to the Docker daemon socket", false],
-  ["Error: database is locked", false],
-])("tells a missing image or engine from a failure: %s", async (message, isMissing) => {
+  ["Error response from daemon: No such image: db:2", true, "run `docker compose pull db`"],
+  ["Error: inspecting object: db:2: image not known", true, "run `docker compose pull db`"],
+  ["Cannot connect to the Docker daemon. Is the docker daemon running?", true, "start the engine"],
+  ["permission denied while trying to connect to the Docker daemon socket", false, "get access to the engine"],
+  ["Error: database is locked", false, "check that `podman info` works"],
+])("tells a missing image or engine from a failure: %s", async (message, isMissing, advice) => {
   vi.stubEnv("PATH", folder);
   fs.writeFileSync(at("podman"), `#!/bin/sh\necho "${message}" >&2; exit 1`, { mode: 0o755 });
   const error: Error = await find("db:2").catch((thrown) => thrown);
-  expect(error.message).toContain(message);
+  expect(error.message).toContain(`${message}); ${advice}`);
   expect(error instanceof NotInstalledError).toBe(isMissing);
 });
