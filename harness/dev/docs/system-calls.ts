@@ -23,7 +23,7 @@ This page lists what the [simulated machine](machine.md#linux-servers) offers to
 | missing | It fails, and a warning names it. A program that dies of it gets no verdict ([\`cannot-host\`](errors.md#cannot-host)). |
 
 Any call, flag or option that is not listed is missing, and so is any other path under \`/dev\`, \`/proc\` and \`/sys\`.
-Flags that Linux ignores are ignored.`;
+Flags that Linux ignores are ignored. In a container, a device or top-level entry that real containers lack is absent.`;
 
 const degrees = ["full", "partial", "absent", "missing"];
 const codes = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ");

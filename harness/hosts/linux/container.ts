@@ -49,6 +49,13 @@ export interface ContainerMount {
   readonly isTmpfs?: boolean;
 }
 
+/** A mount as programs see it, wherever its files are kept. */
+export interface MountPoint {
+  readonly target: string;
+  readonly isReadOnly: boolean;
+  readonly isTmpfs?: boolean;
+}
+
 export type NameRecord =
   | { readonly type: "A"; readonly address: string }
   | { readonly type: "PTR"; readonly name: string }
@@ -95,6 +102,8 @@ export interface Container {
   readonly root?: string | undefined;
   /** The folders and files that are not below its root. */
   readonly mounts: readonly ContainerMount[];
+  /** Its volumes, its bind mounts and the files of its engine, the deepest first. Undefined in earlier formats. */
+  readonly mountPoints?: readonly MountPoint[] | undefined;
   /** The file locks of the other running containers. Undefined if it shares no volume. */
   readonly otherLocks?: (() => readonly Locks[]) | undefined;
   /** Whether the path is in a volume or a bind mount, which programs expect on another device than the root. */

@@ -26,7 +26,7 @@ function addNestedMounts(specs: readonly ServiceSpec[]): void {
       if (other === spec || (inner.isReadOnly && outer.isReadOnly) || !isWithin(inner.source!, outer.source!)) continue;
       const target = outer.target + inner.source!.slice(outer.source!.length);
       if (spec.mounts.some((one) => one.target === target)) continue;
-      spec.mounts.push({ ...outer, source: inner.source, target: spec.tree.ensureDirectory(target) });
+      spec.mounts.push({ ...outer, source: inner.source, target: spec.tree.ensureDirectory(target), isImplied: true });
     }
   }
 }

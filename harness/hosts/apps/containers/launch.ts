@@ -2,7 +2,7 @@
 
 import { dirname } from "node:path/posix";
 import { isWithin } from "../../common/paths.ts";
-import type { Container, ContainerMount } from "../../linux/container.ts";
+import type { Container, ContainerMount, MountPoint } from "../../linux/container.ts";
 import { Files } from "../../machine/disk/files.ts";
 import { makeImage } from "../../machine/disk/image.ts";
 import { memoryDisk } from "../../machine/disk/memory-disk.ts";
@@ -28,6 +28,17 @@ export function fileAt(target: string, lines: readonly string[], host: ProcessHo
   return { target, files: new Files(memoryDisk(), "/", () => host.now(), image) };
 }
 
+/** Every engine mounts these into its containers. */
+const engineFiles = ["/etc/resolv.conf", "/etc/hostname", "/etc/hosts"];
+
+function mountPointsOf({ mounts, hasReadOnlyRoot }: ContainerSpec): MountPoint[] {
+  const ofEngine = engineFiles
+    .filter((path) => !mounts.some(({ target }) => target === path))
+    .map((target) => ({ target, isReadOnly: hasReadOnlyRoot }));
+  const own = mounts.filter(({ isImplied }) => isImplied !== true);
+  return [...own, ...ofEngine].sort((a, b) => b.target.length - a.target.length);
+}
+
 export function containerOf(spec: ContainerSpec, host: ProcessHost, placement: Placement): Container {
   const { root } = placement;
   const temporary = spec.mounts.flatMap(({ isTmpfs, target }) => (isTmpfs ? tmpfsAt(target, host) : []));
@@ -44,6 +55,7 @@ export function containerOf(spec: ContainerSpec, host: ProcessHost, placement: P
     ...placement,
     directory: spec.tree.resolve(spec.startup.directory),
     mounts: [...foreign, ...inner],
+    mountPoints: host.ctx.legacy.hiddenMounts ? undefined : mountPointsOf(spec),
     isMounted: (path) => spec.mounts.some(({ target }) => isWithin(path, target)),
     isReadOnly: (path) => deepestFirst.find(({ target }) => isWithin(path, target))?.isReadOnly ?? spec.hasReadOnlyRoot,
   };

@@ -3,7 +3,7 @@
 import type { NodeId } from "../../../protocol.ts";
 import type { ListedImage } from "../../images/archive.ts";
 import type { FileTree } from "../../images/file-tree.ts";
-import type { Container } from "../../linux/container.ts";
+import type { Container, MountPoint } from "../../linux/container.ts";
 
 export interface Startup
   extends Pick<Container, "hostname" | "credentials" | "hasInit" | "stopSignal" | "hasInput" | "openFiles"> {
@@ -12,11 +12,10 @@ export interface Startup
   readonly directory: string;
 }
 
-export interface Mount {
-  /** Without links. */
-  readonly target: string;
-  readonly isReadOnly: boolean;
-  readonly isTmpfs?: boolean;
+/** Its `target` has no links. */
+export interface Mount extends MountPoint {
+  /** Set for a plain folder inside one of its mounts, which another container mounts by itself. */
+  readonly isImplied?: true;
   readonly isVolume?: boolean;
   /** For a folder that containers on other nodes may mount too: the name of a volume, or a real path. */
   readonly source?: string | undefined;

@@ -1,5 +1,6 @@
 /** The system calls that open, create, remove and rename files. Each older call is a special case of its successor that ends in "at". */
 
+import { dirname } from "node:path/posix";
 import {
   ACCESSPERMS,
   ALLPERMS,
@@ -51,6 +52,7 @@ import { finishOpening } from "../pipes.ts";
 import { absent, type CallTable, Flags, full, otherBits, partial } from "../support.ts";
 import type { Result, Task } from "../task.ts";
 import { DiskVolume } from "../tree/disk-volume.ts";
+import { isMountPoint, mountOf } from "../tree/mount-points.ts";
 import { type Existing, pathAt, type Resolved, Tree } from "../tree/tree.ts";
 import { DiskFile } from "./disk-file.ts";
 import { flagsWithPath } from "./open-flags.ts";
@@ -138,6 +140,9 @@ export function unusedPath(task: Task, directory: number, name: string): Resolve
 
 /** The volume on which a name that exists can be removed or replaced. */
 function volumeOfRemoval(task: Task, resolved: Resolved): DiskVolume {
+  const { kernel } = task;
+  // The name of a mount point belongs to the mount around it.
+  if (isMountPoint(kernel, resolved.path)) fail(kernel.container!.isReadOnly(dirname(resolved.path)) ? "EROFS" : "EBUSY");
   const tree = treeOf(task);
   const volume = tree.writable(resolved);
   return tree.hasMounts(resolved.path) ? fail("EBUSY") : volume;
@@ -180,13 +185,19 @@ function unlinkAt(task: Task, directory: number, at: number, flags: number): voi
   watchesOf(task).onRemove(placeOf(volume, found.path), true);
 }
 
+/** Whether the directories of two names are in different mounts. */
+function crossesMounts({ kernel }: Task, from: Resolved, to: Resolved): boolean {
+  if (mountOf(kernel, dirname(from.path)) !== mountOf(kernel, dirname(to.path))) return true;
+  return from.volume !== to.volume && !isMountPoint(kernel, from.path) && !isMountPoint(kernel, to.path);
+}
+
 function renameAt(task: Task, fromDirectory: number, fromAt: number, toDirectory: number, toAt: number, flags: number): void {
   renameFlags.check(task, flags);
   const tree = treeOf(task);
   const [fromName, toName] = [pathAt(task, fromAt), pathAt(task, toAt)];
   const source = resolveName(task, fromDirectory, fromName);
   const to = resolveName(task, toDirectory, toName);
-  if (source.volume !== to.volume) fail("EXDEV");
+  if (crossesMounts(task, source, to)) fail("EXDEV");
   if (endsInDots(fromName)) fail("EBUSY");
   if (endsInDots(toName)) fail(flags === RENAME_NOREPLACE ? "EEXIST" : "EBUSY");
   const from = tree.existing(task, source);
@@ -207,6 +218,8 @@ function linkAt(task: Task, fromDirectory: number, fromAt: number, toDirectory: 
   const file = from === undefined ? task.descriptors.descriptor(fromDirectory).file : from.node.file;
   const to = unusedPath(task, toDirectory, pathAt(task, toAt));
   const volume = tree.writable(to);
+  const fromPath = (file ?? from)?.path;
+  if (fromPath !== undefined && mountOf(task.kernel, fromPath) !== mountOf(task.kernel, to.path)) fail("EXDEV");
   if (file instanceof DiskFile && file.disk === volume) file.link(to.path);
   else if (from?.volume === volume) volume.fileSystem.link(volume.onDisk(from.path), volume.onDisk(to.path));
   else fail("EXDEV");

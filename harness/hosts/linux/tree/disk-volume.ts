@@ -77,7 +77,10 @@ export class DiskVolume implements Volume, Disk {
   }
 
   deviceAt(path: string): number {
-    return this.device === devices.disk && this.kernel.container?.isMounted(path) === true ? devices.mounted : this.device;
+    const { container } = this.kernel;
+    if (this.device !== devices.disk || container === undefined) return this.device;
+    const isMounted = container.mountPoints?.some(({ target }) => isWithin(path, target)) ?? container.isMounted(path);
+    return isMounted ? devices.mounted : this.device;
   }
 
   lookup(_task: Task, path: string): Node | undefined {

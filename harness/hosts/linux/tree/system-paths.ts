@@ -13,6 +13,7 @@ import { maxDescriptors, maxDeviceBytes, maxThreadNameBytes, memoryBytes, userId
 import { kernelRelease, limitOf } from "../process-calls.ts";
 import { nameServer } from "../sockets/dns.ts";
 import { type ProcessState, randomBytesOf, type Task, type ThreadState } from "../task.ts";
+import { mountInfoLines, mountLines } from "./mount-points.ts";
 import { networkPaths } from "./network-paths.ts";
 import { processorRange, processors, resourcePaths } from "./resource-paths.ts";
 import { tcpTable, udpTable, unixTable } from "./socket-tables.ts";
@@ -97,15 +98,7 @@ function adjustOomScore(process: ProcessState, bytes: Buffer): void {
   process.oomScoreAdjustment = adjustment;
 }
 
-const hasControlGroup = ({ container, legacy }: Kernel): boolean => container !== undefined && !legacy.sparseKernel;
-
-const mounts = lines(({ kernel }) => [
-  "/dev/vda / ext4 rw,relatime 0 0",
-  "proc /proc proc rw 0 0",
-  "sysfs /sys sysfs ro 0 0",
-  "tmpfs /dev/shm tmpfs rw 0 0",
-  ...(hasControlGroup(kernel) ? ["cgroup /sys/fs/cgroup cgroup2 ro 0 0"] : []),
-]);
+const mounts = lines(({ kernel }) => mountLines(kernel));
 
 export const systemPaths: PathTable = {
   "/dev/null": device(nullDevice),
@@ -200,12 +193,7 @@ export const systemPaths: PathTable = {
     "It has only the stack and the open files.",
   ),
   "/proc/PID/mounts": mounts,
-  "/proc/PID/mountinfo": lines(({ kernel }) => [
-    "1 1 0:1 / / rw,relatime - ext4 /dev/vda rw",
-    "2 1 0:3 / /proc rw - proc proc rw",
-    "3 1 0:4 / /dev/shm rw - tmpfs tmpfs rw",
-    ...(hasControlGroup(kernel) ? ["4 1 0:5 / /sys/fs/cgroup ro - cgroup2 cgroup rw"] : []),
-  ]),
+  "/proc/PID/mountinfo": lines(({ kernel }) => mountInfoLines(kernel)),
   "/proc/mounts": mounts,
   "/proc/net": link(() => "self/net"),
   "/proc/PID/net/tcp": lines((task) => tcpTable(task, AF_INET), onlyOpenSockets),
@@ -261,6 +249,11 @@ export const systemPaths: PathTable = {
   ...absent(
     "As in a kernel without these options.",
     "/sys/fs/selinux /proc/sys/crypto /proc/sys/fs/pipe-max-size /proc/pressure /proc/PID/attr /proc/PID/io /proc/PID/smaps /proc/PID/smaps_rollup /proc/PID/coredump_filter /proc/PID/loginuid /proc/version_signature",
+  ),
+  ...absent(
+    "As in a container, where nothing is mounted there or the engine hides it.",
+    `/sys/kernel/security /sys/kernel/debug /sys/kernel/tracing /sys/kernel/config /sys/fs/bpf /sys/fs/pstore /sys/fs/smackfs
+    /sys/fs/resctrl /sys/fs/fuse/connections /proc/sys/fs/binfmt_misc /proc/acpi /proc/asound /proc/scsi`,
   ),
   ...absent(
     "As in a virtual machine that describes no hardware.",

@@ -10,6 +10,7 @@ import { DiskFile } from "../files/disk-file.ts";
 import { contentsOf, ReadOnlyFile } from "../files/read-only-file.ts";
 import { type Listed, type OpenFile, type Status, typeOf } from "../open-file.ts";
 import type { ProcessState, Task, ThreadState } from "../task.ts";
+import { isAbsentInContainers } from "./real-names.ts";
 import { processors } from "./resource-paths.ts";
 import type { SystemPath } from "./system-path.ts";
 import { systemPaths } from "./system-paths.ts";
@@ -180,8 +181,9 @@ export const systemVolume: Volume = {
     const key = keyOf(path);
     const isGone = subjectOf(task, path) === undefined || key.startsWith(`${descriptorFolder}/`);
     if (isGone || !possiblePath.test(key)) return;
-    const { missing, nowMs } = task.kernel;
-    if (absent.some((prefix) => key === prefix || key.startsWith(`${prefix}/`)))
+    const { missing, nowMs, container } = task.kernel;
+    const isListed = absent.some((prefix) => key === prefix || key.startsWith(`${prefix}/`));
+    if (isListed || (container !== undefined && isAbsentInContainers(key)))
       missing.absent.record({ what: `the file ${key.replace("PID", "self")}`, error: "ENOENT", tid: task.tid, atMs: nowMs });
     else missing.record(`the file ${key}`, nowMs);
   },
