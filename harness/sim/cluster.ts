@@ -346,6 +346,11 @@ export class Cluster extends FaultableCluster {
     if (this.loop.stop === undefined) for (const [server, by] of removed) this.stopForGood(by, server);
   }
 
+  /** When the grace period of this node is over. Undefined if none is running. */
+  graceEndsUsOf(node: NodeId): number | undefined {
+    return this.find(node).terminating?.untilUs;
+  }
+
   /** When the last grace period after a SIGTERM is over; now, if none is running. */
   get graceEndsUs(): number {
     return Math.max(this.nowUs, ...this.parts.membership.nodes.map(({ terminating }) => terminating?.untilUs ?? 0));

@@ -35,6 +35,8 @@ export function runViewOf(
       cluster.wake(node);
     },
     hasPower: (node) => cluster.isUp(node),
+    isPaused: (node) => cluster.isPaused(node),
+    graceEndsUs: (node) => cluster.graceEndsUsOf(node),
     staysAway: (node) => staysAway(cluster, node),
     signalsReadiness: (node) =>
       activity?.assertions.isSetupComplete === true ||

@@ -26,6 +26,7 @@ import type { Process, ProcessHost, Program } from "../machine/process.ts";
 import { Crashes, nameOfSignal } from "./debug/crash.ts";
 import { Inspector, WatchedOutput } from "./debug/inspector.ts";
 import { Warnings } from "./debug/stacks.ts";
+import { describeStopSignal } from "./debug/stop-signal.ts";
 import { Workers } from "./debug/workers.ts";
 import { type FolderEntry, listFolder } from "./files/folders.ts";
 import { replaceSdkLibrary } from "./files/sdk-library.ts";
@@ -227,12 +228,20 @@ export class ExecutableProcess implements Process {
     return this.inspector.callStack(which);
   }
 
+  /** What became of its container's stop signal, in words. Undefined if that was not sent. It also works after `kill`. */
+  describeStop(): string | undefined {
+    return describeStopSignal(this.serverProcesses(), this.options.container?.stopSignal ?? SIGTERM);
+  }
+
   /** Test commands and health checks are no part of the server. */
-  programs(): Program[] {
+  private serverProcesses(): LinuxProcess[] {
     const isSpawned = (one: LinuxProcess | undefined): boolean =>
       one !== undefined && (this.spawned.has(one) || isSpawned(one.parent));
-    const running = [...this.table.processes.values()].filter((one) => one.exitStatus === undefined && !isSpawned(one));
-    return running.flatMap((one) => {
+    return [...this.table.processes.values()].filter((one) => one.exitStatus === undefined && !isSpawned(one));
+  }
+
+  programs(): Program[] {
+    return this.serverProcesses().flatMap((one) => {
       const isForked = one !== this.first && !one.hasExecuted;
       if (isForked && this.kernel.legacy.uncountedForks) return [];
       // A fork that starts programs is a part of a script, such as a loop that ends when it has promoted a replica.

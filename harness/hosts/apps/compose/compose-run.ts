@@ -21,7 +21,7 @@ import { NodeDisk } from "../containers/node-disk.ts";
 import type { ContainerRun, ForeignMount, RunView } from "../containers/platform.ts";
 import type { Mount } from "../containers/spec.ts";
 import { type Health, HealthWatch } from "./health.ts";
-import { type HookProgress, longestStopUsOf, runHooks, stopAfterHooks } from "./hooks.ts";
+import { type HookProgress, longestStopUsOf, OrderlyStop, runHooks } from "./hooks.ts";
 import { Replacement } from "./replacement.ts";
 import { isRepeated, type ServiceSpec } from "./spec.ts";
 
@@ -48,6 +48,7 @@ interface NodeState extends Store {
   releasedUs?: number;
   startedUs?: number;
   latest?: { readonly process: ExecutableProcess; readonly host: ProcessHost; readonly checks: HealthWatch | undefined };
+  stop?: OrderlyStop;
   hasListened?: boolean;
   /** The versions of its job that have succeeded. */
   readonly done: Set<string>;
@@ -111,11 +112,15 @@ export class ComposeRun implements ContainerRun {
         replacement.isDue ||= order.recreates;
         // The process of a machine that has lost power is not dead yet.
         if (latest === undefined || latest.process !== running) return false;
-        if (spec.preStop.length === 0 || latest.host.ctx.legacy.noStopHooks) return latest.process.terminate();
-        stopAfterHooks(latest.process, latest.host, spec, order);
-        return true;
+        const stop = new OrderlyStop(latest.process, latest.host, spec, order, this.view);
+        stateOf().stop = stop;
+        return stop.begin();
       },
-      afterStop: (host) => stateOf().replacement.afterStop(spec, host),
+      afterStop: (host) => {
+        stateOf().stop?.onEnd();
+        delete stateOf().stop;
+        stateOf().replacement.afterStop(spec, host);
+      },
     };
   }
 
@@ -164,6 +169,7 @@ export class ComposeRun implements ContainerRun {
     state.hasListened ||= state.latest?.process.hasListened === true;
     const checks = spec.health && new HealthWatch(process, host, spec.health);
     state.latest = { process, host, checks };
+    delete state.stop;
     state.startedUs ??= this.view.nowUs();
     state.releasedUs ??= state.startedUs;
     const version = versionOf(spec);

@@ -3,8 +3,11 @@
 import type { StopOrder } from "../../../sim/contract/machine.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { ExecutableProcess } from "../../executables/process.ts";
+import type { SpawnedExit } from "../../executables/tasks/spawned.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import { describeResult } from "../containers/commands.ts";
+import type { RunView } from "../containers/platform.ts";
+import { warnOfFailedHook, warnOfKill } from "../containers/stop-warnings.ts";
 import type { Hook, Lifecycle } from "./spec.ts";
 
 /** An operator would repeat a start that a fault has broken. */
@@ -20,6 +23,12 @@ export interface HookProgress {
   mayRetry: boolean;
 }
 
+function reportHook(host: ProcessHost, hook: string, exit: SpawnedExit): void {
+  const result = describeResult(exit);
+  host.ctx.logEvent(`its ${hook} ${result}`, { kind: "platform", change: exit.code === 0 ? "hook" : "hook-failed" });
+  if (exit.code !== 0) warnOfFailedHook(host, hook, result);
+}
+
 /** Runs the hooks that have yet to succeed, unless the container ends first. A failure that no fault explains ends the run, as it ends `compose up`. */
 export function runHooks(process: ExecutableProcess, host: ProcessHost, hooks: readonly Hook[], progress: HookProgress): void {
   const hook = hooks[progress.succeeded];
@@ -30,8 +39,7 @@ export function runHooks(process: ExecutableProcess, host: ProcessHost, hooks: r
       ...hook,
       onExit(exit) {
         const result = describeResult(exit);
-        const change = exit.code === 0 ? "hook" : "hook-failed";
-        host.ctx.logEvent(`its post_start hook ${hook.argv[0]} ${result}`, { kind: "platform", change });
+        reportHook(host, `post_start hook ${hook.argv[0]}`, exit);
         if (exit.code === 0) {
           progress.succeeded++;
           runNext();
@@ -49,24 +57,72 @@ export function longestStopUsOf({ preStop, graceMs }: Lifecycle): number {
   return Math.round(1_000 * (graceMs + (preStop.length > 0 ? longestHooksMs : 0)));
 }
 
-/** Runs the `pre_stop` hooks, and sends the stop signal after them or after the first that fails. The grace period begins only then. */
-export function stopAfterHooks(process: ExecutableProcess, host: ProcessHost, spec: Lifecycle, order: StopOrder, from = 0): void {
-  const hook = spec.preStop[from];
-  if (hook === undefined) {
-    process.terminate();
-    if (order.usesOwnGrace) process.after(spec.graceMs, () => process.forceExit());
-    return;
+/** One orderly stop of a running container. */
+export class OrderlyStop {
+  private readonly process: ExecutableProcess;
+  private readonly host: ProcessHost;
+  private readonly spec: Lifecycle;
+  private readonly order: StopOrder;
+  private readonly view: RunView;
+  /** When the simulator kills the container, in µs. */
+  private readonly deadlineUs: number;
+
+  constructor(process: ExecutableProcess, host: ProcessHost, spec: Lifecycle, order: StopOrder, view: RunView) {
+    this.process = process;
+    this.host = host;
+    this.spec = spec;
+    this.order = order;
+    this.view = view;
+    this.deadlineUs = view.graceEndsUs(host.id) ?? Number.POSITIVE_INFINITY;
   }
-  process.after(0, () =>
-    process.spawn({
-      ...hook,
-      onExit(exit) {
-        host.ctx.logEvent(`its pre_stop hook ${hook.argv[0]} ${describeResult(exit)}`, {
-          kind: "platform",
-          change: exit.code === 0 ? "hook" : "hook-failed",
-        });
-        stopAfterHooks(process, host, spec, order, exit.code === 0 ? from + 1 : spec.preStop.length);
-      },
-    }),
-  );
+
+  /** Returns false if the container has to be killed now. */
+  begin(): boolean {
+    if (this.spec.preStop.length === 0 || this.host.ctx.legacy.noStopHooks) return this.process.terminate();
+    this.runHook(0);
+    return true;
+  }
+
+  /** Called when the container has ended in any way. */
+  onEnd(): void {
+    if (this.order.usesOwnGrace && this.view.nowUs() >= this.deadlineUs) this.reportKill();
+  }
+
+  /** The stop signal follows the last hook, or the first that fails. */
+  private runHook(index: number): void {
+    const { process, host, spec } = this;
+    const hook = spec.preStop[index];
+    if (hook === undefined) {
+      this.beginGrace();
+      return;
+    }
+    const onExit = (exit: SpawnedExit): void => {
+      reportHook(host, `pre_stop hook ${hook.argv[0]}`, exit);
+      this.runHook(exit.code === 0 ? index + 1 : spec.preStop.length);
+    };
+    process.after(0, () => process.spawn({ ...hook, onExit }));
+  }
+
+  private beginGrace(): void {
+    this.process.terminate();
+    if (!this.order.usesOwnGrace) return;
+    this.process.after(this.spec.graceMs, () => {
+      this.reportKill();
+      this.process.forceExit();
+    });
+  }
+
+  /** A program that a fault has paused is not to blame. */
+  private reportKill(): void {
+    const { host, spec } = this;
+    if (this.view.isPaused(host.id)) return;
+    const cause = this.process.describeStop();
+    if (cause === undefined) {
+      if (spec.preStop.length > 0) warnOfFailedHook(host, "pre_stop hook", "did not end, so the container was killed");
+      return;
+    }
+    warnOfKill(host, spec.graceMs, cause);
+    if (host.ctx.legacy.unexplainedKills) return;
+    host.ctx.logEvent(`is killed after its grace period: ${cause}`, { kind: "platform", change: "overdue" });
+  }
 }

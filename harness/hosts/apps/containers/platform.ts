@@ -25,6 +25,9 @@ export interface RunView {
   /** Has the node's machine do this in a handler of its own. */
   enqueue(node: NodeId, work: () => void): void;
   hasPower(node: NodeId): boolean;
+  isPaused(node: NodeId): boolean;
+  /** When a node that was told to stop will be killed, in µs. */
+  graceEndsUs(node: NodeId): number | undefined;
   /** Whether the node need not recover, because it is gone, damaged or no member. */
   staysAway(node: NodeId): boolean;
   /** Whether the app says by itself when it is ready, so that the start need not wait for this node to listen or end. */

@@ -69,10 +69,12 @@ export function sendSignal(target: LinuxProcess | Thread, signal: SignalInfo): v
   const effect = effectOf(process, signal.number);
   const threads = target instanceof Thread ? [target] : process.threads;
   const isBlockedBy = (thread: Thread): boolean => (((thread.savedMask ?? 0n) | thread.mask) & bitOf(signal.number)) !== 0n;
-  // The action may change before a blocked signal is delivered, and sigwait(3) may be waiting for it.
-  if (effect === "ignore" && !threads.some(isBlockedBy)) return;
   // Process 1 gets only the signals that it handles or waits for.
-  if (process.pid === initPid && target === process && effect !== "handle" && !threads.some(isBlockedBy)) return;
+  const isUnwanted = effect === "ignore" || (process.pid === initPid && target === process && effect !== "handle");
+  // The action may change before a blocked signal is delivered, and sigwait(3) may be waiting for it.
+  const wasIgnored = isUnwanted && !threads.some(isBlockedBy);
+  if (signal.number === process.kernel.container?.stopSignal) process.stopSignal = { name: process.mainThread.name, wasIgnored };
+  if (wasIgnored) return;
   const isSentByProcess = signal.code <= SI_USER && signal.code !== SI_TIMER;
   if (isSentByProcess && signal.pid !== process.pid) process.signalsFromOthers.add(signal.number);
   // A signal for one thread waits for that thread, so that a crash is reported where `abort` was called.

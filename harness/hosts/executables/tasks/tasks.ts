@@ -225,6 +225,8 @@ export class LinuxProcess implements ProcessState {
   fatalSignal: SignalInfo | undefined;
   /** By their numbers: the signals that another process has sent, and that it has not survived yet. A handler may raise its signal again. */
   readonly signalsFromOthers = new Set<number>();
+  /** Set once it is sent the stop signal of its container. `name`: the one that it had then. */
+  stopSignal: { readonly name: string; readonly wasIgnored: boolean } | undefined;
   /** The last fault of the processor, which a handler may pass on by raising its signal. */
   lastFault: { readonly signal: number; readonly rip: number } | undefined;
   /** What its parent gets when it ends, and what it gets when its parent ends. 0 for nothing. */

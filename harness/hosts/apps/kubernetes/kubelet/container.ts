@@ -7,6 +7,7 @@ import type { ExecutableProcess } from "../../../executables/process.ts";
 import type { EventLoop } from "../../../machine/loop.ts";
 import { describeExit, type Exit, type ProcessHost } from "../../../machine/process.ts";
 import type { TlsEngine } from "../../../machine/tls/engine.ts";
+import { warnOfFailedHook, warnOfKill } from "../../containers/stop-warnings.ts";
 import type { Action, PodContainer, PodSpec, Probe } from "../manifests/model.ts";
 import { perform } from "./actions.ts";
 import { Backoff } from "./backoff.ts";
@@ -174,10 +175,17 @@ export class RunningContainer {
     instance.process.terminate();
     if (graceMs === undefined) return;
     const leftMs = Math.max(minGraceMs, beganMs + graceMs - this.pod.host.elapsed());
-    this.whileRunning(instance, leftMs, () => {
-      this.log("overdue", `is killed, because it still runs after its grace period of ${duration(graceMs)}`);
-      this.onExit(killed);
-    });
+    this.whileRunning(instance, leftMs, () => this.killOverdue(instance, graceMs));
+  }
+
+  private killOverdue({ process, isPaused }: Instance, graceMs: number): void {
+    const { host } = this.pod;
+    // A program that a fault has paused is not to blame.
+    const cause = isPaused ? undefined : process.describeStop();
+    if (cause !== undefined) warnOfKill(host, graceMs, cause, this.spec.name);
+    const detail = cause === undefined || host.ctx.legacy.unexplainedKills ? "" : `: ${cause}`;
+    this.log("overdue", `is killed, because it still runs after its grace period of ${duration(graceMs)}${detail}`);
+    this.onExit(killed);
   }
 
   private afterPostStart(instance: Instance, isOk: boolean): void {
@@ -198,6 +206,8 @@ export class RunningContainer {
         problem === undefined ? "hook" : "hook-failed",
         `the ${name} hook of the container ${this.spec.name} ${problem === undefined ? "succeeds" : `failed: ${problem}`}`,
       );
+      if (problem !== undefined && !instance.isPaused)
+        warnOfFailedHook(this.pod.host, `${name} hook of the container ${this.spec.name}`, problem);
       then(problem === undefined);
     });
   }

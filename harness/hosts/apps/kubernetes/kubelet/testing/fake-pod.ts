@@ -72,6 +72,10 @@ class FakeProcess {
     };
   }
 
+  describeStop(): undefined {
+    return undefined;
+  }
+
   terminate(): void {
     const { stopMs = 0 } = this.script;
     this.node.note(`${this.name} gets SIGTERM`);
