@@ -17,6 +17,8 @@ export interface ContainerTraits {
   readonly hasVolume: boolean;
   /** Whether every orderly stop replaces it, as it does a pod. `persistence` then includes the fault `recreate`. */
   readonly isReplacedAtStop: boolean;
+  /** The same for the containers that Docker may give each other's addresses. */
+  readonly addressPool?: string | undefined;
   /** If a controller rolls it out: its place in that order, from 0. The next one then stops when this one is ready. */
   readonly rolloutPlace?: number | undefined;
   /** For how long its controller wants it to be ready before that, in µs. */

@@ -180,6 +180,8 @@ export interface TracedRun extends Run {
   readonly writesAsFound?: WriteCounts;
   /** Its plan never failed in this way after a warm start. */
   readonly needsFirstStart?: true;
+  /** Set if its plan passes when no container gets another address. */
+  readonly needsNewAddress?: true;
   /** For the report of an app that failed. */
   readonly nearest?: NearestRun;
 }

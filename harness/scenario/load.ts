@@ -56,7 +56,7 @@ import { compileOptions, openOptions } from "./values/options.ts";
 import { longestOutage } from "./values/outage.ts";
 import { withPlatformApp } from "./values/platform-app.ts";
 import { compileArguments, readProgramKeys } from "./values/program.ts";
-import { checkRecreation } from "./values/recreation.ts";
+import { checkRecreation, untestedAddresses } from "./values/recreation.ts";
 import { compileOld, readImpliedUpgrade } from "./values/versions.ts";
 
 /** For a text that is not the id of a mutation. */
@@ -375,7 +375,7 @@ function compile(
     ...headOf(path, file, variant),
     ...(file.claim === undefined ? {} : { claim: file.claim }),
     ...(notes.length > 0 && { notes }),
-    ...(tolerated !== undefined && tolerated.notes.length > 0 && { notesOnPass: tolerated.notes }),
+    ...notesOnPassOf(tolerated?.notes, untestedAddresses(file, aimed, targets)),
     ...placed,
     ...(worldOf(protocol).isLive && { live: true }),
     ...(fewest === undefined ? {} : { fewest }),
@@ -425,12 +425,16 @@ function notesOf(file: ScenarioFile, system: System): string[] {
 function claimsOf({
   supports = [],
   format,
-}: ScenarioFile): Pick<Scenario, "supports" | "toleratesDamage" | "toleratesFailover" | "toleratesMaintenance"> {
+}: ScenarioFile): Pick<
+  Scenario,
+  "supports" | "toleratesDamage" | "toleratesFailover" | "toleratesMaintenance" | "toleratesRecreation"
+> {
   return {
     ...(supports.length > 0 && format === undefined && { supports }),
     ...(supports.includes("damaged-files") && { toleratesDamage: true }),
     ...(supports.includes("failover") && { toleratesFailover: true }),
     ...(supports.includes("maintenance") && { toleratesMaintenance: true }),
+    ...(supports.includes("recreation") && { toleratesRecreation: true }),
   };
 }
 
@@ -491,4 +495,9 @@ function scenarioName(path: string): string {
     .replace(/^(?:.*\/)?scenarios\//, "")
     .replace(/^\.\//, "")
     .replace(/\.ya?ml$/i, "");
+}
+
+function notesOnPassOf(...lists: (readonly string[] | undefined)[]): Pick<Scenario, "notesOnPass"> {
+  const notesOnPass = lists.flatMap((notes) => notes ?? []);
+  return notesOnPass.length === 0 ? {} : { notesOnPass };
 }

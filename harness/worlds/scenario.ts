@@ -174,6 +174,8 @@ export interface Scenario {
   readonly toleratesDamage?: true;
   /** Set by `supports: [failover]`. */
   readonly toleratesFailover?: true;
+  /** Set by `supports: [recreation]`. */
+  readonly toleratesRecreation?: true;
   /** Set by `supports: [maintenance]`. */
   readonly toleratesMaintenance?: true;
   /** For the roles whose size is generated: the fewest members. `servers` has the most. */

@@ -187,6 +187,8 @@ export interface Setup {
   readonly healthy?: Healthy | undefined;
   /** That of `WorldOptions`. */
   readonly shortWait?: ShortWait | undefined;
+  /** For a control run: no container of a compose file ever gets another address. */
+  readonly keepsAddresses?: boolean;
   readonly scenario: Scenario;
   /** See `formatOf`. */
   readonly format?: Format;

@@ -215,7 +215,7 @@ export class AppRun {
       awaitsClients: () => this.waits && !this.readiness.areClientsReady,
     };
     if (this.deployment !== undefined) return this.deployment.machineOf(ctx, ofRun);
-    const role = this.roles.roleOf(ctx, env)!;
+    const role = this.roles.roleOf(ctx, env, "new", this.options.setup.scenario.toleratesRecreation)!;
     const Kind = ctx.spares.includes(ctx.id) ? SpareMachine : Machine;
     const create = (more: Pick<MachineOptions, "onExit" | "supervisor"> = {}): Machine => {
       const own = role.machineOptions(ofRun);

@@ -27,6 +27,8 @@ export function runViewOf(
     testsDisks: testsDisks(setup),
     isFirstStart: startOf(setup, seed) === "first",
     checksHealthThroughout: checksHealthThroughout(setup, seed),
+    exchangesAddresses: setup.scenario.toleratesRecreation === true && setup.keepsAddresses !== true,
+    keepsAddresses: setup.keepsAddresses === true,
     stacks: app.discovery.stacks,
     nowUs: () => cluster.nowUs,
     isCalm: () => cluster.firstEffectsUs.size === 0,

@@ -8,6 +8,7 @@ import type { Words } from "../reporter.ts";
 import { adviceOf } from "../words/findings.ts";
 import { type OperationWords, operationWords } from "../words/operations.ts";
 import { visible } from "../words/text.ts";
+import { addressSentence } from "./addresses.ts";
 import { appStory } from "./apps/steps.ts";
 import { diskModelSentence } from "./disk-model.ts";
 import { goroutineStory } from "./goroutines.ts";
@@ -60,6 +61,7 @@ export function causeOf(
     versionsSentence(run) ?? difference?.sentence,
     needsOthers && "Removing any one of the faults makes this failure disappear.",
     diskModelSentence(run),
+    addressSentence(run),
     missingStateSentence(run.states),
   ];
   const nearest = remarks.filter(Boolean).join(" ") || undefined;

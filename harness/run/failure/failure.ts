@@ -10,6 +10,7 @@ import type { Run, TracedRun, Violation } from "../run.ts";
 import { rootSeed } from "../seeds.ts";
 import { planOf, runOnce, runTraced, tracedOf, watchingRuns } from "../simulate.ts";
 import { stoppable } from "../stoppable.ts";
+import { withKeptAddresses } from "./addresses.ts";
 import { withDiskModel } from "./disk-model.ts";
 import { withFirstStart } from "./first-start.ts";
 import { checkRepetition } from "./forensics.ts";
@@ -112,7 +113,9 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
       if (checked.violation?.check === "determinism") return failure(prepared, catalogue, { ...task, run: checked }, watch);
     }
     const traced =
-      stoppable(watch.interrupted, () => withPatternsWithoutFaults(prepared, withFirstStart(prepared, found))) ?? found;
+      stoppable(watch.interrupted, () =>
+        withPatternsWithoutFaults(prepared, withKeptAddresses(prepared, withFirstStart(prepared, found))),
+      ) ?? found;
     // What else a run has violated that does not repeat must not become its story.
     const { violation: _other, ...withoutViolation } = traced;
     const shown = violation.check === "determinism" ? withoutViolation : traced;
@@ -220,7 +223,14 @@ export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: 
 
 /** Adds what similar runs show: the nearest one that passes, those with a single version, with another disk model or start, and without faults. */
 function withRelatedRuns(prepared: Prepared, run: TracedRun): TracedRun {
-  const additions = [withNearest, withSingleVersions, withDiskModel, withFirstStart, withPatternsWithoutFaults];
+  const additions = [
+    withNearest,
+    withSingleVersions,
+    withDiskModel,
+    withFirstStart,
+    withKeptAddresses,
+    withPatternsWithoutFaults,
+  ];
   return additions.reduce((soFar, add) => add(prepared, soFar), run);
 }
 

@@ -87,12 +87,19 @@ export function writeExplicit(
 }
 
 /** The entries of `supports` that a single run depends on. */
-function supportsOf({ membership, toleratesDamage, toleratesFailover, toleratesMaintenance }: Scenario): unknown[] {
+function supportsOf({
+  membership,
+  toleratesDamage,
+  toleratesFailover,
+  toleratesMaintenance,
+  toleratesRecreation,
+}: Scenario): unknown[] {
   return [
     membership && "membership",
     toleratesDamage && "damaged-files",
     toleratesFailover && "failover",
     toleratesMaintenance && "maintenance",
+    toleratesRecreation && "recreation",
   ].filter(Boolean);
 }
 

@@ -2,7 +2,9 @@
 
 import type { Cluster, ContainerTraits } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
+import { notTested } from "../../text/notes.ts";
 import type { System } from "../../worlds/world.ts";
+import type { ReadItem } from "../items.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
 
@@ -18,7 +20,9 @@ export function containersWhere(
 }
 
 /** Reports a claim of recreation that no fault could test. */
-export function checkRecreation({ supports = [] }: ScenarioFile, system: System, cluster: Cluster, report: Report): void {
+export function checkRecreation({ supports = [], format }: ScenarioFile, system: System, cluster: Cluster, report: Report): void {
+  // A counterexample may have lost the servers with volumes.
+  if (format !== undefined) return;
   const at = supports.indexOf("recreation");
   if (at < 0 || system.unavailable !== undefined || containersWhere(cluster, ({ hasVolume }) => hasVolume).length > 0) return;
   report(
@@ -28,4 +32,20 @@ export function checkRecreation({ supports = [] }: ScenarioFile, system: System,
       ? "recreation means that the data in volumes survives a new container, but no server that faults may strike can write to a volume; give the store one, or remove the entry"
       : "recreation is for simulated containers, and this scenario has none; remove the entry",
   );
+}
+
+/** The note for a pass whose containers have restarted, and have kept addresses that Docker may exchange. */
+export function untestedAddresses(
+  { supports = [], format }: ScenarioFile,
+  items: readonly ReadItem[],
+  cluster: Cluster,
+): string[] {
+  if (supports.includes("recreation") || format !== undefined) return [];
+  if (!items.some(({ fault }) => fault.traits?.stopsNode !== undefined)) return [];
+  const movable = containersWhere(cluster, ({ addressPool }) => addressPool !== undefined);
+  const pools = new Set(movable.map((node) => cluster.containers!.get(node)!.addressPool));
+  if (pools.size === movable.length) return [];
+  const hasVolumes = containersWhere(cluster, ({ hasVolume }) => hasVolume).length > 0;
+  const declaration = hasVolumes ? " (`supports: [recreation]`)" : "";
+  return [notTested(`containers that exchange addresses when they restart together${declaration}`)];
 }

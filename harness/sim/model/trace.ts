@@ -149,6 +149,7 @@ export type PlatformChange =
   | "stopped"
   | "killed"
   | "overdue"
+  | "renamed"
   | "back-off"
   | "hook"
   | "hook-failed"

@@ -20,10 +20,11 @@ import type { Placement } from "../containers/launch.ts";
 import { NodeDisk } from "../containers/node-disk.ts";
 import type { ContainerRun, ForeignMount, RunView } from "../containers/platform.ts";
 import type { Mount } from "../containers/spec.ts";
+import { AddressExchange } from "./address-exchange.ts";
 import { type Health, HealthWatch } from "./health.ts";
 import { type HookProgress, longestStopUsOf, OrderlyStop, runHooks } from "./hooks.ts";
 import { Replacement } from "./replacement.ts";
-import { isRepeated, type ServiceSpec } from "./spec.ts";
+import { addressPoolOf, isRepeated, type ServiceSpec } from "./spec.ts";
 
 /** Health checks and entry scripts wait for tens of seconds, one service after the other. */
 const longestStartMs = 300_000;
@@ -67,6 +68,7 @@ export class ComposeRun implements ContainerRun {
   readonly view: RunView;
   readonly addressing: AddressTable;
   readonly longestStartMs = longestStartMs;
+  private readonly exchange: AddressExchange;
   private readonly nodes = new Map<NodeId, NodeState>();
   private readonly ready = new Set<NodeId>();
   /** The shared volumes that are on no node's disk. */
@@ -78,13 +80,15 @@ export class ComposeRun implements ContainerRun {
   constructor(view: RunView, addressing?: Addressing) {
     this.view = view;
     this.addressing = new AddressTable(addressing, view);
+    this.exchange = new AddressExchange(this.addressing, view, (node) => this.awaitsRestart(node));
   }
 
   /** Called before each machine of a node is created. Returns the image for its disk. */
   add(spec: ServiceSpec, disk: Disk, image: Image, onRead: NodeState["onRead"]): Image {
     if (!this.nodes.has(spec.node)) {
       const own = new NodeDisk(image);
-      const replacement = new Replacement(own, this.addressing);
+      const replacement = new Replacement(own, this.addressing, this.view.keepsAddresses);
+      if (spec.containerId !== undefined) this.addressing.rename(spec.node, spec.containerId);
       this.nodes.set(spec.node, {
         spec,
         disk,
@@ -104,12 +108,12 @@ export class ComposeRun implements ContainerRun {
     return {
       isSupervised: false,
       longestStopUs: longestStopUsOf(spec),
-      beforeStart(host) {
-        if (stateOf().replacement.beforeStart(spec, contents, host)) delete stateOf().hooks;
-      },
+      beforeStart: (host) => this.beforeStart(spec, contents, host),
+      onPowerCut: () => this.exchange.onStop(spec.node, false),
       stop: (order, running) => {
         const { replacement, latest } = stateOf();
         replacement.isDue ||= order.recreates;
+        this.exchange.onStop(spec.node, true);
         // The process of a machine that has lost power is not dead yet.
         if (latest === undefined || latest.process !== running) return false;
         const stop = new OrderlyStop(latest.process, latest.host, spec, order, this.view);
@@ -117,11 +121,17 @@ export class ComposeRun implements ContainerRun {
         return stop.begin();
       },
       afterStop: (host) => {
+        this.exchange.onStop(spec.node, false);
         stateOf().stop?.onEnd();
         delete stateOf().stop;
         stateOf().replacement.afterStop(spec, host);
       },
     };
+  }
+
+  /** The service with the host name of its present container. */
+  named(spec: ServiceSpec): ServiceSpec {
+    return this.nodes.get(spec.node)!.replacement.named(spec);
   }
 
   placementOf(spec: ServiceSpec, host: ProcessHost, isHarmed: boolean): Placement {
@@ -215,6 +225,22 @@ export class ComposeRun implements ContainerRun {
       else pending.push([node, `${node} ${why}`]);
     }
     return pending.sort(([a], [b]) => Number(this.isWaiting(a)) - Number(this.isWaiting(b)));
+  }
+
+  private beforeStart(spec: ServiceSpec, contents: StoredFiles, host: ProcessHost): void {
+    const state = this.nodes.get(spec.node)!;
+    const { replacement } = state;
+    const isRecreated = replacement.isDue;
+    if (replacement.beforeStart(spec, contents, host)) delete state.hooks;
+    const pool = addressPoolOf(spec);
+    if (pool === undefined || !this.view.exchangesAddresses || host.ctx.legacy.reservedAddresses) return;
+    if (this.exchange.beforeStart(host, pool, isRecreated)) replacement.hasMoved = true;
+  }
+
+  /** Whether the node's container has stopped, and will start again. */
+  private awaitsRestart(node: NodeId): boolean {
+    const { spec, replacement } = this.nodes.get(node)!;
+    return this.isStopped(node) && !replacement.isDue && !this.isDone(spec) && !this.view.staysAway(node);
   }
 
   /** Undefined for a mount that is simply a folder of the node's own disk. */

@@ -29,7 +29,7 @@ import { ComposeRun } from "./compose-run.ts";
 import { exclusionsAmong } from "./exclusions.ts";
 import { longestStopUsOf } from "./hooks.ts";
 import { placeSharedVolumes } from "./shared-volumes.ts";
-import { processOf, type ServiceSpec } from "./spec.ts";
+import { addressPoolOf, processOf, type ServiceSpec } from "./spec.ts";
 
 /** `missing`: set if Compose is not installed, so that `project` is only an outline. */
 type ReadFile = ComposeFile & { readonly missing?: string };
@@ -94,6 +94,7 @@ export class Composition implements Platform {
         ({ isReadOnly, isVolume, source }) => !isReadOnly && (isVolume === true || source !== undefined),
       ),
       isReplacedAtStop: false,
+      addressPool: addressPoolOf(spec),
     });
     return new Map([...this.specs].map(([node, spec]) => [node, traitsOf(spec)]));
   }

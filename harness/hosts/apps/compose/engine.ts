@@ -7,6 +7,7 @@ import { dockerNameServer } from "./names.ts";
 import type { ServiceSpec } from "./spec.ts";
 
 export const hostsFile = "/etc/hosts";
+export const hostnameFile = "/etc/hostname";
 
 /** Other nodes are found through the name server. `isPlain`: see `plainContainers`. */
 export function hostLinesOf(spec: ServiceSpec, address: string, isPlain: boolean): string[] {
@@ -23,7 +24,7 @@ export function withEngineFiles(spec: ServiceSpec, address: string, isPlain: boo
   const search = domains.length === 0 ? [] : [`search ${domains.join(" ")}`];
   const files = {
     [hostsFile]: hostLinesOf(spec, address, isPlain),
-    "/etc/hostname": [spec.startup.hostname],
+    [hostnameFile]: [spec.startup.hostname],
     "/etc/resolv.conf": [`nameserver ${isPlain ? nameServer.address : dockerNameServer}`, ...search, "options ndots:0"],
   };
   for (const [path, lines] of Object.entries(files))

@@ -4,6 +4,7 @@ import type { NodeId } from "../../../protocol.ts";
 import type { Names } from "../../images/compose/names.ts";
 import type { NameDirectory } from "../../linux/container.ts";
 import type { ProcessHost } from "../../machine/process.ts";
+import { isContainerId } from "./host-names.ts";
 
 export const dockerNameServer = "127.0.0.11";
 
@@ -13,18 +14,22 @@ export function dockerDirectory(
   host: ProcessHost,
   isStopped: (node: NodeId) => boolean,
 ): NameDirectory {
+  function nodesOf(name: string): readonly NodeId[] | undefined {
+    const owner = isContainerId(name) ? host.resolve(name) : undefined;
+    return names?.get(name) ?? (owner === undefined ? undefined : names?.get(owner.toLowerCase()));
+  }
   return {
     address: dockerNameServer,
     ttl: 30,
     lookUp(name) {
-      const left = names?.get(name)?.filter((node) => node === host.id || !isStopped(node));
+      const left = nodesOf(name)?.filter((node) => node === host.id || !isStopped(node));
       if (left === undefined) return undefined;
       const shuffled: NodeId[] = [];
       while (left.length > 1) shuffled.push(...left.splice(host.draw() % left.length, 1));
       return [...shuffled, ...left].map((node) => ({ type: "A", address: host.address(node) }));
     },
     absentNodeOf(name) {
-      const nodes = names?.get(name);
+      const nodes = nodesOf(name);
       return nodes?.every(isStopped) === true ? nodes[0] : undefined;
     },
   };

@@ -30,6 +30,7 @@ import type { ComposeRun } from "./compose-run.ts";
 import type { Composition } from "./composition.ts";
 import { withEngineFiles } from "./engine.ts";
 import { type FirstStart, rehearseFirstStart } from "./first-start.ts";
+import { withContainerId } from "./host-names.ts";
 import { imageNodeOf, specOfImageNode } from "./image-role.ts";
 import { dockerDirectory } from "./names.ts";
 import { isRepeated, plainSpecOf, type ServiceSpec } from "./spec.ts";
@@ -112,14 +113,19 @@ class ServiceNode {
     for (const line of skipped?.printed ?? []) host.print(line);
     for (const what of skipped?.unsupported ?? []) missingOptionsOf(host.id, `the role ${host.ctx.role}`).onUnsupported?.(what);
     const isHarmed = this.app.platform?.unharmed.includes(spec.node) !== true;
-    const options = this.processOptions(host, containers.placementOf(spec, host, isHarmed), (node) => containers.isStopped(node));
+    const placement = containers.placementOf(spec, host, isHarmed);
+    const options = this.processOptions(containers.named(spec), host, placement, (node) => containers.isStopped(node));
     const process = startExecutable(host, { ...options, checkpoint: skipped?.checkpoint });
     containers.onLaunch(spec, process, host);
     return process;
   }
 
-  private processOptions(host: ProcessHost, placement: Placement, isStopped: (node: NodeId) => boolean): ExecutableOptions {
-    const { spec } = this;
+  private processOptions(
+    spec: ServiceSpec,
+    host: ProcessHost,
+    placement: Placement,
+    isStopped: (node: NodeId) => boolean,
+  ): ExecutableOptions {
     const { argv, env } = spec.startup;
     const names = host.ctx.legacy.plainContainers ? undefined : dockerDirectory(spec.names, host, isStopped);
     return {
@@ -133,7 +139,9 @@ class ServiceNode {
 
   private rehearse(ctx: MachineContext, format: number): FirstStart {
     const { id, epochMs } = ctx;
-    const { addressing, hosts = [] } = this.app.machineOptions;
+    const { addressing: first, hosts = [] } = this.app.machineOptions;
+    const { containerId } = this.spec;
+    const addressing = first && containerId ? { ...first, aliases: new Map(first.aliases).set(containerId, id) } : first;
     const servers = ctx.servers.map((server) => ({ id: server, role: ctx.roleOf(server) }));
     const place = { id, servers, epochMs, format, hosts };
     const sharedFolders = this.spec.mounts.flatMap(({ home, target }) => (home ? target : []));
@@ -144,7 +152,7 @@ class ServiceNode {
         mask: this.app.machineOptions.mask,
         image: this.image,
         sharedFolders,
-        processOptions: (host, mounts) => this.processOptions(host, { mounts }, () => false),
+        processOptions: (host, mounts) => this.processOptions(this.spec, host, { mounts }, () => false),
       });
     const { tree: _tree, names: visible = [], ...settings } = this.spec;
     const names = addressing && [...addressing.addresses, ...addressing.aliases];
@@ -167,19 +175,22 @@ export function loadServiceRole(app: BundledApp, role: HostedNativeRole): RoleHo
   const fromFile = app.variablesOf(role);
   const nodes = new Map<string, ServiceNode>();
   return {
-    releaseOn(ctx, fromScenario, version) {
+    releaseOn(ctx, fromScenario, version, toleratesRecreation) {
       const fields = (app.definition.roles[role.name] ?? {}) as ImageRole;
       const host = hostOf(ctx, app.machineOptions);
       const node = nativeNodeOf(host, { app: app.definition, version, fromScenario });
       const own = role.image && fromAppFile(host, () => imageNodeOf(fields, node, fromFile));
       const isPlain = ctx.legacy.plainContainers;
-      const key = JSON.stringify([ctx.id, ctx.servers, ctx.epochMs, version, fromScenario, own, isPlain]);
+      // The name of the service is easier to read in logs, but it would still resolve after a recreation.
+      const hasId = toleratesRecreation && !ctx.legacy.lastingHostNames;
+      const key = JSON.stringify([ctx.id, ctx.servers, ctx.epochMs, version, fromScenario, own, isPlain, hasId]);
       if (!nodes.has(key)) {
         const spec = own
           ? fromAppFile(host, () => specOfImageNode(own, role.image!))
           : (app.platform as Composition).specs.get(ctx.id);
         if (spec === undefined) throw new CannotHostError(`${app.hosted.name} has no service for the node ${ctx.id}`);
-        const base = isPlain ? plainSpecOf(spec) : spec;
+        const named = hasId ? withContainerId(spec, 0) : spec;
+        const base = isPlain ? plainSpecOf(named) : named;
         const complete = { ...base, startup: withVariables(base.startup, fromScenario) };
         nodes.set(key, new ServiceNode(app, complete, fields, version, withEngineFiles(complete, node.host, isPlain)));
       }

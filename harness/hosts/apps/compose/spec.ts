@@ -44,6 +44,8 @@ export interface ServiceSpec extends ContainerSpec, Instance, Lifecycle {
   readonly hasCommands: boolean;
   /** What it can resolve, if it is from a compose file. */
   readonly names?: Names;
+  /** Set if this id is its host name. */
+  readonly containerId?: string;
   /** Stands for the files that `tree` adds to the image. */
   readonly stamp: string;
 }
@@ -55,6 +57,12 @@ export function isRepeated({ service, awaitedAs }: ServiceSpec): boolean {
 
 export function hasFixedAddress({ service }: ServiceSpec): boolean {
   return Object.values(service.networks).some((network) => network?.ipv4_address !== undefined);
+}
+
+/** The same for the containers that can get each other's addresses. Undefined if it keeps its own. */
+export function addressPoolOf(spec: ServiceSpec): string | undefined {
+  const networks = Object.keys(spec.service.networks);
+  return hasFixedAddress(spec) || networks.length === 0 ? undefined : networks.sort().join();
 }
 
 /** The default of fs.nr_open. */

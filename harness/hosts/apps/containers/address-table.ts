@@ -25,9 +25,10 @@ function nextAddress(address: string): string {
 
 export class AddressTable implements Addressing {
   readonly addresses: Map<NodeId, string>;
-  readonly aliases: Addressing["aliases"];
+  readonly aliases: Map<string, NodeId>;
   private readonly view: Pick<RunView, "draw" | "stacks">;
   private readonly released = new Map<string, { readonly node: NodeId; readonly fate: Fate }>();
+  private readonly formerNames = new Set<string>();
   /** The nodes that have no address now. */
   private readonly vacant = new Set<NodeId>();
   /** By node: how many it has given up. */
@@ -35,12 +36,28 @@ export class AddressTable implements Addressing {
 
   constructor(first: Addressing | undefined, view: Pick<RunView, "draw" | "stacks">) {
     this.addresses = new Map(first?.addresses);
-    this.aliases = first?.aliases ?? new Map();
+    this.aliases = new Map(first?.aliases);
     this.view = view;
   }
 
   isReleased(address: string): boolean {
-    return this.released.has(address);
+    return this.released.has(address) || this.formerNames.has(address);
+  }
+
+  /** From now on the node has this name, and `previous` leads nowhere. */
+  rename(node: NodeId, name: string, previous?: string): void {
+    this.aliases.set(name, node);
+    if (previous === undefined) return;
+    this.aliases.delete(previous);
+    this.formerNames.add(previous);
+  }
+
+  /** Gives each of two stopped nodes the address of the other. */
+  exchange(ctx: Pick<ProcessHost["ctx"], "servers">, one: NodeId, other: NodeId): void {
+    const [first, second] = [addressOf(ctx, one, this), addressOf(ctx, other, this)];
+    this.addresses.set(one, second).set(other, first);
+    for (const stack of this.view.stacks.values())
+      stack.loseConnections(({ peer, state }) => state === "connecting" && (peer === one || peer === other));
   }
 
   route(_from: Caller, address: string, port: number): Destination | "unreachable" | undefined {

@@ -17,6 +17,10 @@ export interface RunView {
   readonly testsDisks: boolean;
   /** Whether checks that nothing acts on go on after they have succeeded. */
   readonly checksHealthThroughout: boolean;
+  /** Whether the containers of a compose file that stop together may exchange their addresses. */
+  readonly exchangesAddresses: boolean;
+  /** See `Setup`. */
+  readonly keepsAddresses: boolean;
   /** Those of all machines. */
   readonly stacks: ReadonlyMap<NodeId, TcpStack>;
   nowUs(): number;

@@ -67,8 +67,8 @@ export class Roles implements Release {
     return this.hosts.get(role)?.server;
   }
 
-  roleOf(ctx: Context, env: Options, version: Version = "new"): RoleRelease | undefined {
-    return this.hosts.get(ctx.role)?.releaseOn?.(ctx as MachineContext, env as Environment, version);
+  roleOf(ctx: Context, env: Options, version: Version = "new", toleratesRecreation = false): RoleRelease | undefined {
+    return this.hosts.get(ctx.role)?.releaseOn?.(ctx as MachineContext, env as Environment, version, toleratesRecreation);
   }
 
   databaseOf(role: string): DatabaseRelease | undefined {

@@ -9,7 +9,7 @@ import type { RoleRelease } from "../upgrades/release.ts";
 /** One role of one version of an app, with its files loaded. It has either `releaseOn` or `server`. */
 export interface RoleHost {
   /** How the user's program runs on one node. `env`: what the scenario adds. @throws CannotHostError */
-  releaseOn?(ctx: MachineContext, env: Environment, version: Version): RoleRelease;
+  releaseOn?(ctx: MachineContext, env: Environment, version: Version, toleratesRecreation: boolean): RoleRelease;
   /** The server that seedquake provides. */
   readonly server?: Server;
 }

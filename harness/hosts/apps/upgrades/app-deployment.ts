@@ -74,14 +74,15 @@ export class AppDeployment implements Deployment {
     const { scenario, releases, first, setUp } = this;
     const database = scenario.old!.migrated.find((one) => migratorOf(one) === ctx.id);
     if (database !== undefined) return this.migratorOf(ctx, database);
-    const current = releases.new.roleOf(ctx, scenario.options)!;
+    const current = releases.new.roleOf(ctx, scenario.options, "new", scenario.toleratesRecreation)!;
     // A role that the old version lacks runs a program that ends at once.
     const absent: RoleRelease = {
       ...current,
       machineOptions: (run) =>
         withNode(ctx.id, { ...current.machineOptions(run), ...run, env: () => ({}), program: { file: "", start() {} } }),
     };
-    const roles = { new: current, old: releases.old.roleOf(ctx, scenario.old!.options, "old") ?? absent };
+    const old = releases.old.roleOf(ctx, scenario.old!.options, "old", scenario.toleratesRecreation);
+    const roles = { new: current, old: old ?? absent };
     if ((roles.old.image.stored === undefined) !== (current.image.stored === undefined))
       throw new CannotHostError(`the role ${ctx.role} is a container in only one of the two versions; give it an image in both`);
     const optionsOf = (version: Version): MachineOptions => {

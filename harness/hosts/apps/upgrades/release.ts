@@ -47,7 +47,7 @@ export interface Release {
   define(): void;
   serverOf(role: string): Server | undefined;
   /** Undefined if this version lacks the role. `env`: what the scenario adds. */
-  roleOf(ctx: Context, env: Options, version?: Version): RoleRelease | undefined;
+  roleOf(ctx: Context, env: Options, version?: Version, toleratesRecreation?: boolean): RoleRelease | undefined;
   /** Undefined for a service without migrations. */
   databaseOf(role: string): DatabaseRelease | undefined;
 }

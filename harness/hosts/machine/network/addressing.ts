@@ -33,7 +33,7 @@ export interface Addressing {
   lookUp?(name: string): readonly string[] | undefined;
   /** Undefined for the present address of a node, and for an unknown one. */
   route?(from: Caller, address: string, port: number): Destination | "unreachable" | undefined;
-  /** Whether a node has given this address up, and no other has got it. */
+  /** Whether a node has given this address or host name up, and no other has got it. */
   isReleased?(address: string): boolean;
 }
 

@@ -54,7 +54,7 @@ function addressWeight(run: TracedRun, record: Log, previous: string): number {
   const isNamedLater = serverLines(run).some(
     ({ record: { n, message } }) => n > record.n && addressesIn(message).includes(previous),
   );
-  return isNamedLater || run.violation!.family === "liveness" ? weights.decisive : weights.minor;
+  return isNamedLater || run.needsNewAddress === true || run.violation!.family === "liveness" ? weights.decisive : weights.minor;
 }
 
 /** `own`: the events, exits and crashes of one node until the violation. */
@@ -76,6 +76,8 @@ function candidateAt(run: TracedRun, focus: Focus, own: readonly TraceRecord[], 
       return weighing(isInFocus ? weights.decisive : weights.notable);
     case "back-off":
       return weighing(isOutage(run) && isInFocus ? weights.decisive : weights.notable);
+    case "renamed":
+      return weighing(weights.notable);
     case "hook":
       return weighing(weights.minor);
     case "pending":

@@ -1,0 +1,30 @@
+/** Without `hostname`, Docker names a container after its id, so each new container has another host name. */
+
+import { createHash } from "node:crypto";
+import type { ServiceSpec } from "./spec.ts";
+
+export const isContainerId = (name: string): boolean => /^[0-9a-f]{12}$/.test(name);
+
+/** A role with `image` is not from a compose file, and has the name of its node. */
+function hasOwnName({ service, names, containerId }: ServiceSpec): boolean {
+  if (containerId !== undefined) return false;
+  return service.hostname !== undefined || service.network_mode === "host" || names === undefined;
+}
+
+/**
+ * The service with the host name of one of its containers. `generation` counts those from 0.
+ * The id does not follow the seed, because runs share what the first start has written.
+ */
+export function withContainerId(spec: ServiceSpec, generation: number): ServiceSpec {
+  if (hasOwnName(spec)) return spec;
+  const { node, service, startup } = spec;
+  // The letter keeps a parser from taking the id for a number.
+  const hostname = `c${createHash("sha256").update(`${node} ${generation}`).digest("hex").slice(0, 11)}`;
+  const hasOwnVariable = "HOSTNAME" in service.environment || startup.env["HOSTNAME"] !== startup.hostname;
+  return {
+    ...spec,
+    containerId: hostname,
+    service: { ...service, hostname },
+    startup: { ...startup, hostname, env: hasOwnVariable ? startup.env : { ...startup.env, HOSTNAME: hostname } },
+  };
+}
