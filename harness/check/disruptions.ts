@@ -1,6 +1,7 @@
 /** The results of the standard disruptions, which the first runs of Linux servers go through. Plain data; times are in µs. */
 
 import type { NodeId } from "../protocol.ts";
+import type { Strip } from "./strips.ts";
 
 /** In the order of the table. */
 export const disruptionNames = [
@@ -83,6 +84,8 @@ export interface Disruption {
   readonly copy?: { readonly isSeen: boolean; readonly reason?: string };
   /** Set if it has cut the power of a server whose shared volume lost nothing. */
   readonly sparesVolume?: true;
+  /** Pages draw this beside the row. Summaries and baselines leave it out. */
+  readonly strip?: Strip;
   /** In the last row of a run: the lost writes that no read assigns to one of its rows. */
   readonly uncountedLosses?: number;
   /** It is set if several runs have measured the row. `extremes` has the ends of each figure's range. */

@@ -24,19 +24,24 @@ export function missedWrites(findLostWrites: FindLostWrites, history: readonly R
   return findLostWrites!(history, "any")?.lost.filter((id) => kept.has(id)) ?? [];
 }
 
-/** `isWrite` tells the operations that change something. Each of `missed` counts in the row in which it was acknowledged. */
+/**
+ * `isWrite` tells the operations that change something. Each of `missed` counts in the row in which it was acknowledged.
+ * `finish` may add to each completed row, and gets the ids of the writes that it has lost.
+ */
 export function completeDisruptions(
   { disruptions = [], periods = {} }: Findings,
   history: readonly RecordedOperation[],
   findLostWrites: FindLostWrites,
   isWrite: (operation: RecordedOperation) => boolean,
   missed: readonly string[] = [],
+  finish: (row: Disruption, lost: readonly string[]) => Disruption = (row) => row,
 ): Disruption[] {
   const played = disruptions.flatMap((row) => (periods[row.name] === undefined ? [] : { row, ...periods[row.name]! }));
   const final = finalLosses(findLostWrites, history);
   const endsUs = played.map(({ toUs }) => toUs);
   const lostUntil = (endUs: number): Losses => findLostWrites!(withClosingReads(history, endUs, isWrite));
-  const counts = final === undefined ? [] : countWrites(endsUs, history, lostUntil, final);
+  const assigned = final === undefined ? [] : assignWrites(endsUs, history, lostUntil, final);
+  const counts = assigned.map((writes) => writes && countsOf(writes));
   const lost = final?.lost.length ?? 0;
   const uncountedLosses = counts.includes(undefined) ? counts.reduce((rest, one) => rest - (one?.lost ?? 0), lost) : 0;
   const missedIn = history.flatMap(({ id, invokedAtUs }) =>
@@ -44,7 +49,7 @@ export function completeDisruptions(
   );
   const last = played.at(-1);
   const lateUs = last && lateResumptionUs(last.row.resumption, last.toUs, history, isWrite);
-  return disruptions.map((row, position) => {
+  const rows = disruptions.map((row, position): Disruption => {
     const index = played.findIndex((one) => one.row === row);
     const own = missedIn.filter((period) => period === index).length;
     const writes = counts[index] && { ...counts[index], ...(own > 0 && { missed: own }) };
@@ -54,6 +59,11 @@ export function completeDisruptions(
     if (lateUs !== undefined && row.seed === last!.row.seed && position > disruptions.indexOf(last!.row))
       return { ...row, resumption: { kind: "untested", reason: `writes resumed too late after "${last!.row.label}"` } };
     return { ...row, ...(writes && { writes }) };
+  });
+  return rows.map((row) => {
+    const own = assigned[played.findIndex((one) => one.row.name === row.name)] ?? [];
+    const ids = own.flatMap(({ write, isLost }) => (isLost ? write.id : []));
+    return finish(row, ids);
   });
 }
 
@@ -97,15 +107,15 @@ function lateResumptionUs(
 }
 
 /**
- * The counts for each period, which ends at the given time in µs. A lost write belongs to the first period at whose end it was missing. A period
- * has no counts if a write may have been lost in it, but its reads do not show that.
+ * The writes of each period, which ends at the given time in µs. A lost write belongs to the first period at whose end it was missing. A period
+ * has no list if a write may have been lost in it, but its reads do not show that.
  */
-function countWrites(
+function assignWrites(
   endsUs: readonly number[],
   history: readonly RecordedOperation[],
   lostUntil: (endUs: number) => Losses,
   final: NonNullable<Losses>,
-): Disruption["writes"][] {
+): (CountedWrite[] | undefined)[] {
   const last = endsUs.length - 1;
   const states = endsUs.map((endUs, i) => {
     const found = i === last ? final : lostUntil(endUs);
@@ -124,7 +134,7 @@ function countWrites(
     if (states[lostIn]!.lost.has(id)) periods[lostIn]?.push({ write, isLost: true });
     else periods.fill(undefined, lostIn);
   }
-  return periods.map((writes) => writes && countsOf(writes));
+  return periods;
 }
 
 interface CountedWrite {

@@ -227,6 +227,7 @@ export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, record
   const { repeats, inspectableRoles = [] } = prepared.world;
   const inspectableNodes = prepared.scenario.servers.filter(({ role }) => inspectableRoles.includes(role)).map(({ id }) => id);
   const assessment = prepared.assess?.(recording);
+  const losses = (run.writes?.lost ?? 0) > 0 && finalLosses(prepared.workload.findLostWrites, history);
   const observed = assessment && { observed: observedOf(assessment, recording) };
   return {
     ...run,
@@ -242,6 +243,8 @@ export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, record
     states,
     ...(recording.goroutines && { goroutines: recording.goroutines }),
     ...(recording.maintenance && { maintenance: recording.maintenance }),
+    ...(recording.serverStates && { serverStates: recording.serverStates }),
+    ...(losses && { lostWrites: losses.lost }),
     judgements,
     ...observed,
   };

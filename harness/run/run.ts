@@ -21,6 +21,7 @@ import type { RunInputs } from "../sim/model/inputs.ts";
 import type { ChangeCounts } from "../sim/model/membership.ts";
 import type { Remark } from "../sim/model/remarks.ts";
 import type { RoleLog } from "../sim/model/roles.ts";
+import type { StateChange } from "../sim/model/server-states.ts";
 import type { ServerActivity } from "../sim/model/servers.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
 import type { Findings, Plan } from "../worlds/scenario.ts";
@@ -162,6 +163,9 @@ export interface TracedRun extends Run {
   /** See `Recording`. */
   readonly goroutines?: readonly NodeGoroutines[];
   readonly maintenance?: readonly RecordedOperation[];
+  readonly serverStates?: readonly StateChange[];
+  /** The ids of the operations that `writes` counts as lost. Absent if there are none. */
+  readonly lostWrites?: readonly string[];
   /** The findings that have evidence, in the order of the checkers. */
   readonly judgements?: readonly Judgement[];
   /** With `observe`: the series, alerts and spans of the monitor. */

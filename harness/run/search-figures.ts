@@ -1,6 +1,6 @@
 /** What one run of an app adds to the figures of its search: its profile, its outages, its failovers and its disruptions. */
 
-import type { Recording } from "../check/checkers/recording.ts";
+import type { RecordedOperation, Recording } from "../check/checkers/recording.ts";
 import { madeUpBy } from "../check/disruptions.ts";
 import { failoversIn } from "../check/failovers.ts";
 import type { NodeId } from "../protocol.ts";
@@ -14,6 +14,7 @@ import type { SearchFigures } from "./metrics/search.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, Violation } from "./run.ts";
 import { rootSeed } from "./seeds.ts";
+import { withStrip } from "./strips.ts";
 
 /** `missed`: see `missedWrites`. */
 export function searchOf(
@@ -48,14 +49,15 @@ export function searchOf(
 }
 
 /** Only the run that was directed has them. Its plan may be changed and run again. */
-function disruptionsOf(
-  prepared: Prepared,
-  { findings, history, remarks = [] }: PlayedRecording,
-  missed: readonly string[],
-): Partial<SearchFigures> {
+function disruptionsOf(prepared: Prepared, recording: PlayedRecording, missed: readonly string[]): Partial<SearchFigures> {
+  const { findings, history, remarks = [], playedPlan } = recording;
   if (findings?.disruptions === undefined) return {};
   const { isRead } = clientFactsOf(prepared);
-  const rows = completeDisruptions(findings, history, prepared.workload.findLostWrites, ({ input }) => !isRead(input), missed);
+  const isWrite = ({ input }: RecordedOperation): boolean => !isRead(input);
+  const source = { ...recording, writes: history.filter(isWrite), faults: playedPlan?.faults ?? [] };
+  const rows = completeDisruptions(findings, history, prepared.workload.findLostWrites, isWrite, missed, (row, lost) =>
+    withStrip(row, findings.periods?.[row.name], lost, source),
+  );
   const disruptions = withSparedVolumes(rows, remarks);
   const { indispensable = {} } = findings;
   return { disruptions, ...(Object.keys(indispensable).length > 0 && { indispensable }) };

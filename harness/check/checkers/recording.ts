@@ -13,6 +13,7 @@ import type { RunInputs } from "../../sim/model/inputs.ts";
 import type { ChangeCounts } from "../../sim/model/membership.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import type { RoleLog } from "../../sim/model/roles.ts";
+import type { StateChange } from "../../sim/model/server-states.ts";
 import type { Costs, ServerActivity } from "../../sim/model/servers.ts";
 import type { NodeState, Sample, TraceRecord } from "../../sim/model/trace.ts";
 import type { MutationSeen } from "../../sim/mutation/mutator.ts";
@@ -221,6 +222,8 @@ export interface Recording {
   readonly deadlock?: Deadlock;
   /** Only if the app can ask its servers for their roles. */
   readonly roles?: RoleLog;
+  /** Only for Linux servers. */
+  readonly serverStates?: readonly StateChange[];
   /** How often a reactive run has seen another server take over. */
   readonly failovers?: number;
   /** In a run of Linux servers that describes them: the work of its parts. */

@@ -42,6 +42,7 @@ import { RunRecovery } from "./lifetime/run-recovery.ts";
 import { runInspector } from "./open-run.ts";
 import { withServerWords } from "./server-faults.ts";
 import { describeServersUp } from "./startup/progress.ts";
+import { StateWatch } from "./state-watch.ts";
 import { statusClientId } from "./status/machine.ts";
 import type { StatusRun } from "./status/status-run.ts";
 import { withMigrators } from "./upgrades/app-deployment.ts";
@@ -65,6 +66,7 @@ export class HostedRun {
   private app: StartedApp | undefined;
   private instruments: AppInstruments | undefined;
   private recovery: RunRecovery | undefined;
+  private states: StateWatch | undefined;
   private healthy: Healthy | undefined;
   private isDescribing = false;
   private activity: ReturnType<typeof countActivity>;
@@ -262,6 +264,7 @@ export class HostedRun {
     if (setup.workload.usesInstruments === true) this.instruments = this.createInstruments(cluster);
     const onBoot = (node: NodeId): void => void this.boots.push({ node, atUs: cluster.nowUs });
     this.app = this.hosting?.begin(setup, onBoot, this.instruments, cluster, this.seed);
+    if (hasServers && this.app !== undefined) this.states = new StateWatch(cluster, this.app.readiness.machines);
     this.recovery = new RunRecovery(setup, run, this.app, this.boots);
   }
 
@@ -358,6 +361,7 @@ export class HostedRun {
       ...(this.healthy && { healthy: this.healthy }),
       ...(costs && { costs }),
       ...(this.status?.roles && { roles: this.status.roles.log }),
+      ...(this.states && { serverStates: this.states.log }),
       ...(this.listeningAtUs !== undefined && { listeningAtUs: this.listeningAtUs }),
       ...(app?.commands && { commands: app.commands.results() }),
       restarts: boots.filter(({ node }, i) => boots.findIndex((boot) => boot.node === node) < i),

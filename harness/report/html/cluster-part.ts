@@ -4,10 +4,12 @@ import { evidenceOf } from "../../run/evidence.ts";
 import type { HolderPeriod } from "../../run/metrics/holders.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { RoleLog } from "../../sim/model/roles.ts";
+import type { ServerState, StateChange } from "../../sim/model/server-states.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { groupBy } from "../cause/group-by.ts";
 import type { Words } from "../reporter.ts";
 import { operationWords } from "../words/operations.ts";
+import { stateLabels } from "../words/strips.ts";
 import { cut } from "../words/text.ts";
 import type { NodePeriod, PageCluster } from "./model.ts";
 
@@ -18,7 +20,17 @@ const leaderName = /leader|primary|master/i;
 
 const isData = (record: TraceRecord): boolean => !("tcp" in record) || record.tcp === "data";
 
-function downPeriods({ trace, states }: TracedRun, node: string, endUs: number): NodePeriod[] {
+function periodsIn(wanted: ServerState, log: readonly StateChange[], node: string, endUs: number): NodePeriod[] {
+  const own = log.filter((change) => change.node === node);
+  return own.flatMap(({ state, atUs }, i) => {
+    if (state !== wanted) return [];
+    return { node, fromUs: atUs, toUs: own[i + 1]?.atUs ?? Math.max(atUs, endUs), label: stateLabels[state] };
+  });
+}
+
+/** The trace decides only in a world that records no states. It does not show when a container of a pod is back. */
+function downPeriods({ trace, states, serverStates }: TracedRun, node: string, endUs: number): NodePeriod[] {
+  if (serverStates !== undefined) return periodsIn("down", serverStates, node, endUs);
   const changes = [
     ...trace.filter((one) => one.node === node && one.kind === "crash").map(({ n }) => ({ n, isUp: false })),
     ...states.flatMap((one) =>
@@ -88,9 +100,16 @@ export function clusterPart(
   const endUs = run.trace.at(-1)?.atUs ?? run.virtualUs;
   const down = servers.flatMap((node) => downPeriods(run, node, endUs));
   const { source, leaders } = leadersOf(run, held, endUs);
-  const untilDown = (period: NodePeriod): NodePeriod => {
-    const stop = down.find(({ node, fromUs }) => node === period.node && fromUs >= period.fromUs);
-    return { ...period, toUs: Math.min(period.toUs, stop?.fromUs ?? endUs) };
-  };
-  return { servers, source, leaders: leaders.map(untilDown), down, responses: responsesOf(run, words) };
+  // A primary that restarts between two polls never reports a change, but a fact ends with its process.
+  const running = leaders.flatMap((period) => whileUp(period, down).slice(0, source === "roles" ? undefined : 1));
+  const unready = servers.flatMap((node) => periodsIn("unready", run.serverStates ?? [], node, endUs));
+  return { servers, source, leaders: running, down, unready, responses: responsesOf(run, words) };
+}
+
+/** The parts of a period that remain between the times at which its server was down. */
+function whileUp(period: NodePeriod, down: readonly NodePeriod[]): NodePeriod[] {
+  const gaps = down.filter(({ node, fromUs, toUs }) => node === period.node && toUs > period.fromUs && fromUs < period.toUs);
+  const starts = [period.fromUs, ...gaps.map(({ toUs }) => toUs)];
+  const parts = starts.map((fromUs, i) => ({ ...period, fromUs, toUs: gaps[i]?.fromUs ?? period.toUs }));
+  return parts.filter(({ fromUs, toUs }) => fromUs < toUs);
 }

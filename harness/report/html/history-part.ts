@@ -9,6 +9,7 @@ import type { PageHistory, PageJudgement, PageOperation } from "./model.ts";
 
 /** The operations of a run. With them goes the evidence of the checker that they failed, or else of the first. */
 export function runHistory(run: TracedRun, words: Words): PageHistory {
+  const lost = new Set(run.lostWrites);
   const operations = run.history.map((operation): PageOperation => {
     const { id, process, client, input, output, outcome, invokedAtUs, returnedAtUs, infoAtUs, reason } = operation;
     // The label comes first, as the diagram cuts texts at their end.
@@ -25,6 +26,7 @@ export function runHistory(run: TracedRun, words: Words): PageHistory {
       outcome,
       fromUs: invokedAtUs,
       toUs: Number.isFinite(endUs) ? endUs : null,
+      ...(lost.has(id) && { isLost: true }),
       ...(part === undefined ? {} : { part }),
     };
   });

@@ -2,11 +2,14 @@
 
 import type { Anomaly } from "../../check/anomaly.ts";
 import type { Coverage } from "../../check/coverage.ts";
+import type { DisruptionName } from "../../check/disruptions.ts";
+import type { Strip } from "../../check/strips.ts";
 import type { HolderPeriod } from "../../run/metrics/holders.ts";
 import type { CampaignMetrics, RunMetrics } from "../../run/metrics/metrics.ts";
 import type { Sample } from "../../sim/model/trace.ts";
 import type { Departure } from "../cause/right-code.ts";
-import type { DisruptionTable } from "../words/disruptions.ts";
+import type { Comparison } from "../words/comparison.ts";
+import type { DisruptionRow, DisruptionTable } from "../words/disruptions.ts";
 
 /** Incremented when a field changes its meaning or is removed. */
 export const pageFormat = 1;
@@ -55,13 +58,27 @@ export interface RunPage {
   readonly correlation?: readonly string[];
   /** The nodes that the protocol's selectors selected, over time. */
   readonly held?: readonly HolderPeriod[];
-  /** For several Linux servers. */
+  /** For Linux servers. */
   readonly cluster?: PageCluster;
   /** The standard disruptions of this run, or with `hasCampaignDisruptions` those of all runs of its campaign. */
-  readonly disruptions?: DisruptionTable | undefined;
+  readonly disruptions?: PageDisruptions | undefined;
   readonly hasCampaignDisruptions?: boolean;
   /** Names of parts that could not be made. */
   readonly missing?: readonly string[];
+}
+
+/** The page of an earlier release has none of these fields. */
+export interface PageDisruption extends DisruptionRow {
+  readonly name?: DisruptionName;
+  readonly strip?: Strip;
+  /** The longest outage is marked only if another row is the worst. */
+  readonly rank?: "worst" | "longest outage";
+  /** Set if a failure of the page is about this disruption. */
+  readonly hasViolation?: true;
+}
+
+export interface PageDisruptions extends DisruptionTable {
+  readonly rows: readonly PageDisruption[];
 }
 
 export interface NodePeriod {
@@ -78,6 +95,8 @@ export interface PageCluster {
   readonly source: "roles" | "facts" | "none";
   readonly leaders: readonly NodePeriod[];
   readonly down: readonly NodePeriod[];
+  /** When a server ran, but was not ready. */
+  readonly unready: readonly NodePeriod[];
   /** `isNamed`: the violation is about this operation. */
   readonly responses: readonly {
     readonly node: string;
@@ -223,8 +242,10 @@ export interface Diagram {
   readonly lanes: readonly Lane[];
   readonly trace: PackedTrace;
   readonly states: readonly PackedState[];
-  /** Records that are not in `trace`, as it would be too long: the earliest. */
+  /** Records that are not in `trace`, as it would be too long. */
   readonly left: number;
+  /** If some are left out: the period that has all its records. */
+  readonly complete?: { readonly fromUs: number; readonly toUs: number };
   /** The record of the violation. */
   readonly violation?: number;
 }
@@ -251,6 +272,8 @@ export interface PageOperation {
   readonly fromUs: number;
   /** When it returned or was given up; null if it never ended. */
   readonly toUs: number | null;
+  /** Set for a write that was acknowledged and then lost. */
+  readonly isLost?: true;
   /** The independent part (key) of the history that it belongs to. */
   readonly part?: string;
 }
@@ -287,6 +310,8 @@ export interface SuitePage {
   readonly baseSeed: number;
   readonly interrupted: boolean;
   readonly scenarios: readonly SuiteRow[];
+  /** For each file of which several cases have a table of disruptions. */
+  readonly comparisons?: readonly Comparison[];
   /** Scenarios that did not run, and why; absent if all ran. */
   readonly notRun?: {
     readonly why: string;
@@ -326,7 +351,7 @@ export interface SuiteRow {
   readonly forecast?: string | undefined;
   /** What the checks say beside their verdict, such as which operations never succeeded. */
   readonly notes?: readonly string[];
-  readonly disruptions?: DisruptionTable | undefined;
+  readonly disruptions?: PageDisruptions | undefined;
   /** The products and roles that the servers have reported, in a line. */
   readonly servers?: string | undefined;
   /** What the search of the workload `api` tested. */

@@ -15,10 +15,11 @@ import type { Words } from "../reporter.ts";
 import { failure, judgedBy, run, scenario, setting, suite, trace, traceOf, words } from "../testing/sample.ts";
 import { json } from "../words/text.ts";
 import { htmlDocument } from "./document.ts";
+import { maxRecords } from "./drawn-records.ts";
 import { faultBands } from "./fault-bands.ts";
 import { runHistory } from "./history-part.ts";
 import { pack, packState, unpack, unpackState, Values } from "./pack.ts";
-import { maxRecords, runPage } from "./run-page.ts";
+import { runPage } from "./run-page.ts";
 import { storyStepsOf } from "./steps.ts";
 import { suitePage } from "./suite-page.ts";
 

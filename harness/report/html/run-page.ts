@@ -14,23 +14,22 @@ import { partOf } from "../missing.ts";
 import { asFound, judgedTrace, type ReportedRun, replayOf, smallerOf } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
 import { correlationLines, dashboardPart } from "../telemetry/index.ts";
-import { disruptionsOfRun, disruptionTable } from "../words/disruptions.ts";
 import { baselineMark, withExample } from "../words/sentences.ts";
 import { endedEarly, isFromSearch } from "../words/sizes.ts";
 import { count, visible } from "../words/text.ts";
 import { causePart, sourcePart } from "./cause-part.ts";
 import { clusterPart, withoutLeaders } from "./cluster-part.ts";
+import { pageDisruptions } from "./disruptions-part.ts";
+import { drawnRecords, type Focus } from "./drawn-records.ts";
 import { faultBands } from "./fault-bands.ts";
 import { runHistory } from "./history-part.ts";
 import { logsPart } from "./logs-part.ts";
-import { type Diagram, type Lane, pageFormat, type RunPage } from "./model.ts";
+import { type Diagram, type Lane, pageFormat, type RunPage, type StoryStep } from "./model.ts";
 import { pack, packState, Values } from "./pack.ts";
 import { storyStepsOf } from "./steps.ts";
 
 /** A few more lines than on a terminal: a page scrolls. */
 const longestStory = 30;
-/** More records are not drawn: the earliest are left out. */
-export const maxRecords = 20_000;
 
 export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   const { run, origin, scenario, failure, why } = reported;
@@ -52,7 +51,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   const correlation = correlationLines(run, scenario);
   const held = setting.holders?.(scenario, run.trace, run.virtualUs) ?? [];
   const servers = scenario.servers.map(({ id }) => id);
-  const hasCluster = run.story === "servers" && servers.length > 1;
+  const hasCluster = run.story === "servers";
   const otherHolders = hasCluster ? withoutLeaders(held) : held;
   return {
     page: "run",
@@ -80,7 +79,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
       : { noReturn: { sentence: noReturnSentence(why.noReturn, run, true) ?? "", ...curve(why.noReturn) } }),
     endUs: trace.at(-1)?.atUs ?? run.virtualUs,
     faults: faultBands(run),
-    diagram: diagram(reported, numberViolation(trace, cause?.headline)),
+    diagram: diagram(reported, numberViolation(trace, cause?.headline), cause && causePart(cause).steps),
     ...(run.story === "servers" && part("logs", () => logsPart(run))),
     ...part("history", () => runHistory(run, words)),
     ...part("metrics", () => metricsOf(run.trace, run.history, run.samples, run.virtualUs)),
@@ -96,8 +95,9 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
 
 /** A failure has the table of its campaign, and a replayed run only its own rows. */
 function disruptionsPart({ origin, run, disruptions }: ReportedRun): Pick<RunPage, "disruptions" | "hasCampaignDisruptions"> {
-  if (disruptions === undefined) return { disruptions: disruptionsOfRun(origin, run) };
-  return { disruptions: disruptionTable(origin, disruptions), hasCampaignDisruptions: true };
+  const rows = disruptions ?? run.search?.disruptions?.filter(({ seed }) => seed === run.seed);
+  const failed = run.disruption === undefined ? [] : [run.disruption.row.name];
+  return { disruptions: pageDisruptions(origin, rows, failed), ...(disruptions && { hasCampaignDisruptions: true }) };
 }
 
 function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] {
@@ -193,19 +193,30 @@ function numberViolation(trace: readonly TraceRecord[], headline: string | undef
   });
 }
 
-function diagram({ scenario, run }: ReportedRun, trace: readonly TraceRecord[]): Diagram {
-  const drawn = trace.slice(-maxRecords);
+function focusOf({ disruption }: ReportedRun["run"], steps: readonly StoryStep[]): Focus {
+  return {
+    fromUs: disruption?.fromUs ?? steps.find(({ weight }) => weight === "fault")?.atUs,
+    steps: new Set(steps.flatMap(({ n, also = [] }) => [n, ...also])),
+  };
+}
+
+function diagram({ scenario, run }: ReportedRun, trace: readonly TraceRecord[], steps: readonly StoryStep[] = []): Diagram {
+  const { records: drawn, complete } = drawnRecords(trace, run.story === "servers" ? focusOf(run, steps) : undefined);
+  const lastN = complete === undefined ? Number.POSITIVE_INFINITY : drawn.at(-1)!.n;
   const firstN = drawn[0]?.n ?? 0;
   const values = new Values();
   const packed = pack(drawn, values);
   // What nodes were like before the first record that is drawn counts too.
-  const states = run.states.map((state) => packState(state.n < firstN ? { ...state, n: firstN - 1 } : state, values));
+  const states = run.states
+    .filter(({ n }) => n <= lastN)
+    .map((state) => packState(state.n < firstN ? { ...state, n: firstN - 1 } : state, values));
   const violation = drawn.find(({ kind }) => kind === "violation");
   return {
     lanes: lanesOf(scenario, trace),
     trace: packed,
     states,
     left: trace.length - drawn.length,
+    ...(complete && { complete }),
     ...(violation === undefined ? {} : { violation: violation.n }),
   };
 }

@@ -2,6 +2,7 @@
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { amount } from "../../run/metrics/figures.ts";
+import { withoutStrips } from "../../run/strips.ts";
 import { limitName } from "../../scenario/index.ts";
 import { fullName, type Limit, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
@@ -10,17 +11,20 @@ import { shareOf, shareText, writtenFiles } from "../coverage/summary.ts";
 import { type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
 import { forecastSentence, thoroughnessSentence } from "../reporters/confidence.ts";
-import { describeServers, disruptionTable } from "../words/disruptions.ts";
+import { compareCases } from "../words/comparison.ts";
+import { describeServers } from "../words/disruptions.ts";
 import { baselineStatusOf, beyondLine, figuresReason, isGood, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
 import { describeSkipped, skippedCounts } from "../words/skipped.ts";
 import { allNotes } from "../words/tested.ts";
 import { count, percent, visible } from "../words/text.ts";
+import { pageDisruptions } from "./disruptions-part.ts";
 import { pageFormat, type SuiteFailure, type SuiteLimit, type SuitePage, type SuiteRow } from "./model.ts";
 
 export function suitePage(suite: Suite, setting: Setting): SuitePage {
   const reported = reportedFailures(suite.campaigns);
   const { campaigns, baseSeed, interrupted, notRun = [], skipped } = suite;
+  const comparisons = compareCases(campaigns);
   const folders = coverageFolders(campaigns);
   return {
     page: "suite",
@@ -32,6 +36,7 @@ export function suitePage(suite: Suite, setting: Setting): SuitePage {
       ...row(campaign, reported, setting),
       ...codePart(campaign, folders.get(campaign)),
     })),
+    ...(comparisons.length > 0 && { comparisons }),
     ...(notRun.length === 0 ? {} : { notRun: { why: whyNotRun(suite), scenarios: notRun.map(notRunEntry) } }),
     ...(skipped && {
       skipped: {
@@ -101,7 +106,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
       const why = times === 0 ? reasons.get(name) : undefined;
       return { name, runs: times, ...(why === undefined ? {} : { why: visible(why) }) };
     }),
-    metrics,
+    metrics: withoutStrips(metrics),
     // Limits are not checked if a violation is expected.
     limits: scenario.expect.kind === "valid" ? scenario.limits.map((limit) => limitOf(limit, campaign)) : [],
     ...(beyond === undefined ? {} : { beyond }),
@@ -114,10 +119,13 @@ function linkedDisruptions(
   { scenario, metrics, failures }: Campaign,
   reported: ReadonlyMap<Failure, ReportedRun>,
 ): SuiteRow["disruptions"] {
-  const table = disruptionTable(scenario, metrics.search?.disruptions);
+  const failed = failures.flatMap(({ run }) => run.disruption?.row.name ?? []);
+  const table = pageDisruptions(scenario, metrics.search?.disruptions, failed);
   if (table === undefined) return undefined;
   const rows = table.rows.map((one) => {
-    const failure = failures.find(({ seed }) => seed === one.seed);
+    const failure =
+      failures.find(({ run }) => run.disruption?.row.name === one.name) ??
+      failures.find(({ seed, run }) => seed === one.seed && (run.disruption === undefined || one.result === "bad"));
     return failure === undefined ? one : { ...one, link: `./${encodeURIComponent(reported.get(failure)!.folder)}/report.html` };
   });
   return { ...table, rows };

@@ -1,19 +1,21 @@
-/** A row for each server of a cluster: when it led, when it was down, and its responses to clients. */
+/** The requests of a run on an even time axis, and a row for each server: when it led, when it was down, and its responses to clients. */
 
 import type { JSX } from "preact";
-import type { FaultBand, NodePeriod, PageCluster } from "../html/model.ts";
+import type { FaultBand, NodePeriod, PageCluster, PageOperation } from "../html/model.ts";
 import { cut, ms } from "../words/text.ts";
 import { AsTable, Bands, Times } from "./measures/chart-marks.tsx";
 import { Fold } from "./ui/fold.tsx";
 
 /** In units of the drawing. */
-const size = { width: 1_100, row: 40, bar: 17, character: 7, margin: 8, times: 18 } as const;
+const size = { width: 1_100, requests: 44, row: 40, bar: 17, character: 7, margin: 8, times: 18 } as const;
+/** In characters. */
 const minLabel = 5;
+const minGutter = 11;
 
 const sources = {
   roles:
-    "A green bar shows when a server reported that it was the primary. Servers are polled, so a change is seen slightly late.",
-  facts: "A green bar shows the leader, according to the app's fact.",
+    "A blue bar shows when a server reported that it was the primary. Servers are polled, so a change is seen slightly late.",
+  facts: "A blue bar shows the leader, according to the app's fact.",
   none: "No leader is shown, because the servers cannot be asked for their roles, and the app has no fact named leader.",
 } as const;
 
@@ -33,7 +35,7 @@ function Period({ period, look, x, top }: Scale & { readonly period: NodePeriod;
         <title>{`${node}: ${label}, from ${ms(fromUs)} to ${ms(toUs)} ms`}</title>
       </rect>
       <text class="inside" x={x(fromUs) + 4} y={top(node) + 12.5}>
-        {shown}
+        {look !== "unready" && shown}
       </text>
     </g>
   );
@@ -76,6 +78,7 @@ function Responses({ responses, x, top }: Scale & Pick<PageCluster, "responses">
 
 interface Props {
   readonly cluster: PageCluster;
+  readonly operations: readonly PageOperation[];
   readonly faults: readonly FaultBand[];
   readonly endUs: number;
 }
@@ -88,44 +91,83 @@ export function ClusterSection(props: Props): JSX.Element {
   );
 }
 
-function ClusterChart({ cluster, faults, endUs }: Props): JSX.Element {
-  const { servers, source, leaders, down, responses } = cluster;
-  const left = size.margin + size.character * Math.max(...servers.map(({ length }) => length + 1));
-  const height = servers.length * size.row;
-  const x = (us: number): number => left + (Math.min(us, endUs) / Math.max(1, endUs)) * (size.width - left - size.margin);
-  const top = (node: string): number => servers.indexOf(node) * size.row + 3;
+const requestMarks = {
+  ok: (at: number) => `M${at} 3v12`,
+  failed: (at: number) => `M${at - 3} 23a3 3 0 1 0 6 0a3 3 0 1 0 -6 0`,
+  lost: (at: number) => `M${at - 4} 32l8 8m0 -8l-8 8`,
+} as const;
+
+/** Three lanes above the servers, with the same marks as a strip. A lane without requests has no label. */
+function Requests({ operations, x }: Pick<Props, "operations"> & Pick<Scale, "x">): JSX.Element {
+  const groups = Map.groupBy(operations, ({ isLost, outcome }) => (isLost ? "lost" : outcome === "ok" ? "ok" : "failed"));
+  return (
+    <>
+      {[...groups].map(([kind, own]) => {
+        const places = own.map(({ fromUs, toUs }) => Math.round(x(kind === "failed" ? fromUs : toUs!)));
+        return (
+          <g key={kind}>
+            <text x={x(0) - 6} y={{ ok: 13, failed: 27, lost: 40 }[kind]} text-anchor="end">
+              {`${own.length} ${kind}`}
+            </text>
+            <path class={`is-${kind}`} d={[...new Set(places)].map(requestMarks[kind]).join("")} />
+          </g>
+        );
+      })}
+    </>
+  );
+}
+
+function Drawing({ cluster, operations, faults, endUs }: Props): JSX.Element {
+  const { servers, leaders, down, unready, responses } = cluster;
+  const left = size.margin + size.character * Math.max(minGutter, ...servers.map(({ length }) => length + 1));
+  const height = size.requests + servers.length * size.row;
+  // The boot may take most of a run.
+  const firstUs = Math.min(operations[0]?.fromUs ?? 0, ...[...faults, ...down].map((period) => period.fromUs));
+  const fromUs = Math.max(0, firstUs - (endUs - firstUs) / 50);
+  const shareOf = (us: number): number => Math.max(0, Math.min(us, endUs) - fromUs) / Math.max(1, endUs - fromUs);
+  const x = (us: number): number => left + shareOf(us) * (size.width - left - size.margin);
+  const top = (node: string): number => size.requests + servers.indexOf(node) * size.row + 3;
+  const draw = (periods: readonly NodePeriod[], look: string): JSX.Element[] =>
+    periods
+      .filter(({ toUs }) => toUs >= fromUs)
+      .map((period) => <Period key={`${period.node} ${period.fromUs}`} period={period} look={look} x={x} top={top} />);
+  return (
+    <svg viewBox={`0 0 ${size.width} ${height + size.times}`} role="img" aria-label="requests, leaders and responses over time">
+      <Bands faults={faults} x={x} height={height} />
+      <Requests operations={operations} x={x} />
+      {servers.map((node) => (
+        <g key={node}>
+          <text class="name" x={left - 6} y={top(node) + 20} text-anchor="end">
+            {node}
+          </text>
+          <path class="axis" d={`M${left} ${top(node) + size.row - 3}H${size.width - size.margin}`} />
+        </g>
+      ))}
+      {draw(leaders, "leads")}
+      {draw(down, "down")}
+      {draw(unready, "unready")}
+      <Responses responses={responses.filter(({ node }) => servers.includes(node))} x={x} top={top} />
+      <Times fromUs={fromUs} endUs={endUs} x={x} y={height + size.times - 5} />
+    </svg>
+  );
+}
+
+function ClusterChart(props: Props): JSX.Element {
+  const { source, leaders, down, unready } = props.cluster;
+  const periods = [...leaders, ...down, ...unready];
   return (
     <figure class="chart cluster">
-      <svg
-        viewBox={`0 0 ${size.width} ${height + size.times}`}
-        role="img"
-        aria-label="leaders and responses of each server over time"
-      >
-        <Bands faults={faults} x={x} height={height} />
-        {servers.map((node) => (
-          <g key={node}>
-            <text class="name" x={left - 6} y={top(node) + 20} text-anchor="end">
-              {node}
-            </text>
-            <path class="axis" d={`M${left} ${top(node) + size.row - 3}H${size.width - size.margin}`} />
-          </g>
-        ))}
-        {leaders.map((period) => (
-          <Period key={`${period.node} ${period.fromUs}`} period={period} look="leads" x={x} top={top} />
-        ))}
-        {down.map((period) => (
-          <Period key={`${period.node} ${period.fromUs}`} period={period} look="down" x={x} top={top} />
-        ))}
-        <Responses responses={responses.filter(({ node }) => servers.includes(node))} x={x} top={top} />
-        <Times endUs={endUs} x={x} y={height + size.times - 5} />
-      </svg>
+      <div>
+        <Drawing {...props} />
+      </div>
       <figcaption class="faint">
-        {sources[source]} A red bar means that the server is down. A dot is a successful response to a client, and a large one
-        belongs to the violation. Faults are shaded.
+        The requests of this run are at the top; the failed ones include timeouts. {sources[source]} A gray bar means that the
+        server is down, and a dashed outline that it is not ready. A dot is a successful response, and a large one belongs to the
+        violation. Faults are shaded.
       </figcaption>
-      <AsTable isEmpty={leaders.length + down.length === 0}>
+      <AsTable isEmpty={periods.length === 0}>
         <tbody>
-          {[...leaders, ...down]
+          {periods
             .sort((a, b) => a.fromUs - b.fromUs)
             .map(({ node, fromUs, toUs, label }) => (
               <tr key={`${node} ${fromUs} ${label}`}>

@@ -3,13 +3,13 @@
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import type { FaultBand, StoryStep } from "../html/model.ts";
-import { cut } from "../words/text.ts";
+import type { Diagram, FaultBand, StoryStep } from "../html/model.ts";
+import { cut, ms } from "../words/text.ts";
 import { AxisButtons, Board, ZoomButtons } from "./board.tsx";
 import { contentOf, recordOf } from "./causes.ts";
 import { describeRecord, type Operations, rows } from "./describe.ts";
 import { type Axes, convertWindow, scrollIntoWindow, type Window, zoomWindow } from "./draw/axis.ts";
-import { drawDiagram, layout } from "./draw/draw.ts";
+import { drawDiagram, laneNames, layout } from "./draw/draw.ts";
 import type { Theme } from "./draw/theme.ts";
 import { type Filter, groupNames, nothingHidden, shows, toggleItem } from "./filter.ts";
 import type { FoldedStretch } from "./folds.ts";
@@ -18,7 +18,7 @@ import type { Span, View } from "./view.ts";
 
 interface Props {
   readonly view: View;
-  readonly left: number;
+  readonly omitted: Pick<Diagram, "left" | "complete">;
   readonly axes: Axes;
   readonly faults: readonly FaultBand[];
   readonly roles: readonly Span[];
@@ -42,14 +42,39 @@ interface Props {
 
 const sharedKeys = ["ArrowLeft", "ArrowRight", "[", "]"];
 
+function Omitted({ left, complete }: Props["omitted"]): JSX.Element | null {
+  if (complete === undefined) return null;
+  return (
+    <p>
+      The diagram is complete from {ms(complete.fromUs)} to {ms(complete.toUs)} ms. {left} events outside that period are not
+      drawn; trace.jsonl has them all.
+    </p>
+  );
+}
+
 export function DiagramSection(props: Props): JSX.Element {
-  const { view, left, axes, faults, operations, steps, lit, cursor, theme, onCursor, onUnpin, filter, onFilter, start, focus } =
-    props;
+  const {
+    view,
+    omitted,
+    axes,
+    faults,
+    operations,
+    steps,
+    lit,
+    cursor,
+    theme,
+    onCursor,
+    onUnpin,
+    filter,
+    onFilter,
+    start,
+    focus,
+  } = props;
   const { startAxis, onShown, roles, folds } = props;
   const [axisName, setAxisName] = useState<keyof Axes>(startAxis);
   const [shown, setShown] = useState<Window>(start);
   const axis = axes[axisName];
-  const gutter = useMemo(() => Math.min(100, 14 + 7.5 * Math.max(2, ...view.lanes.map(({ id }) => id.length))), [view]);
+  const gutter = useMemo(() => 14 + 7.5 * Math.max(2, ...laneNames(view).map(({ length }) => length)), [view]);
   const numbers = useMemo(
     () => new Map(steps.flatMap(({ n, also = [] }, i) => [n, ...also].map((record) => [record, i + 1] as const))),
     [steps],
@@ -172,11 +197,7 @@ export function DiagramSection(props: Props): JSX.Element {
         onKey={key}
         version={[filter, lit, cursor, axisName].map(identity).join(" ")}
       />
-      {left > 0 && (
-        <p>
-          The first {left} events are not drawn: the page shows only the last {view.records.length}. trace.jsonl has them all.
-        </p>
-      )}
+      <Omitted {...omitted} />
       <details>
         <summary>legend</summary>
         <Legend />

@@ -7,7 +7,7 @@ import { causesOf, effectsOf, followOperation } from "./causes.ts";
 import { ClusterSection } from "./cluster.tsx";
 import { DiagramSection } from "./diagram.tsx";
 import { disputedTimes, isDisputedRecord, markDisputed } from "./disputed.ts";
-import { DisruptionsSection } from "./disruptions.tsx";
+import { DisruptionsSection } from "./disruptions/table.tsx";
 import { clockAxis, storyAxis, type Window } from "./draw/axis.ts";
 import type { Theme } from "./draw/theme.ts";
 import { type Filter, nothingHidden } from "./filter.ts";
@@ -43,6 +43,22 @@ function Command({ what, command }: RunPage["commands"][number]): JSX.Element {
   );
 }
 
+/** The pictures at the top. The table comes first, unless the failure is about none of its rows. */
+function Overview({ page, faults }: { readonly page: RunPage; readonly faults: RunPage["faults"] }): JSX.Element {
+  const { disruptions, cluster, history, endUs } = page;
+  const isTableFirst = page.verdict !== "invalid" || disruptions?.rows.some(({ hasViolation }) => hasViolation) === true;
+  const chart = cluster && (
+    <ClusterSection cluster={cluster} operations={history?.operations ?? []} faults={faults} endUs={endUs} />
+  );
+  return (
+    <>
+      {!isTableFirst && chart}
+      <DisruptionsSection title="Standard disruptions" table={disruptions} hasSeeds={page.hasCampaignDisruptions === true} />
+      {isTableFirst && chart}
+    </>
+  );
+}
+
 export function RunView({ page, theme }: { readonly page: RunPage; readonly theme: Theme }): JSX.Element {
   const { diagram, story, cause, endUs, links } = page;
   const [replay] = page.commands;
@@ -50,7 +66,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
   const disputedUs = useMemo(() => disputedTimes(history?.operations ?? []), [page]);
   // Until shrinking has shown which of the search's own delays matter, they would only crowd the drawings.
   const faults = useMemo(() => page.faults.filter(({ isBias }) => isBias !== true || page.necessity !== undefined), [page]);
-  const view = useMemo(() => (diagram === undefined ? undefined : viewOf(diagram)), [page]);
+  const view = useMemo(() => (diagram === undefined ? undefined : viewOf(diagram, page.cluster?.down)), [page]);
   const states = useMemo(() => (diagram === undefined ? [] : statesOf(diagram)), [page]);
   const operations = useMemo(() => new Map((history?.operations ?? []).map((operation) => [operation.id, operation])), [page]);
   const roles = useMemo(
@@ -184,7 +200,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
         )}
         {replay !== undefined && <Command {...replay} />}
       </header>
-      <DisruptionsSection title="Standard disruptions" table={page.disruptions} hasSeeds={page.hasCampaignDisruptions === true} />
+      <Overview page={page} faults={faults} />
       {isHistoryFirst && (
         <div id="history" class="brief">
           {historySection}
@@ -205,7 +221,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
           <div class={hasMoved ? "panels stepping" : "panels"}>
             <DiagramSection
               view={view}
-              left={diagram!.left}
+              omitted={diagram!}
               axes={axes}
               roles={roles}
               folds={folds}
@@ -236,14 +252,13 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
           </div>
         </div>
       )}
-      {page.cluster !== undefined && <ClusterSection cluster={page.cluster} faults={faults} endUs={endUs} />}
       {page.logs !== undefined && (
         <Fold
           id="logs"
           title="Logs of all nodes"
           note={page.logs.lines.length === 1 ? "1 line" : `${page.logs.lines.length} lines`}
         >
-          <LogsSection logs={page.logs} cursor={cursor} firstDrawn={view?.records[0]?.n ?? 0} onCursor={step} />
+          <LogsSection logs={page.logs} cursor={cursor} isDrawn={(n) => view?.placeOf.has(n) === true} onCursor={step} />
         </Fold>
       )}
       {history !== undefined && !isHistoryFirst && (

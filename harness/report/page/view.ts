@@ -1,7 +1,7 @@
 /** The view model of a trace: the delivery outcome of each message, causes and effects, and the prominence of each moment. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import type { Diagram, Lane } from "../html/model.ts";
+import type { Diagram, Lane, NodePeriod } from "../html/model.ts";
 import { unpack } from "../html/pack.ts";
 import { clockText } from "../words/events.ts";
 import { isBookkeeping, messageName } from "../words/messages.ts";
@@ -58,7 +58,8 @@ export interface View {
 /** A message is late if it took more than this multiple of the median latency. */
 const lateFactor = 4;
 
-export function viewOf({ lanes, trace }: Pick<Diagram, "lanes" | "trace">): View {
+/** `down`: when Linux servers were down. It overrides their records, which lack the restart of a container. */
+export function viewOf({ lanes, trace }: Pick<Diagram, "lanes" | "trace">, down?: readonly NodePeriod[]): View {
   const records = unpack(trace);
   const laneOf = new Map(lanes.map(({ id }, lane) => [id, lane]));
   const placeOf = new Map(records.map(({ n }, place) => [n, place]));
@@ -81,7 +82,10 @@ export function viewOf({ lanes, trace }: Pick<Diagram, "lanes" | "trace">): View
     .map(([name, count]) => ({ name, count }))
     .sort((a, b) => b.count - a.count || (a.name < b.name ? -1 : 1));
   const moments = records.filter((record) => record.kind === "heal" || record.kind === "violation");
-  const spans = spansOf(records, laneOf, endUs);
+  const isOverridden = ({ what, lane }: Span): boolean => down !== undefined && what === "down" && lanes[lane]!.kind !== "client";
+  const spans = spansOf(records, laneOf, endUs).filter((span) => !isOverridden(span));
+  for (const { node, fromUs, toUs, label } of down ?? [])
+    spans.push({ lane: laneOf.get(node)!, what: "down", fromUs, toUs, text: label });
   return { lanes, laneOf, records, placeOf, effects, messages, messageOf, names, spans, moments, endUs };
 }
 

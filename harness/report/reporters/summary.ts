@@ -4,6 +4,7 @@ import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { evidenceOf } from "../../run/evidence.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
 import { strategyOf } from "../../run/seeds.ts";
+import { withoutStrips } from "../../run/strips.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
 import { messageOf } from "../missing.ts";
@@ -124,7 +125,7 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
     effects,
     goals,
     figures,
-    metrics,
+    metrics: withoutStrips(metrics),
     distinct,
     thoroughness,
     forecast,

@@ -1,6 +1,6 @@
 /** Orders disruptions by the damage that they did. */
 
-import type { Disruption, Resumption } from "../../check/disruptions.ts";
+import { type Disruption, interruptionUs, type Resumption, samplesOf } from "../../check/disruptions.ts";
 
 /** Two outages differ only if both limits are exceeded, since timers alone cause smaller gaps. */
 const minGap = { us: 2_000_000, factor: 1.25 } as const;
@@ -18,35 +18,37 @@ const outageLevels: Readonly<Record<Resumption["kind"], number>> = {
   never: 2,
 };
 
-function outageUs({ resumption }: Disruption): number {
-  if (resumption.kind === "never") return Number.MAX_SAFE_INTEGER;
-  return "afterUs" in resumption ? resumption.afterUs : 0;
+/** The longest outage of all samples. It is finite, so that two can be subtracted. */
+function outageUs(row: Disruption): number {
+  return Math.min(Number.MAX_SAFE_INTEGER, Math.max(...samplesOf(row).map(interruptionUs)));
+}
+
+function outageLevel(row: Disruption): number {
+  return Math.max(...samplesOf(row).map(({ resumption }) => outageLevels[resumption.kind]));
+}
+
+function mostWrites(row: Disruption, kind: "lost" | "missed"): number {
+  return Math.max(...samplesOf(row).map(({ writes }) => writes?.[kind] ?? 0));
 }
 
 /** Undefined if losses were not counted. */
-function lossLevel({ writes }: Disruption): number | undefined {
-  if (writes === undefined) return undefined;
-  return writes.lost > 0 ? 2 : Number(writes.missed !== undefined);
+function lossLevel(row: Disruption): number | undefined {
+  if (samplesOf(row).every(({ writes }) => writes === undefined)) return undefined;
+  return mostWrites(row, "lost") > 0 ? 2 : Math.sign(mostWrites(row, "missed"));
 }
 
-/** What was not tested or not counted is neither better nor worse. */
+/** Compares the worst samples. What was not tested or not counted is neither better nor worse. */
 export function isClearlyWorse(row: Disruption, other: Disruption): boolean {
-  const [kind, otherKind] = [row.resumption.kind, other.resumption.kind];
-  if (kind === "untested" || otherKind === "untested") return false;
+  if (row.resumption.kind === "untested" || other.resumption.kind === "untested") return false;
   if ((lossLevel(row) ?? 0) > (lossLevel(other) ?? Number.POSITIVE_INFINITY)) return true;
-  if (outageLevels[kind] + outageLevels[otherKind] > 0) return outageLevels[kind] > outageLevels[otherKind];
+  if (outageLevel(row) + outageLevel(other) > 0) return outageLevel(row) > outageLevel(other);
   const otherUs = outageUs(other);
   return outageUs(row) > Math.max(otherUs + minGap.us, otherUs * minGap.factor);
 }
 
 /** Lost writes count before any outage. Undefined if no row did damage. */
 export function worstOf(rows: readonly Disruption[]): Disruption | undefined {
-  return highest(rows, (row) => [
-    row.writes?.lost ?? 0,
-    row.writes?.missed ?? 0,
-    outageLevels[row.resumption.kind],
-    outageUs(row),
-  ]);
+  return highest(rows, (row) => [mostWrites(row, "lost"), mostWrites(row, "missed"), outageLevel(row), outageUs(row)]);
 }
 
 /** Undefined if no row interrupted the writes. */

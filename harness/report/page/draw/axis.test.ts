@@ -126,14 +126,19 @@ describe("measures", () => {
 describe("the rows of a history", () => {
   const operations = [operation(1, 5, 6), operation(0, 0, null, "info"), operation(2, 7, 8), operation(0, 1, 2, "ok", "y")];
 
-  it("are its processes, those of one client together", () => {
+  it("keep a client in one row after a timeout", () => {
+    const history = { operations: [operation(0, 0, 5, "info"), operation(2, 7, 8)], timed: true };
+    expect(historyRows(history, undefined)).toEqual([{ name: "c1", operations: [0, 1] }]);
+  });
+
+  it("are its clients, with a further row for a process that overlaps the last", () => {
     const history = { operations, timed: true };
     expect(historyRows(history, undefined)).toEqual([
-      { name: "c1 (0)", operations: [1, 3] },
+      { name: "c1", operations: [1, 3] },
       { name: "c1 (2)", operations: [2] },
-      { name: "c2 (1)", operations: [0] },
+      { name: "c2", operations: [0] },
     ]);
-    expect(historyRows(history, "y")).toEqual([{ name: "c1 (0)", operations: [3] }]);
+    expect(historyRows(history, "y")).toEqual([{ name: "c1", operations: [3] }]);
   });
 
   it("begin with the invalid part, and show the order of one part", () => {

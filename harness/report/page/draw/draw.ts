@@ -7,6 +7,7 @@ import type { Pick, Surface } from "../board.tsx";
 import { label, type Operations } from "../describe.ts";
 import { type Filter, shows, showsMessage } from "../filter.ts";
 import { type FoldedStretch, foldAt } from "../folds.ts";
+import { shortNames } from "../short-names.ts";
 import type { Arrival, Message, Span, View } from "../view.ts";
 import { drawBands, rowsOf, stripHeight, ticksHeight } from "./bands.ts";
 import { drawDensity, nearestIn } from "./density.ts";
@@ -323,12 +324,18 @@ function drawMoments({ view }: Scene, { pen, height, colours }: Surface, { x, to
   }
 }
 
+export function laneNames({ lanes }: Scene["view"]): string[] {
+  const ids = lanes.map(({ id }) => id);
+  return shortNames(ids, 13);
+}
+
 function drawNames({ view }: Scene, { pen, colours }: Surface, lanes: readonly number[], y: (lane: number) => number): void {
+  const names = laneNames(view);
   for (const lane of lanes) {
-    const { id, kind } = view.lanes[lane]!;
+    const { kind } = view.lanes[lane]!;
     pen.fillStyle = kind === "client" ? colours.client : colours.server;
     pen.font = "bold 12px system-ui, sans-serif";
-    pen.fillText(cut(id, 13), 4, y(lane));
+    pen.fillText(names[lane]!, 4, y(lane));
     pen.font = font;
   }
 }

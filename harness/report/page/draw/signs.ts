@@ -27,10 +27,10 @@ const shortestCut = 10;
  * and is labelled however short its bar is.
  */
 export function drawOperation({ pen, colours }: Pen, operation: MarkedOperation, bar: Bar, labels: Labels): void {
-  const { text, outcome, toUs, isDisputed = false } = operation;
+  const { text, outcome, toUs, isDisputed = false, isLost = false } = operation;
   const { from, to, y, room, labelDy } = bar;
   const high = 6;
-  const colour = isDisputed ? colours.bad : { ok: colours.good, fail: colours.faint, info: colours.info }[outcome];
+  const colour = isDisputed || isLost ? colours.bad : { ok: colours.good, fail: colours.faint, info: colours.info }[outcome];
   pen.strokeStyle = colour;
   pen.fillStyle = colour;
   pen.lineWidth = 1.5;
@@ -46,6 +46,7 @@ export function drawOperation({ pen, colours }: Pen, operation: MarkedOperation,
   if (outcome !== "ok") pen.setLineDash([4, 3]);
   pen.stroke();
   pen.setLineDash([]);
+  if (isLost) cross(pen, (from + to) / 2, y, 5);
   const x = Math.max(from, 0);
   if (isDisputed) {
     const label = cut(text, longestLabel);

@@ -11,7 +11,7 @@ import { drawHistory, historyHeight } from "../draw/history.ts";
 import type { Theme } from "../draw/theme.ts";
 import { AnomalyList } from "./anomalies.tsx";
 import { historyRows, orderPoints, partsOf } from "./rows.ts";
-import { disputedPart, disputedWindow, historyAxes } from "./window.ts";
+import { disputedPart, disputedWindow, historyAxes, lossWindow } from "./window.ts";
 
 interface Props {
   readonly history: MarkedHistory;
@@ -33,9 +33,10 @@ export function HistorySection({ history, faults, endUs, said, isBrief, theme, o
   const parts = useMemo(() => partsOf(history), [history]);
   const [part, setPart] = useState(() => disputedPart(history));
   const axes = useMemo(() => historyAxes(history, part, faults, endUs), [history, part]);
-  const [axisName, setAxisName] = useState<keyof Axes>("events");
+  const hasLosses = operations.some(({ isLost }) => isLost);
+  const [axisName, setAxisName] = useState<keyof Axes>(hasLosses ? "clock" : "events");
   const axis = axes[axisName];
-  const [shown, setShown] = useState<Window>(() => disputedWindow(history, axis));
+  const [shown, setShown] = useState<Window>(() => (hasLosses ? lossWindow : disputedWindow)(history, axis));
   const [cursor, setCursor] = useState<number | undefined>(judged?.culprit);
   const all = useMemo(() => historyRows(history, part), [history, part]);
   const rows = all.slice(0, maxRows);
@@ -98,12 +99,7 @@ export function HistorySection({ history, faults, endUs, said, isBrief, theme, o
           </ol>
         </>
       )}
-      <p class="faint">
-        Filled bar: succeeded. Dashed: failed. Dashed and open to the right: outcome unknown.
-        {judged !== undefined && judged.order.length > 0 && " Ticks joined by a line: when each operation may have taken effect."}
-        {judged?.verdict === "invalid" && " Red: the operations that contradict each other."}
-        {judged?.culprit !== undefined && " Cross: the operation that fits no ordering."}
-      </p>
+      <Legend history={history} />
     </>
   );
   return (
@@ -140,7 +136,7 @@ export function HistorySection({ history, faults, endUs, said, isBrief, theme, o
       </div>
       <div class="tall">
         <Board
-          label="History. A row for each process, a bar for each operation. Left and right: from operation to operation; plus and minus: zoom."
+          label="History. A row for each client, a bar for each operation. Left and right: from operation to operation; plus and minus: zoom."
           height={historyHeight(rows, faults)}
           gutter={gutter}
           total={axis.total}
@@ -187,6 +183,18 @@ export function HistorySection({ history, faults, endUs, said, isBrief, theme, o
   );
 }
 
+function Legend({ history: { judged, operations } }: Pick<Props, "history">): JSX.Element {
+  return (
+    <p class="faint">
+      Filled bar: succeeded. Dashed: failed. Dashed and open to the right: outcome unknown.
+      {judged !== undefined && judged.order.length > 0 && " Ticks joined by a line: when each operation may have taken effect."}
+      {judged?.verdict === "invalid" && " Red: the operations that contradict each other."}
+      {judged?.culprit !== undefined && " Cross: the operation that fits no ordering."}
+      {operations.some(({ isLost }) => isLost) && " Small red cross: a write that was acknowledged and then lost."}
+    </p>
+  );
+}
+
 function verdictText({ verdict, reason, model, anomalies }: PageJudgement): string {
   if (anomalies !== undefined) return reason;
   if (verdict === "valid") return `One ordering explains every response (model: ${model}): follow the line from tick to tick.`;
@@ -195,7 +203,7 @@ function verdictText({ verdict, reason, model, anomalies }: PageJudgement): stri
 }
 
 function OperationDetails({ history, place }: { readonly history: MarkedHistory; readonly place: number }): JSX.Element {
-  const { client, process, text, fromUs, toUs, id, isDisputed } = history.operations[place]!;
+  const { client, process, text, fromUs, toUs, id, isDisputed, isLost } = history.operations[place]!;
   const point = history.judged?.order.findIndex(({ operation }) => operation === place) ?? -1;
   const time = (us: number): string => (history.timed ? `${ms(Math.round(us))} ms` : `event ${us}`);
   return (
@@ -203,6 +211,7 @@ function OperationDetails({ history, place }: { readonly history: MarkedHistory;
       <strong class={isDisputed && "disputed"}>{text}</strong>{" "}
       <span class="faint">
         {client ?? `process ${process}`}, {time(fromUs)} to {toUs === null ? "the end" : time(toUs)}, {id}
+        {isLost && "; acknowledged, and then lost"}
         {point >= 0 && `; number ${point + 1} in the ordering, and then the state is ${history.judged!.order[point]!.state}`}
         {place === history.judged?.culprit && "; no ordering explains its response"}
       </span>

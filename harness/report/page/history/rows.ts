@@ -1,4 +1,4 @@
-/** The rows of a drawn history, one for each process, and the points of its time axis. */
+/** The rows of a drawn history, one for each client, and the points of its time axis. */
 
 import type { PageHistory, PageOperation } from "../../html/model.ts";
 import type { MarkedHistory } from "../disputed.ts";
@@ -12,20 +12,25 @@ export interface HistoryRow {
 /** With more rows than this, those of the disputed operations come first, so that they are seen without scrolling. */
 const rowsInView = 6;
 
-/** One row per process, sorted by number and grouped by client. A client continues as a new process after an unknown outcome. */
+/** One row per client. A client continues as a new process after an unknown outcome, and that gets its own row only if the two overlap. */
 export function historyRows({ operations }: MarkedHistory, part: string | undefined): HistoryRow[] {
-  const rows = new Map<string, number[]>();
-  const order = operations.map((_operation, place) => place);
-  const shown = order.filter((place) => part === undefined || operations[place]!.part === part);
+  const shown = [...operations.keys()].filter((place) => part === undefined || operations[place]!.part === part);
   shown.sort((a, b) => compare(operations[a]!, operations[b]!));
+  const all: { name: string; operations: number[] }[] = [];
+  let last: PageOperation | undefined;
+  let busyUntilUs = 0;
   for (const place of shown) {
-    const { client, process } = operations[place]!;
-    const name = client === undefined ? `process ${process}` : `${client} (${process})`;
-    const row = rows.get(name);
-    if (row === undefined) rows.set(name, [place]);
-    else row.push(place);
+    const { client, process, fromUs, toUs } = operations[place]!;
+    const isSameClient = client !== undefined && client === last?.client;
+    const isSameProcess = client === last?.client && process === last?.process;
+    if (!isSameProcess && !(isSameClient && fromUs >= busyUntilUs)) {
+      all.push({ name: isSameClient ? `${client} (${process})` : (client ?? `process ${process}`), operations: [] });
+      busyUntilUs = 0;
+    }
+    all.at(-1)!.operations.push(place);
+    busyUntilUs = Math.max(busyUntilUs, toUs ?? Number.POSITIVE_INFINITY);
+    last = operations[place];
   }
-  const all = [...rows].map(([name, own]) => ({ name, operations: own }));
   const isDisputed = (row: HistoryRow): boolean => row.operations.some((place) => operations[place]!.isDisputed === true);
   return all.length <= rowsInView ? all : [...all.filter(isDisputed), ...all.filter((row) => !isDisputed(row))];
 }

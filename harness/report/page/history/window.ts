@@ -31,7 +31,18 @@ export function disputedWindow(history: MarkedHistory, { total, at }: Axis): Win
   return { from: Math.max(0, from - around), to: Math.min(total, to + around) };
 }
 
-/** The part (key) that holds all disputed operations, if one does. */
+/** A window on a clock axis that holds all lost writes and all disputed operations. */
+export function lossWindow({ operations }: MarkedHistory, { total, at }: Axis): Window {
+  const marked = operations.filter(({ isLost, isDisputed }) => isLost ?? isDisputed);
+  const from = at(Math.min(...marked.map(({ fromUs }) => fromUs)));
+  const to = at(Math.max(...marked.map(({ fromUs, toUs }) => toUs ?? fromUs)));
+  const around = (to - from) / 5;
+  return { from: Math.max(0, from - around), to: Math.min(total, to + around) };
+}
+
+/** The part (key) that holds all disputed operations and lost writes, if one does. */
 export function disputedPart({ operations, judged }: MarkedHistory): string | undefined {
-  return operations.some(({ isDisputed, part }) => isDisputed === true && part !== judged?.part) ? undefined : judged?.part;
+  return operations.some(({ isDisputed, isLost, part }) => (isDisputed ?? isLost) && part !== judged?.part)
+    ? undefined
+    : judged?.part;
 }

@@ -35,11 +35,13 @@ export function Bands({
 
 /** Five moments from the start to the end, under what is drawn over time. */
 export function Times({
+  fromUs = 0,
   endUs,
   x,
   y,
   textOf = (us) => `${figure(us / 1_000_000)} s`,
 }: {
+  readonly fromUs?: number;
   readonly endUs: number;
   readonly x: (us: number) => number;
   readonly y: number;
@@ -48,8 +50,13 @@ export function Times({
   return (
     <>
       {[0, 0.25, 0.5, 0.75, 1].map((share) => (
-        <text key={share} x={x(endUs * share)} y={y} text-anchor={share === 1 ? "end" : share === 0 ? "start" : "middle"}>
-          {textOf(endUs * share)}
+        <text
+          key={share}
+          x={x(fromUs + (endUs - fromUs) * share)}
+          y={y}
+          text-anchor={share === 1 ? "end" : share === 0 ? "start" : "middle"}
+        >
+          {textOf(fromUs + (endUs - fromUs) * share)}
         </text>
       ))}
     </>

@@ -9,8 +9,8 @@ interface Props {
   readonly logs: PageLogs;
   /** The selected record. */
   readonly cursor: number;
-  /** The first record that the diagram has. */
-  readonly firstDrawn: number;
+  /** Whether the diagram has this record. */
+  readonly isDrawn: (n: number) => boolean;
   readonly onCursor: (n: number) => void;
 }
 
@@ -18,7 +18,7 @@ interface Props {
 const pageSize = 200;
 const severe: ReadonlySet<string> = new Set(["warning", "error", "fault"]);
 
-export function LogsSection({ logs, cursor, firstDrawn, onCursor }: Props): JSX.Element {
+export function LogsSection({ logs, cursor, isDrawn, onCursor }: Props): JSX.Element {
   const [query, setQuery] = useState("");
   const [node, setNode] = useState("");
   const [isSevereOnly, setSevereOnly] = useState(false);
@@ -77,7 +77,7 @@ export function LogsSection({ logs, cursor, firstDrawn, onCursor }: Props): JSX.
           <li key={`${n} ${i}`} class={level}>
             <button
               type="button"
-              disabled={n < firstDrawn}
+              disabled={!isDrawn(n)}
               aria-current={first + i === current ? "true" : undefined}
               onClick={() => onCursor(n)}
             >

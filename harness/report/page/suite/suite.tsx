@@ -4,7 +4,8 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { OtherReport, SuitePage, SuiteRow } from "../../html/model.ts";
 import { count } from "../../words/text.ts";
-import { DisruptionsSection } from "../disruptions.tsx";
+import { ComparisonSection, maxDrawnCases } from "../disruptions/comparison.tsx";
+import { DisruptionsSection } from "../disruptions/table.tsx";
 import { CoverageSection } from "./coverage.tsx";
 import { SuiteRows } from "./suite-rows.tsx";
 
@@ -19,7 +20,7 @@ interface Row {
 
 /** Everything that its row shows, to be searched. */
 function textOf(row: SuiteRow): string {
-  return JSON.stringify(row).toLowerCase();
+  return JSON.stringify(row, (key, value) => (key === "strip" ? undefined : value)).toLowerCase();
 }
 
 export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
@@ -77,9 +78,7 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
           {rows.length} of {scenarios.length}
         </span>
       </div>
-      {rows.map(({ row }) => (
-        <DisruptionsSection key={row.name} title={row.name} table={row.disruptions} servers={row.servers} hasSeeds />
-      ))}
+      <Tables page={page} shown={rows.map(({ row }) => row)} />
       {groups.map(([protocol, own]) => (
         <SuiteRows key={protocol} protocol={protocol} rows={own} />
       ))}
@@ -87,6 +86,24 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
       {found.length > 0 && <Others others={found} />}
       <Notes page={page} />
     </main>
+  );
+}
+
+/** The tables of disruptions. A comparison stays whole while one of its cases is shown. */
+function Tables({ page, shown }: { readonly page: SuitePage; readonly shown: readonly SuiteRow[] }): JSX.Element {
+  const { scenarios, comparisons = [] } = page;
+  const drawn = comparisons.flatMap(({ cases }) => (cases.length > maxDrawnCases ? [] : cases));
+  const alone = shown.filter((row) => drawn.every(({ index }) => scenarios[index] !== row));
+  const compared = comparisons.filter(({ cases }) => cases.some(({ index }) => shown.includes(scenarios[index]!)));
+  return (
+    <>
+      {compared.map((comparison) => (
+        <ComparisonSection key={comparison.file} comparison={comparison} scenarios={scenarios} />
+      ))}
+      {alone.map((row) => (
+        <DisruptionsSection key={row.name} title={row.name} table={row.disruptions} servers={row.servers} hasSeeds />
+      ))}
+    </>
   );
 }
 

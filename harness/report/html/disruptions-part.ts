@@ -1,0 +1,30 @@
+/** The table of disruptions for a page: the cells that the console has, with the strips and the marks of the worst rows. */
+
+import type { Disruption, DisruptionName } from "../../check/disruptions.ts";
+import type { Scenario } from "../../worlds/scenario.ts";
+import { longestOf, worstOf } from "../words/damage.ts";
+import { disruptionTable } from "../words/disruptions.ts";
+import type { PageDisruption, PageDisruptions } from "./model.ts";
+
+/** `failed`: the disruptions in which a check was violated. Undefined if there are no rows. */
+export function pageDisruptions(
+  scenario: Scenario,
+  disruptions: readonly Disruption[] = [],
+  failed: readonly DisruptionName[] = [],
+): PageDisruptions | undefined {
+  const table = disruptionTable(scenario, disruptions);
+  if (table === undefined) return undefined;
+  const [worst, longest] = [worstOf(disruptions), longestOf(disruptions)];
+  const rows = disruptions.map((row, i): PageDisruption => {
+    const { name, strip } = row;
+    const rank = row === worst ? "worst" : row === longest ? "longest outage" : undefined;
+    return {
+      ...table.rows[i]!,
+      name,
+      ...(strip && { strip }),
+      ...(rank && { rank }),
+      ...(failed.includes(name) && { hasViolation: true }),
+    };
+  });
+  return { ...table, rows };
+}

@@ -1,0 +1,43 @@
+/** The time axis that all strips of a table share, so that equal lengths are equal times. */
+
+import type { Strip } from "../../../check/strips.ts";
+import { shortNames } from "../short-names.ts";
+
+const minLengthMs = 4_000;
+const maxTicks = 7;
+const maxNameLength = 16;
+
+export interface Scale {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly ticksMs: readonly number[];
+  /** The label of each server's lane. */
+  readonly names: ReadonlyMap<string, string>;
+}
+
+/** After this time, a strip has only successful writes and unchanged servers. */
+function lastChangeMs({ failed, lost, outage, servers }: Strip): number {
+  const phases = servers.map(({ phases: own }) => own.at(-1)?.fromMs ?? 0);
+  return Math.max(failed.at(-1)?.[1] ?? 0, lost.at(-1)?.[1] ?? 0, outage?.[1] ?? 0, ...phases);
+}
+
+/** The time before the faults takes at most a third of the axis, however old the lost writes are. */
+export function scaleOf(strips: readonly Strip[]): Scale {
+  const toMs = Math.max(minLengthMs, ...strips.map(lastChangeMs)) * 1.1;
+  const earliestMs = Math.min(...strips.map(({ span, lost }) => Math.min(span[0], lost[0]?.[0] ?? 0)));
+  const fromMs = Math.max(-toMs / 2, Math.min(earliestMs, 0) - toMs / 50);
+  const leastMs = (toMs - fromMs) / maxTicks;
+  const power = 10 ** Math.floor(Math.log10(leastMs));
+  const stepMs = [1, 2, 5, 10].map((factor) => factor * power).find((ms) => ms >= leastMs)!;
+  const ticksMs: number[] = [];
+  // A label at the very end would be cut.
+  for (let nth = Math.ceil(fromMs / stepMs); (nth + 0.25) * stepMs <= toMs; nth++) ticksMs.push(nth * stepMs);
+  const nodes = [...new Set(strips.flatMap(({ servers }) => servers.map(({ node }) => node)))];
+  const names = new Map(shortNames(nodes, maxNameLength).map((name, i) => [nodes[i]!, name]));
+  return { fromMs, toMs, ticksMs, names };
+}
+
+/** The place of a time, from 0 to 100. A time beyond the axis is at its edge. */
+export function percentOf({ fromMs, toMs }: Scale, ms: number): number {
+  return Math.min(100, Math.max(0, (100 * (ms - fromMs)) / (toMs - fromMs)));
+}

@@ -1,0 +1,174 @@
+/** Draws the strip of a disruption: the clients' writes, and below them a lane for each server. */
+
+import type { ComponentChildren, JSX } from "preact";
+import type { Strip, StripServer, Writes } from "../../../check/strips.ts";
+import { describePhase, describeStrip, secondsOf } from "../../words/strips.ts";
+import { count } from "../../words/text.ts";
+import { percentOf, type Scale } from "./scale.ts";
+
+interface Props {
+  readonly strip: Strip;
+  readonly scale: Scale;
+}
+
+interface BarProps {
+  readonly scale: Scale;
+  readonly look: string;
+  readonly fromMs: number;
+  readonly toMs?: number;
+  /** For the tooltip. */
+  readonly what: string;
+  /** It is shown only if it fits. */
+  readonly label?: string | undefined;
+}
+
+function Bar({ scale, look, fromMs, toMs = fromMs, what, label }: BarProps): JSX.Element | null {
+  if (fromMs > scale.toMs) return null;
+  const left = percentOf(scale, fromMs);
+  const style = { left: `${left}%`, width: `${percentOf(scale, toMs) - left}%` };
+  const when = toMs === fromMs ? `at ${secondsOf(fromMs)}` : `from ${secondsOf(fromMs)} to ${secondsOf(toMs)}`;
+  return (
+    <i class={`bar ${look}`} style={style} title={`${what} ${when}`}>
+      {label !== undefined && <b>{label}</b>}
+    </i>
+  );
+}
+
+interface LaneProps {
+  readonly scale: Scale;
+  readonly name: string;
+  readonly look: string;
+  readonly children: ComponentChildren;
+}
+
+function Lane({ scale, name, look, children }: LaneProps): JSX.Element {
+  const longest = Math.max("writes".length, ...[...scale.names.values()].map(({ length }) => length));
+  return (
+    <div class={`strip-lane ${look}`}>
+      <span style={{ width: `${longest + 1}ch` }} title={name}>
+        {scale.names.get(name) ?? name}
+      </span>
+      <div class="track">{children}</div>
+    </div>
+  );
+}
+
+function total(writes: readonly Writes[]): number {
+  return writes.reduce((sum, [, , own]) => sum + own, 0);
+}
+
+/** The lost writes have a lane of their own, since others may succeed or fail at the same time. */
+function LostLane({ strip: { lost }, scale }: Props): JSX.Element {
+  const [fromMs, toMs] = [lost[0]![0], lost.at(-1)![1]];
+  const [left, right] = [percentOf(scale, fromMs), percentOf(scale, toMs)];
+  const side = left > 100 - right ? { right: `${100 - left}%` } : { left: `${Math.min(right, 80)}%` };
+  return (
+    <Lane scale={scale} name="lost" look="losses">
+      {lost.map(([from, to, own], i) => (
+        <Bar key={i} scale={scale} look="is-lost" fromMs={from} toMs={to} what={`${count(own, "lost write")}, acknowledged`} />
+      ))}
+      <strong style={side}>
+        {total(lost)} lost{fromMs < scale.fromMs && `, back to ${secondsOf(fromMs)}`}
+      </strong>
+    </Lane>
+  );
+}
+
+function WritesLane({ strip: { ok, failed, outage }, scale }: Props): JSX.Element {
+  const marks = (writes: readonly Writes[], look: string, noun: string): JSX.Element[] =>
+    writes.map(([from, to, own], i) => <Bar key={i} scale={scale} look={look} fromMs={from} toMs={to} what={count(own, noun)} />);
+  return (
+    <Lane scale={scale} name="writes" look="writes">
+      {outage && <Bar scale={scale} look="is-outage" fromMs={outage[0]} toMs={outage[1]} what="outage" label="outage" />}
+      {marks(ok, "is-ok", "successful write")}
+      {marks(failed, "is-failed", "failed write")}
+    </Lane>
+  );
+}
+
+function ServerLane({ strip, scale, server }: Props & { readonly server: StripServer }): JSX.Element {
+  const { node, phases, faults } = server;
+  return (
+    <Lane scale={scale} name={node} look="of-server">
+      {phases.map((phase, i) => {
+        const { fromMs, state, isPrimary, isCutOff } = phase;
+        const look = `is-${state}${isPrimary ? " is-primary" : ""}${isCutOff ? " is-cut-off" : ""}`;
+        const text = describePhase(phase);
+        const toMs = phases[i + 1]?.fromMs ?? strip.span[1];
+        const label = look === "is-ready" ? undefined : text;
+        return <Bar key={i} scale={scale} look={look} fromMs={fromMs} toMs={toMs} what={`${node}: ${text}`} label={label} />;
+      })}
+      {faults.map(([atMs, fault], i) => (
+        <Bar key={i} scale={scale} look="is-fault" fromMs={atMs} what={`${node}: ${fault}`} />
+      ))}
+    </Lane>
+  );
+}
+
+export function StripView({ strip, scale }: Props): JSX.Element {
+  const { ok, failed, lost, servers } = strip;
+  const counts = `writes: ${total(ok)} successful, ${total(failed)} failed${lost.length > 0 ? `, ${total(lost)} lost` : ""}`;
+  return (
+    <div class="strip" role="img" aria-label={`${counts}. ${describeStrip(strip)}`}>
+      <Lane scale={scale} name="" look="rules">
+        {scale.ticksMs.map((ms) => (
+          <i key={ms} class={ms === 0 ? "zero" : undefined} style={{ left: `${percentOf(scale, ms)}%` }} />
+        ))}
+      </Lane>
+      <WritesLane strip={strip} scale={scale} />
+      {lost.length > 0 && <LostLane strip={strip} scale={scale} />}
+      {servers.map((server) => (
+        <ServerLane key={server.node} strip={strip} scale={scale} server={server} />
+      ))}
+    </div>
+  );
+}
+
+export function TimeAxis({ scale }: Pick<Props, "scale">): JSX.Element {
+  return (
+    <Lane scale={scale} name="" look="times">
+      {scale.ticksMs.map((ms) => (
+        <span key={ms} style={{ left: `${percentOf(scale, ms)}%` }}>
+          {ms === 0 ? "fault" : `${ms / 1_000} s`}
+        </span>
+      ))}
+    </Lane>
+  );
+}
+
+const legend = [
+  ["is-ok", "write succeeded"],
+  ["is-failed", "failed or timed out"],
+  ["is-lost", "acknowledged, then lost"],
+  ["is-outage", "outage"],
+  ["is-fault", "fault"],
+  ["is-ready is-primary", "primary"],
+  ["is-ready", "ready"],
+  ["is-unready", "not ready"],
+  ["is-down", "down or paused"],
+  ["is-ready is-cut-off", "cut off"],
+] as const;
+
+export function StripLegend(): JSX.Element {
+  return (
+    <ul class="strip-legend" aria-label="legend">
+      {legend.map(([look, text]) => (
+        <li key={look}>
+          <span class="track">
+            <i class={`bar ${look}`} />
+          </span>
+          {text}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+export function StripNote(): JSX.Element {
+  return (
+    <p class="faint small">
+      Each strip shows the worst sample of its row, and all have one time scale. Clients write less often during a long wait, so a
+      gap between marks is no outage. A pod is ready when its probes say so, and any other server when it listens.
+    </p>
+  );
+}
