@@ -29,7 +29,9 @@ it("runs pre_stop before the signal, and kills after stop_grace_period, which be
   const b = script(lines, { pre_stop: [{ command: ["sh", "-c", "sleep 2; echo hook >> /log"] }], stop_grace_period: "3500ms" });
   const a = script(`sleep 20; ${report("$(nc b 80)")}`);
   describe({ services: { a, b } }, { faults: [{ terminate: "b", at: "3s", for: "1s" }] });
-  expect((await seedquake()).said).toContain('"hook signal 1 2 3"');
+  const { said } = await seedquake();
+  expect(said).toContain('"hook signal 1 2 3"');
+  expect(said).toContain("process 1 (sh) got SIGTERM, but did not end or pass it on to nc");
 });
 
 it("runs a health check after a restart, until it succeeds", async () => {
@@ -38,4 +40,56 @@ it("runs a health check after a restart, until it succeeds", async () => {
   const a = script(`sleep 20; ${report("$(nc b 80)")}`);
   describe({ services: { a, b } }, { faults: [{ kill: "b", at: "3s", between: "handlers", for: "1s" }] });
   expect((await seedquake()).said).toContain('"check check check"');
+});
+
+it("warns of a hook that fails or hangs, and of a process that ignores its stop signal", async () => {
+  const server = "nc -ll -p 80 -e true";
+  const withHook = (...command: string[]) => script(`exec ${server}`, { init: true, pre_stop: [{ command }] });
+  const services = {
+    a: script("sleep 90"),
+    deaf: script(`${server}; true`),
+    failing: withHook("false"),
+    hanging: withHook("sleep", "999"),
+    orderly: withHook("true"),
+  };
+  describe({ services }, { faults: [{ terminate: Object.keys(services).slice(1), at: "3s", for: "1s" }] });
+  const { said } = await seedquake();
+  expect(said).toContain(
+    "warning: deaf had to be killed after the grace period of 10s: process 1 (sh) ignored SIGTERM, which never reached nc",
+  );
+  expect(said).toContain("warning: failing ran the pre_stop hook false, which failed");
+  expect(said).toContain("warning: hanging ran the pre_stop hook, which failed");
+  expect(said).toContain("3 warnings");
+});
+
+it("gives a new container a new host name unless one is set, and forgets the old one", async () => {
+  const lines = `trap exit TERM; is $HOSTNAME $(hostname); is $(cat /etc/hostname) $HOSTNAME; grep -q $HOSTNAME /etc/hosts
+    ${serve("hostname")}`;
+  const a = script(`sleep 1; old=$(nc b 80); is $(nc $old 80) $old; sleep 9; new=$(nc b 80)
+    is $(nc $new 80) $new; ${report("$(nc $old 80 || echo unknown) $(nc c 80)")}`);
+  describe(
+    { services: { a, b: script(lines, { volumes: ["/data"] }), c: script(lines, { hostname: "own" }) } },
+    { supports: ["recreation"], faults: [{ recreate: ["b", "c"], at: "3s", for: "1s" }] },
+  );
+  const { said } = await seedquake();
+  expect(said).toContain('"unknown own"');
+  expect(said).not.toContain("needs a new address");
+});
+
+it("exchanges addresses only under `recreation`, also in a replay, and says that the failure needs that", async () => {
+  const server = (name: string) => script(`trap exit TERM; ${serve(`echo ${name}; hostname -i`)}`, { volumes: ["/data"] });
+  const a = script(`sleep 1; old=$(nc b 80 | tail -1); sleep 9; set -- $(nc $old 80)
+    is $2 $old; test $1 = b || ${report("reached $1")}`);
+  const compose = { services: { a, b: server("b"), c: server("c") } };
+  const faults = [{ terminate: ["b", "c"], at: "3s", for: "1s" }];
+  describe(compose, { faults });
+  const kept = await seedquake();
+  expect([kept.status, kept.said]).toEqual([0, expect.stringContaining("containers that exchange addresses")]);
+
+  describe(compose, { faults, supports: ["recreation"] });
+  const { said } = await seedquake();
+  expect(said).toContain('"reached c"');
+  expect(said).toContain("The failure needs a new address");
+  const replayed = await seedquake(/replay \S+counterexample\.yaml/.exec(said)![0]);
+  expect(replayed.said).toContain('"reached c"');
 });

@@ -101,3 +101,22 @@ it("has no verdict on a failure after a connection to the API", { tags: "gate" }
   expect(said).toContain("a has connected to the Kubernetes API");
   expect(status, said).toBe(3);
 });
+
+it("has mount points, and warns of a failed hook and of an ignored stop signal", async () => {
+  const lines = `grep -q ' /data ' /proc/self/mountinfo; touch /etc/new; mv -f /etc/new /etc/motd 2>&1 | grep -q busy
+    nc -ll -p 80 -e true; true`;
+  const mounts = { "/data": { name: "data" }, "/etc/motd": { name: "settings", subPath: "motd" } };
+  const db = container("db", lines, mounts, { lifecycle: { preStop: { exec: { command: ["false"] } } } });
+  const volumes = [
+    { name: "data", emptyDir: {} },
+    { name: "settings", configMap: { name: "settings" } },
+  ];
+  const objects = [
+    testPod({ containers: [container("test", "sleep 20")] }),
+    object("Pod", "b", { spec: { terminationGracePeriodSeconds: 3, containers: [db], volumes } }),
+    object("ConfigMap", "settings", { data: { motd: "hello" } }),
+  ];
+  const { said } = await run(objects, [{ recreate: "b", at: "3s", for: "1s" }]);
+  expect(said).toContain("warning: b ran the preStop hook of the container db, which failed");
+  expect(said).toContain("in the container db, process 1 (sh) ignored SIGTERM, which never reached nc");
+});

@@ -72,10 +72,10 @@ function candidateAt(run: TracedRun, focus: Focus, own: readonly TraceRecord[], 
       return weighing(run.violation!.family === "liveness" || !(isInFocus || isOutage(run)) ? weights.notable : weights.decisive);
     case "probe-failed":
     case "hook-failed":
-    case "overdue":
       return weighing(isInFocus ? weights.decisive : weights.notable);
     case "back-off":
       return weighing(isOutage(run) && isInFocus ? weights.decisive : weights.notable);
+    case "overdue":
     case "renamed":
       return weighing(weights.notable);
     case "hook":
