@@ -8,6 +8,7 @@ export const disruptionNames = [
   "cut-off",
   "pause",
   "kill",
+  "returns-in-failover",
   "replica-restart",
   "rolling-restart",
   "stop-all",
@@ -16,6 +17,7 @@ export const disruptionNames = [
   "replica-recreate",
   "recreate-all",
   "stays-down",
+  "replica-stays-down",
   "second-restart",
   "switchover",
   "falls-behind",
@@ -23,15 +25,18 @@ export const disruptionNames = [
 export type DisruptionName = (typeof disruptionNames)[number];
 
 const firstMakeUpSeed = 1_000_001;
+/** Baselines record make-up seeds, so a disruption that a later release has added gets a later one. */
+const addedNames: readonly DisruptionName[] = ["returns-in-failover", "replica-stays-down"];
+const makeUpOrder = [...disruptionNames.filter((name) => !addedNames.includes(name)), ...addedNames];
 
 /** The seed whose run begins with this disruption. It is fixed, so that the seed alone still decides the run. */
 export function makeUpSeedOf(name: DisruptionName): number {
-  return firstMakeUpSeed + disruptionNames.indexOf(name);
+  return firstMakeUpSeed + makeUpOrder.indexOf(name);
 }
 
 /** The inverse of `makeUpSeedOf`. Undefined for an ordinary seed. */
 export function madeUpBy(seed: number): DisruptionName | undefined {
-  return disruptionNames[seed - firstMakeUpSeed];
+  return makeUpOrder[seed - firstMakeUpSeed];
 }
 
 /** How the clients' writes fared. `afterUs` is the longest time without successful writes. */

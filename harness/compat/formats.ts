@@ -169,6 +169,8 @@ const lastFormatWith = {
   reservedAddresses: 8,
   /** The log does not say why a container has outlived its grace period. */
   unexplainedKills: 8,
+  /** The roles of replicas are polled ever less often while their primary is down. */
+  latePromotions: 8,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -84,6 +84,15 @@ describe("the profiles", () => {
     expect(namesOf("complete", "tolerated", 3, "nodes: 1")).toContain("disk-crashes");
   });
 
+  test("repeat the standard disruptions twice, at other moments and with long rests", () => {
+    const lists = plans("complete", "tolerated", 60).flatMap(({ reactive }) =>
+      reactive?.disruptions === undefined ? [] : { ...reactive.disruptions, seed: reactive.seed },
+    );
+    expect(lists.map(({ seed }) => seed)).toEqual([1, 14, 27]);
+    expect(new Set(lists.map(({ beginsAtUs }) => beginsAtUs)).size).toBe(3);
+    expect(lists.map(({ restUs }) => restUs >= 15e6)).toEqual([false, true, true]);
+  });
+
   test("keep the names of those that were replaced", () => {
     for (const name of ["failovers", "rolling-outages", "recovery"])
       expect(namesOf("complete", "tolerated", 2, `strategy: ${name}`)).toEqual(["reactive", "reactive"]);

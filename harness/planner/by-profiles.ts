@@ -1,7 +1,7 @@
 /** Plans the runs of Linux servers: each seed gets one of the profiles that apply to the app. */
 
 import { isCrash } from "../faults/fault.ts";
-import type { Plan, ProfileName } from "../worlds/scenario.ts";
+import type { DisruptionPlan, Plan, ProfileName } from "../worlds/scenario.ts";
 import { Chance } from "./common/chance.ts";
 import type { PlanContext, Transform } from "./common/context.ts";
 import { turnOf } from "./common/rotation.ts";
@@ -9,6 +9,7 @@ import { type AppFacts, factsOf } from "./profiles/app-facts.ts";
 import { disruptionRuns, makeUpOf } from "./profiles/disruptions.ts";
 import { Draft } from "./profiles/draft.ts";
 import { profileNames, profiles } from "./profiles/index.ts";
+import { repeatInterval, repeatOf } from "./profiles/repeats.ts";
 import { type Share, scheduleOf } from "./profiles/schedule.ts";
 import { spreadOverRollout } from "./slow-rollouts.ts";
 import { avoidIdleSpares } from "./strategies/membership/idle-spares.ts";
@@ -38,9 +39,9 @@ export function planByProfiles(context: PlanContext, generate: (seed: number) =>
     const isStandard = standardRuns > 0 && (only === standard || isOwnSeed);
     if (!isStandard) {
       timed ??= { ...app, replication: context.timedReplication?.(standardRuns > 0) ?? app.replication };
-      schedule ??= scheduleFor(context, timed, generate, only);
+      schedule ??= scheduleFor(context, timed, generate, runs, only);
     }
-    const { name, turn } = isStandard ? turnOf([standard], seed) : schedule!(seed - standardRuns);
+    const { name, turn } = isStandard ? turnOf([standard], seed) : schedule!(seed);
     const draft = new Draft(context, isStandard ? app : timed!, plan, { chance, seed, turn });
     profiles[name]!.build(draft);
     const built = avoidIdleSpares(context, spreadOverRollout(context, draft.finish()), chance);
@@ -55,15 +56,29 @@ export function applies(name: ProfileName, { meets }: AppFacts): boolean {
 }
 
 /** The weights divide the work, so a profile with costly runs gets fewer seeds. Work is counted and not timed, which is the same everywhere. */
-function scheduleFor(context: PlanContext, app: AppFacts, generate: (seed: number) => Plan, only?: ProfileName): Schedule {
+function scheduleFor(
+  context: PlanContext,
+  app: AppFacts,
+  generate: (seed: number) => Plan,
+  runs: DisruptionPlan["runs"],
+  only?: ProfileName,
+): Schedule {
   const names = profileNames.filter((name) => profiles[name]!.weight > 0 && applies(name, app));
   if (only !== undefined && names.includes(only)) return (seed) => turnOf([only], seed);
-  if (names.length === 1) return (seed) => turnOf(names, seed);
+  if (names.length === 1 && runs.length === 0) return (seed) => turnOf(names, seed);
   const shareOf = (name: ProfileName): Share => ({
     rate: weightOf(name, context, app) / workOf(name, context, app, generate),
     enoughRuns: profiles[name]!.enoughRuns?.(app) ?? Number.POSITIVE_INFINITY,
   });
-  return scheduleOf(new Map(names.map((name) => [name, shareOf(name)])), (rotation) => withFirstRuns(rotation, app));
+  const shares = new Map(names.map((name) => [name, shareOf(name)]));
+  const search = scheduleOf(shares, (rotation) => withFirstRuns(rotation, app));
+  const weights = names.reduce((sum, name) => sum + weightOf(name, context, app), 0);
+  const rates = [...shares.values()].reduce((sum, { rate }) => sum + rate, 0);
+  const interval = repeatInterval(runs, app.costs, weights / rates);
+  return (seed) => {
+    const { isRepeat, earlier } = repeatOf(seed, runs.length, interval);
+    return isRepeat ? { name: standard, turn: earlier } : search(seed - earlier);
+  };
 }
 
 /** Moves the runs that even a short search should have to the front. */

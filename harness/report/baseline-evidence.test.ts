@@ -1,6 +1,6 @@
 /** The gate on real campaigns of a small store, whose bugs all violate linearizability. */
 
-import { beforeAll, expect, it } from "vitest";
+import { beforeAll, expect, it, vi } from "vitest";
 import { ThisThread } from "../campaign/executors/this-thread.ts";
 import { withEvidence } from "../campaign/findings/known-bugs.ts";
 import { withRemeasured } from "../campaign/findings/remeasure.ts";
@@ -186,6 +186,21 @@ it("runs the recorded seeds again if a limit looks worse with others", async () 
     return compareWithBaseline("known.json", [campaign], entries, false).known.has(campaign);
   };
   expect([await passes("2ms"), await passes("20ms")]).toEqual([true, false]);
+});
+
+it("makes no further run for a row whose seed has been run again for a limit", async () => {
+  const catalogue = { protocols: [store({})], workloads, faults };
+  const executor = new ThisThread(catalogue);
+  const scenario = loadScenario(`${textFor({})}\nlimits: { latency.p50: 1ms }`, "store.yaml", catalogue);
+  const campaign = await runCampaign(executor, scenario, catalogue, { baseSeed: 101, runs: 1 });
+  const rows = { kill: { seed: 2, "lost-writes": 0 }, pause: { seed: 9, "lost-writes": 0 } };
+  const known = { baseSeed: 1, runs: 3, limits: { "latency.p50": 1 }, rows };
+  const submit = vi.spyOn(executor, "submit");
+  await withRemeasured(executor, catalogue, campaign, known, () => false);
+  const batches = submit.mock.calls.flatMap(([task]) => (task.kind === "batch" ? task : []));
+  const timesRun = (seed: number) =>
+    batches.filter(({ firstSeed, count }) => firstSeed <= seed && seed < firstSeed + count).length;
+  expect([timesRun(2), timesRun(9)]).toEqual([1, 1]);
 });
 
 it("keeps a note for the same bug, and not for another one", async () => {

@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import type { Campaign } from "../campaign/campaign.ts";
 import { seedsToRemeasure } from "../campaign/findings/known-figures.ts";
 import type { Disruption, DisruptionName } from "../check/disruptions.ts";
+import { mergeRows } from "../run/metrics/samples.ts";
 import type { Limit } from "../worlds/scenario.ts";
 import { baselineText, compareWithBaseline, isFailureEntry, readBaseline, updateBaseline } from "./baseline.ts";
 import { suitePage } from "./html/suite-page.ts";
@@ -60,6 +61,15 @@ it("lets the recorded seed decide about a row that is worse at another one, or m
   const after = (now: Campaign, again: Disruption) => passes(known, { ...now, remeasured: { rows: [again] } });
   expect([row("kill", 0), row("kill", 1), skipped].map((again) => after(other, again))).toEqual([true, false, false]);
   expect(after(failing([]), row("kill", 1))).toBe(false);
+});
+
+it("compares the worst of each figure, at the seed that has it", () => {
+  const sampled = (seconds: number, seed = 9) => failing(mergeRows([row("kill", 4), row("kill", 0, seconds, seed)]), time);
+  expect([6, 15].map((seconds) => passes(sampled(6), sampled(seconds)))).toEqual([true, false]);
+  const { figures } = record(sampled(6)).find((entry) => !isFailureEntry(entry))!;
+  expect(seedsToRemeasure(sampled(15, 20), figures!)).toEqual([9]);
+  const remeasured = { rows: [row("kill", 0, 6, 9)] };
+  expect(passes(sampled(6), { ...sampled(15, 20), remeasured })).toBe(true);
 });
 
 it("compares the value of an exceeded limit", () => {

@@ -358,7 +358,7 @@ function compile(
   const implied = hasTargets ? readImpliedUpgrade(file, items, catalogue, targets, withinUs, report) : [];
   const tolerated = hasTargets ? readTolerated(file, items, catalogue, targets, withinUs, report) : undefined;
   checkRecreation(file, protocol, targets, report);
-  checkDisruptionLimits(file, world, workload, report);
+  checkDisruptionLimits(file, world, workload, builtInClient !== undefined, report);
   const aimed = tolerated === undefined ? [] : [...items, ...implied, ...tolerated.items];
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
   if (observe !== undefined && !explicit) checkNamedFaults(observe, faults, report);

@@ -5,6 +5,8 @@ import { z } from "zod";
 import { onRequest, registerCheckers, replicaCheckers, staleness } from "../check/checkers/weak.ts";
 import type { Model } from "../check/model.ts";
 import { keyValue as model } from "../check/models.ts";
+import { lostMarkers } from "./lost-writes.ts";
+import { markerReads, markerWrite } from "./markers.ts";
 import { common, finalRequestOps, generatePlan, type Settings as Shared, settings } from "./read-write-cas.ts";
 import { checkTimed, generateTimed, type Timed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
@@ -29,12 +31,15 @@ export const keyValue: Workload<Settings> = {
   schema: z.strictObject({ ...settings, keys }),
   draw: (settings, clients) => generatePlan(settings, clients, keyNames(settings.keys)),
   probes: (settings, client, round) => finalRequestOps(client, round, keyNames(settings.keys)),
-  finalReads({ keys }, nth) {
+  finalReads({ keys }, nth, run) {
     const names = keyNames(keys);
     // Few, as they must fit into the time that a run has to settle.
     const count = Math.min(keys, 8);
-    return Array.from({ length: count }, (_, i) => ({ f: "read", key: names[(nth * count + i) % keys]! }));
+    const reads = Array.from({ length: count }, (_, i) => ({ f: "read", key: names[(nth * count + i) % keys]! }));
+    return [...reads, ...markerReads(nth, run)];
   },
+  markerWrite,
+  findLostWrites: lostMarkers,
   model,
   checkers: registerCheckers(model as Model, common.describe, readAll),
 };

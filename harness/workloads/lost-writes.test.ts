@@ -43,8 +43,19 @@ const txn = (...steps: readonly (readonly unknown[])[]): Step => ({
 
 it("counts losses only where no later write hides them", () => {
   expect(workloads.filter(({ findLostWrites }) => findLostWrites !== undefined).map(({ name }) => name)).toEqual(
-    "broadcast events g-set jobs kafka list-append records set-full total-queue txn-list-append".split(" "),
+    "broadcast events g-set jobs kafka key-value lin-kv list-append records set-full total-queue txn-list-append".split(" "),
   );
+});
+
+it("key-value: counts the markers, which the final reads cover", () => {
+  const { markerWrite, finalReads } = workloads.find(({ name }) => name === "key-value")!;
+  const operations = [markerWrite!(1), { f: "write", key: "x", value: 1 }, markerWrite!(2), markerWrite!(3)];
+  const kept = operations[0]!;
+  const reads = [0, 1]
+    .flatMap((nth) => finalReads!({ keys: 1 }, nth, { clients: 2, operations }))
+    .map((input) => finalRequest({ input, output: input["key"] === kept["key"] ? kept["value"] : null }));
+  const found = find("key-value", ...operations.map((input) => ({ input })), ...reads);
+  expect(found).toEqual({ acknowledged: ["o1", "o3", "o4"], lost: ["o3", "o4"] });
 });
 
 describe.each([

@@ -4,6 +4,7 @@ import type { RecordedOperation } from "../check/checkers/recording.ts";
 import { isFinalRequest } from "../check/final-requests.ts";
 import { fingerprint } from "../check/search/fingerprint.ts";
 import { grouped } from "../check/weak/shared.ts";
+import { isOfMarker } from "./markers.ts";
 import type { LostWrites, Workload } from "./workload.ts";
 
 export type FindLostWrites = NonNullable<Workload["findLostWrites"]>;
@@ -107,6 +108,14 @@ export function lostFromSet(write: string): FindLostWrites {
     return which === "any" ? compareWithEach(writes, reads) : compare(history, writes, reads);
   };
 }
+
+/** The key of a marker is like a set with at most one value. */
+export const lostMarkers: FindLostWrites = (history, which) => {
+  const own = history.filter(({ input }) => isOfMarker(input));
+  const writes = succeeded(own, "write").map((by) => ({ by, key: by.input["key"], value: by.input["value"] }));
+  const reads = succeeded(own, "read").map((by) => ({ by, key: by.input["key"], values: [by.output] }));
+  return which === "any" ? compareWithEach(writes, reads) : compare(history, writes, reads);
+};
 
 interface Output {
   /** The operation that submits work, and its field that identifies the work. */

@@ -108,6 +108,11 @@ export interface Workload<Settings = unknown> {
    * With `reads` "any", a write counts as lost as soon as one read that covers it lacks it.
    */
   findLostWrites?(history: readonly RecordedOperation[], reads?: "latest" | "any"): LostWrites | undefined;
+  /**
+   * Returns a write to a new key, for a workload whose `findLostWrites` counts only such markers. `number` counts from 1.
+   * The standard disruptions send them through built-in clients. An app's own client may know only the workload's keys.
+   */
+  markerWrite?(number: number): Op;
   /** Whether an operation changes nothing, where neither a model nor its kind says so. */
   onlyReads?(op: Op): boolean;
   /** Judges histories of (op, result); absent when only monitors judge. */

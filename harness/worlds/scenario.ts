@@ -369,6 +369,11 @@ export interface DisruptionPlan {
   /** How long the leader stays out if no other server takes over, and how long the cluster may take to recover. */
   readonly takeoverUs: number;
   readonly recoveryUs: number;
+  /** It is true if the takeover has been timed, and no server took over. */
+  readonly needsLeader?: boolean;
+  /** Clients write slowly for this long after a recovery, and after the last one of the run. */
+  readonly restUs: number;
+  readonly lastRestUs: number;
   /** Set if this run times the takeover. It then adapts those two to the result. */
   readonly timing?: {
     readonly shortest: Pick<DisruptionPlan, "takeoverUs" | "recoveryUs">;
@@ -382,12 +387,20 @@ export interface Takeover {
   readonly afterUs?: number;
 }
 
+/** The time from the beginning of a disruption to the end of the rest after it, in µs. */
+export interface DisruptionPeriod {
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** The interruption that the row shows began at this time. It is absent if there was none. */
+  readonly interruptedUs?: number | undefined;
+}
+
 /** What a directed run learns as it goes. */
 export interface Findings {
   /** All rows of the table, with those of the other runs as not tested. */
   disruptions?: readonly Disruption[];
-  /** When each disruption that was played began, and when the cluster had recovered from it, in µs. */
-  periods?: Readonly<Partial<Record<DisruptionName, { readonly fromUs: number; readonly toUs: number }>>>;
+  /** Each disruption that was played has its period here. */
+  periods?: Readonly<Partial<Record<DisruptionName, DisruptionPeriod>>>;
   /** With `supports: [failover]`: the servers that may not stay down, each with the reason, which continues "because". */
   indispensable?: Readonly<Record<NodeId, string>>;
   /** Set if a server that led, or one of a store without a leader, has stayed down. */

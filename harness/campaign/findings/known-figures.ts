@@ -4,7 +4,7 @@
  */
 
 import { z } from "zod";
-import type { Disruption } from "../../check/disruptions.ts";
+import { type Disruption, samplesOf, worstBy } from "../../check/disruptions.ts";
 import { amount, disruptionFigures, neverUs } from "../../run/metrics/figures.ts";
 import { limitName } from "../../scenario/index.ts";
 import type { FigureName, Limit, Scenario } from "../../worlds/scenario.ts";
@@ -14,6 +14,8 @@ import { knownGapsOf, knownGapsSchema, newGaps } from "./known-gaps.ts";
 const whole = z.int().min(0);
 const rowSchema = z.strictObject({
   seed: whole,
+  /** A column has a seed here if another run than that of `seed` has its worst value. */
+  seeds: z.record(z.string(), whole).optional(),
   "lost-writes": whole.optional(),
   "writes-resume": z.number().min(0).optional(),
 });
@@ -97,6 +99,19 @@ function valueIn(row: Disruption | undefined, column: Column): number | undefine
   return (value ?? 0) + uncountedLosses;
 }
 
+/** Returns a row of the campaign with the figures of the sample that is worst in this column. */
+function worstIn(campaign: Campaign, name: string, column: Column): Disruption | undefined {
+  const row = tableOf(campaign).find((one) => one.name === name);
+  if (row === undefined) return undefined;
+  const common = { name: row.name, label: row.label, servers: row.servers };
+  const samples = samplesOf(row).map((sample) => ({ ...common, ...sample }));
+  return worstBy(samples, (sample) => valueIn(sample, column)) ?? row;
+}
+
+function recordedSeed({ seed, seeds }: Row, column: Column): number {
+  return seeds?.[column] ?? seed;
+}
+
 /** The consecutive seeds of a campaign, without those that make up for skipped disruptions. */
 export function seedsOf({ baseSeed, runs, metrics }: Campaign): Pick<KnownFigures, "baseSeed" | "runs"> {
   return { baseSeed, runs: runs - (metrics.search?.makeUpRuns ?? 0) };
@@ -119,8 +134,13 @@ export function knownFiguresOf(campaign: Campaign): KnownFigures | undefined {
   const rows: Record<string, Row> = {};
   for (const row of tableOf(campaign)) {
     if (row.seed === undefined || row.resumption.kind === "untested") continue;
-    const values = columns.map((column) => [column, valueIn(row, column)]);
-    rows[row.name] = { seed: row.seed, ...Object.fromEntries(values) };
+    const known: Row = { seed: row.seed };
+    for (const column of columns) {
+      const worst = worstIn(campaign, row.name, column)!;
+      known[column] = valueIn(worst, column);
+      if (worst.seed !== row.seed) known.seeds = { ...known.seeds, [column]: worst.seed! };
+    }
+    rows[row.name] = known;
   }
   const names = exceededLimits(campaign).map(limitName);
   const limits = Object.fromEntries(names.map((name) => [name, campaign.figures[name]!]));
@@ -137,21 +157,23 @@ export function needsFigures(campaign: Campaign): boolean {
 export function seedsToRemeasure(campaign: Campaign, known: KnownFigures): number[] {
   const seeds = new Set<number>();
   for (const [name, before] of Object.entries(known.rows)) {
-    const row = tableOf(campaign).find((one) => one.name === name);
-    const isInDoubt = (column: Column): boolean => {
+    for (const column of columns) {
+      const row = worstIn(campaign, name, column);
       const now = valueIn(row, column);
-      if (now === undefined) return before[column] !== undefined;
-      return isWorse(column, allowedIn(column, campaign.scenario), before[column], now);
-    };
-    if (row?.seed !== before.seed && columns.some(isInDoubt)) seeds.add(before.seed);
+      const isMissing = now === undefined && before[column] !== undefined;
+      const looksWorse = isWorse(column, allowedIn(column, campaign.scenario), before[column], now);
+      const seed = recordedSeed(before, column);
+      if (row?.seed !== seed && (isMissing || looksWorse)) seeds.add(seed);
+    }
   }
   return [...seeds];
 }
 
 function compareCell(campaign: Campaign, name: string, column: Column, known: Row | undefined): FigureChange | undefined {
   const { scenario, remeasured } = campaign;
-  const own = tableOf(campaign).find((row) => row.name === name);
-  const again = remeasured?.rows.find((row) => row.name === name && row.seed === known?.seed);
+  const own = worstIn(campaign, name, column);
+  const seed = known && recordedSeed(known, column);
+  const again = remeasured?.rows.find((row) => row.name === name && row.seed === seed);
   const before = known?.[column];
   const check = `disruption ${name} ${column}`;
   const inRow = `in the row "${(own ?? again)?.label ?? name}"`;

@@ -2,7 +2,7 @@
 
 import { unprovenSentence } from "../../alerts/monitoring/scores.ts";
 import { exitStatus as exitStatusChecker } from "../../check/checkers/exit-status.ts";
-import type { Disruption } from "../../check/disruptions.ts";
+import { type Disruption, samplesOf } from "../../check/disruptions.ts";
 import { describeNeeds } from "../../planner/profiles/index.ts";
 import { standardDisruptions } from "../../planner/reactive/disruptions/list.ts";
 import { disruptionFigures } from "../../run/metrics/figures.ts";
@@ -69,7 +69,8 @@ function hasValue(row: Disruption, limit: Limit): boolean {
 function isRequired(row: Disruption, { metrics }: CampaignTotals): boolean {
   if (row.resumption.kind !== "untested") {
     // Its losses are among those that the limit has judged for the run as a whole.
-    const ofRun = metrics.search!.disruptions!.filter(({ seed }) => seed === row.seed);
+    const seeds = samplesOf(row).map(({ seed }) => seed);
+    const ofRun = metrics.search!.disruptions!.flatMap(samplesOf).filter(({ seed }) => seeds.includes(seed));
     const isCounted = row.writes !== undefined || ofRun.some(({ uncountedLosses }) => uncountedLosses !== undefined);
     return !isCounted;
   }

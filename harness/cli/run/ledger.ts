@@ -3,6 +3,7 @@
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Campaign } from "../../campaign/campaign.ts";
+import { seedsOf } from "../../campaign/findings/known-figures.ts";
 import { campaignKey, edition } from "../../campaign/journal/journal.ts";
 import { type LedgerLine, nextSeed, readLedger } from "../../campaign/journal/ledger.ts";
 import type { Scenario } from "../../scenario/index.ts";
@@ -20,14 +21,16 @@ export function freshSeed(ledger: string, scenarios: readonly Scenario[]): numbe
 }
 
 /** Records the seeds of a campaign. Explicit scenarios and regressions have fixed seeds and are not recorded. */
-export function recordSeeds(ledger: string, { scenario, baseSeed, runs, metrics }: Campaign): void {
+export function recordSeeds(ledger: string, campaign: Campaign): void {
+  const { scenario } = campaign;
+  const { baseSeed, runs } = seedsOf(campaign);
   if (runs === 0 || scenario.explicit !== undefined || scenario.from !== undefined) return;
   const line: LedgerLine = {
     campaign: campaignKey(scenario),
     version: ourPackage.version,
     edition,
     from: baseSeed,
-    to: baseSeed + runs - (metrics.search?.makeUpRuns ?? 0),
+    to: baseSeed + runs,
   };
   appendFileSync(ledger, `${JSON.stringify(line)}\n`);
 }

@@ -1,4 +1,4 @@
-/** The standard disruptions, which the first seeds go through. The plan only lists them; planner/reactive/disruptions/ directs the run. */
+/** The standard disruptions, which the first seeds and a few later ones go through. The plan only lists them; planner/reactive/disruptions/ directs the run. */
 
 import { type DisruptionName, disruptionNames, madeUpBy } from "../../check/disruptions.ts";
 import { linuxTimeoutUs } from "../../sim/model/health.ts";
@@ -20,6 +20,10 @@ const minRecoveryUs = 60_000_000;
 const maxAwaitedLimitUs = 600_000_000;
 /** A standby that has just started may refuse to take over until it has caught up, in µs. */
 const catchUpUs = 10_000_000;
+/** A cluster rests for so long after a recovery, in µs. Its heartbeats and probes make that costly. */
+const restUs = { short: 2_000_000, long: 15_000_000 } as const;
+/** A repeated run shifts its disruptions by up to this time, which covers the usual periods of timers, in µs. */
+const maxShiftUs = 10_000_000;
 
 /** The disruptions that apply, by run. A single server has all of them in one. */
 export function disruptionRuns(
@@ -27,8 +31,15 @@ export function disruptionRuns(
   app: AppFacts,
 ): DisruptionName[][] {
   const isSingle = app.roles.flat().length === 1;
-  const { stores = [], isReplicated = false } = app.replication ?? {};
-  const has = { several: !isSingle, copies: stores.length > 0 ? stores.length > 1 : isReplicated };
+  const { stores = [], isReplicated = false, leader, leaders, indispensable = {} } = app.replication ?? {};
+  const copies = stores.length > 0 ? stores.length > 1 : isReplicated;
+  const has = {
+    several: !isSingle,
+    copies,
+    roles: copies && leaders === "asked",
+    // A run may elect another leader than the dry run did.
+    "fixed-leader": copies && Object.keys(indispensable).some((node) => node === leader || stores.includes(node)),
+  };
   const stopsPods = app.targets["recreate"]?.nodes.some((node) => containers?.get(node)?.isReplacedAtStop) === true;
   const otherNeeds: Record<string, boolean> = {
     gone: scenario.toleratesFailover === true,
@@ -69,6 +80,16 @@ function shortestWaits(context: PlanContext): Waits {
   };
 }
 
+/**
+ * The last rest of a run is cheap, since restarted servers are watched afterwards anyway. The others
+ * are long only in a repeated run, or if a limit depends on them.
+ */
+function restsOf({ context, chance }: Draft, isRepeat: boolean): Pick<DisruptionPlan, "restUs" | "lastRestUs"> {
+  const longUs = restUs.long + (isRepeat ? chance.between(0, maxShiftUs) : 0);
+  const isLimited = context.scenario.limits.some(({ figure }) => figure === "writes-resume");
+  return { restUs: isRepeat || isLimited ? longUs : restUs.short, lastRestUs: longUs };
+}
+
 export function disruptions(draft: Draft): void {
   const { app, context, plan, chance, turn } = draft;
   const { scenario } = context;
@@ -79,7 +100,8 @@ export function disruptions(draft: Draft): void {
   const role = scenario.policy.role ?? scenario.servers[0]!.role;
   const losesServer = runs[index]!.includes("stays-down");
   const isTiming = index === 0 && replication?.untimed !== undefined;
-  const startUs = context.startUpUs();
+  const isRepeat = makeUp === undefined && turn >= runs.length;
+  const startUs = context.startUpUs() + (isRepeat ? chance.between(0, maxShiftUs) : 0);
   const shortest = shortestWaits(context);
   // A Service is unharmed, but has a node only if clients connect to it.
   const unharmed = scenario.servers.flatMap(({ id }) => (context.unharmed?.includes(id) ? id : []));
@@ -97,7 +119,9 @@ export function disruptions(draft: Draft): void {
     indispensable: replication?.indispensable ?? {},
     timeoutUs: Math.ceil(scenario.policy.timeoutMs * 1_000),
     // The faults that the scenario lists come first, so that they do not distort the figures.
-    beginsAtUs: startUs + Math.max(plan.faults.length > 0 ? plan.healAtUs : 0, losesServer || isTiming ? catchUpUs : 0),
+    beginsAtUs:
+      startUs + Math.max(plan.faults.length > 0 ? plan.healAtUs : 0, losesServer || isTiming || isRepeat ? catchUpUs : 0),
+    ...restsOf(draft, isRepeat),
     ...waitsFor(shortest, replication ?? {}),
     ...(isTiming && { timing: { shortest, bystanders } }),
   };

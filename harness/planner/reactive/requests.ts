@@ -15,6 +15,8 @@ export interface ClientFacts {
   readonly usesTcp: boolean;
   /** Whether they perform `recycle-log`. */
   readonly recyclesLog?: boolean;
+  /** It is given if only markers can show lost writes. See `Workload.markerWrite`. */
+  readonly markerWrite?: ((number: number) => Op) | undefined;
   isRead(op: Op): boolean;
   /** Reads that show which of these operations have been lost. Empty if the workload cannot count losses. */
   readsOfAll(operations: readonly Op[]): Op[];

@@ -1,6 +1,7 @@
 /** Checks that a scenario which limits the standard disruptions also has them. */
 
 import { parseShare } from "../../text/units.ts";
+import { countsLosses } from "../../workloads/markers.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { World } from "../../worlds/world.ts";
 import type { Report } from "../problems/problems.ts";
@@ -15,15 +16,22 @@ export function limitsOwnLoad({ limits = {} }: ScenarioFile): boolean {
 }
 
 /** Reports each such limit that no run could measure. */
-export function checkDisruptionLimits(file: ScenarioFile, world: World, workload: Workload, report: Report): void {
+export function checkDisruptionLimits(
+  file: ScenarioFile,
+  world: World,
+  workload: Workload,
+  hasBuiltInClient: boolean,
+  report: Report,
+): void {
   const figures = Object.keys(file.limits ?? {}).filter((figure) => isOfDisruptions({ figure }));
   for (const figure of figures) {
-    const problem = whyUnmeasurable(figure, file, world, workload);
+    let problem = whyUnmeasurable(figure, file, world);
+    if (figure === "lost-writes") problem ??= whyUncounted(file, workload, hasBuiltInClient);
     if (problem !== undefined) report(["limits", figure], "check-does-not-apply", problem, "key");
   }
 }
 
-function whyUnmeasurable(figure: string, file: ScenarioFile, world: World, workload: Workload): string | undefined {
+function whyUnmeasurable(figure: string, file: ScenarioFile, world: World): string | undefined {
   const needs = "it bounds the standard disruptions, which";
   if (world.policy.planner !== "profiles" || world.isLive === true)
     return `${needs} only simulated Linux servers have; remove it${figure === "writes-resume" ? ", or limit `unavailable`" : ""}`;
@@ -34,7 +42,13 @@ function whyUnmeasurable(figure: string, file: ScenarioFile, world: World, workl
     return `${needs} are left out under "old" or \`require: { answered }\`; move it to another case`;
   if (file.strategy === undefined && (limitsOwnLoad(file) || file.observe !== undefined))
     return `${needs} are left out under other limits or "observe"; move it to another case, or write \`strategy: ${usualStrategy}\` to judge all of them under that search`;
-  if (figure === "lost-writes" && workload.findLostWrites === undefined)
+  return undefined;
+}
+
+function whyUncounted({ check }: ScenarioFile, workload: Workload, hasBuiltInClient: boolean): string | undefined {
+  if (!countsLosses(workload, hasBuiltInClient))
     return `the workload ${workload.name} cannot count lost writes; use one that can, such as records, or remove it`;
+  if (workload.markerWrite !== undefined && check !== undefined && ![check].flat().includes("linearizable"))
+    return `the workload ${workload.name} counts only some lost writes; add linearizable to "check", or use a workload such as set-full`;
   return undefined;
 }

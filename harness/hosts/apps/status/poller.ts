@@ -6,6 +6,8 @@ import type { AskStatus } from "./ask.ts";
 
 /** The time between two requests to a server is this share of the time since the last change, within these limits. In µs. */
 const interval = { share: 1 / 8, minUs: 250_000, maxUs: 4_000_000 } as const;
+/** Replicas are polled at the shortest interval for at most this long after their primary went down, in µs. */
+const maxFailoverUs = 90_000_000;
 
 /** What a poller needs of its run. It must not depend on a search that directs the run, or the plan would not repeat it. */
 export interface PolledRun {
@@ -13,6 +15,8 @@ export interface PolledRun {
   /** Changes whenever a fault begins to have an effect, a server stops or starts, or the faults end. */
   state(): string;
   isGone(node: NodeId): boolean;
+  /** Whether this server is down and may return, in a scenario that claims `failover`. */
+  mayReturn(node: NodeId): boolean;
   sleep(us: number): Promise<void>;
 }
 
@@ -58,8 +62,11 @@ export class RolePoller implements Roles {
       if (run.state() !== this.state) this.hurry();
       const quietUs = run.nowUs() - this.changedUs;
       const dueUs = run.nowUs() - Math.min(interval.maxUs, quietUs * interval.share);
+      const awaitsPromotion = this.awaitsPromotion();
       for (const server of this.polled) {
-        if (this.asked.has(server) || this.known.get(server)!.askedUs > dueUs) continue;
+        const { role, askedUs } = this.known.get(server)!;
+        const isCandidate = awaitsPromotion && (role === "replica" || role === "detached");
+        if (this.asked.has(server) || (askedUs > dueUs && !isCandidate)) continue;
         if (run.isGone(server)) this.note(server, undefined, run.nowUs());
         else void this.askOne(ask, server, false);
       }
@@ -75,6 +82,18 @@ export class RolePoller implements Roles {
 
   stop(): void {
     this.isStopped = true;
+  }
+
+  /** A standard disruption restarts a primary at the moment of a promotion, so that must be seen at once. */
+  private awaitsPromotion(): boolean {
+    const all = [...this.known.values()];
+    const down = all.find(({ node, role, lastRole }) => (role ?? lastRole) === "primary" && this.run.mayReturn(node));
+    if (down === undefined) return false;
+    // Its last request may have yet to time out.
+    if (down.role !== undefined) return true;
+    const usual = Object.values(this.healthy).filter(({ role }) => role === "primary");
+    const primaries = all.filter(({ role }) => role === "primary");
+    return primaries.length < usual.length && this.run.nowUs() - down.atUs < maxFailoverUs;
   }
 
   private async askOne(ask: AskStatus, server: NodeId, needsDetails: boolean): Promise<ServerStatus | undefined> {

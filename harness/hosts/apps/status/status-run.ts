@@ -1,5 +1,6 @@
 /** What the hidden client does in each phase of a run: it finds the servers, polls their roles, and checks replication after the heal. */
 
+import { latestFormat, legacyOf } from "../../../compat/formats.ts";
 import type { Context, NodeId } from "../../../protocol.ts";
 import { clientFactsOf } from "../../../run/client-facts.ts";
 import type { Cluster } from "../../../sim/index.ts";
@@ -168,10 +169,13 @@ export class StatusRun {
   private createPoller(healthy: HealthyStatuses, { proc }: ClientProcess): RolePoller {
     const { cluster } = this;
     const stateOf = (node: NodeId): number => Number(cluster.isUp(node)) + Number(cluster.isPaused(node)) * 2;
+    const { scenario, format = latestFormat } = this.options.setup;
+    const expectsFailover = scenario.toleratesFailover === true && !legacyOf(format).latePromotions;
     return new RolePoller(healthy, {
       nowUs: () => cluster.nowUs,
       state: () => [cluster.firstEffectsUs.size, cluster.healed, ...cluster.servers.map(stateOf)].join(),
       isGone: (node) => cluster.isGone(node),
+      mayReturn: (node) => expectsFailover && !cluster.isUp(node) && !cluster.isGone(node),
       sleep: (us) => sleep(proc, us / 1_000),
     });
   }

@@ -26,6 +26,11 @@ interface Model {
   /** How long "a" takes to shut down. */
   shutdownUs?: number;
   writes?: number;
+  /** Writes fail between these times after the end of the first fault, in µs. */
+  relapse?: [number, number];
+  /** The dry run has found these servers dispensable. */
+  losses?: string[];
+  hasMarkers?: boolean;
   /** A server without a process, on which SIGTERM has no effect. */
   job?: string;
   list?: Partial<DisruptionPlan>;
@@ -50,7 +55,7 @@ function createStage(model: Model) {
   const cut = new Set<string>();
   const returned = new Set<string>();
   const readyAtUs = new Map<string, number>();
-  const offers: { via: string | undefined; atUs: number }[] = [];
+  const offers: { f: string; via: string | undefined; atUs: number }[] = [];
   const open: { id: string; client: string; dueUs: number; outcome: "ok" | "info"; moves?: boolean }[] = [];
   const faults: { fault: string; nodes: string[]; fromUs: number; toUs?: number }[] = [];
   const nodesOf = ({ params }: Parameters<Stage["permits"]>[0]) =>
@@ -91,8 +96,10 @@ function createStage(model: Model) {
         open.push({ id, client, dueUs: stage.nowUs + 1_000_000, outcome: "ok", ...result });
         return;
       }
-      offers.push({ via, atUs: stage.nowUs });
-      const isOk = !out.has(primary.node);
+      offers.push({ f: op.f, via, atUs: stage.nowUs });
+      const sinceFaultUs = stage.nowUs - (faults[0]?.toUs ?? Number.POSITIVE_INFINITY);
+      const [fromUs, toUs] = model.relapse ?? [0, 0];
+      const isOk = !out.has(primary.node) && (sinceFaultUs < fromUs || sinceFaultUs >= toUs);
       open.push({ id, client, dueUs: stage.nowUs + (isOk ? stepUs : timeoutUs), outcome: isOk ? "ok" : "info" });
     },
     begin(fault) {
@@ -136,6 +143,8 @@ function play(names: DisruptionName[], model: Model) {
     serverCount: 3,
     entries: servers,
     indispensable: {},
+    restUs: 2_000_000,
+    lastRestUs: 15_000_000,
     ...times,
     ...model.list,
   };
@@ -149,6 +158,7 @@ function play(names: DisruptionName[], model: Model) {
     stores: servers.filter((node) => !model.moved?.includes(node)),
     proxies: [],
     groups: [servers],
+    losses: model.losses,
     items,
     startUs: model.podStartUs ?? 0,
     containers:
@@ -165,7 +175,8 @@ function play(names: DisruptionName[], model: Model) {
     atUs: 0,
     op: { f: "add" },
   }));
-  const facts = { clients, usesTcp: true, isRead: () => false, readsOfAll: () => [] };
+  const markerWrite = model.hasMarkers ? () => ({ f: "mark" }) : undefined;
+  const facts = { clients, markerWrite, usesTcp: true, isRead: () => false, readsOfAll: () => [] };
   disruptionDirector(plan as unknown as ReactivePlan, facts)(stage, operations);
   const rows = stage.findings.disruptions!;
   return { faults, offers, rows, results: rows.map(({ resumption }) => resumption), findings: stage.findings };
@@ -423,4 +434,77 @@ it("cuts the power at the moment of an acknowledgement", () => {
   const { faults, offers } = play(["power-cut"], {});
   const { fromUs } = faults[0]!;
   expect(offers.findLast(({ atUs }) => atUs < fromUs)!.atUs + stepUs).toBe(fromUs);
+});
+
+describe("an outage after a recovery", () => {
+  function secondsOf(names: DisruptionName[], from: number, to: number, model: Model = {}) {
+    const { results } = play(names, { ...model, relapse: [from * 1e6, to * 1e6] });
+    return results.map((one) => (one.kind === "resumed" ? Math.round(one.afterUs / 1e6) : one.kind));
+  }
+
+  it("counts in its own row, to its end", () => {
+    expect(secondsOf(["kill", "replica-restart"], 2, 8)).toEqual([6, "uninterrupted"]);
+  });
+
+  it("counts if it begins within the last rest", () => {
+    expect([secondsOf(["kill"], 14, 20), secondsOf(["kill"], 19, 25)]).toEqual([[6], [0]]);
+  });
+
+  it("counts as late if the following rows do not apply", () => {
+    expect(secondsOf(["kill", "replica-restart"], 14, 20, { hasReplicas: false })).toEqual([6, "untested"]);
+  });
+
+  it("ends the run's disruptions if it lasts", () => {
+    expect(secondsOf(["kill", "pause"], 2, 999)).toEqual(["never", "untested"]);
+  });
+
+  it("is not made up when the workload has no writes left", () => {
+    expect(play(["kill"], { writes: 30 }).results).toMatchObject([{ kind: "resumed" }]);
+  });
+});
+
+describe("a primary that returns during the failover", () => {
+  it.each([1e6, 9e6])("is restarted right after a promotion that takes %d µs", (takeoverUs) => {
+    const { faults, results } = play(["returns-in-failover"], { takeoverUs });
+    const lateUs = faults[0]!.toUs! - faults[0]!.fromUs - takeoverUs;
+    expect(lateUs).toBeGreaterThanOrEqual(0);
+    expect(lateUs).toBeLessThanOrEqual(200_000);
+    expect(results).toMatchObject([{ kind: "resumed" }]);
+  });
+
+  it("is down no longer than longest-outage", () => {
+    const { faults, results } = play(["returns-in-failover"], { longestOutageUs: 1e6 });
+    expect(faults[0]!.toUs! - faults[0]!.fromUs).toBeLessThanOrEqual(1e6);
+    expect(results).toMatchObject([{ kind: "returned" }]);
+  });
+
+  it.each([{ needsLeader: true }, { indispensable: { b: "so" } }])("is spared with %o", (list) => {
+    const { faults, rows } = play(["returns-in-failover"], { list });
+    expect([faults, rows[0]!.omission]).toEqual([[], "inapplicable"]);
+  });
+});
+
+describe("a replica", () => {
+  const names: DisruptionName[] = ["stays-down", "replica-stays-down", "second-restart"];
+  const list = { indispensable: { b: "so" } };
+
+  it("stays down for a primary that cannot be lost, which then restarts", () => {
+    const { faults, rows, findings } = play(names, { list, losses: ["c"] });
+    expect(faults.map(({ fault, nodes }) => `${fault} ${nodes}`)).toEqual(["gone c", "terminate b"]);
+    expect(rows.slice(1).map(({ label }) => label)).toEqual(["replica stays down", "primary restarts meanwhile"]);
+    expect(findings.hasLostLeader).toBeUndefined();
+  });
+
+  it("is spared if writes may need it, or if the primary is gone", () => {
+    expect(play(names, { list, losses: [] }).faults).toEqual([]);
+    const { faults } = play(names, { takeoverUs: 1e6, losses: servers });
+    expect(faults.filter(({ fault }) => fault === "gone")).toHaveLength(1);
+  });
+});
+
+it("sends markers beside the workload's writes, and not in their place", () => {
+  const countOf = (kind: string, hasMarkers: boolean) =>
+    play(["kill"], { hasMarkers }).offers.filter(({ f }) => f === kind).length;
+  expect(countOf("add", true)).toBe(countOf("add", false));
+  expect(countOf("mark", true)).toBeGreaterThan(countOf("add", true) / 4);
 });

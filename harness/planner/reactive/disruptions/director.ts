@@ -1,4 +1,4 @@
-/** Directs one run of the standard disruptions. Each begins when the cluster has recovered from the last. */
+/** Directs one run of the standard disruptions. Each begins when the cluster has recovered from the last, and has rested. */
 
 import type { Disruption, DisruptionName, Resumption } from "../../../check/disruptions.ts";
 import { formatUs } from "../../../text/units.ts";
@@ -24,7 +24,8 @@ function labelOf({ leaders, serverCount }: DisruptionPlan, name: DisruptionName,
   const { subject, predicate, singular = predicate } = standardDisruptions[name];
   if (subject === "none") return predicate;
   if (serverCount === 1) return `server ${singular}`;
-  return `${strike?.subject ?? (subject === "all" ? "all servers" : subjects[leaders][subject])} ${predicate}`;
+  const words = { all: "all servers", another: "another", ...subjects[leaders] };
+  return `${strike?.subject ?? words[subject]} ${predicate}`;
 }
 
 function untestedRow(list: DisruptionPlan, name: DisruptionName, { reason, ...why }: Untested): Disruption {
@@ -39,7 +40,7 @@ export function disruptionDirector(plan: ReactivePlan, facts: ClientFacts): Dire
     stage.findings.disruptions = site.list.runs.flatMap((names, i) =>
       names.map((name) => untestedRow(site.list, name, { reason: `seed ${i + 1} was not run` })),
     );
-    playAll(site, facts);
+    playAll(site);
     return { failovers: 0 };
   };
 }
@@ -59,7 +60,7 @@ function setSkipped(site: Site, names: readonly DisruptionName[], reason: string
 }
 
 /** The run may end at any step, so the rows always say what holds if it does. */
-function playAll(site: Site, facts: ClientFacts): void {
+function playAll(site: Site): void {
   const { list, load } = site;
   const names = list.runs[list.index]!;
   const own = list.first === undefined ? names : names.slice(names.indexOf(list.first));
@@ -72,21 +73,34 @@ function playAll(site: Site, facts: ClientFacts): void {
     setUntested(site, own, { reason: obstacle });
     return;
   }
+  let last: Played | undefined;
   for (const [i, name] of own.entries()) {
-    const rest = own.slice(i + 1);
+    const later = own.slice(i + 1);
     setUntested(site, [name], { reason: "the run failed during it" });
-    setSkipped(site, rest, failedEarlier);
-    const played = play(site, name, facts);
-    if ("row" in played) {
-      setRow(site, played.row);
-      obstacle = played.obstacle;
+    setSkipped(site, later, failedEarlier);
+    const played = play(site, name);
+    const result = "reason" in played ? played : measure(site, played, later.length > 0 ? list.restUs : list.lastRestUs);
+    if ("strike" in played) last = played;
+    if ("row" in result) {
+      setRow(site, result.row);
+      obstacle = result.obstacle;
     } else if (load.isExhausted && i > 0) setSkipped(site, [name], tooFewWrites);
-    else setUntested(site, [name], played);
+    else setUntested(site, [name], result);
     if (load.isExhausted) obstacle = tooFewWrites;
     if (obstacle === undefined) continue;
-    setSkipped(site, rest, obstacle);
+    setSkipped(site, later, obstacle);
     return;
   }
+  if (last !== undefined && last.name !== own.at(-1)) extendRest(site, last);
+}
+
+/** Gives the long rest to a disruption that has turned out to be the last, unless a later one was attempted. */
+function extendRest(site: Site, played: Played): void {
+  const { stage, list } = site;
+  const leftUs = list.lastRestUs - list.restUs;
+  if (leftUs <= 0 || stage.findings.periods?.[played.name]?.toUs !== stage.nowUs) return;
+  const result = measure(site, played, leftUs);
+  if ("row" in result) setRow(site, result.row);
 }
 
 /** See `afterFaultUs` of Disruption. */
@@ -109,28 +123,38 @@ function timeTakeover({ stage, list }: Site, name: DisruptionName, strike: Strik
   Object.assign(list, waitsFor(timing.shortest, { leaderOutageUs: afterUs, needsLeader: afterUs === undefined }));
 }
 
-/** Returns the row and why no further disruption can follow, or why this one cannot be tested. */
-function play(
-  site: Site,
-  name: DisruptionName,
-  facts: ClientFacts,
-): { row: Disruption; obstacle?: string | undefined } | Untested {
-  const { stage, load, list, requests } = site;
-  const { subject, play: strikeWith } = standardDisruptions[name];
-  const fromUs = stage.nowUs;
-  const strike = strikeWith(site);
+/** A disruption whose faults and first recovery are over. */
+interface Played {
+  readonly name: DisruptionName;
+  readonly fromUs: number;
+  readonly strike: Strike;
+  readonly hasRecovered: boolean;
+}
+
+function play(site: Site, name: DisruptionName): Played | Untested {
+  const fromUs = site.stage.nowUs;
+  const strike = standardDisruptions[name].play(site);
   if ("reason" in strike) return strike;
   timeTakeover(site, name, strike);
   const hasRecovered = strike.isStuck !== true && site.awaitRecovery();
+  return { name, fromUs, strike, hasRecovered };
+}
+
+/** Lets the cluster rest. Returns the row and why no further disruption can follow, or why it has no figures. */
+function measure(site: Site, played: Played, restUs: number): { row: Disruption; obstacle?: string } | Untested {
+  const { stage, load, list, requests } = site;
+  const { name, fromUs, strike } = played;
+  const { subject } = standardDisruptions[name];
+  const hasRecovered = played.hasRecovered && site.rest(restUs);
   if (!hasRecovered) site.confirmFailure();
-  if (load.isExhausted) return { reason: tooFewWrites };
+  if (!hasRecovered && load.isExhausted) return { reason: tooFewWrites };
   load.finish([]);
   const resumption: Resumption =
     hasRecovered && strike.shortfall !== undefined
       ? { kind: "untested", reason: strike.shortfall }
       : site.resumptionSince(fromUs, strike.outageEndUs, strike.isUnreplaced);
   const afterFaultUs = afterFaultOf(site, name, fromUs, resumption);
-  if (resumption.kind !== "never") load.finish(facts.readsOfAll(requests.offered.filter((op) => !isMaintenance(op))));
+  if (resumption.kind !== "never") load.finish(requests.facts.readsOfAll(requests.offered.filter((op) => !isMaintenance(op))));
   const label = labelOf(list, name, strike);
   const isInferred = list.leaders === "inferred" && list.serverCount > 1 && (subject === "leader" || subject === "replica");
   const copy = hasRecovered ? strike.findCopy?.() : undefined;
@@ -143,7 +167,9 @@ function play(
     ...(afterFaultUs !== undefined && { afterFaultUs }),
     ...(copy && { copy }),
   };
-  stage.findings.periods = { ...stage.findings.periods, [name]: { fromUs, toUs: stage.nowUs } };
+  const isInterrupted = resumption.kind !== "uninterrupted" && resumption.kind !== "untested";
+  const interruptedUs = isInterrupted ? site.longestSince(fromUs)?.fromUs : undefined;
+  stage.findings.periods = { ...stage.findings.periods, [name]: { fromUs, toUs: stage.nowUs, interruptedUs } };
   if (hasRecovered) return { row };
   const slowness = `the cluster did not recover within ${formatUs(list.recoveryUs)} after "${label}"`;
   return { row, obstacle: resumption.kind === "never" ? "writes never resumed" : slowness };

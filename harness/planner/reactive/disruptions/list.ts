@@ -4,8 +4,9 @@ import type { DisruptionName } from "../../../check/disruptions.ts";
 import type { Params } from "../../../faults/fault.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { linksBetween } from "../outages.ts";
-import { isPod, podAloneUs, stopWordOf } from "../stops.ts";
+import { isPod, podAloneUs } from "../stops.ts";
 import { leaveBehind, switchOver } from "./administration.ts";
+import { loseLeader, loseReplica, restartAnother, returnInFailover } from "./failover.ts";
 import { awaitReady, restart, restartInTurn, stopAll } from "./restarts.ts";
 import type { Site } from "./site.ts";
 import { inapplicable, isExcluded, noLeader, noReplica, replicaOf, type Strike, takeoverOf, type Untested } from "./strikes.ts";
@@ -17,10 +18,13 @@ export interface StandardDisruption {
   readonly needs: readonly string[];
   /** The maintenance operation that a built-in client must perform for it. */
   readonly operation?: string;
-  /** "several": more than one server. "copies": a server that has a copy of another's data. */
-  readonly cluster?: "several" | "copies";
+  /**
+   * The cluster must have "several" servers, "copies" of the data, copies whose servers report
+   * their "roles", or copies and a "fixed-leader" that it cannot lose.
+   */
+  readonly cluster?: "several" | "copies" | "roles" | "fixed-leader";
   /** The label is the subject and the predicate. */
-  readonly subject: "leader" | "replica" | "all" | "none";
+  readonly subject: "leader" | "replica" | "another" | "all" | "none";
   readonly predicate: string;
   /** For a system with one server. */
   readonly singular?: string;
@@ -48,6 +52,14 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
     subject: "leader",
     predicate: "is killed and restarts",
     play: (site) => restartLeader(site, "kill"),
+  },
+  "returns-in-failover": {
+    run: 0,
+    needs: ["gone", "kill"],
+    cluster: "roles",
+    subject: "leader",
+    predicate: "returns during failover",
+    play: returnInFailover,
   },
   "replica-restart": {
     run: 1,
@@ -106,12 +118,20 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
     play: (site) => stopAll(site, "recreate"),
   },
   "stays-down": { run: 3, needs: ["gone"], subject: "leader", predicate: "stays down", play: loseLeader },
+  "replica-stays-down": {
+    run: 3,
+    needs: ["gone"],
+    cluster: "fixed-leader",
+    subject: "replica",
+    predicate: "stays down",
+    play: loseReplica,
+  },
   "second-restart": {
     run: 3,
     needs: ["gone", "stop"],
     cluster: "copies",
-    subject: "none",
-    predicate: "another restarts meanwhile",
+    subject: "another",
+    predicate: "restarts meanwhile",
     overlapsPrevious: true,
     play: restartAnother,
   },
@@ -255,38 +275,4 @@ function useDirectly({ load, stage, requests }: Site, node: NodeId, untilUs: num
       if (stage.isReady(node) && requests.openAt(node) === 0) requests.send(node, kind);
       load.writeUntil(() => false, Math.min(untilUs, stage.nowUs + ownRequests.everyUs / 2));
     }
-}
-
-function loseLeader(site: Site): Strike | Untested {
-  const { leader, list, stage, plan } = site;
-  if (leader === undefined) return noLeader;
-  if ([...plan.servers, ...plan.proxies].some((node) => stage.standingOf(node) === "removed"))
-    return inapplicable("another server is already gone");
-  const problem = list.indispensable[leader];
-  if (problem !== undefined) {
-    const reason = `${leader} cannot be lost, because ${problem}`;
-    const { unnamed = [] } = list;
-    return unnamed.length > 0 && site.replicasOf(leader).length > 0 ? { reason, unnamed } : inapplicable(reason);
-  }
-  if (list.leaders === "asked" && site.replicasOf(leader).length === 0) return inapplicable(`${leader} has no replica`);
-  const mayGo = plan.groups.some((group) => group.includes(leader) && group.some((node) => plan.losses?.includes(node)));
-  if (list.leaders !== "asked" && !mayGo)
-    return { reason: `nothing shows that another server has a copy of the data of ${leader}` };
-  const params = { nodes: [leader], how: "down" };
-  if (!site.permits("gone", params)) return isExcluded(leader);
-  site.load.avoid(leader);
-  site.begin("gone", params);
-  site.requests.traffic.ignored = [leader];
-  stage.findings.hasLostLeader = true;
-  return { servers: [leader] };
-}
-
-function restartAnother(site: Site): Strike | Untested {
-  if (site.stage.findings.hasLostLeader !== true) return inapplicable("no server stayed down");
-  const node = replicaOf(site) ?? site.leader;
-  if (node === undefined) return noLeader;
-  const word = stopWordOf(site.plan, node);
-  if (!site.allows(word, node)) return isExcluded(node);
-  restart(site, word, node);
-  return { servers: [node] };
 }

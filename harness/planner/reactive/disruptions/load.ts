@@ -7,6 +7,10 @@ import type { Write } from "./interruptions.ts";
 
 /** The time between two writes, in µs. During a long wait it grows to this share of the wait, since each write costs work. */
 const pace = { minUs: 100_000, share: 1 / 16 } as const;
+/** This is the time between two writes while the cluster rests, in µs. */
+const restingPaceUs = 500_000;
+/** A marker follows so many successful writes. Each costs a read at the end of every later row. */
+const writesPerMarker = 2;
 /** A read follows so many successful writes, so that the checkers have something to judge. */
 const writesPerRead = 5;
 /** A periodic sync may follow one write at once, but not each of so many in a row. */
@@ -35,6 +39,9 @@ export class Load {
   private readonly servers = new Map<NodeId, NodeId>();
   private lastSuccess: { readonly server: NodeId; readonly atUs: number } | undefined;
   private writesSinceRead = 0;
+  private writesSinceMarker = 0;
+  private markers = 0;
+  private failures = 0;
   private readonly avoided = new Set<NodeId>();
   private readonly misdirected = new Set<string>();
 
@@ -92,15 +99,29 @@ export class Load {
       const open = requests.openCount;
       if (open > 0) waitFor(options.timeoutUs / options.clients.length, () => requests.openCount < open);
       waitFor(paceUs);
-      if (this.writesSinceRead >= writesPerRead && requests.openCount === 0 && !isDone()) this.read();
+      if (!isDone()) this.sendExtras();
     }
     return isDone();
+  }
+
+  /** Writes at a slow pace until `untilUs`, or until a write fails. */
+  writeSlowly(untilUs: number): void {
+    const { stage, failures } = this;
+    const hasFailed = (): boolean => this.failures > failures;
+    while (!hasFailed() && stage.nowUs < untilUs && !this.isExhausted) {
+      this.sendWrite();
+      stage.wait(pace.minUs, hasFailed);
+      this.sendExtras();
+      stage.wait(restingPaceUs - pace.minUs, hasFailed);
+    }
   }
 
   /** Sends a few writes without pauses, and returns at the moment when the last one ends. */
   writeBurst(): void {
     this.awaitIdle();
     for (let left = writesPerBurst; left > 0; left--) {
+      this.sendMarker();
+      this.awaitIdle();
       this.sendWrite();
       this.awaitIdle();
     }
@@ -133,6 +154,20 @@ export class Load {
     if (this.avoided.has(request.server)) this.misdirected.add(request.id);
   }
 
+  /** Sends the read and the marker that are due. They take no client from the writes of an outage. */
+  private sendExtras(): void {
+    if (this.requests.openCount > 0) return;
+    if (this.writesSinceRead >= writesPerRead) this.read();
+    if (this.writesSinceMarker >= writesPerMarker) this.sendMarker();
+  }
+
+  private sendMarker(): void {
+    const { requests } = this;
+    this.writesSinceMarker = 0;
+    const op = requests.facts.markerWrite?.(++this.markers);
+    if (op !== undefined) requests.perform(this.serverOf, op);
+  }
+
   private read(): void {
     this.writesSinceRead = 0;
     if (this.requests.has("read")) this.requests.sendFromIdle(this.serverOf, "read");
@@ -150,10 +185,12 @@ export class Load {
     const { lastSuccess, stage } = this;
     this.sent.set(id, { sentUs, endedUs: stage.nowUs, isOk, isMisdirected: this.misdirected.has(id) });
     this.writesSinceRead = isOk ? this.writesSinceRead + 1 : 0;
+    this.writesSinceMarker = isOk ? this.writesSinceMarker + 1 : 0;
     if (isOk) {
       this.lastSuccess = { server, atUs: stage.nowUs };
       return;
     }
+    this.failures++;
     const working = lastSuccess !== undefined && stage.nowUs - lastSuccess.atUs < recentUs ? lastSuccess.server : server;
     this.servers.set(client, working === server || this.avoided.has(working) ? this.after(server) : working);
   }

@@ -27,6 +27,8 @@ export class Site {
   readonly load: Load;
   /** The servers that listened before the first disruption. Jobs that have finished are not among them. */
   running: readonly NodeId[] = [];
+  /** A disruption has taken this server away for good. */
+  keptDown: NodeId | undefined;
   private slowestWriteUs = 0;
   private readonly endedFaults: Interruption[] = [];
 
@@ -127,6 +129,24 @@ export class Site {
     return load.writeUntil(() => stage.nowUs >= caughtUpUs && load.worksSince(wholeUs) && this.isWhole(fromUs), untilUs);
   }
 
+  /**
+   * Writes slowly for this long, in µs, so that an outage which follows a recovery counts. Such an
+   * outage is measured to its end at the usual pace. Returns whether the cluster has recovered.
+   */
+  rest(forUs: number): boolean {
+    const { load, stage, list } = this;
+    const endUs = stage.nowUs + forUs;
+    while (stage.nowUs < endUs) {
+      load.writeSlowly(endUs);
+      const fromUs = stage.nowUs;
+      const isWell = (): boolean => load.worksSince(fromUs) && this.isWhole(0);
+      if (load.writeUntil(isWell, fromUs + list.recoveryUs)) continue;
+      // A workload with few writes only shortens the rest.
+      return load.isExhausted && load.worksSince(0);
+    }
+    return true;
+  }
+
   /** After the wait for recovery has timed out: writes a little longer, since one late failure need not mean that writes have stopped. */
   confirmFailure(): void {
     const { load, stage, list } = this;
@@ -163,7 +183,8 @@ export class Site {
     return Math.max(minInterruptionUs, 2 * this.slowestWriteUs);
   }
 
-  private longestSince(fromUs: number, lengthOf?: (one: Interruption) => number): Interruption | undefined {
+  /** Returns the longest interruption of the writes since this time, in µs. */
+  longestSince(fromUs: number, lengthOf?: (one: Interruption) => number): Interruption | undefined {
     const { load, plan } = this;
     return longestInterruption(load.writesSince(fromUs), load.streak, plan.hasShards ? this.usualUs : undefined, lengthOf);
   }

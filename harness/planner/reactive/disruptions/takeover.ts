@@ -15,7 +15,7 @@ export type Waits = Pick<DisruptionPlan, "takeoverUs" | "recoveryUs">;
 export function waitsFor(
   shortest: Waits,
   { leaderOutageUs = 0, needsLeader, untimed }: Partial<Pick<Replication, "leaderOutageUs" | "needsLeader" | "untimed">>,
-): Waits {
+): Waits & Pick<DisruptionPlan, "needsLeader"> {
   const timed = {
     takeoverUs: needsLeader === true ? takeoverUs.unlikely : Math.max(takeoverUs.min, 4 * leaderOutageUs),
     recoveryUs: 4 * leaderOutageUs,
@@ -24,6 +24,7 @@ export function waitsFor(
   return {
     takeoverUs: Math.max(shortest.takeoverUs, own.takeoverUs),
     recoveryUs: Math.max(shortest.recoveryUs, own.recoveryUs),
+    needsLeader: untimed === undefined && needsLeader === true,
   };
 }
 
