@@ -56,3 +56,11 @@ it("SIGTERM ends a process that does not handle it at once", () => {
   runUntil(cluster, 1_000);
   expect([ticks, endsUs]).toEqual([3, [35_000]]);
 });
+
+it("a broken invariant of the machine ends the run without a violation", () => {
+  const cluster = boot(function* () {
+    yield Number.NaN;
+  });
+  expect(() => runUntil(cluster, 1)).toThrow(/no fault of the program.*the next task of a machine has a time/);
+  expect(cluster.stop?.family).toBe("budget");
+});

@@ -17,6 +17,7 @@ import type {
 } from "../../sim/contract/machine.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { DiskModelName } from "../../sim/contract/write-order.ts";
+import { assertInvariant } from "../../sim/core/assert.ts";
 import type { ContainerOutput } from "../../sim/model/trace.ts";
 import type { ExpectedExit, Facts } from "../common/define.ts";
 import type { Mask } from "../common/env-files.ts";
@@ -556,6 +557,8 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
       } else if (this.current?.runDue() !== true) break;
     }
     const next = Math.min(this.kernel.next ?? Number.POSITIVE_INFINITY, this.current?.nextMs ?? Number.POSITIVE_INFINITY);
+    // The process would never be woken, and would be blamed for a hang.
+    assertInvariant(!Number.isNaN(next), "the next task of a machine has a time");
     if (next < this.armedMs) {
       this.armedMs = next;
       this.ctx.setTimer(wakeTimer, Math.max(0, next - this.elapsed()));

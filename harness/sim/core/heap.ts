@@ -1,5 +1,7 @@
 /** A 4-ary heap, ordered by time and then by sequence number. */
 
+import { assertInvariant } from "./assert.ts";
+
 /** `order` is the sequence number that decides between items of the same time. */
 export class Heap<T> {
   private times = new Float64Array(64);
@@ -43,6 +45,7 @@ export class Heap<T> {
 
   /** Removes the first event and returns it. The queue must not be empty. */
   pop(): T {
+    assertInvariant(this.count > 0, "the queue has an event to remove");
     const { times, orders, items } = this;
     const first = items[0] as T;
     const last = --this.count;

@@ -2,6 +2,7 @@
 
 import type { Budgets, Stop } from "../model/budgets.ts";
 import { eventKind, type ScheduledEvent } from "../model/events.ts";
+import { assertInvariant } from "./assert.ts";
 import { EventQueue } from "./queue.ts";
 
 export class EventLoop {
@@ -44,6 +45,8 @@ export class EventLoop {
   }
 
   push(timeUs: number, event: ScheduledEvent): void {
+    // A time that is not a number would block all later events, and the run would pass without them.
+    assertInvariant(timeUs >= this.nowUs, "an event is scheduled for the present or the future");
     this.queue.push(timeUs, this.order++, event);
   }
 

@@ -12,6 +12,7 @@ import {
   recordLateViolation,
   violationFromError,
 } from "../contract/violation.ts";
+import { InternalError } from "../core/assert.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { lastLines } from "../model/budgets.ts";
 import type { Recorder } from "../trace/recorder.ts";
@@ -77,7 +78,7 @@ export class ActiveHandler {
       return;
     }
     if (error instanceof CannotHostError) this.deps.recorder.halt("budget", "cannot-host", error.message);
-    else if (node.code?.isExternal === true) this.reachLimit(describeOwnError(node.id, error));
+    else if (error instanceof InternalError || node.code?.isExternal === true) this.reachLimit(describeOwnError(node.id, error));
     else this.reportViolation(violationFromError(node.id, this.label(), error, node.code?.onKernel !== undefined));
   }
 

@@ -1,6 +1,7 @@
 /** One end of a TCP connection, as the kernel holds it: with a buffer for each direction, so that it works while the process does not. */
 
 import type { NodeId } from "../../../protocol.ts";
+import { assertInvariant } from "../../../sim/core/assert.ts";
 import type { EventLoop, Task } from "../loop.ts";
 import type { CallPosition, Progress } from "../progress.ts";
 import type { Segment } from "./segment.ts";
@@ -271,6 +272,11 @@ export class Connection {
       this.nextOut = Math.max(0, numberOf(segment));
       this.hasEnded = false;
     }
+    if (this.state === "closed") return;
+    let queuedBytes = 0;
+    for (const { bytes } of unsent) queuedBytes += bytes?.length ?? 0;
+    for (const { segment } of unacknowledged) queuedBytes += bytesIn(segment);
+    assertInvariant(queuedBytes === this.bufferedBytes, "a send buffer counts exactly its unsent and unacknowledged bytes");
   }
 
   /** Tells the process what has happened since it last ran. */

@@ -31,7 +31,8 @@ class ScriptedProcess implements Process {
   }
 
   runDue(): boolean {
-    if (this.nextMs === undefined || this.nextMs > this.host.elapsed()) return false;
+    const isDue = this.nextMs !== undefined && this.nextMs <= this.host.elapsed();
+    if (!isDue) return false;
     const step = this.steps?.next();
     this.nextMs = step?.done === false ? this.host.elapsed() + step.value : undefined;
     if (step?.done === true && step.value !== undefined) this.host.exited(this, step.value);
