@@ -260,6 +260,7 @@ export class Runner {
     // Both a return from a handler and a jump out of it unblock the signal.
     if (thread.faultInHandler !== 0 && (thread.mask & bitOf(thread.faultInHandler)) === 0n) thread.faultInHandler = 0;
     thread.call = { entry, number, args };
+    stub.interceptor?.onCall();
     if (name === "sched_yield") this.busyWaits.onYield(thread, pause);
     const isLoader = rip >= loader.start && rip < loader.end;
     const isFree = (isMemoryCall[number] || isLoader) && this.freeCalls < maxFreeCalls;

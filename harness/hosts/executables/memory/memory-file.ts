@@ -34,8 +34,10 @@ export class MemoryFile {
 
   /** The arguments are those of mmap(2). */
   mapInto(stub: Stub, start: number, length: number, protection: number, flags: number, offset: number): void {
+    // The file may change later, so no fork of this process can stand in for a new one.
+    stub.interceptor?.detach();
     stub.settle();
-    this.group.perform(operations.mapFile, this.id, [stub.id, start, length, protection, flags, offset]);
+    this.group.perform(operations.mapFile, this.id, [stub.process.id, start, length, protection, flags, offset]);
   }
 
   /** No region may map it any more. A copy of its group would otherwise share that memory with the original. */

@@ -1,12 +1,17 @@
 /** What carries commands to a stub, and the queue in which they wait. */
 
-import { commandBytes, commands } from "./protocol.ts";
+import { commandBytes, commands, pseudoSignals, reportLayout } from "./protocol.ts";
 
 /** The real process has ended, or a real call has failed that the simulator relies on. The message says which. */
 export class StubError extends Error {}
 
 /** The response that the last command of a batch has. Any other number is the length of a `read`. */
 export const responses = { report: -1, word: -2, context: -3 } as const;
+
+/** Whether a response only reports that the program has computed for a whole tick. */
+export function isBusy(expected: number, response: Buffer): boolean {
+  return expected === responses.report && response.readInt32LE(reportLayout.signal) === pseudoSignals.busy;
+}
 
 /** The requests to a group that are no commands of a stub. Each stands in the place of the expected response, and has its arguments in one command. */
 export const operations = {

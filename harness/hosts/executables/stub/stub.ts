@@ -6,7 +6,7 @@ import { O_RDONLY, O_RDWR } from "../../linux/abi/files.ts";
 import { SIGTRAP } from "../../linux/abi/signals.ts";
 import { wordIn } from "../../linux/abi/structures.ts";
 import { activity } from "../../machine/activity.ts";
-import { type Channel, CommandQueue, operations, responses, StubError } from "./channel.ts";
+import { type Channel, CommandQueue, responses, StubError } from "./channel.ts";
 import type { Group } from "./group.ts";
 import {
   commands,
@@ -21,6 +21,7 @@ import {
   type StubAddresses,
   spinsPerTurn,
 } from "./protocol.ts";
+import { StubProcess } from "./stub-process.ts";
 
 /** Why the program has stopped. */
 export interface Report {
@@ -63,14 +64,20 @@ export interface Turn {
   readonly skippedYields: number;
 }
 
+/** Gets the round trips of a stub in place of its process, until it removes itself. See ../kept/. */
+export interface Interceptor extends Pick<Channel, "exchange" | "endBusyRun"> {
+  /** Called when the program has reported a system call, before that is handled. */
+  onCall(): void;
+  /** Removes it, because anything but round trips is about to affect the process. */
+  detach(): void;
+}
+
 /** Only one stub runs at a time, so all of a thread share these. The second holds the last report while other responses are read. */
 const inbox = Buffer.allocUnsafeSlow(8);
 const reportBytes = Buffer.allocUnsafeSlow(maxReportBytes);
 const reportView = new DataView(reportBytes.buffer);
 /** The stub whose memory the windows in `reportBytes` still show. */
 let windowOwner: Stub | undefined;
-
-const noProcess = -1;
 
 const reportWord = (at: number): number => reportView.getUint32(at, true) + reportView.getInt32(at + 4, true) * 2 ** 32;
 const numberOf = (name: string): number => systemCalls.get(name)!;
@@ -79,6 +86,8 @@ const numberOf = (name: string): number => systemCalls.get(name)!;
 export class Stub {
   readonly addresses: StubAddresses;
   readonly group: Group;
+  readonly process: StubProcess;
+  interceptor: Interceptor | undefined;
   private readonly channel: Channel;
   private readonly queue = new CommandQueue();
   /** A loader maps each file several times in a row. */
@@ -89,13 +98,8 @@ export class Stub {
     this.group = group;
     this.channel = group.channel;
     this.addresses = addresses;
-    this.queue.target = parent === undefined ? noProcess : group.create(operations.forkStub, parent.id);
-  }
-
-  /** Its number in the group. The process is created at its first use, since a spawned command replaces its stub at once. */
-  get id(): number {
-    if (this.queue.target === noProcess) this.queue.target = this.group.create(operations.createStub);
-    return this.queue.target;
+    this.process = new StubProcess(group);
+    if (parent !== undefined) this.process.forkFrom(parent.process);
   }
 
   /** Queues a command. */
@@ -215,35 +219,39 @@ export class Stub {
 
   /** The last report has ended a run that ticks had interrupted. Ticks follow the real clock, so a tape records only this end. */
   endBusyRun(): void {
-    this.channel.endBusyRun?.(reportBytes.subarray(0, reportLength(reportBytes)));
+    const report = reportBytes.subarray(0, reportLength(reportBytes));
+    this.interceptor?.endBusyRun?.(report);
+    this.channel.endBusyRun?.(report);
   }
 
   /** Call it before anything but the requests to its group decides its responses. */
   leaveTape(): void {
+    this.interceptor?.detach();
     if (activity !== undefined) activity.fitsTape = false;
     this.channel.leaveTape?.();
   }
 
   /** A real fork. The child has the same memory, slots and loaded thread. */
   fork(): Stub {
+    this.interceptor?.detach();
     if (this.queue.length > 0) this.settle();
     return new Stub(this.group, this.addresses, this);
   }
 
   /** See Channel. */
   get residentBytes(): number {
-    return this.channel.residentBytesOf(this.id);
+    return this.channel.residentBytesOf(this.process.id);
   }
 
   close(): void {
     this.forgetWindows();
-    if (this.queue.target !== noProcess) this.group.remove(this.id);
+    this.interceptor = undefined;
+    this.process.close();
   }
 
   /** Sends the queued commands. See `exchange` of Channel. */
   private exchange(expected: number, into: Buffer): number {
-    this.queue.target = this.id;
-    return this.queue.sendTo(this.channel, expected, into);
+    return this.queue.sendTo(this.interceptor ?? this.process, expected, into);
   }
 
   private forgetWindows(): void {

@@ -6,8 +6,8 @@
 import { wordIn } from "../../linux/abi/structures.ts";
 import { printing } from "../../machine/printing.ts";
 import { maxBusySeconds } from "../limits.ts";
-import { type Batch, type Channel, CommandQueue, operations, responses, StubError } from "../stub/channel.ts";
-import { commands, maxReportBytes, pseudoSignals, registers, reportLayout, tickMs } from "../stub/protocol.ts";
+import { type Batch, type Channel, CommandQueue, isBusy, operations, responses, StubError } from "../stub/channel.ts";
+import { commands, maxReportBytes, registers, reportLayout, tickMs } from "../stub/protocol.ts";
 import { RealGroup } from "../stub/real-group.ts";
 import { FileReads } from "./file-reads.ts";
 import type { Step } from "./steps.ts";
@@ -34,10 +34,6 @@ const resume = new CommandQueue();
 resume.add(commands.resume);
 /** The simulator may still need the last report while steps are repeated. */
 const inbox = Buffer.allocUnsafeSlow(maxReportBytes);
-
-function isBusy(expected: number, response: Buffer): boolean {
-  return expected === responses.report && response.readInt32LE(reportLayout.signal) === pseudoSignals.busy;
-}
 
 /** Leaves out what differs between equal runs: CPU time, and the flags and unused state that the real kernel saves. @throws StubError */
 function verify(expected: number, recorded: Buffer, actual: Buffer): void {

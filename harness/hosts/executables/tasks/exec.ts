@@ -12,6 +12,7 @@ import { randomBytesOf } from "../../linux/task.ts";
 import { Tree } from "../../linux/tree/tree.ts";
 import { Contexts } from "../aio/contexts.ts";
 import { Elf, isElf } from "../elf/elf.ts";
+import { KeptProcesses } from "../kept/kept-processes.ts";
 import { backingOfFile, contentsOfFile } from "../memory/backings.ts";
 import { layout } from "../memory/layout.ts";
 import { usualLeaves } from "../processor/cpuid.ts";
@@ -78,6 +79,7 @@ function replaceProgram(thread: Thread, launch: Launch): void {
   old.releaseSlot(thread.slot);
   process.space = process.table.hooks.createSpace();
   old.leave();
+  kernel.part(KeptProcesses).onExecute(thread, launch);
   loadProgram(process.space, launch);
   thread.slot = process.space.takeSlot();
   process.space.loadedSlot = thread.slot;
