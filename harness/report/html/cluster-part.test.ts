@@ -41,6 +41,15 @@ it("takes the leader only from the roles, until it reports another one or goes d
   expect(partOf(records, held)).toMatchObject({ source: "facts", leaders: [{ node: "c" }] });
 });
 
+it("draws a restarted container as running, and as the primary that it still is", () => {
+  const serverStates = ["ready", "down", "unready", "ready"].map((state, atUs) => ({ node: "a", state, atUs }));
+  const roles = { initial: {}, changes: [{ atUs: 0, node: "a", role: "primary" }] };
+  const states = [{ n: 1, node: "a", changed: { process: "up" } }];
+  const { down, unready, leaders } = partOf([{}, { kind: "crash", node: "a" }, {}, {}, {}], [], states, { serverStates, roles });
+  const periods = [...down, ...unready, ...leaders].map(({ label, fromUs, toUs }) => `${label} ${fromUs}-${toUs}`);
+  expect(periods).toEqual(["down 1-2", "not ready 2-3", "primary 0-1", "primary 2-4"]);
+});
+
 it("guesses no leader from log lines or from traffic", () => {
   const records = [log("a", "became leader in term 1"), send("a", "b"), send("a", "c"), {}];
   const held = ["likely-leader", "likely leader"].map((selector) => ({ selector, node: "a", fromUs: 0, toUs: 4 }));

@@ -2,7 +2,7 @@
 
 import type { Disruption, DisruptionName } from "../../check/disruptions.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { longestOf, worstOf } from "../words/damage.ts";
+import { longestOf, lossLevel, worstOf } from "../words/damage.ts";
 import { disruptionTable } from "../words/disruptions.ts";
 import type { PageDisruption, PageDisruptions } from "./model.ts";
 
@@ -22,6 +22,8 @@ export function pageDisruptions(
       ...table.rows[i]!,
       name,
       ...(strip && { strip }),
+      ...((lossLevel(row) ?? 0) > 0 && { hasLoss: true }),
+      ...(row.resumption.kind === "never" && { neverResumed: true }),
       ...(rank && { rank }),
       ...(failed.includes(name) && { hasViolation: true }),
     };

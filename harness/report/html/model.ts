@@ -73,6 +73,8 @@ export interface PageDisruption extends DisruptionRow {
   readonly strip?: Strip;
   /** The longest outage is marked only if another row is the worst. */
   readonly rank?: "worst" | "longest outage";
+  readonly hasLoss?: true;
+  readonly neverResumed?: true;
   /** Set if a failure of the page is about this disruption. */
   readonly hasViolation?: true;
 }

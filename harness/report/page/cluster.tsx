@@ -34,7 +34,7 @@ function Period({ period, look, x, top }: Scale & { readonly period: NodePeriod;
       <rect class={look} x={x(fromUs)} y={top(node)} width={width} height={size.bar}>
         <title>{`${node}: ${label}, from ${ms(fromUs)} to ${ms(toUs)} ms`}</title>
       </rect>
-      <text class="inside" x={x(fromUs) + 4} y={top(node) + 12.5}>
+      <text class={`inside ${look}`} x={x(fromUs) + 4} y={top(node) + 12.5}>
         {look !== "unready" && shown}
       </text>
     </g>
@@ -117,13 +117,24 @@ function Requests({ operations, x }: Pick<Props, "operations"> & Pick<Scale, "x"
   );
 }
 
-function Drawing({ cluster, operations, faults, endUs }: Props): JSX.Element {
+/** Leaves out the boot and the quiet end, which may take most of a run. */
+function shownPeriod({ cluster: { leaders, down, unready }, operations, faults, endUs }: Props): [fromUs: number, toUs: number] {
+  if (operations.length === 0) return [0, endUs];
+  const events = [...operations, ...faults, ...down];
+  const firstUs = events.reduce((first, { fromUs }) => Math.min(first, fromUs), endUs);
+  const rolesUs = leaders.map(({ fromUs, toUs }) => (toUs < endUs ? toUs : fromUs));
+  const changesUs = [...rolesUs, ...unready.map(({ toUs }) => toUs)];
+  const lastUs = events.reduce((last, { toUs }) => Math.max(last, toUs ?? endUs), Math.max(0, ...changesUs));
+  const marginUs = (lastUs - firstUs) / 30;
+  return [Math.max(0, firstUs - marginUs), Math.min(endUs, lastUs + marginUs)];
+}
+
+function Drawing(props: Props): JSX.Element {
+  const { cluster, operations, faults } = props;
   const { servers, leaders, down, unready, responses } = cluster;
   const left = size.margin + size.character * Math.max(minGutter, ...servers.map(({ length }) => length + 1));
   const height = size.requests + servers.length * size.row;
-  // The boot may take most of a run.
-  const firstUs = Math.min(operations[0]?.fromUs ?? 0, ...[...faults, ...down].map((period) => period.fromUs));
-  const fromUs = Math.max(0, firstUs - (endUs - firstUs) / 50);
+  const [fromUs, endUs] = shownPeriod(props);
   const shareOf = (us: number): number => Math.max(0, Math.min(us, endUs) - fromUs) / Math.max(1, endUs - fromUs);
   const x = (us: number): number => left + shareOf(us) * (size.width - left - size.margin);
   const top = (node: string): number => size.requests + servers.indexOf(node) * size.row + 3;

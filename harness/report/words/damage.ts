@@ -31,8 +31,8 @@ function mostWrites(row: Disruption, kind: "lost" | "missed"): number {
   return Math.max(...samplesOf(row).map(({ writes }) => writes?.[kind] ?? 0));
 }
 
-/** Undefined if losses were not counted. */
-function lossLevel(row: Disruption): number | undefined {
+/** 2 if a sample lost writes, 1 if some reads lacked them, and otherwise 0. Undefined if losses were not counted. */
+export function lossLevel(row: Disruption): number | undefined {
   if (samplesOf(row).every(({ writes }) => writes === undefined)) return undefined;
   return mostWrites(row, "lost") > 0 ? 2 : Math.sign(mostWrites(row, "missed"));
 }

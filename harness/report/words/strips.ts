@@ -6,8 +6,9 @@ import { visible } from "./text.ts";
 /** Roles are polled, so a shorter overlap of two primaries may not be real. In ms. */
 const minOverlapMs = 1_000;
 
-/** "0.4 s". */
+/** "0.4 s", or "12 ms" for less than 0.1 s. */
 export function secondsOf(ms: number): string {
+  if (Math.abs(ms) < 100) return `${ms} ms`;
   return `${(Math.round(ms / 100) / 10).toFixed(1)} s`;
 }
 
@@ -54,7 +55,8 @@ function describePrimaries(strip: Strip): string[] {
   const clauses = promotions.map(({ node, atMs }) => `${node} became primary at ${secondsOf(atMs)}`);
   if (before.length === 0 || others.length === 0) return clauses;
   const overlapMs = timeWhile(strip, (phases) => phases.filter(({ isPrimary }) => isPrimary).length > before.length);
-  if (overlapMs >= minOverlapMs) clauses.push(`there was one primary too many for ${secondsOf(overlapMs)}`);
+  const surplus = before.length === 1 ? "more than one primary" : `more than ${before.length} primaries`;
+  if (overlapMs >= minOverlapMs) clauses.push(`${surplus} for ${secondsOf(overlapMs)}`);
   if (promotions.length > 0) return clauses;
   const struck = before.filter(({ faults }) => faults.length > 0);
   if (struck.length === 0) return [];
@@ -64,12 +66,13 @@ function describePrimaries(strip: Strip): string[] {
 
 function describeLoss({ lost }: Strip): string[] {
   if (lost.length === 0) return [];
-  const [isBefore, isAfter] = [lost[0]![0] < 0, lost.at(-1)![1] >= 0];
-  const when = isBefore && isAfter ? "before and after" : isBefore ? "before" : "after";
-  return [`the lost writes were acknowledged ${when} the fault began`];
+  const [firstMs, lastMs] = [lost[0]![0], lost.at(-1)![1]];
+  const before = firstMs < 0 && `up to ${secondsOf(-firstMs)} before`;
+  const after = lastMs >= 0 && `up to ${secondsOf(lastMs)} after`;
+  return [`lost writes were acknowledged ${[before, after].filter(Boolean).join(" and ")} the fault`];
 }
 
-/** "db2 became primary at 5.2 s; there was one primary too many for 11.0 s". Empty if there is nothing to say. */
+/** "db2 became primary at 5.2 s; more than one primary for 11.0 s". Empty if there is nothing to say. */
 export function describeStrip(strip: Strip): string {
   if (strip.servers.some(({ phases }) => phases.at(-1)?.state === "changing")) return describeLoss(strip).join("");
   const unreadyMs = timeWhile(strip, (phases) => phases.length > 0 && phases.every(({ state }) => state !== "ready"));

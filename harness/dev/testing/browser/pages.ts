@@ -19,6 +19,7 @@ import { prepare } from "../../../run/prepare.ts";
 import { runTraced } from "../../../run/simulate.ts";
 import { type Catalogue, loadScenario } from "../../../scenario/index.ts";
 import { workloads } from "../../../workloads/index.ts";
+import { disruptionPages } from "./disruption-pages.ts";
 import { examples, folder, root } from "./examples.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
@@ -50,6 +51,7 @@ export function writePages(): ReadonlyMap<string, string> {
   }
   for (const [name, text] of Object.entries({ recorded, failedWrite, farApart, crowded }))
     pages.set(name, writePage(join(out, `${name}.html`), historyHtml(judgeHistory(text), page)));
+  for (const [name, html] of Object.entries(disruptionPages(page))) pages.set(name, writePage(join(out, `${name}.html`), html));
   return pages;
 }
 

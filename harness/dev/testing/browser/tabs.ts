@@ -121,6 +121,6 @@ export async function open(name: string, how: How = {}): Promise<Opened> {
   };
   await page.goto(`${pathToFileURL(pathOf(name)).href}${how.at ?? ""}`);
   await page.locator("h1").waitFor();
-  if (name !== "suite") await page.locator("canvas[data-window]").first().waitFor();
+  if (!name.startsWith("suite")) await page.locator("canvas[data-window]").first().waitFor();
   return { page, complaints, worked };
 }

@@ -33,9 +33,9 @@ export function ComparisonSection({ comparison, scenarios }: Props): JSX.Element
           <tbody>
             <tr>
               <th scope="row">summary</th>
-              {cases.map(({ name, disruptions }) => (
-                <td key={name} data-name={name}>
-                  <Summary table={disruptions!} />
+              {cases.map((one) => (
+                <td key={one.name} data-name={one.name}>
+                  <Summary table={one.disruptions!} scenario={one} />
                 </td>
               ))}
             </tr>
@@ -92,10 +92,10 @@ function Row({ row, cases, scale }: Columns & { readonly row: ComparedRow }): JS
         const { isWorse } = row.cells[i]!;
         return (
           <td key={name} class={`${lookOf(own)}${isWorse ? " marked" : ""}`} data-name={name}>
+            <Figures row={own} table={disruptions!} />
+            {scale && own.strip && <StripView strip={own.strip} scale={scale} />}
             {isWorse && <span class="tag">▲ worse</span>}
             {own.hasViolation && <span class="tag">✗ violation</span>}
-            <Figures row={own} table={disruptions!} /> {own.link !== undefined && <a href={own.link}>report</a>}
-            {scale && own.strip && <StripView strip={own.strip} scale={scale} />}
             <Course row={own} />
           </td>
         );

@@ -1,9 +1,13 @@
 /** What the table of one scenario and the comparison of several cases have in common. */
 
 import type { JSX } from "preact";
-import type { PageDisruption, PageDisruptions } from "../../html/model.ts";
+import type { PageDisruption, PageDisruptions, SuiteRow } from "../../html/model.ts";
 import { describeStrip } from "../../words/strips.ts";
+import { count, cut } from "../../words/text.ts";
 import { Copyable } from "../ui/copy.tsx";
+
+/** In characters. The list of scenarios has the whole sentence. */
+const maxSentence = 200;
 
 interface RowProps {
   readonly row: PageDisruption;
@@ -37,27 +41,43 @@ export function Figures({ row, table: { head } }: RowProps & TableProps): JSX.El
   if (row.result === "untested") return <>{row.resumption}</>;
   return (
     <>
-      {head.resumption}: <strong>{row.resumption}</strong>
       {row.lost !== "" && (
-        <>
-          ; {head.lost}: <strong>{row.lost}</strong>
-        </>
-      )}
+        <span class="figure">
+          {head.lost}: <strong class={row.hasLoss && "damage"}>{row.lost}</strong>,
+        </span>
+      )}{" "}
+      <span class="figure">
+        {head.resumption}: <strong class={row.neverResumed && "damage"}>{row.resumption}</strong>
+      </span>
     </>
   );
 }
 
-/** Names the worst rows, which may be far down in the table. */
-export function Summary({ table }: TableProps): JSX.Element {
-  const rows = ["worst", "longest outage"].flatMap((rank) => table.rows.filter((row) => row.rank === rank));
+/** Names the worst rows, which may be far down in the table. The page of a suite also gives the result of the `scenario`. */
+export function Summary({ table, scenario }: TableProps & { readonly scenario: SuiteRow | undefined }): JSX.Element {
+  const { rows } = table;
+  const ranked = ["worst", "longest outage"].flatMap((rank) => rows.filter((row) => row.rank === rank));
+  const untested = rows.filter(({ result }) => result === "untested").length;
+  const hasPassed = scenario?.verdict === "as expected" && scenario.invalid === 0;
   return (
     <>
-      {rows.map((row) => (
+      {scenario?.failures.map(({ folder, sentence }) => (
+        <div key={folder} class="ranked result-bad">
+          <span class="tag">✗ violation</span> <a href={`./${folder}/report.html`}>{cut(sentence, maxSentence)}</a>
+        </div>
+      ))}
+      {ranked.map((row) => (
         <div key={row.label} class={`ranked ${lookOf(row)}`}>
           <span class="tag">{row.rank}</span> <strong>{row.label}</strong> – <Figures row={row} table={table} />
           <Course row={row} />
         </div>
       ))}
+      <p class="ranked faint">
+        {hasPassed &&
+          rows.some(({ hasLoss }) => hasLoss) &&
+          "The scenario passes because its checks and limits allow this loss. "}
+        {untested > 0 && `Not tested: ${untested} of ${count(rows.length, "disruption")}.`}
+      </p>
     </>
   );
 }

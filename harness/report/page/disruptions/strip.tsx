@@ -42,7 +42,7 @@ interface LaneProps {
 }
 
 function Lane({ scale, name, look, children }: LaneProps): JSX.Element {
-  const longest = Math.max("writes".length, ...[...scale.names.values()].map(({ length }) => length));
+  const longest = Math.max("999 lost".length, ...[...scale.names.values()].map(({ length }) => length));
   return (
     <div class={`strip-lane ${look}`}>
       <span style={{ width: `${longest + 1}ch` }} title={name}>
@@ -59,17 +59,11 @@ function total(writes: readonly Writes[]): number {
 
 /** The lost writes have a lane of their own, since others may succeed or fail at the same time. */
 function LostLane({ strip: { lost }, scale }: Props): JSX.Element {
-  const [fromMs, toMs] = [lost[0]![0], lost.at(-1)![1]];
-  const [left, right] = [percentOf(scale, fromMs), percentOf(scale, toMs)];
-  const side = left > 100 - right ? { right: `${100 - left}%` } : { left: `${Math.min(right, 80)}%` };
   return (
-    <Lane scale={scale} name="lost" look="losses">
+    <Lane scale={scale} name={`${total(lost)} lost`} look="losses">
       {lost.map(([from, to, own], i) => (
         <Bar key={i} scale={scale} look="is-lost" fromMs={from} toMs={to} what={`${count(own, "lost write")}, acknowledged`} />
       ))}
-      <strong style={side}>
-        {total(lost)} lost{fromMs < scale.fromMs && `, back to ${secondsOf(fromMs)}`}
-      </strong>
     </Lane>
   );
 }

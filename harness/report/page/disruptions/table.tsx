@@ -1,7 +1,7 @@
 /** The table of standard disruptions with their strips, in the page of a suite and in that of a run. */
 
 import type { JSX } from "preact";
-import type { PageDisruption, PageDisruptions } from "../../html/model.ts";
+import type { PageDisruption, PageDisruptions, SuiteRow } from "../../html/model.ts";
 import { Badges, Course, lookOf, Replays, Summary } from "./parts.tsx";
 import { type Scale, scaleOf } from "./scale.ts";
 import { StripLegend, StripNote, StripView, TimeAxis } from "./strip.tsx";
@@ -9,19 +9,21 @@ import { StripLegend, StripNote, StripView, TimeAxis } from "./strip.tsx";
 interface Props {
   readonly title: string;
   readonly table: PageDisruptions | undefined;
-  readonly servers?: string | undefined;
+  /** Only in the page of a suite. */
+  readonly scenario?: SuiteRow;
   /** Whether the rows are of several runs, so that they need their seeds and commands. */
   readonly hasSeeds?: boolean;
 }
 
-export function DisruptionsSection({ title, table, servers, hasSeeds = false }: Props): JSX.Element | null {
+export function DisruptionsSection({ title, table, scenario, hasSeeds = false }: Props): JSX.Element | null {
+  const servers = scenario?.servers;
   if (table === undefined && servers === undefined) return null;
   const strips = table?.rows.flatMap(({ strip }) => strip ?? []) ?? [];
   const scale = strips.length === 0 ? undefined : scaleOf(strips);
   return (
     <section class="disruptions" aria-label={title}>
       <h2>{title}</h2>
-      {table && <Summary table={table} />}
+      {table && <Summary table={table} scenario={scenario} />}
       {scale && <StripLegend />}
       {table && <Table table={table} scale={scale} hasSeeds={hasSeeds} />}
       {table?.footnote !== undefined && <p class="faint small">{table.footnote}</p>}
@@ -79,8 +81,14 @@ function Row({ row, table: { head }, scale, hasSeeds }: TableProps & { readonly 
         <td colSpan={1 + Number(hasLosses) + Number(scale !== undefined)}>{resumption}</td>
       ) : (
         <>
-          <td data-name={head.resumption}>{resumption}</td>
-          {hasLosses && <td data-name={head.lost}>{lost}</td>}
+          <td class={row.neverResumed && "damage"} data-name={head.resumption}>
+            {resumption}
+          </td>
+          {hasLosses && (
+            <td class={row.hasLoss && "damage"} data-name={head.lost}>
+              {lost}
+            </td>
+          )}
           {scale && <td class="picture">{strip && <StripView strip={strip} scale={scale} />}</td>}
         </>
       )}

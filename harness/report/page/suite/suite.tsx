@@ -101,7 +101,7 @@ function Tables({ page, shown }: { readonly page: SuitePage; readonly shown: rea
         <ComparisonSection key={comparison.file} comparison={comparison} scenarios={scenarios} />
       ))}
       {alone.map((row) => (
-        <DisruptionsSection key={row.name} title={row.name} table={row.disruptions} servers={row.servers} hasSeeds />
+        <DisruptionsSection key={row.name} title={row.name} table={row.disruptions} scenario={row} hasSeeds />
       ))}
     </>
   );

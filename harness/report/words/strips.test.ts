@@ -1,0 +1,34 @@
+import { expect, it } from "vitest";
+import type { Phase, Strip } from "../../check/strips.ts";
+import { describeStrip } from "./strips.ts";
+
+const ready = (fromMs: number): Phase => ({ fromMs, state: "ready" });
+const primary = (fromMs: number): Phase => ({ ...ready(fromMs), isPrimary: true });
+const down: Phase = { fromMs: 0, state: "down" };
+
+/** The fault strikes the first server. */
+function describe(phases: Record<string, Phase[]>, lost: Strip["lost"] = []): string {
+  const servers = Object.entries(phases).map(([node, own], i) => ({
+    node,
+    phases: own,
+    faults: i === 0 ? [[0, "kill"] as const] : [],
+  }));
+  return describeStrip({ span: [-1_000, 20_000], ok: [], failed: [], lost, servers });
+}
+
+it("names a primary that restarted without a failover, and the age of what it lost", () => {
+  expect(describe({ a: [primary(-1_000), down, primary(900)], b: [ready(-1_000)] }, [[-26_000, -5, 79]])).toBe(
+    "no failover; a restarted as primary; lost writes were acknowledged up to 26.0 s before the fault",
+  );
+});
+
+it("names a second primary, unless polling can explain the overlap", () => {
+  const b = [ready(-1_000), primary(5_000)];
+  expect(describe({ a: [primary(-1_000), ready(9_000)], b })).toBe("b became primary at 5.0 s; more than one primary for 4.0 s");
+  expect(describe({ a: [primary(-1_000), ready(5_400)], b })).toBe("b became primary at 5.0 s");
+});
+
+it("says nothing of a failover where roles are unknown, or only a replica was struck", () => {
+  expect(describe({ a: [ready(-1_000), down], b: [ready(-1_000)] })).toBe("");
+  expect(describe({ a: [ready(-1_000), down], b: [primary(-1_000)], c: [primary(-1_000)] })).toBe("");
+});
