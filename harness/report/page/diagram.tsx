@@ -53,23 +53,7 @@ function Omitted({ left, complete }: Props["omitted"]): JSX.Element | null {
 }
 
 export function DiagramSection(props: Props): JSX.Element {
-  const {
-    view,
-    omitted,
-    axes,
-    faults,
-    operations,
-    steps,
-    lit,
-    cursor,
-    theme,
-    onCursor,
-    onUnpin,
-    filter,
-    onFilter,
-    start,
-    focus,
-  } = props;
+  const { view, axes, faults, operations, steps, lit, cursor, theme, onCursor, onUnpin, filter, onFilter, start, focus } = props;
   const { startAxis, onShown, roles, folds } = props;
   const [axisName, setAxisName] = useState<keyof Axes>(startAxis);
   const [shown, setShown] = useState<Window>(start);
@@ -197,7 +181,7 @@ export function DiagramSection(props: Props): JSX.Element {
         onKey={key}
         version={[filter, lit, cursor, axisName].map(identity).join(" ")}
       />
-      <Omitted {...omitted} />
+      <Omitted {...props.omitted} />
       <details>
         <summary>legend</summary>
         <Legend />

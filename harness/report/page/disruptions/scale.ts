@@ -27,7 +27,8 @@ export function scaleOf(strips: readonly Strip[]): Scale {
   const earliestMs = Math.min(...strips.map(({ span, lost }) => Math.min(span[0], lost[0]?.[0] ?? 0)));
   const fromMs = Math.max(-toMs / 2, Math.min(earliestMs, 0) - toMs / 50);
   const leastMs = (toMs - fromMs) / maxTicks;
-  const power = 10 ** Math.floor(Math.log10(leastMs));
+  let power = 1;
+  while (10 * power < leastMs) power *= 10;
   const stepMs = [1, 2, 5, 10].map((factor) => factor * power).find((ms) => ms >= leastMs)!;
   const ticksMs: number[] = [];
   // A label at the very end would be cut.

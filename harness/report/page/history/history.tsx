@@ -33,10 +33,9 @@ export function HistorySection({ history, faults, endUs, said, isBrief, theme, o
   const parts = useMemo(() => partsOf(history), [history]);
   const [part, setPart] = useState(() => disputedPart(history));
   const axes = useMemo(() => historyAxes(history, part, faults, endUs), [history, part]);
-  const hasLosses = operations.some(({ isLost }) => isLost);
-  const [axisName, setAxisName] = useState<keyof Axes>(hasLosses ? "clock" : "events");
+  const [axisName, setAxisName] = useState<keyof Axes>(operations.some(({ isLost }) => isLost) ? "clock" : "events");
   const axis = axes[axisName];
-  const [shown, setShown] = useState<Window>(() => (hasLosses ? lossWindow : disputedWindow)(history, axis));
+  const [shown, setShown] = useState<Window>(() => (axisName === "clock" ? lossWindow : disputedWindow)(history, axis));
   const [cursor, setCursor] = useState<number | undefined>(judged?.culprit);
   const all = useMemo(() => historyRows(history, part), [history, part]);
   const rows = all.slice(0, maxRows);
