@@ -115,6 +115,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/in-turn.ts": "waits for campaigns",
   "harness/campaign/executors/executor.ts": "waits for tasks",
   "harness/campaign/executors/open.ts": "waits for tasks",
+  "harness/campaign/simulation-costs.ts": "waits for tasks",
   "harness/campaign/executors/this-thread.ts": "macrotasks",
   "harness/campaign/executors/threads.ts": "threads",
   "harness/campaign/executors/worker.ts": "threads",

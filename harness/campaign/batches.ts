@@ -5,12 +5,14 @@ import type { Run } from "../run/run.ts";
 import { asBrokenSetUp } from "./broken-set-up.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "./dispatch.ts";
 import type { Tally } from "./executors/executor.ts";
+import type { BatchTask } from "./executors/task-runner.ts";
 import { fruitlessEnd, fruitlessRuns } from "./fruitless.ts";
 import { type Entry, longSlices, owns, type Stretch, shortSlices, stretches } from "./journal/slices.ts";
 import { JournalWriter } from "./journal/writer.ts";
 import type { CampaignOptions } from "./options.ts";
 import { batchSize, type Pace, paceOfQueue, paceOfThreads, type Standing } from "./pace.ts";
 import { type KnownStalls, knownStallsAfter } from "./servers/known-stalls.ts";
+import { Repetition } from "./servers/repetition.ts";
 import { maxRepeatedMs, type Shrinker } from "./shrink-failures.ts";
 import { isLastRun } from "./tally.ts";
 import { type CampaignTotals, emptyTotals } from "./totals.ts";
@@ -58,8 +60,9 @@ export class Batches {
   private readonly isFruitlessEnd: (run: Run) => boolean;
   /** Totals do not tell which runs were fruitless, so with a queue this many are made here. */
   private readonly opening: number;
-  /** The first result should not wait for a repetition, so the second batch makes that, if there is one. */
+  /** Whether `repetition` checks an early run, in the place of the first batch. */
   private readonly defers: boolean;
+  private readonly repetition: Repetition | undefined;
   private readonly minRuns: number;
   private readonly earlierMs: number;
   /** From `performance.now()`. It moves forward by the time that shrinking takes. */
@@ -87,6 +90,9 @@ export class Batches {
     this.isFruitlessEnd = this.seesAllRuns ? fruitlessEnd() : () => false;
     this.opening = isQueue && this.seesAllRuns ? fruitlessRuns : 0;
     this.defers = policy.defersRepetition && !isQueue;
+    const maxWorkUs = shrink === "none" ? maxRepeatedMs * 1_000 : Number.POSITIVE_INFINITY;
+    const isChecked = this.defers && options.twice !== true;
+    this.repetition = isChecked ? new Repetition(dispatch, prepared, { bail: seeds.bail, maxWorkUs }) : undefined;
     this.minRuns = slice === true ? Math.ceil(seeds.count / 10) : seeds.count;
     const leftMs = timeMs && timeMs - this.earlierMs;
     this.pace = isQueue
@@ -102,6 +108,28 @@ export class Batches {
     this.writer = journal?.append && new JournalWriter(prepared, journal, { elapsedMs, spansGaps });
   }
 
+  /**
+   * Lets the workers make the dry run of Linux servers, or read it from the cache. If the servers
+   * cannot start, it takes the place of the first seed. Other systems plan within their batches.
+   */
+  *dryRun(): Steps<void> {
+    const { dispatch, prepared, seeds } = this.work;
+    if (prepared.world.policy.dryRuns !== "single" || prepared.scenario.explicit !== undefined) return;
+    // A shard or a resumed campaign may have no seed left to plan.
+    if (!this.seesAllRuns || this.options.interrupted?.() === true) return;
+    const stretch = { from: 0, to: 1 };
+    const task: BatchTask = { ...this.taskOf(stretch), step: { kind: "dry-run" } };
+    const first = dispatch.batch(task);
+    // Where the result may not be cached, each worker needs its own.
+    const workers = dispatch.tally === undefined ? Math.min(dispatch.workers, seeds.count) : 1;
+    for (let i = 1; i < workers; i++) dispatch.batch(task);
+    const failed = (yield* wait(first)) ?? [];
+    if (failed.length === 0) return;
+    this.pending.push({ stretch, result: () => failed });
+    this.submitted = 1;
+    this.todo = this.stretchesFrom(1);
+  }
+
   /** Adds the runs that the journal lacks to `totals`, in order. If one of them ends the campaign, returns the index behind it. */
   *run(): Steps<number | undefined> {
     const { dispatch } = this.work;
@@ -112,6 +140,9 @@ export class Batches {
       const batch = this.pending.shift();
       if (batch === undefined) break;
       const result = (yield* wait(batch.result)) ?? [];
+      if (this.repetition !== undefined && Array.isArray(result)) {
+        for (const [i, run] of result.entries()) result[i] = yield* this.repetition.check(run);
+      }
       end = Array.isArray(result) ? this.addRuns(batch.stretch.from, result) : this.addTally(batch.stretch.from, result);
       this.writer?.flushIfDue(performance.now());
       this.showProgress();
@@ -162,7 +193,23 @@ export class Batches {
     }
   }
 
-  private submit({ from, to }: Stretch): Pending<Run[] | Tally | undefined> {
+  /** The later the repetition, the likelier a failure makes it needless. But the campaign must get that far. */
+  private get repeatedIndex(): number {
+    const { timeMs, slice } = this.options;
+    const hasThirdRun = this.work.seeds.count > 2 && this.seesAllRuns && timeMs === undefined && slice !== true;
+    return hasThirdRun ? 2 : 1;
+  }
+
+  private submit(stretch: Stretch): Pending<Run[] | Tally | undefined> {
+    const { dispatch } = this.work;
+    const task = this.taskOf(stretch);
+    const result = dispatch.tally === undefined || stretch.from < this.opening ? dispatch.batch(task) : dispatch.tally(task);
+    if (this.submitted === this.repeatedIndex) this.repetition?.choose(task.firstSeed, task.untilMs);
+    this.submitted += task.count;
+    return result;
+  }
+
+  private taskOf({ from, to }: Stretch): BatchTask {
     const { submitted, defers, knownStalls } = this;
     const { dispatch, prepared } = this.work;
     const { baseSeed, count, bail } = this.work.seeds;
@@ -174,15 +221,12 @@ export class Batches {
     const originMs = performance.timeOrigin + this.startedAt - this.earlierMs;
     const limitsStart = timeMs !== undefined && this.areRunsLong && this.seesAllRuns && dispatch.tally === undefined;
     const time = {
-      once: once && !(defers && submitted === 1),
-      ...(defers && submitted === 0 && { defersRepetition: true }),
+      once: once || (defers && submitted === 0),
       maxRepeatedMs: shrink === "none" ? maxRepeatedMs : undefined,
       ...(limitsStart && { startUntilMs: originMs + Math.max(minStartMs, searchMs!) }),
       untilMs: timeMs === undefined || this.isCertain ? undefined : originMs + timeMs,
     };
-    const task = { kind: "batch", scenario: prepared.scenario, ...seeds, ...time, bail, twice, knownStalls } as const;
-    this.submitted += seeds.count;
-    return dispatch.tally === undefined || from < this.opening ? dispatch.batch(task) : dispatch.tally(task);
+    return { kind: "batch", scenario: prepared.scenario, ...seeds, ...time, bail, twice, knownStalls };
   }
 
   /** Returns the index behind the run that ends the campaign, if one does. */

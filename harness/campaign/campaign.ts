@@ -8,6 +8,7 @@ import type { Failure } from "../run/failure/failure.ts";
 import type { NearbySearch } from "../run/failure/nearby.ts";
 import type { CampaignMetrics } from "../run/metrics/metrics.ts";
 import type { CountedRemark } from "../sim/model/remarks.ts";
+import type { SimulationCosts } from "../worlds/reasons.ts";
 import type { Scenario, ScenarioHead } from "../worlds/scenario.ts";
 import type { Discoveries } from "./discoveries.ts";
 import type { Distinct } from "./distinct.ts";
@@ -85,7 +86,12 @@ export interface Campaign {
   /** The digests of all runs with their seeds, added up: the same however the seeds were divided among machines. */
   readonly digest: string;
   /** The only place for wall-clock time. It excludes waiting for workers that were busy with another scenario. */
-  readonly timing: { readonly wallMs: number; readonly workers: number };
+  readonly timing: {
+    readonly wallMs: number;
+    readonly workers: number;
+    /** What the workers of this command have simulated. It depends on their number and on the cache. */
+    readonly simulations?: SimulationCosts;
+  };
 }
 
 /** What the seeds of a baseline give on the current system, as far as they were run again. */

@@ -5,8 +5,8 @@
 
 import type { Prepared } from "../run/prepared.ts";
 import type { Scenario } from "../worlds/scenario.ts";
-import { Batches, type Seeds, unlimited } from "./batches.ts";
-import type { Campaign } from "./campaign.ts";
+import { Batches, type Seeds, unlimited, type Work } from "./batches.ts";
+import type { Campaign, Failure } from "./campaign.ts";
 import type { Dispatch, Steps } from "./dispatch.ts";
 import { runRemainingFindings } from "./findings/remaining.ts";
 import { searchFirst, withSearch } from "./findings/timed-search.ts";
@@ -27,7 +27,47 @@ function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail }: CampaignO
   return { baseSeed: named ?? baseSeed, count: named === undefined ? asked : own.runs, bail: own.bail || bail === true };
 }
 
-export function* campaignLoop(given: Dispatch, prepared: Prepared, options: CampaignOptions): Steps<Campaign> {
+/** The course of one scenario. `text/run-reasons.ts` names the simulations that its steps make. */
+export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: CampaignOptions): Steps<Campaign> {
+  // Prepare: choose the seeds, and leave out those that the journal has.
+  const course = yield* prepareCourse(dispatch, prepared, options);
+  const { batches, shrinker, totals } = course;
+
+  // Dry run: start the servers without faults, and learn what they do when they are healthy.
+  if (batches !== undefined) yield* batches.dryRun();
+
+  // Seeds: run and judge their plans. With a time limit, a new failure gets the later steps at once.
+  const ran = yield* runSeeds(course, options);
+
+  // Confirm: run the failures of Linux servers again with a trace, which must have the same digest.
+  const groups = yield* shrinker.select(totals);
+  const confirmed = yield* shrinker.confirm(groups, [totals]);
+
+  // Shrink: remove the faults and operations that each failure does not need.
+  const shrunk = yield* shrinker.shrink(confirmed);
+  options.onRan?.();
+
+  // Explain: collect each story and what similar runs show, and merge the failures of one bug.
+  const failures = yield* shrinker.explain(groups, shrunk, totals);
+  return judge(course, ran, failures, options);
+}
+
+interface Course extends Work {
+  /** From `performance.now()`. */
+  readonly startedAt: number;
+  /** Undefined if no seed is to be run. */
+  readonly batches: Batches | undefined;
+  readonly isSearchCutShort: boolean;
+}
+
+interface Ran {
+  /** The number of runs, without those for skipped rows of the table. */
+  readonly made: number;
+  /** Whether a run has ended the campaign. */
+  readonly endedEarly: boolean;
+}
+
+function* prepareCourse(given: Dispatch, prepared: Prepared, options: CampaignOptions): Steps<Course> {
   const startedAt = performance.now();
   const seeds = seedsOf(prepared.scenario, options);
   const totals = emptyTotals(prepared);
@@ -53,7 +93,15 @@ export function* campaignLoop(given: Dispatch, prepared: Prepared, options: Camp
     ...(isSearchCutShort && { journal: undefined }),
   };
   const shrinker = new Shrinker(dispatch, prepared, options, recorded.length === 0 && dispatch.tally === undefined);
-  const end = hasRuns ? yield* new Batches({ dispatch, prepared, seeds, totals, shrinker }, remaining).run() : undefined;
+  const work = { dispatch, prepared, seeds, totals, shrinker };
+  const batches = hasRuns ? new Batches(work, remaining) : undefined;
+  return { ...work, startedAt, batches, isSearchCutShort };
+}
+
+function* runSeeds(course: Course, options: CampaignOptions): Steps<Ran> {
+  const { dispatch, prepared, seeds, totals, batches } = course;
+  const recorded = options.journal?.entries ?? [];
+  const end = batches === undefined ? undefined : yield* batches.run();
   for (const { from, part } of selectCountedEntries(recorded)) if (end === undefined || from < end) totals.merge(part);
   if (!seeds.bail && options.shard === undefined && options.interrupted?.() !== true)
     yield* runRemainingFindings(dispatch, prepared.scenario, totals, seeds.baseSeed);
@@ -62,7 +110,12 @@ export function* campaignLoop(given: Dispatch, prepared: Prepared, options: Camp
   const endedEarly = end === undefined ? Number.isFinite(lastOf(recorded)) : made >= end;
   if (!endedEarly && options.shard === undefined)
     yield* makeUpSkippedRows(dispatch, prepared.scenario, totals, { ...options, bail: seeds.bail });
-  const failures = yield* shrinker.finish(totals);
+  return { made, endedEarly };
+}
+
+function judge(course: Course, { made, endedEarly }: Ran, failures: Failure[], options: CampaignOptions): Campaign {
+  const { dispatch, prepared, seeds, totals, startedAt, isSearchCutShort } = course;
+  const { timeMs } = options;
   const interrupted = !endedEarly && lacksRuns(made, seeds, options);
   const asked = seeds.count === unlimited ? undefined : seeds.count;
   const { workers } = dispatch;

@@ -12,6 +12,7 @@ import type { Executor, ShrinkProgress } from "./executors/executor.ts";
 import { withNearbySearch } from "./findings/changed-inputs.ts";
 import { withUnconfirmed } from "./findings/unconfirmed.ts";
 import { type CampaignOptions, campaignLoop } from "./loop.ts";
+import { withSimulationCosts } from "./simulation-costs.ts";
 import { runBatch, shrinkFailure, unlessHung } from "./unfinished-runs.ts";
 
 /** How often an interrupt is passed on to the executor, and the progress of shrinking is reported. */
@@ -24,7 +25,9 @@ export function runCampaign(
   catalogue: Catalogue,
   options: CampaignOptions,
 ): Promise<Campaign> {
-  return withNearbySearch(executor, scenario, options, (one, own) => driveLoop(executor, one, catalogue, own));
+  return withSimulationCosts(executor, (metered) =>
+    withNearbySearch(metered, scenario, options, (one, own) => driveLoop(metered, one, catalogue, own)),
+  );
 }
 
 /** The error of a task is thrown inside `steps`, where they wait for it. */

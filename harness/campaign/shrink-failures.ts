@@ -57,6 +57,20 @@ export interface ShrinkOptions {
 /** Totals that together are those of a campaign so far. */
 type Parts = readonly CampaignTotals[];
 
+/** A failure that is ready to be shrunk. */
+interface Confirmed {
+  readonly task: FailureTask;
+  /** The result of an earlier command, if the journal has one that still fails. */
+  readonly restored: FoundFailure | undefined;
+  /** Whether all workers make its large cuts. */
+  readonly isLong: boolean;
+  /** Its whole run with a trace. */
+  preview?: FoundFailure;
+}
+
+/** How to wait for each failure, by its seed. */
+type Shrunk = Map<number, Pending<FoundFailure>>;
+
 const isSearched = ({ coverage }: CampaignTotals): boolean => (coverage?.findings ?? 0) > 0;
 
 function disruptionsIn(parts: Parts): readonly Disruption[] {
@@ -84,7 +98,7 @@ export class Shrinker {
     this.isLocal = isLocal;
   }
 
-  /** The groups that `finish` would shrink now, and that have not been. The findings of a search wait for it, as it sorts them. */
+  /** The groups that `select` would return now, and that have not been. The findings of a search wait for it, as it sorts them. */
   findNew(parts: Parts): FailureGroup[] {
     if (parts.some(isSearched)) return [];
     const firsts = parts.flatMap(({ kinds }) => [...kinds]).sort(([, a], [, b]) => b.first.seed - a.first.seed);
@@ -100,7 +114,8 @@ export class Shrinker {
     const kept = new Map<number, ShrunkRun>();
     for (const { first } of groups) this.begun.add(first.seed);
     try {
-      for (const pending of yield* this.begin(groups, parts)) {
+      const shrunk = yield* this.shrink(yield* this.confirm(groups, parts));
+      for (const pending of shrunk.values()) {
         const found = yield* wait(pending);
         const bugs = this.countBugs();
         this.done.set(found.seed, found);
@@ -111,14 +126,14 @@ export class Shrinker {
           kept.set(found.seed, shrunkRunOf(found, this.prepared.scenario, catalogue));
       }
     } catch {
-      // One failure that cannot be shrunk must not end a search of hours. `finish` tries again, and throws the error.
+      // One failure that cannot be shrunk must not end a search of hours. The end of the campaign tries again, and throws the error.
     }
     this.spentMs += performance.now() - begunAt;
     return kept;
   }
 
-  /** All failures of the campaign, when its runs are done. */
-  *finish(totals: CampaignTotals): Steps<Failure[]> {
+  /** The groups of failing runs that the campaign reports, when its runs are done. */
+  *select(totals: CampaignTotals): Steps<FailureGroup[]> {
     const { dispatch } = this;
     const { scenario } = this.prepared;
     const byBug = !isSearched(totals) && this.groupsByBug;
@@ -130,16 +145,63 @@ export class Shrinker {
       for (const again of seeds.map((firstSeed) => dispatch.batch({ kind: "batch", scenario, firstSeed, count: 1 })))
         for (const first of (yield* wait(again)) ?? []) groups.push({ first, others: [], count: 1 });
     }
+    return groups;
+  }
+
+  /** Traces and announces the failures whose shrinking takes long. It leaves out those that are done. */
+  *confirm(groups: readonly FailureGroup[], parts: Parts): Steps<Confirmed[]> {
+    const { dispatch, prepared, isLocal, limitMs } = this;
+    const { futures, analyses, onUnshrunk } = this.options;
     const open = groups.filter(({ first }) => !this.done.has(first.seed));
-    const pending = yield* this.begin(open, [totals]);
-    this.options.onRan?.();
+    if (open.length > 0) this.options.onTable?.(disruptionsIn(parts));
+    const untilMs = limitMs === undefined ? undefined : performance.timeOrigin + performance.now() + limitMs;
+    const common = { kind: "failure", scenario: prepared.scenario, futures, analyses, untilMs, isLocal } as const;
+    const all: Confirmed[] = [];
+    for (const { first: run, shrunk } of open) {
+      const task = { ...common, run, budget: this.budgetOf(run) };
+      const restored = shrunk !== undefined && task.budget > 0 ? yield* restoreFailure(dispatch, task, shrunk) : undefined;
+      const isLong = task.budget > 0 && canCutDown(prepared, run) && restored === undefined;
+      all.push({ task, restored, isLong });
+    }
+    const announced = all.filter(({ task, isLong }) => isLong && isTracedAsFound(prepared, task.run));
+    const previews = announced.map(({ task }) => dispatch.failure({ ...task, budget: 0 }, true));
+    for (const [i, one] of announced.entries()) {
+      one.preview = yield* wait(previews[i]!);
+      onUnshrunk?.({ ...this.withUsualLogs(one.preview, parts), otherSeeds: [] });
+    }
+    return all;
+  }
+
+  /** Makes the large cuts, and submits the task that takes the last steps and records the story. */
+  *shrink(all: readonly Confirmed[]): Steps<Shrunk> {
+    const { dispatch, prepared } = this;
+    const { interrupted } = this.options;
+    const sharing = Math.min(all.filter(({ isLong }) => isLong).length, maxSharing);
+    const shrunk: Shrunk = new Map();
+    for (const { task, restored, isLong, preview } of all) {
+      const share = shrinkBudget(isExpected(prepared.scenario, task.run.violation!)) / shrinkBudget(false);
+      const maxWorkUs = (prepared.world.policy.shrinkWorkUs! * share) / sharing;
+      const isCut = isLong && preview?.violation.check !== "determinism" && interrupted?.() !== true;
+      const last = isCut
+        ? yield* cutDown(dispatch, prepared, task, { maxWorkUs, totals: this.nearby, interrupted, traced: preview?.run })
+        : task;
+      // After an interrupt there may be no time to trace the unshrunk run again.
+      const ready = restored ?? (last.from === undefined ? preview : undefined);
+      shrunk.set(task.run.seed, ready === undefined ? dispatch.failure(last) : () => ready);
+    }
+    return shrunk;
+  }
+
+  /** All failures of the campaign with their stories, in the order of its report. */
+  *explain(groups: readonly FailureGroup[], shrunk: Shrunk, totals: CampaignTotals): Steps<Failure[]> {
     const failures: Failure[] = [];
     for (const group of groups) {
-      const found = this.done.get(group.first.seed) ?? (yield* wait(pending[open.indexOf(group)]!));
+      const found = this.done.get(group.first.seed) ?? (yield* wait(shrunk.get(group.first.seed)!));
       failures.push({ ...this.withUsualLogs(found, [totals]), ...otherSeedsOf(group) });
     }
-    if (!isSearched(totals)) failures.sort(compareFailures);
-    return byBug ? distinctBugs(failures) : failures;
+    if (isSearched(totals)) return failures;
+    failures.sort(compareFailures);
+    return this.groupsByBug ? distinctBugs(failures) : failures;
   }
 
   private get groupsByBug(): boolean {
@@ -174,41 +236,5 @@ export class Shrinker {
     const usual = new ServerTotals();
     for (const servers of [this.nearby, ...parts.flatMap(({ metrics }) => metrics.servers ?? [])]) usual.merge(servers.data());
     return { ...found, run: { ...found.run, usualLogs: usual.usualLogs() } };
-  }
-
-  /** Makes the large cuts, and submits the last task of each group. Returns how to wait for each result. */
-  private *begin(groups: readonly FailureGroup[], parts: Parts): Steps<Pending<FoundFailure>[]> {
-    const { dispatch, prepared, isLocal, limitMs } = this;
-    const { scenario } = prepared;
-    const { futures, analyses, interrupted, onUnshrunk } = this.options;
-    if (groups.length > 0) this.options.onTable?.(disruptionsIn(parts));
-    const untilMs = limitMs === undefined ? undefined : performance.timeOrigin + performance.now() + limitMs;
-    const common = { kind: "failure", scenario, futures, analyses, untilMs, isLocal } as const;
-    const tasks = groups.map(({ first: run }): FailureTask => ({ ...common, run, budget: this.budgetOf(run) }));
-    const restored = new Map<FailureTask, FoundFailure | undefined>();
-    for (const [i, { shrunk }] of groups.entries())
-      if (shrunk !== undefined && tasks[i]!.budget > 0)
-        restored.set(tasks[i]!, yield* restoreFailure(dispatch, tasks[i]!, shrunk));
-    const long = tasks.filter((task) => task.budget > 0 && canCutDown(prepared, task.run) && restored.get(task) === undefined);
-    const announced = long.filter(({ run }) => isTracedAsFound(prepared, run));
-    const previews = new Map<FailureTask, FoundFailure>();
-    for (const [task, preview] of announced.map((one) => [one, dispatch.failure({ ...one, budget: 0 }, true)] as const)) {
-      previews.set(task, yield* wait(preview));
-      onUnshrunk?.({ ...this.withUsualLogs(previews.get(task)!, parts), otherSeeds: [] });
-    }
-    const pending: Pending<FoundFailure>[] = [];
-    for (const task of tasks) {
-      const share = shrinkBudget(isExpected(scenario, task.run.violation!)) / shrinkBudget(false);
-      const maxWorkUs = (prepared.world.policy.shrinkWorkUs! * share) / Math.min(long.length, maxSharing);
-      const preview = previews.get(task);
-      const isCut = long.includes(task) && preview?.violation.check !== "determinism" && interrupted?.() !== true;
-      const last = isCut
-        ? yield* cutDown(dispatch, prepared, task, { maxWorkUs, totals: this.nearby, interrupted, traced: preview?.run })
-        : task;
-      // After an interrupt there may be no time to trace the unshrunk run again.
-      const ready = restored.get(task) ?? (last.from === undefined ? preview : undefined);
-      pending.push(ready === undefined ? dispatch.failure(last) : () => ready);
-    }
-    return pending;
   }
 }

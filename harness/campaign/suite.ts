@@ -11,6 +11,7 @@ import { conflictOf } from "./journal/inputs.ts";
 import type { CampaignOptions, Progress } from "./loop.ts";
 import { reportedHash } from "./project/join-catalogues.ts";
 import { pollMs, runCampaign } from "./run-campaign.ts";
+import { withSimulationCosts } from "./simulation-costs.ts";
 import { runBatch } from "./unfinished-runs.ts";
 
 export interface SuiteOptions {
@@ -24,7 +25,7 @@ export interface SuiteOptions {
   /** For those analyses: see `ShrinkOptions`. */
   readonly futures?: number | undefined;
   /** Adds to a finished campaign what needs further runs, before any other callback gets it. */
-  readonly examine?: ((campaign: Campaign) => Promise<Campaign>) | undefined;
+  readonly examine?: ((campaign: Campaign, executor: Executor) => Promise<Campaign>) | undefined;
   /** Whether the suite ends with this campaign. */
   readonly endsWith?: ((campaign: Campaign) => boolean) | undefined;
   readonly interrupted: () => boolean;
@@ -71,7 +72,8 @@ export async function runSuite(
       },
       ...own,
     });
-    return examine === undefined || interrupted() ? campaign : examine(campaign);
+    if (examine === undefined || interrupted()) return campaign;
+    return withSimulationCosts(executor, (metered) => examine(campaign, metered));
   };
   // Where a campaign may end the suite, or leaves its time to the others, it must finish before the next one starts.
   const ahead = endsWith !== undefined || timeMs !== undefined ? 0 : executor.workers;
@@ -79,7 +81,8 @@ export async function runSuite(
     if ("stale" in campaign) return campaign;
     campaigns.push(campaign);
     onCampaign(campaigns);
-    analysed.push(onAnalysing === undefined ? Promise.resolve(campaign) : withAnalyses(executor, campaign, futures));
+    const analyse = (metered: Executor): Promise<Campaign> => withAnalyses(metered, campaign, futures);
+    analysed.push(onAnalysing === undefined ? Promise.resolve(campaign) : withSimulationCosts(executor, analyse));
     // An error is thrown where all are awaited.
     analysed.at(-1)!.catch(() => {});
     if (endsWith?.(campaign) === true) break;

@@ -9,6 +9,7 @@ import type { Protocol } from "../protocol.ts";
 import { type Catalogue, planGenerator } from "../scenario/index.ts";
 import { roots } from "../sim/index.ts";
 import { postponed } from "../worlds/postponed.ts";
+import { forReason } from "../worlds/reasons.ts";
 import { measureStartUp } from "./lead.ts";
 import { type Prepared, withoutPlantedBug } from "./prepared.ts";
 
@@ -47,7 +48,9 @@ function rangesOf(detector: Detector, prepared: Prepared, catalogue: Catalogue):
     const [generate, leadUs] = [planGenerator(scenario, catalogue), measureStartUp(healthy).leadUs];
     const runs = Array.from({ length: detector.kind === "learned" ? detector.seeds : 0 }, (_, i) => {
       const seed = firstHealthySeed - i;
-      const recording = prepared.world.run(healthy, postponed(generate(roots(seed).plan), leadUs), seed, {});
+      const recording = forReason("dry-run", () =>
+        prepared.world.run(healthy, postponed(generate(roots(seed).plan), leadUs), seed, {}),
+      );
       const { log = [], untilMs = 0 } = recording.monitored ?? {};
       return { watched: watch(observation!, log, readyMsOf(recording)), untilMs };
     });

@@ -4,6 +4,7 @@ import type { Recording } from "../check/checkers/recording.ts";
 import type { Healthy } from "../sim/model/health.ts";
 import { finalRequestRulesOf } from "../worlds/final-request-rules.ts";
 import { startOf } from "../worlds/first-start.ts";
+import { forReason } from "../worlds/reasons.ts";
 import type { Plan, Scenario } from "../worlds/scenario.ts";
 import type { World, WorldOptions } from "../worlds/world.ts";
 import { keptOnDisk } from "./on-disk.ts";
@@ -32,7 +33,8 @@ export function healthyOf(prepared: Prepared, record: RecordRun): Healthy | unde
   if (!descriptions.has(key)) {
     const plan = { operations: [], faults: [], healAtUs: 0 };
     const describe = (): Pick<Recording, "healthy"> => ({
-      healthy: record(system, measuredSeed, { plan, purpose: { kind: "describe" }, reuses: "boot" }).healthy,
+      healthy: forReason("dry-run", () => record(system, measuredSeed, { plan, purpose: { kind: "describe" }, reuses: "boot" }))
+        .healthy,
     });
     const { keepsStartUp } = prepared.world.policy;
     descriptions.set(key, keptOnDisk(system, "healthy", describe, keepsStartUp, ({ healthy }) => healthy !== undefined).healthy);

@@ -8,6 +8,7 @@ import { Census, type DryRunCounts } from "../planner/common/dry-run-counts.ts";
 import type { Observer } from "../sim/index.ts";
 import type { CommandCatalog } from "../sim/model/commands.ts";
 import type { Healthy } from "../sim/model/health.ts";
+import { forReason } from "../worlds/reasons.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import { withStartFaults } from "../worlds/schedule-faults.ts";
 import type { Stage } from "../worlds/stage.ts";
@@ -45,12 +46,16 @@ export interface StartUp {
 /** A failed dry run is not saved, since the next command must see whether the set-up has been corrected. */
 const works = ({ brokenSetUp }: StartUp): boolean => brokenSetUp === undefined;
 
+function recordDryRun(prepared: Prepared, options: RunOptions): Recording {
+  return forReason("dry-run", () => record(prepared, measuredSeed, options));
+}
+
 export function measureStartUp(prepared: Prepared): StartUp {
   if (prepared.workload.runsToEnd === true) return { leadUs: 0, ends: true };
   if (prepared.world.takesTimeToStart !== true) return { leadUs: 0, ends: false };
   const plan = { operations: [], faults: [], healAtUs: 0 };
   const purpose = { kind: needsDescription(prepared) ? "describe" : "start" } as const;
-  const measure = (): StartUp => startUpOf(prepared, plan, record(prepared, measuredSeed, { plan, purpose, reuses: "boot" }));
+  const measure = (): StartUp => startUpOf(prepared, plan, recordDryRun(prepared, { plan, purpose, reuses: "boot" }));
   const startUp = keptOnDisk(prepared, "start", measure, prepared.world.policy.keepsStartUp, works);
   rememberHealthy(prepared, startUp.healthy);
   return startUp;
@@ -62,7 +67,7 @@ export function makeCommandCatalog(prepared: Prepared): CommandCatalog {
   // Where seeds have clusters of several sizes, the catalog needs all nodes.
   const { fewest: _, ...scenario } = prepared.scenario;
   const make = (): CommandCatalog =>
-    record({ ...prepared, scenario, commandCatalog: undefined }, measuredSeed, options).commands!.catalog;
+    recordDryRun({ ...prepared, scenario, commandCatalog: undefined }, options).commands!.catalog;
   return keptOnDisk(prepared, "commands", make, true);
 }
 
@@ -98,7 +103,7 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
       begin();
       const observer: Observer = (...handled) => observe(...handled);
       const purpose = { kind: "measure", describes: isDescribing, experiment } as const;
-      return record(prepared, measuredSeed, { plan, observer, purpose, reuses: "boot", onRestart: begin });
+      return recordDryRun(prepared, { plan, observer, purpose, reuses: "boot", onRestart: begin });
     };
     let recording = count(describes);
     const { healthy } = recording;

@@ -16,6 +16,7 @@ import { type Observer, roots } from "../sim/index.ts";
 import type { CommandCatalog } from "../sim/model/commands.ts";
 import { withoutExcluded } from "../worlds/exclusions.ts";
 import { postponed } from "../worlds/postponed.ts";
+import { forReason } from "../worlds/reasons.ts";
 import type { Findings, Plan } from "../worlds/scenario.ts";
 import type { System } from "../worlds/world.ts";
 import { aimOperations } from "./aim.ts";
@@ -41,6 +42,8 @@ export interface DryRuns {
 /** Few, as each dry run costs as much as a run that may find something. Their seeds are used for nothing else. */
 const countedDryRuns = 4;
 const firstDrySeed = -1_000;
+
+const recordForPlan: typeof record = (...given) => forReason("plan", () => record(...given));
 
 /** What generates the plans of one cluster. */
 interface Generators {
@@ -109,7 +112,7 @@ export class Plans {
 
   private get generators(): Generators {
     if (this.knownGenerators !== undefined) return this.knownGenerators;
-    const reruns = rerunsOf(withoutPlantedBug(this.prepared), record);
+    const reruns = rerunsOf(withoutPlantedBug(this.prepared), recordForPlan);
     const generate = planGenerator(this.prepared.scenario, this.catalogue, reruns);
     this.knownGenerators = { reruns, generate, context: this.createContext(reruns) };
     return this.knownGenerators;
@@ -268,7 +271,7 @@ export class Plans {
       for (let i = 0; i < countedDryRuns; i++) {
         const seed = firstDrySeed - i;
         const plan = postponed(this.generated(seed), this.startUp().leadUs);
-        record(this.forDryRuns(), seed, { plan, observer: census.begin() });
+        forReason("dry-run", () => record(this.forDryRuns(), seed, { plan, observer: census.begin() }));
       }
       return census.counts();
     });
@@ -280,6 +283,7 @@ export class Plans {
     const { leadUs } = this.startUp();
     const earlier: Observer = (node, handler, effects, handled) =>
       observer(node, handler, effects, { ...handled, atUs: Math.max(0, handled.atUs - leadUs) });
-    record(withoutLemmas(system), seed, { plan: postponed(plan, leadUs), observer: leadUs === 0 ? observer : earlier });
+    const options = { plan: postponed(plan, leadUs), observer: leadUs === 0 ? observer : earlier };
+    recordForPlan(withoutLemmas(system), seed, options);
   }
 }

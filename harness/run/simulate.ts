@@ -6,6 +6,7 @@ import { directorOf } from "../planner/reactive/director.ts";
 import type { Mutation, MutationSeen, Observer } from "../sim/index.ts";
 import { withSettleOf } from "../worlds/outages.ts";
 import { endsWhenReady, makesDescription, purposeOf } from "../worlds/purpose.ts";
+import { forReason } from "../worlds/reasons.ts";
 import type { Findings, Plan } from "../worlds/scenario.ts";
 import type { Director } from "../worlds/stage.ts";
 import type { Heartbeat, PlayedRecording, WorldOptions } from "../worlds/world.ts";
@@ -81,13 +82,15 @@ export function record(prepared: Prepared, seed: number, options: RunOptions): P
   return { ...recording, world: prepared.world.runs };
 }
 
+const recordForChecker: typeof record = (...given) => forReason("confirm", () => record(...given));
+
 /** Runs a seed and keeps no trace: the fast way. A run that cannot be repeated keeps it: see `tracedOf`. */
 export function runOnce(prepared: Prepared, seed: number, options: RunOptions = {}): Run {
   const given = options.plan ?? prepared.plan(seed);
   const recording = record(prepared, seed, { ...options, plan: given });
   const plan = recording.playedPlan ?? given;
   options.onRecording?.(recording);
-  const reruns = rerunsOf(prepared, record, { ...options, seed, plan });
+  const reruns = rerunsOf(prepared, recordForChecker, { ...options, seed, plan });
   return (prepared.world.repeats ? judgeRun : judgeTraced)(prepared, seed, plan, recording, reruns);
 }
 
@@ -96,7 +99,7 @@ export function runTraced(prepared: Prepared, seed: number, options: RunOptions 
   const given = options.plan ?? prepared.plan(seed);
   const recording = record(prepared, seed, { ...options, plan: given, trace: true });
   const plan = recording.playedPlan ?? given;
-  return judgeTraced(prepared, seed, plan, recording, rerunsOf(prepared, record, { ...options, seed, plan }));
+  return judgeTraced(prepared, seed, plan, recording, rerunsOf(prepared, recordForChecker, { ...options, seed, plan }));
 }
 
 /** The ordinary plan that repeats a failing run. */
@@ -124,6 +127,6 @@ export function runMutated(prepared: Prepared, seed: number, mutation: Mutation,
   const given = options.plan ?? prepared.plan(seed);
   const recording = record(prepared, seed, { ...options, plan: given, mutation });
   const plan = recording.playedPlan ?? given;
-  const reruns = rerunsOf(prepared, record, { ...options, seed, plan, mutation });
+  const reruns = rerunsOf(prepared, recordForChecker, { ...options, seed, plan, mutation });
   return { run: judgeRun(prepared, seed, plan, recording, reruns), seen: recording.mutationSeen! };
 }

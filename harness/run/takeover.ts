@@ -6,6 +6,7 @@
 import type { Replication } from "../planner/common/context.ts";
 import { withTakeover } from "../planner/reactive/disruptions/takeover.ts";
 import { usualStrategy } from "../scenario/index.ts";
+import { forReason } from "../worlds/reasons.ts";
 import type { Findings, Plan, Takeover } from "../worlds/scenario.ts";
 import { keptOnDisk } from "./on-disk.ts";
 import type { Prepared } from "./prepared.ts";
@@ -59,7 +60,7 @@ export class TakeoverTiming {
     };
     abandonable(
       () => findings.takeover !== undefined,
-      () => record(this.prepared, timingSeed, { plan, onDirect, reuses: "boot" }),
+      () => forReason("plan", () => record(this.prepared, timingSeed, { plan, onDirect, reuses: "boot" })),
     );
     return findings.takeover;
   }

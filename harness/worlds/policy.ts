@@ -29,7 +29,7 @@ export interface Policy {
   readonly needsResponses: boolean;
   /** "single": a run takes seconds, so each is a task of its own, few seeds are repeated, and the first run shows its progress. */
   readonly batches: "many" | "single";
-  /** Whether the first result is reported before any seed is repeated. */
+  /** Whether a later seed than the first is repeated, and only if no failure is traced anyway. */
   readonly defersRepetition: boolean;
   /** How many further runs the analysis of a failure may make: "few" where a run costs far more than one of a protocol. */
   readonly analysisRuns: "many" | "few";

@@ -17,6 +17,7 @@ import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.t
 import { firstEffects, longestOutageOf } from "./outages.ts";
 import { beginningOf, postponed } from "./postponed.ts";
 import { type Purpose, purposeOf } from "./purpose.ts";
+import { countSimulation } from "./reasons.ts";
 import { exceededTolerance, recordedOperation, recordingOf } from "./recording.ts";
 import type { Plan } from "./scenario.ts";
 import { FaultSchedule, withStartFaults } from "./schedule-faults.ts";
@@ -108,6 +109,7 @@ export class Simulation {
       this.settled = undefined;
       return this.record();
     } finally {
+      countSimulation(cluster);
       cluster.close();
       if (protocol.surround === undefined) lastRun = cluster;
       else cluster.clear();

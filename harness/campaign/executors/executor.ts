@@ -6,15 +6,19 @@
 import { CodedError } from "../../codes.ts";
 import type { Run } from "../../run/run.ts";
 import type { RunInputs } from "../../sim/model/inputs.ts";
+import type { SimulationCosts } from "../../worlds/reasons.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { TotalsData } from "../totals.ts";
 import type { BatchTask, ResultOf, Suspicion, Task } from "./task-runner.ts";
+
+/** Gets what the simulations of a task have taken, just before its result. */
+export type OnCosts = (costs: SimulationCosts) => void;
 
 export interface Executor {
   /** How many tasks it works at side by side, away from the calling thread; 0 when the calling thread does them. */
   readonly workers: number;
   /** Tasks start in the order in which they were submitted. Rejects with UnfinishedRunError, TaskDroppedError, or the task's own error. */
-  submit<T extends Task>(task: T): Promise<ResultOf<T>>;
+  submit<T extends Task>(task: T, onCosts?: OnCosts): Promise<ResultOf<T>>;
   /** Where runs are made on other machines: the totals of a batch of any length. Undefined when it was dropped. */
   tally?(task: BatchTask): Promise<Tally | undefined>;
   /** The results of this scenario's batches are no longer needed, so they may be dropped. */

@@ -6,7 +6,14 @@ import type { SearchFigures } from "../../run/metrics/search.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { describeForeignError } from "../project/foreign-code.ts";
-import { type Executor, type LongRun, type ShrinkProgress, TaskDroppedError, UnfinishedRunError } from "./executor.ts";
+import {
+  type Executor,
+  type LongRun,
+  type OnCosts,
+  type ShrinkProgress,
+  TaskDroppedError,
+  UnfinishedRunError,
+} from "./executor.ts";
 import type { FirstRunEvent } from "./first-run.ts";
 import { beatAt, positionOf, waitOf } from "./heartbeat.ts";
 import type { ResultOf, Suspicion, Task } from "./task-runner.ts";
@@ -48,6 +55,7 @@ export interface PoolOptions {
 interface Job {
   readonly id: number;
   readonly task: Task;
+  readonly onCosts: OnCosts | undefined;
   resolve(result: unknown): void;
   reject(error: Error): void;
 }
@@ -121,9 +129,9 @@ export class Pool implements Executor {
     this.watch.unref();
   }
 
-  submit<T extends Task>(task: T): Promise<ResultOf<T>> {
+  submit<T extends Task>(task: T, onCosts?: OnCosts): Promise<ResultOf<T>> {
     return new Promise((resolve, reject) => {
-      this.queue.push({ id: this.next++, task, resolve, reject });
+      this.queue.push({ id: this.next++, task, onCosts, resolve, reject });
       this.assignJobs();
     });
   }
@@ -276,7 +284,8 @@ export class Pool implements Executor {
       seen: -1,
       seenAt: readClocks(),
     };
-    worker.on("message", ({ id, result, error, thrown, found, measured, suspicion, searchProgress, firstRun }: WorkerMessage) => {
+    worker.on("message", (message: WorkerMessage) => {
+      const { id, result, costs, error, thrown, found, measured, suspicion, searchProgress, firstRun } = message;
       const { job, pool } = slot;
       if (job === undefined || job.id !== id) return;
       if (firstRun !== undefined) {
@@ -300,6 +309,7 @@ export class Pool implements Executor {
         return;
       }
       slot.job = undefined;
+      if (costs !== undefined) job.onCosts?.(costs);
       if (thrown !== undefined) job.reject(new UnfinishedRunError("code-threw", positionOf(slot), thrown));
       else if (error !== undefined) job.reject(new Error(error));
       else job.resolve(result);

@@ -16,7 +16,7 @@ import {
   type RecurrenceTask,
   recurrence,
 } from "../../run/failure/fingerprint.ts";
-import { checkRepetition, withLeakedState } from "../../run/failure/forensics.ts";
+import { checkRepetition, runAgain, withLeakedState } from "../../run/failure/forensics.ts";
 import { FirstRuns } from "../../run/failure/leaked-state.ts";
 import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "../../run/failure/mutation.ts";
 import { type NearbySearch, type NearbyTask, searchNearby } from "../../run/failure/nearby.ts";
@@ -33,6 +33,7 @@ import { abandonable, stoppable } from "../../run/stoppable.ts";
 import { type Searched, searchUntil } from "../../run/timed-search.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
+import type { Reason } from "../../text/run-reasons.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import type { PlayedRecording } from "../../worlds/world.ts";
 import { markBrokenSetUp, unrepeatedStart } from "../broken-set-up.ts";
@@ -41,6 +42,15 @@ import { isTracedAsFound } from "../servers/failure-handling.ts";
 import { type KnownStalls, runUnlessKnown } from "../servers/known-stalls.ts";
 import { endsEnumeration } from "../verdict.ts";
 import { interned } from "./interned.ts";
+
+/** The work that comes before or after the run of a seed. */
+export type SeedStep =
+  /** Makes the dry runs that its plan needs. A run is returned only if the servers cannot start. */
+  | { readonly kind: "dry-run" }
+  /** Runs it again, for the check of determinism. */
+  | { readonly kind: "repetition" }
+  /** Finds out why these two runs of it differ. */
+  | { readonly kind: "divergence"; readonly first: Run; readonly second: Run };
 
 export interface BatchTask {
   readonly kind: "batch";
@@ -57,8 +67,8 @@ export interface BatchTask {
   readonly knownStalls?: KnownStalls;
   /** Do not run the first seed again. */
   readonly once?: boolean;
-  /** A later batch will repeat a seed, so this one does so only if its violation ends the campaign. */
-  readonly defersRepetition?: boolean;
+  /** Takes the place of the run of its one seed. It is dropped, and may hang, as that run would. */
+  readonly step?: SeedStep;
   /** Do not run it again if it took this many ms or more. */
   readonly maxRepeatedMs?: number | undefined;
   /** After this time, in ms since 1970, the batch does not begin, and repeats no seed. */
@@ -108,7 +118,7 @@ export interface FindTask {
 }
 
 /** How many it took; `run` is the one that was found. */
-export interface Finding {
+export interface FindResult {
   readonly runs: number;
   readonly run?: Run;
 }
@@ -161,7 +171,7 @@ export type Task =
 /** The result of each kind of task. */
 interface Results {
   readonly batch: Run[];
-  readonly find: Finding;
+  readonly find: FindResult;
   readonly search: Searched | undefined;
   readonly plan: Plan;
   readonly trace: TracedRun;
@@ -180,12 +190,40 @@ interface Results {
 
 export type ResultOf<T extends Task> = Results[T["kind"]];
 
+/** A part of a task may state another reason for its simulations. */
+const reasonsByKind: Readonly<Record<Task["kind"], Reason>> = {
+  batch: "seed",
+  find: "seed",
+  search: "plan",
+  plan: "plan",
+  trace: "trace",
+  history: "trace",
+  failure: "trace",
+  cut: "shrink",
+  unfinished: "trace",
+  why: "explain",
+  fingerprint: "compare",
+  recurrence: "compare",
+  nearby: "compare",
+  observe: "dry-run",
+  survey: "plan",
+  trial: "seed",
+};
+
+/** Why the simulations of a task are made. */
+export function reasonOf(task: Task): Reason {
+  if (task.kind !== "batch" || task.step === undefined) return reasonsByKind[task.kind];
+  return task.step.kind === "dry-run" ? "dry-run" : "determinism";
+}
+
 /** Keeps what was prepared last: batches of one scenario follow each other. */
 export class TaskRunner {
   private readonly catalogue: Catalogue;
   private readonly firstRuns = new FirstRuns();
   private key = "";
   private kept: Prepared | undefined;
+  /** The next run of the same scenario reports them. */
+  private dryRunWarnings: string[] = [];
 
   constructor(catalogue: Catalogue) {
     this.catalogue = catalogue;
@@ -269,10 +307,15 @@ export class TaskRunner {
     announcing({ ...outside, interrupted }, () =>
       abandonable(outside.abandoned, () => batch({ ...prepared, plan }, task, outside, runs, this.firstRuns)),
     );
+    if (task.step?.kind === "dry-run" && runs.length === 0 && !isPlanning) {
+      this.dryRunWarnings.push(...(outside.warnings ?? []));
+      return runs;
+    }
     // A strategy that was stopped between its dry runs may have learnt only half of what they tell.
     if (isPlanning || (isStartOverdue(task, outside) && prepared.failedStart?.(task.firstSeed))) this.kept = undefined;
     const [first, ...others] = runs;
-    const uncounted = uncountedRemarks(outside, runs);
+    const warnings = new Set([...this.dryRunWarnings.splice(0), ...(outside.warnings ?? [])]);
+    const uncounted = uncountedRemarks({ warnings }, runs);
     if (first === undefined || uncounted.length === 0) return runs;
     return [{ ...first, remarks: [...(first.remarks ?? []), ...uncounted] }, ...others];
   }
@@ -303,6 +346,7 @@ export class TaskRunner {
     if (this.kept === undefined || this.key !== key) {
       this.kept = prepare(interned(scenario), this.catalogue);
       this.key = key;
+      this.dryRunWarnings = [];
     }
     return this.kept;
   }
@@ -331,7 +375,7 @@ function isStartOverdue({ startUntilMs }: BatchTask, { nowMs }: TaskObserver): b
   return startUntilMs !== undefined && nowMs !== undefined && nowMs() >= startUntilMs;
 }
 
-function find(prepared: Prepared, { firstSeed, runs }: FindTask, begins?: TaskObserver["begins"]): Finding {
+function find(prepared: Prepared, { firstSeed, runs }: FindTask, begins?: TaskObserver["begins"]): FindResult {
   for (let i = 0; i < runs; i++) {
     begins?.(i);
     const run = runOnce(prepared, firstSeed + i);
@@ -348,7 +392,7 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
   const isFruitlessEnd = fruitlessEnd();
   const repeat = (i: number): void => {
     if (prepared.world.repeats && runs[i]!.resembles === undefined)
-      runs[i] = checkRepetition(prepared, runs[i]!, runOnce(prepared, runs[i]!.seed));
+      runs[i] = checkRepetition(prepared, runs[i]!, runAgain(prepared, runs[i]!.seed));
   };
   let hasLeaked: boolean | undefined;
   const unlessLeaked = (run: Run): Run => {
@@ -368,8 +412,12 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
       if (task.opens === true) runs.push(failed);
       return;
     }
-    const startMs = nowMs();
     const seed = task.firstSeed + i;
+    const { step } = task;
+    if (step?.kind === "repetition") runs.push(runAgain(prepared, seed));
+    if (step?.kind === "divergence") runs.push(checkRepetition(prepared, step.first, step.second));
+    if (step !== undefined) return;
+    const startMs = nowMs();
     const onRecording = ({ findings = {} }: PlayedRecording): void => prepared.learn?.(seed, findings);
     const run = markBrokenSetUp(
       prepared,
@@ -389,7 +437,6 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
   }
   outside.begins?.(0);
   if (task.opens === true && runs.length === 1 && isTracedAsFound(prepared, runs[0]!)) return;
-  if (task.defersRepetition === true && !(task.bail === true && runs.at(-1)?.verdict === "invalid")) return;
   // The first seed once more at the end of the batch: state that leaks from one run into the next shows here.
   if (!task.twice && !task.once && runs.length > 0 && !isFirstTooLong && !isLate(task, outside)) repeat(0);
 }

@@ -1,12 +1,14 @@
 /** The executor that works in the calling thread, without a watchdog. Every worker has one too, so all tasks start here. */
 
+import { threadCpuMs } from "../../hosts/live/supervisor/thread-cpu.ts";
 import { inMacrotask } from "../../hosts/nodejs/drain.ts";
 import type { Run } from "../../run/run.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { type ContractViolation, lateViolations } from "../../sim/index.ts";
+import { metering, type SimulationCosts } from "../../worlds/reasons.ts";
 import { withoutExit } from "../project/foreign-code.ts";
-import type { Executor } from "./executor.ts";
-import { type BatchTask, type ResultOf, type Task, type TaskObserver, TaskRunner } from "./task-runner.ts";
+import type { Executor, OnCosts } from "./executor.ts";
+import { type BatchTask, type ResultOf, reasonOf, type Task, type TaskObserver, TaskRunner } from "./task-runner.ts";
 
 /** The task that was submitted last, to any executor of this thread. Tasks take turns, so that a late violation is blamed on its own task. */
 let latest: Promise<unknown> = Promise.resolve();
@@ -15,14 +17,21 @@ export class ThisThread implements Executor {
   readonly workers = 0;
   private readonly runner: TaskRunner;
   private readonly observer: TaskObserver;
+  /** Of the current task. */
+  private costs: SimulationCosts = {};
 
   constructor(catalogue: Catalogue, observer: TaskObserver = {}) {
     this.runner = new TaskRunner(catalogue);
     this.observer = observer;
   }
 
-  submit<T extends Task>(task: T): Promise<ResultOf<T>> {
-    const result = latest.then((): Promise<unknown> => (task.kind === "batch" ? this.batch(task) : this.start(task)));
+  submit<T extends Task>(task: T, onCosts?: OnCosts): Promise<ResultOf<T>> {
+    const result = latest.then(async (): Promise<unknown> => {
+      this.costs = {};
+      const done = await (task.kind === "batch" ? this.batch(task) : this.start(task));
+      onCosts?.(this.costs);
+      return done;
+    });
     latest = result.then(ignore, ignore);
     return result as Promise<ResultOf<T>>;
   }
@@ -31,13 +40,14 @@ export class ThisThread implements Executor {
 
   /** The run of an app must start in a macrotask: behind an `await`, Node would run none of its promises. */
   private start<T extends Task>(task: T, observer = this.observer): Promise<ResultOf<T>> {
-    return inMacrotask(() => withoutExit(() => this.runner.do(task, { ...observer, nowMs })));
+    const work = (): ResultOf<T> => withoutExit(() => this.runner.do(task, { ...observer, nowMs }));
+    return inMacrotask(() => metering(this.costs, threadCpuMs, reasonOf(task), work));
   }
 
   /** A batch whose protocol used ctx after the end of a run is run again one seed at a time, to find out which. */
   private async batch(task: BatchTask): Promise<Run[]> {
     const all = await this.start(task);
-    if ((await findLateViolation()) === undefined) return all;
+    if (task.step?.kind === "dry-run" || (await findLateViolation()) === undefined) return all;
     const runs: Run[] = [];
     for (let i = 0; i < all.length; i++) {
       const observer = { ...this.observer, begins: () => this.observer.begins?.(i) };

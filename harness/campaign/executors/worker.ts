@@ -10,6 +10,7 @@ import type { OwnFiles } from "../../scenario/index.ts";
 import { recordLateViolation } from "../../sim/contract/violation.ts";
 import { ContractError, setGuards } from "../../sim/index.ts";
 import { maxRemarks } from "../../sim/model/remarks.ts";
+import type { SimulationCosts } from "../../worlds/reasons.ts";
 import { describeForeignError } from "../project/foreign-code.ts";
 import { catalogueFrom } from "../project/load.ts";
 import { writeStacks } from "../project/written-stacks.ts";
@@ -45,6 +46,7 @@ export type Found = Pick<Run, "seed" | "violation" | "coverage" | "disruption"> 
 export interface WorkerMessage {
   readonly id: number;
   readonly result?: unknown;
+  readonly costs?: SimulationCosts;
   /** The stack of an error in seedquake. */
   readonly error?: string;
   /** What the user's code threw outside a handler. */
@@ -171,9 +173,10 @@ async function respond({ id, task, workers }: WorkerJob, loaded: Promise<ThisThr
     beats[beatAt.shrinkRuns] = 0;
     beats[beatAt.planning] = 0;
     beats[beatAt.busy] = 1;
-    const result = await executor.submit(task);
+    const costs: SimulationCosts = {};
+    const result = await executor.submit(task, (own) => Object.assign(costs, own));
     if (task.kind === "batch") hooks.afterBatch();
-    say({ id, result });
+    say({ id, result, costs });
   } catch (error) {
     // There will be no report, and a warning may explain the error.
     for (const text of warnings) writeSync(2, `warning: ${text}\n`);

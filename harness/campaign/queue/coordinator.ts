@@ -10,7 +10,7 @@ import { countOf } from "../../text/count.ts";
 import { visible } from "../../text/data.ts";
 import { formatUs } from "../../text/units.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import type { Executor, ShrinkProgress, Tally } from "../executors/executor.ts";
+import type { Executor, OnCosts, ShrinkProgress, Tally } from "../executors/executor.ts";
 import { type ExecutorOptions, openExecutor } from "../executors/open.ts";
 import type { BatchTask, ResultOf, Task } from "../executors/task-runner.ts";
 import { campaignKey } from "../journal/journal.ts";
@@ -105,10 +105,10 @@ export class Coordinator implements Executor {
     return JSON.stringify(await this.options.announce(this).finally(() => clearInterval(poll)));
   }
 
-  submit<T extends Task>(task: T): Promise<ResultOf<T>> {
+  submit<T extends Task>(task: T, onCosts?: OnCosts): Promise<ResultOf<T>> {
     this.local ??= openExecutor(this.options.threads);
     if (this.isCut) this.local.cutShort?.();
-    return this.local.submit(task);
+    return this.local.submit(task, onCosts);
   }
 
   tally(task: BatchTask): Promise<Tally | undefined> {

@@ -10,6 +10,7 @@ import type { Prepared } from "../../run/prepared.ts";
 import type { Run, Violation } from "../../run/run.ts";
 import { type RunOptions, runOnce } from "../../run/simulate.ts";
 import { finish } from "../../sim/index.ts";
+import { forReason } from "../../worlds/reasons.ts";
 import { type FailureGroup, groupKeyOf } from "../totals.ts";
 
 /** The keys of the groups of failures that are stalls. Undefined if every run gets the full wait. */
@@ -39,9 +40,10 @@ export function runUnlessKnown(prepared: Prepared, seed: number, options: RunOpt
   const short = runOnce(prepared, seed, { ...options, shortWait });
   if (!shortWait.hasExpired) return short;
   const key = groupKeyOf(short);
-  if (key === undefined || !known.includes(key)) return runOnce(prepared, seed, options);
+  const withFullWait = (): Run => forReason("confirm", () => runOnce(prepared, seed, options));
+  if (key === undefined || !known.includes(key)) return withFullWait();
   if ((finish(seed) >>> 0) % confirmsEvery !== 0) return asUnconfirmed(short, key);
-  const full = runOnce(prepared, seed, options);
+  const full = withFullWait();
   return groupKeyOf(full) === key ? full : { ...full, refutesShortWait: true };
 }
 

@@ -310,7 +310,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
       const look = { nameWidth, short, scenarios };
       if (terminal.live !== undefined) write(terminal.live.each(done, reportedFailures(done), settle(done), look));
     };
-    const examine: SuiteOptions["examine"] = (campaign) => gate.examine(campaign, executor, catalogue, stopped);
+    const examine: SuiteOptions["examine"] = (campaign, metered) => gate.examine(campaign, metered, catalogue, stopped);
     const longRuns = () => executor.longRuns?.() ?? [];
     const stopLogging = queue === undefined ? status.logWhileSilent(() => scenarios[finished], longRuns, flags) : undefined;
     try {

@@ -1,5 +1,6 @@
 /** Confirms the deadlock at the end of a run. */
 
+import { forReason } from "../../worlds/reasons.ts";
 import type { World } from "../../worlds/world.ts";
 
 /**
@@ -12,13 +13,14 @@ export function confirmingDeadlocks(run: World["run"]): World["run"] {
     const { deadlock, ...rest } = recording;
     // Where clients wait, the verdict is on liveness, and the cycle only tells such failures apart.
     if (deadlock === undefined || recording.settled!.unanswered.length > 0) return recording;
-    const later = run(setup, plan, seed, {
+    const lingering = {
       ...options,
       trace: false,
       observer: undefined,
       survey: undefined,
       lingersUs: setup.scenario.settleUs,
-    });
+    };
+    const later = forReason("confirm", () => run(setup, plan, seed, lingering));
     const isSame = later.deadlock?.node === deadlock.node && later.deadlock.lines.some((line) => deadlock.lines.includes(line));
     return isSame ? recording : rest;
   };

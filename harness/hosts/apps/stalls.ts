@@ -4,6 +4,7 @@ import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import { defaultEpochMs } from "../../sim/index.ts";
 import { linuxTimeoutUs } from "../../sim/model/health.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
+import { forReason } from "../../worlds/reasons.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { PlayedRecording, Setup, WorldOptions } from "../../worlds/world.ts";
 import type { RecoveryResult } from "./lifetime/result.ts";
@@ -41,14 +42,20 @@ const recoveredWithLinuxTimeouts = {
 /** Makes a run, and further ones if what it has found is in doubt. */
 export function confirmStall(runOnce: RunOnce, setup: Setup, plan: Plan, seed: number, options: WorldOptions): PlayedRecording {
   const first = runOnce(setup, plan, seed, options);
-  // These callbacks have a state, and their runs only plan or explain others.
-  if ((options.observer ?? options.step ?? options.survey ?? options.purpose) !== undefined) return first.recording;
+  // Only a test blames the servers, and a test states no purpose.
+  if (options.purpose !== undefined || !canRepeat(options)) return first.recording;
   if (options.shortWait?.hasExpired === true) return first.recording;
+  const runAgain: RunOnce = (...given) => forReason("confirm", () => runOnce(...given));
   const { playedPlan, findings, failovers } = first.recording;
-  if (playedPlan === undefined) return confirm(runOnce, first, { setup, plan, seed, options });
+  if (playedPlan === undefined) return confirm(runAgain, first, { setup, plan, seed, options });
   // The further runs are those that the counterexample would get.
-  const confirmed = confirm(runOnce, first, { setup, plan: playedPlan, seed, options: { ...options, director: undefined } });
+  const confirmed = confirm(runAgain, first, { setup, plan: playedPlan, seed, options: { ...options, director: undefined } });
   return { ...confirmed, playedPlan, findings, ...(failovers !== undefined && { failovers }) };
+}
+
+/** These callbacks have a state, which a second run would corrupt. */
+function canRepeat({ observer, step, survey }: WorldOptions): boolean {
+  return (observer ?? step ?? survey) === undefined;
 }
 
 function confirm(runOnce: RunOnce, first: Trial, original: Given): PlayedRecording {

@@ -2,6 +2,7 @@
 
 import { fileURLToPath } from "node:url";
 import { policies } from "../../worlds/policy.ts";
+import { forReason } from "../../worlds/reasons.ts";
 import { appCapabilities, programsIn, type System, type World } from "../../worlds/world.ts";
 import { masked, maskOf, readEnvFile } from "../common/env-files.ts";
 import { selectorOf } from "../common/facts.ts";
@@ -135,7 +136,7 @@ export function hostLive(app: LiveApp, folder: string): System {
         !guarded.has(JSON.stringify(scenario.options))
       ) {
         const alone = { ...setup, scenario: { ...scenario, old: { ...scenario.old, only: "new" as const } } };
-        const trial = world.run(alone, { ...plan, faults: [] }, seed, options);
+        const trial = forReason("confirm", () => world.run(alone, { ...plan, faults: [] }, seed, options));
         if (trial.stop !== undefined) return trial;
         guarded.add(JSON.stringify(scenario.options));
       }

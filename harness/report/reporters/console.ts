@@ -47,6 +47,7 @@ import { count, percent, visible } from "../words/text.ts";
 import { usualWidth, wrapped } from "../words/wrap.ts";
 import { confidenceLines, forecastSentence, thoroughnessSentence } from "./confidence.ts";
 import { disruptionLines } from "./console-disruptions.ts";
+import { simulationLines } from "./console-simulations.ts";
 import { searchLines } from "./console-tested.ts";
 import { campaignCosts } from "./costs.ts";
 
@@ -344,6 +345,7 @@ export function endLines(suite: Suite, setting: Setting): string[] {
     // Lines are not wrapped in a file or a pipe, so that they can be searched.
     ...(width === undefined ? notes : notes.flatMap((line) => wrapped(line, "", "  ", width))),
     ...could,
+    ...(setting.verbose === true ? suite.campaigns.flatMap((campaign) => simulationLines(campaign, paint)) : []),
     suiteLine(suite, setting),
     ...failureNames(suite, setting),
   ];

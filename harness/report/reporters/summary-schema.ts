@@ -401,7 +401,15 @@ const campaign = z.looseObject({
     .optional(),
   digest: z.string().describe("Of all runs: equal digests, equal campaigns"),
   failures: z.array(failure),
-  timing: z.looseObject({ wallMs: z.number(), workers: count }).describe("The wall clock: different each time"),
+  timing: z
+    .looseObject({
+      wallMs: z.number(),
+      workers: count,
+      simulations: record(z.looseObject({ count, virtualUs: us, events: count, cpuMs: count.optional() }))
+        .describe("What the workers have simulated, by reason")
+        .optional(),
+    })
+    .describe("The wall clock: different each time"),
 });
 
 const measuredOn = z

@@ -2,18 +2,19 @@
 
 import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { asExplicit, type Catalogue } from "../../scenario/index.ts";
+import { forReason } from "../../worlds/reasons.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { disruptionAfterShrinking } from "../failed-disruption.ts";
 import { prepare } from "../prepare.ts";
 import { asCounterexample, type Prepared } from "../prepared.ts";
 import type { Run, TracedRun, Violation } from "../run.ts";
 import { rootSeed } from "../seeds.ts";
-import { planOf, runOnce, runTraced, tracedOf, watchingRuns } from "../simulate.ts";
+import { planOf, runTraced, tracedOf, watchingRuns } from "../simulate.ts";
 import { stoppable } from "../stoppable.ts";
 import { withKeptAddresses } from "./addresses.ts";
 import { withDiskModel } from "./disk-model.ts";
 import { withFirstStart } from "./first-start.ts";
-import { checkRepetition } from "./forensics.ts";
+import { checkRepetition, runAgain } from "./forensics.ts";
 import { withNearest } from "./nearest.ts";
 import { type Need, necessity } from "./necessity.ts";
 import { fewFutures, futuresOf, futuresOfApps, type NoReturn, noReturn } from "./no-return.ts";
@@ -108,13 +109,15 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const found = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
     // Few seeds of Linux servers are repeated, so a trace with another digest calls for that check.
     if (prepared.world.policy.batches === "single" && violation.check !== "determinism" && found.digest !== run.digest) {
-      const first = task.isLocal === true ? run : runOnce(prepared, run.seed);
-      const checked = checkRepetition(prepared, first, runOnce(prepared, run.seed));
+      const first = task.isLocal === true ? run : runAgain(prepared, run.seed);
+      const checked = checkRepetition(prepared, first, runAgain(prepared, run.seed));
       if (checked.violation?.check === "determinism") return failure(prepared, catalogue, { ...task, run: checked }, watch);
     }
     const traced =
       stoppable(watch.interrupted, () =>
-        withPatternsWithoutFaults(prepared, withKeptAddresses(prepared, withFirstStart(prepared, found))),
+        forReason("explain", () =>
+          withPatternsWithoutFaults(prepared, withKeptAddresses(prepared, withFirstStart(prepared, found))),
+        ),
       ) ?? found;
     // What else a run has violated that does not repeat must not become its story.
     const { violation: _other, ...withoutViolation } = traced;
@@ -125,14 +128,14 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const found = failure(prepared, catalogue, { ...task, budget: 0, from: undefined }, watch);
     return { ...found, signature: signature(found.scenario, found.run) };
   }
-  const small = shrink(prepared, catalogue, run.seed, run, budget, watch, task);
+  const small = forReason("shrink", () => shrink(prepared, catalogue, run.seed, run, budget, watch, task));
   const left = prepare(small.scenario, catalogue);
   const traced = withCorrectRun(left, catalogue, tracedOf(left, small.run));
   // The shrinker limits the events of a candidate, so its run may have ended earlier than the traced one, after the violation.
-  const repeats = traced.digest === small.run.digest || traced.digest === runOnce(left, small.run.seed).digest;
+  const repeats = traced.digest === small.run.digest || traced.digest === runAgain(left, small.run.seed).digest;
   if (!repeats || traced.violation === undefined) {
     // A campaign repeats only some of its seeds, so this one may not have been checked.
-    const again = runOnce(prepared, run.seed);
+    const again = runAgain(prepared, run.seed);
     // A program may have been rebuilt during the shrinking.
     if (again.unknownCode === "cannot-host") return failure(prepared, catalogue, { ...task, budget: 0, from: undefined }, watch);
     const checked = checkRepetition(prepared, run, again);
@@ -202,7 +205,8 @@ export function why(
   const maxRuns = countsWork && futures === undefined ? analysisUs / (run.activity?.workUs ?? 0) : Number.POSITIVE_INFINITY;
   let runs = 0;
   const isOver = (): boolean => runs > maxRuns || isOverdue?.() === true;
-  const limited = <T>(work: () => T): T | undefined => watchingRuns({ ends: () => void runs++ }, () => stoppable(isOver, work));
+  const limited = <T>(work: () => T): T | undefined =>
+    watchingRuns({ ends: () => void runs++ }, () => forReason("explain", () => stoppable(isOver, work)));
   const needs = limited(() => necessity(prepared, catalogue, run.violation!));
   // Judging one future of a scripted run takes many runs, and servers have time for too few to tell. So those are played only on request.
   const lost =
@@ -231,12 +235,12 @@ function withRelatedRuns(prepared: Prepared, run: TracedRun): TracedRun {
     withKeptAddresses,
     withPatternsWithoutFaults,
   ];
-  return additions.reduce((soFar, add) => add(prepared, soFar), run);
+  return forReason("explain", () => additions.reduce((soFar, add) => add(prepared, soFar), run));
 }
 
 /** Adds to a failing run how it goes without the mutant or the planted bug, so that its report can show where the two part. */
 function withCorrectRun(prepared: Prepared, catalogue: Catalogue, run: TracedRun): TracedRun {
   const { mutant, mutation, ...right } = prepared.scenario;
   if (run.violation === undefined || (mutant ?? mutation) === undefined || !prepared.world.repeats) return run;
-  return { ...run, correct: runTraced(prepare(right, catalogue), run.seed, { plan: run.plan }) };
+  return { ...run, correct: forReason("explain", () => runTraced(prepare(right, catalogue), run.seed, { plan: run.plan })) };
 }

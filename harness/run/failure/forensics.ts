@@ -5,9 +5,10 @@
 
 import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
 import { formatUs } from "../../text/units.ts";
+import { forReason } from "../../worlds/reasons.ts";
 import type { Prepared } from "../prepared.ts";
 import type { Run } from "../run.ts";
-import { runTraced } from "../simulate.ts";
+import { runOnce, runTraced } from "../simulate.ts";
 import { difference } from "./diff.ts";
 import { recordOutsideReads } from "./outside-reads.ts";
 
@@ -78,13 +79,23 @@ function formatRecord({ n: _n, atUs, node, cause: _cause, kind, ...rest }: Trace
   return `${kind}${node === "" ? "" : ` at ${node}`} (${formatUs(atUs)}${details === "" ? "" : `: ${details.slice(0, 160)}`})`;
 }
 
+/** Runs a seed again to compare its digest. It reuses nothing, so all programs really execute. */
+export function runAgain(prepared: Prepared, seed: number): Run {
+  return forReason("determinism", () => runOnce(prepared, seed));
+}
+
 /** The run, or the news that it cannot be repeated. */
 export function checkRepetition(prepared: Prepared, first: Run, second: Run): Run {
   if (first.digest === second.digest) return first;
   // A watchdog in real time may have ended only one of the two.
   const unhosted = [first, second].find(({ unknownCode }) => unknownCode === "cannot-host");
   if (unhosted !== undefined) return first.verdict === "invalid" ? first : unhosted;
-  const where = describeDivergence(prepared, first.seed);
+  const where = forReason("determinism", () => describeDivergence(prepared, first.seed));
+  return withDivergence(prepared, first, second, where);
+}
+
+/** Gives `first` a violation of determinism. `where` describes the first difference, if that is known. */
+export function withDivergence(prepared: Prepared, first: Run, second: Run, where?: string): Run {
   return {
     ...first,
     verdict: "invalid",

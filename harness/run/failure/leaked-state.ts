@@ -4,6 +4,7 @@
  * without any, so that one is repeated.
  */
 
+import { forReason } from "../../worlds/reasons.ts";
 import type { Prepared } from "../prepared.ts";
 import { type RunOptions, record } from "../simulate.ts";
 import type { RunWatcher } from "../watchers.ts";
@@ -37,6 +38,6 @@ export class FirstRuns {
   hasLeaked(prepared: Prepared): boolean {
     const first = this.byCode.get(codeOf(prepared));
     if (first === undefined) return false;
-    return record(first.prepared, first.seed, first.options).digest !== first.digest;
+    return forReason("determinism", () => record(first.prepared, first.seed, first.options)).digest !== first.digest;
   }
 }

@@ -7,6 +7,7 @@ import type { NodeId } from "../../../protocol.ts";
 import { isStartOverdue } from "../../../run/watchers.ts";
 import { leaveHandler } from "../../../sim/contract/guards.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
+import { countSimulation, forReason } from "../../../worlds/reasons.ts";
 import { type ExecutableOptions, ExecutableProcess } from "../../executables/process.ts";
 import { type Checkpoint, checkpointOf } from "../../executables/tasks/checkpoint.ts";
 import type { LinuxProcess, Thread } from "../../executables/tasks/tasks.ts";
@@ -150,11 +151,13 @@ export function rehearseFirstStart(options: FirstStartOptions): FirstStart {
   };
   // The seed differs between nodes, as the ids that they generate must.
   const cluster = clusterAround({ ...options, seed: hashOfName(id) }, (ctx) => new Machine(ctx, machine));
+  function run(): void {
+    cluster.boot();
+    cluster.runWhile(longestUs, () => !rehearsal.isOver && !isStartOverdue());
+    countSimulation(cluster);
+  }
   try {
-    withoutActivity(() => {
-      cluster.boot();
-      cluster.runWhile(longestUs, () => !rehearsal.isOver && !isStartOverdue());
-    });
+    forReason("setup", () => withoutActivity(run));
     // What has been cut short must not be cached.
     if (isStartOverdue() && !rehearsal.isOver) {
       const line = rehearsal.printed.findLast((one) => one.trim() !== "");

@@ -7,6 +7,7 @@ import { leaveHandler } from "../../../sim/contract/guards.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { roots } from "../../../sim/core/chance.ts";
 import { defaultBudgets } from "../../../sim/model/budgets.ts";
+import { countSimulation, forReason } from "../../../worlds/reasons.ts";
 import { builtProgram } from "../../common/native-roles.ts";
 import { ExecutableProcess } from "../../executables/process.ts";
 import { GoProcess, type GoProgram } from "../../go/native/process.ts";
@@ -69,9 +70,10 @@ function runCommand(
   let ended: { readonly exit: Exit; readonly image: Image } | undefined;
   const isGo = argv[0] === builtProgram;
   let process: Process | undefined;
+  let endUs: number | undefined;
   const printed: string[] = [];
   const servers = nodes.map((node) => ({ id: node, role }));
-  const cluster = clusterAround({ id, servers, epochMs, format, seed }, (ctx) => {
+  const cluster: Cluster = clusterAround({ id, servers, epochMs, format, seed }, (ctx) => {
     const machine: Machine = new Machine(ctx, {
       image,
       diskModel: "ext4",
@@ -87,6 +89,7 @@ function runCommand(
         return process;
       },
       supervisor(exit) {
+        endUs = cluster.nowUs;
         ended = { exit, image: machine.files.snapshot() };
         return "finished";
       },
@@ -97,6 +100,7 @@ function runCommand(
     cluster.boot();
     cluster.runUntil(longestMs * 1_000);
   } finally {
+    countSimulation({ nowUs: endUs ?? cluster.nowUs, events: cluster.events });
     process?.kill();
     // The traps for ambient time and randomness apply only to protocols.
     leaveHandler();
@@ -117,7 +121,8 @@ export function runSetup(options: SetupOptions): Image {
   let { image } = options;
   for (const [i, argv] of setup.entries()) {
     const epochMs = options.epochMs - (setup.length - i) * longestMs;
-    image = withoutActivity(() => runCommand({ ...options, image, epochMs }, argv, i + 1), { keepsRemarks: true });
+    const run = (): Image => runCommand({ ...options, image, epochMs }, argv, i + 1);
+    image = forReason("setup", () => withoutActivity(run, { keepsRemarks: true }));
   }
   return image;
 }
