@@ -7,8 +7,8 @@
 import type { FailureTask } from "../../run/failure/failure.ts";
 import type { CutResult, CutTask } from "../../run/failure/shrink/cut-tasks.ts";
 import { type Cut, firstBelief, nextCut } from "../../run/failure/shrink/cuts.ts";
-import { explainedCuts } from "../../run/failure/shrink/explained.ts";
-import type { Best, ShrinkCheckpoint } from "../../run/failure/shrink/search.ts";
+import { disruptionAlone, explainedCuts } from "../../run/failure/shrink/explained.ts";
+import type { Best, Candidate, ShrinkCheckpoint } from "../../run/failure/shrink/search.ts";
 import { candidateOf, faultCount } from "../../run/failure/shrink/shrink.ts";
 import type { ServerTotals } from "../../run/metrics/servers.ts";
 import type { Prepared } from "../../run/prepared.ts";
@@ -50,10 +50,8 @@ export function* cutDown(dispatch: Dispatch, prepared: Prepared, task: FailureTa
     workUs >= maxWorkUs * cutShare || runs >= budget * cutShare || isStopped || interrupted?.() === true;
 
   dispatch.onCut?.({ seed: run.seed, runs, operations: run.operations.asked, faults: Object.keys(run.effects).length });
-  const from = yield* tryExplained(dispatch, prepared, { ...common, maxWorkUs }, options.traced, (result) => {
-    charge(result);
-    return isOver() || workUs >= maxWorkUs * explainedShare;
-  });
+  const isSpent = (): boolean => workUs >= maxWorkUs * explainedShare;
+  const from = yield* tryExplained(dispatch, prepared, { ...common, maxWorkUs }, options.traced, { charge, isOver, isSpent });
   const isPinned = from !== undefined && !needsPinning(prepared, from);
   const pinned = isPinned ? undefined : yield* wait(dispatch.cut({ ...common, from, maxWorkUs: maxWorkUs * pinShare }));
   if (pinned !== undefined) charge(pinned);
@@ -95,27 +93,48 @@ export function* cutDown(dispatch: Dispatch, prepared: Prepared, task: FailureTa
   return { ...task, from: { best, runs }, maxWorkUs: Math.min(maxWorkUs * lastShare, Math.max(0, maxWorkUs - workUs)) };
 }
 
-/** Returns the first plan from the explanation that fails in the same way. `charge` gets each result, and returns true to stop. */
+interface Budget {
+  charge(result: CutResult | undefined): void;
+  /** Whether all cuts must end. */
+  isOver(): boolean;
+  /** Whether the plans from the explanation have had their share. */
+  isSpent(): boolean;
+}
+
+/**
+ * Returns the first plan from the explanation that fails in the same way. A failed standard
+ * disruption is tried alone first: with the named operations, and then with all of its own.
+ */
 function* tryExplained(
   dispatch: Dispatch,
   prepared: Prepared,
   task: CutTask,
   traced: TracedRun | undefined,
-  charge: (result: CutResult | undefined) => boolean,
+  budget: Budget,
 ): Steps<ShrinkCheckpoint | undefined> {
   const { run } = task;
   // A run from another computer may have gone differently here.
   if (traced?.digest !== run.digest) return undefined;
   const best = { candidate: candidateOf(prepared, run.seed, run, traced.plan), found: run };
   const cuts = explainedCuts(prepared, best.candidate, traced);
-  const pending: Pending<CutResult | undefined>[] = [];
-  for (let i = 0; i < cuts.length; i++) {
-    for (const candidate of cuts.slice(pending.length, i + Math.max(1, dispatch.workers)))
-      pending.push(dispatch.cut({ ...task, cut: { candidate, best } }));
-    const result = yield* wait(pending[i]!);
-    if (charge(result) || result?.best !== undefined) return result?.best;
+  function* tryEach(candidates: readonly Candidate[]): Steps<ShrinkCheckpoint | undefined> {
+    const pending: Pending<CutResult | undefined>[] = [];
+    for (let i = 0; i < candidates.length && !budget.isOver(); i++) {
+      for (const candidate of candidates.slice(pending.length, i + Math.max(1, dispatch.workers)))
+        pending.push(dispatch.cut({ ...task, cut: { candidate, best } }));
+      const result = yield* wait(pending[i]!);
+      budget.charge(result);
+      if (budget.isSpent() || result?.best !== undefined) return result?.best;
+    }
+    return undefined;
   }
-  return undefined;
+  const alone = disruptionAlone(best.candidate, traced);
+  if (alone === undefined) return yield* tryEach(cuts);
+  const own = new Set(alone.plan.faults.map(({ id }) => id));
+  const smaller = cuts.filter(({ plan }) => plan.faults.every(({ id }) => own.has(id)));
+  const found = (yield* tryEach(smaller)) ?? (yield* tryEach([alone]));
+  if (found !== undefined || budget.isSpent()) return found;
+  return yield* tryEach(cuts.filter((cut) => !smaller.includes(cut)));
 }
 
 /** Whether a fault leaves its time or its place to the run. */

@@ -11,7 +11,8 @@ const head = ["reason", "count", "virtual", "CPU", "made to"];
 
 /** Empty if no worker has run the campaign. */
 export function simulationLines({ scenario, timing }: Campaign, paint: Paint): string[] {
-  const rows = Object.entries(timing.simulations ?? {}).map(([reason, cost]) => [
+  const used = Object.entries(timing.simulations ?? {}).filter(([, { count, cpuMs = 0 }]) => count > 0 || cpuMs >= 50);
+  const rows = used.map(([reason, cost]) => [
     reason,
     String(cost.count),
     `${(cost.virtualUs / 1e6).toFixed(1)} s`,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Plan } from "../../../worlds/scenario.ts";
-import { type Explained, explainedCuts } from "./explained.ts";
+import { disruptionAlone, type Explained, explainedCuts } from "./explained.ts";
 import type { Candidate } from "./search.ts";
 
 const s = 1_000_000;
@@ -77,4 +77,22 @@ it("gives a moved plan a seed without the long watch, but only if that keeps the
 it("has nothing to try if no planned operation is named", () => {
   expect(explainedPlans(plan, runOf([]))).toEqual([]);
   expect(explainedPlans(plan, runOf([14], { judgements: [] }))).toEqual([]);
+});
+
+function aloneIn(more: object, whole = plan) {
+  const alone = disruptionAlone({ plan: whole } as Candidate, runOf([], { periods, ...more }))?.plan;
+  return alone && `${alone.operations.length} operations, ${shown({ ...alone, operations: [] })}`;
+}
+
+it("tries a failed disruption alone, even if the violation names no operation", () => {
+  expect(aloneIn({ disruption: periods["stop-all"] })).toBe("10 operations, f2@5.5");
+  expect(aloneIn({ violation: { atUs: 17 * s } })).toBe("10 operations, f2@5.5");
+  const { "power-cut": _, ...finished } = periods;
+  expect(aloneIn({ violation: { atUs: 27 * s }, periods: finished })).toBe("11 operations, f3@6.5");
+});
+
+it("keeps a server down for the next disruption, and guesses none for a violation after the heal", () => {
+  const lasting = { ...plan, faults: faults.with(1, { ...faults[1]!, forUs: 99 * s }) };
+  expect(aloneIn({ disruption: periods["power-cut"] }, lasting)).toBe("10 operations, f2@1.5 f3@11.5");
+  expect(aloneIn({})).toBeUndefined();
 });

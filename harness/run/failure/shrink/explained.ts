@@ -14,7 +14,10 @@ import type { TracedRun } from "../../run.ts";
 import { type Candidate, partsOf } from "./search.ts";
 
 /** What a failing run shows of itself. */
-export type Explained = Pick<TracedRun, "plan" | "history" | "trace" | "judgements" | "violation" | "effects" | "periods">;
+export type Explained = Pick<
+  TracedRun,
+  "plan" | "history" | "trace" | "judgements" | "violation" | "effects" | "periods" | "disruption"
+>;
 
 /** Many timers of servers have a period that divides this, so a plan that moves by a multiple of it meets them in the same phase. */
 const secondUs = 1_000_000;
@@ -45,6 +48,31 @@ export function explainedCuts(
   );
   const distinct = new Map(cuts.map((one) => [JSON.stringify([one.networkSeed, one.plan]), one]));
   return [...distinct.values()].filter((one) => partsOf(one) < partsOf(whole));
+}
+
+/**
+ * The failed disruption with all its operations, and without the other disruptions of its run. It
+ * keeps a fault that still lasts, such as a server that stays down. Undefined if it is alone already.
+ */
+export function disruptionAlone(whole: Candidate, run: Explained): Candidate | undefined {
+  const period = run.disruption ?? periodOfViolation(run);
+  if (period === undefined) return undefined;
+  const { plan } = whole;
+  const { fromUs, toUs } = period;
+  const all = outagesOf(plan, run);
+  const outages = all.filter((outage) => outage.toUs > fromUs && outage.fromUs <= toUs);
+  const operations = plan.operations.filter(({ atUs }) => atUs >= fromUs && atUs <= toUs);
+  if (operations.length === 0 || outages.length === 0 || outages.length === all.length) return undefined;
+  return { ...whole, plan: movedToBeginning(plan, planWith(plan, operations, outages, toUs), 0) };
+}
+
+/** The disruption that was being played at the violation. One that has ended the run has no period yet. */
+function periodOfViolation({ periods, violation, plan }: Explained): { fromUs: number; toUs: number } | undefined {
+  const atUs = violation!.atUs;
+  if (periods === undefined || atUs > plan.healAtUs) return undefined;
+  const played = Object.values(periods);
+  const unfinished = { fromUs: Math.max(...played.map(({ toUs }) => toUs)), toUs: plan.healAtUs };
+  return [...played, unfinished].find(({ fromUs, toUs }) => fromUs <= atUs && atUs <= toUs);
 }
 
 /** Some seeds watch the servers for a minute after the end, which every later run would pay for. Another seed must not elect another leader. */
