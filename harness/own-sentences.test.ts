@@ -83,7 +83,7 @@ it("finds each way of reading another file's sentence, and no pattern for foreig
 
 /** By file: phrases that it looks for in the text of other programs or of users, and that seedquake only happens to write too. */
 const foreign: Readonly<Record<string, readonly string[]>> = {
-  "campaign/project/user-modules.ts": ["export default"],
+  "campaign/project/user-imports.ts": ["export default"],
   "campaign/queue/connection.ts": ["DB index is out of range", "wrong version number", "before secure"],
   "cli/init/app-text.ts": ["export default"],
   "cli/init/init-app.ts": ["export default define"],

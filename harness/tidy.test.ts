@@ -133,6 +133,8 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/project/join-catalogues.ts": "a hash",
   "harness/campaign/project/foreign-code.ts": "bounds the time of users' code, and keeps it from ending the process",
   "harness/campaign/project/user-modules.ts": "files",
+  "harness/campaign/project/user-bundle.ts": "files",
+  "harness/campaign/project/user-imports.ts": "files",
   "harness/campaign/project/written-stacks.ts": "source maps",
   "harness/campaign/project/file-places.ts": "files",
   "harness/campaign/files.ts": "files",

@@ -3,7 +3,7 @@
 import { UnfinishedRunError } from "../campaign/executors/executor.ts";
 import { HistoryFileError } from "../campaign/project/histories.ts";
 import { LoadError } from "../campaign/project/load.ts";
-import { UserModuleError } from "../campaign/project/user-modules.ts";
+import { UserModuleError } from "../campaign/project/user-bundle.ts";
 import { QueueError } from "../campaign/queue/address.ts";
 import { CodedError } from "../codes.ts";
 import { BaselineError } from "../report/baseline.ts";

@@ -59,9 +59,9 @@ export function failuresOf(campaign: Campaign): readonly BaselineEntry[] {
 }
 
 /** What a campaign found, as an entry. A violation also has its failure, and the evidence on it. */
-type Finding = BaselineEntry & { readonly failure?: Failure; readonly evidence?: Evidence | undefined };
+type CurrentEntry = BaselineEntry & { readonly failure?: Failure; readonly evidence?: Evidence | undefined };
 
-function findingsOf(campaign: Campaign): readonly Finding[] {
+function findingsOf(campaign: Campaign): readonly CurrentEntry[] {
   const { scenario, verdict, failures, code } = campaign;
   const own = { scenario: fullName(scenario) };
   switch (verdict) {
@@ -102,15 +102,15 @@ export function signatureField({
   return { ...(hasStory && { signature }), ...(cause.length > 0 && { cause }) };
 }
 
-function hasSameCheck(entry: BaselineEntry, found: Finding): boolean {
+function hasSameCheck(entry: BaselineEntry, found: CurrentEntry): boolean {
   return entry.scenario === found.scenario && entry.verdict === found.verdict && entry.check === found.check;
 }
 
-function matchOf({ example }: BaselineEntry, { evidence }: Finding): Match | undefined {
+function matchOf({ example }: BaselineEntry, { evidence }: CurrentEntry): Match | undefined {
   return example && evidence?.matches.get(example);
 }
 
-function covers(entry: BaselineEntry, found: Finding): boolean {
+function covers(entry: BaselineEntry, found: CurrentEntry): boolean {
   if (matchOf(entry, found) === "reclassified") return true;
   if (!hasSameCheck(entry, found) || !coversCause(entry.cause, found.cause)) return false;
   if (entry.code !== undefined && entry.code !== found.code) return false;
@@ -123,12 +123,12 @@ function covers(entry: BaselineEntry, found: Finding): boolean {
 }
 
 /** Whether the known bug may still occur. It does beside an added bug, and missing evidence shows no fix. */
-function mayRemain(entry: BaselineEntry, found: Finding): boolean {
+function mayRemain(entry: BaselineEntry, found: CurrentEntry): boolean {
   return covers(entry, found) || ["added", "not-shrunk", "unusable"].includes(matchOf(entry, found) ?? "");
 }
 
 /** Why a violation of a listed check is new, or what was compared if that does not show that it is the known bug. */
-function remarkOn(found: Finding, campaign: Campaign, entries: readonly BaselineEntry[], file: string): string | undefined {
+function remarkOn(found: CurrentEntry, campaign: Campaign, entries: readonly BaselineEntry[], file: string): string | undefined {
   // The findings of a search are identified by their routes and causes.
   if (found.failure === undefined || campaign.coverage !== undefined || campaign.scenario.testCommand !== undefined)
     return undefined;

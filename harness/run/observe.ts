@@ -3,8 +3,8 @@
 import { failoversIn } from "../check/failovers.ts";
 import type { Replication } from "../planner/common/context.ts";
 import { Census } from "../planner/common/dry-run-counts.ts";
+import { hasCopy, type PortScan } from "../sim/model/port-scan.ts";
 import type { RoleLog } from "../sim/model/roles.ts";
-import { hasCopy, type Sight } from "../sim/model/sight.ts";
 import type { Experiment } from "../worlds/purpose.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { measuredSeed } from "./healthy.ts";
@@ -22,7 +22,7 @@ export interface ObserveTask {
 
 export interface Observation {
   /** The latest look. Empty if there was none. */
-  readonly sight: Sight;
+  readonly scan: PortScan;
   readonly isReady: boolean;
   /** Whether writes went on without the leader. Undefined if that was not tried to the end. */
   readonly hasTakeover?: boolean | undefined;
@@ -41,19 +41,19 @@ export function showsTakeover({ leaders, leaderOutageUs, isReplicated }: Replica
 }
 
 export function observe(prepared: Prepared, isLate: () => boolean): Observation {
-  let seen: Pick<Observation, "sight" | "isReady"> = { sight: {}, isReady: false };
-  const onSight = (sight: Sight, isReady: boolean): void => {
-    seen = { sight, isReady };
+  let seen: Pick<Observation, "scan" | "isReady"> = { scan: {}, isReady: false };
+  const onPortScan = (scan: PortScan, isReady: boolean): void => {
+    seen = { scan, isReady };
   };
   const plan = { operations: [], faults: [], healAtUs: 0 };
   const census = new Census();
   let replication: Replication | undefined;
   const experiment: Experiment = (stage, healthy) => {
-    const copies = Object.values(seen.sight).filter(({ ports }) => ports.some(hasCopy));
+    const copies = Object.values(seen.scan).filter(({ ports }) => ports.some(hasCopy));
     if (copies.length !== 1) replication = measureFailover(prepared, plan, stage, groupsOf(prepared, healthy), census.counts());
   };
   let events = 0;
-  const purpose = { kind: "measure", describes: true, experiment, onSight } as const;
+  const purpose = { kind: "measure", describes: true, experiment, onPortScan } as const;
   const recording = abandonable(
     () => ++events % eventsPerCheck === 0 && isLate(),
     () => record(prepared, measuredSeed, { plan, purpose, observer: census.begin() }),

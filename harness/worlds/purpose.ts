@@ -1,7 +1,7 @@
 /** Why a run is made. The purpose decides which phases it has. */
 
 import type { Healthy } from "../sim/model/health.ts";
-import type { Sight } from "../sim/model/sight.ts";
+import type { PortScan } from "../sim/model/port-scan.ts";
 import type { Scenario } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
 
@@ -23,7 +23,7 @@ export type Purpose =
       readonly describes: boolean;
       readonly experiment: Experiment;
       /** Gets looks at all ports during the start. The run ends at one that contradicts the connection string. */
-      readonly onSight?: (sight: Sight, isReady: boolean) => void;
+      readonly onPortScan?: (scan: PortScan, isReady: boolean) => void;
     }
   /** Goes on after its plan until `atUs`, without final requests, and records the processes and ports that are left as `healthy`. */
   | { readonly kind: "control"; readonly atUs: number };

@@ -10,7 +10,8 @@ import type { Model } from "../../check/index.ts";
 import { plainModel } from "../../check/plain-model.ts";
 import { CodedError } from "../../codes.ts";
 import { withinTime } from "./foreign-code.ts";
-import { importBundled, UserModuleError } from "./user-modules.ts";
+import { UserModuleError } from "./user-bundle.ts";
+import { importBundled } from "./user-imports.ts";
 
 /** A history or a model that cannot be used; the message is a whole sentence that begins with the file. */
 export class HistoryFileError extends CodedError {}

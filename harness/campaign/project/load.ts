@@ -24,7 +24,8 @@ import type { Scenario } from "../../worlds/scenario.ts";
 import { importModule } from "./import-module.ts";
 import { placesOf } from "./places.ts";
 import { withoutSupportingFiles } from "./supporting-files.ts";
-import { bundleUserModules, importUserModules } from "./user-modules.ts";
+import { importUserModules } from "./user-imports.ts";
+import { bundleUserModules } from "./user-modules.ts";
 
 /** Our faults and workloads, with the protocols of the given module, and the user's own that were bundled. @throws UserModuleError */
 export async function catalogueFrom(registry: string, own?: OwnFiles, makesRuns = true): Promise<Catalogue> {

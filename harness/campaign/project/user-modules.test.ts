@@ -8,7 +8,8 @@ import { protocols } from "../../../protocols/index.ts";
 import { faults } from "../../faults/index.ts";
 import { loadScenario } from "../../scenario/index.ts";
 import { workloads } from "../../workloads/index.ts";
-import { bundleUserModules, importUserModules } from "./user-modules.ts";
+import { importUserModules } from "./user-imports.ts";
+import { bundleUserModules } from "./user-modules.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-own-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -22,7 +22,7 @@ import {
   unrepeatedFinding,
 } from "./outcomes.ts";
 import { staleFaults } from "./regressions.ts";
-import type { Ending, Finding, Rule } from "./rule.ts";
+import type { Ending, Objection, Rule } from "./rule.ts";
 
 interface Entry {
   readonly rule: Rule;
@@ -86,7 +86,7 @@ const entries: readonly Entry[] = [
   ...shortfalls.map((entry): Entry => ({ ...entry, verdict: "inconclusive" })),
 ];
 
-export interface Judgement extends Finding, Pick<Campaign, "shortfalls"> {
+export interface Judgement extends Objection, Pick<Campaign, "shortfalls"> {
   readonly verdict: Campaign["verdict"];
   /** The other findings. */
   readonly notes: readonly string[];

@@ -12,7 +12,7 @@ export interface Ending {
   readonly asked?: number | undefined;
 }
 
-export interface Finding {
+export interface Objection {
   /** Absent for a violation that `seedquake explain` does not know. */
   readonly code?: Code | undefined;
   readonly reason: string;
@@ -23,4 +23,4 @@ export interface Finding {
 }
 
 /** Judges one aspect of a campaign, and returns nothing if it has no objection. It cannot assume that other rules have none. */
-export type Rule = (prepared: Prepared, totals: CampaignTotals, ending: Ending) => Finding | undefined;
+export type Rule = (prepared: Prepared, totals: CampaignTotals, ending: Ending) => Objection | undefined;

@@ -1,4 +1,4 @@
-/** Warns whoever starts all of seedquake's own scenarios, perhaps without meaning to. */
+/** Warns a user who starts all of seedquake's own scenarios, perhaps without meaning to. */
 
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";

@@ -12,7 +12,7 @@ import {
   readCases,
   readText,
 } from "../../campaign/project/load.ts";
-import { titlesOfUserProtocols } from "../../campaign/project/user-modules.ts";
+import { titlesOfUserProtocols } from "../../campaign/project/user-imports.ts";
 import { caseFor, harshScenario, type MutantJob, mutantScenarios, mutantsAgainst } from "../../campaign/studies/mutants.ts";
 import type { Mutant, Protocol } from "../../protocol.ts";
 import { type Catalogue, fullName, protocolOf, readSuite, type Scenario } from "../../scenario/index.ts";

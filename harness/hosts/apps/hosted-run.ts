@@ -115,8 +115,8 @@ export class HostedRun {
     const { purpose } = this;
     const recovery = this.recovery!;
     run.boot();
-    const onSight = purpose.kind === "measure" ? purpose.onSight : undefined;
-    if (onSight !== undefined && this.status?.watchStart(onSight) === false) return run.record();
+    const onPortScan = purpose.kind === "measure" ? purpose.onPortScan : undefined;
+    if (onPortScan !== undefined && this.status?.watchStart(onPortScan) === false) return run.record();
     this.awaitReadiness(run.cluster);
     this.mark("ready", run.cluster);
     switch (purpose.kind) {

@@ -1,23 +1,18 @@
 /** Builds a module that exports an app as a protocol, and bundles the app's programs. */
 
-import { createHash } from "node:crypto";
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, posix, relative, resolve } from "node:path";
+import { dirname, join, posix, relative } from "node:path";
 import { installCommandOf, mainFileOf, type PlatformApp } from "../../scenario/values/platform.ts";
-import { warning } from "../../text/notes.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { System } from "../../worlds/world.ts";
 import type { App, AppRole, ComposeRole, ExecutableRole, GoRole, ImageRole, ServiceRole } from "../common/define.ts";
-import { type HostName, readHosts } from "../common/hosts.ts";
 import { forgetPathsIn, reportPaths } from "../common/inputs.ts";
 import {
   composeRoleFields,
   containersAreNotLive,
-  executableClientFields,
   executableRoleFields,
   findNativeProblem,
-  goClientFields,
   goRoleFields,
   hasContainers,
   idleProgram,
@@ -26,27 +21,33 @@ import {
   isNative,
 } from "../common/native-roles.ts";
 import { needsOf } from "../common/needs.ts";
-import { markFilesLoaded, modeOfCopy } from "../common/real-files.ts";
+import { markFilesLoaded } from "../common/real-files.ts";
 import type { BundledRole, Service, UpgradeSite } from "../databases/service.ts";
 import { embeddedSqlite } from "../databases/sqlite/index.ts";
 import { unsupportedPlatform } from "../executables/limits.ts";
-import { encodeFiles, type StartFiles } from "../machine/disk/image.ts";
-import { findReplacements } from "../nodejs/add-ons/replace.ts";
 import { readDefinition } from "../nodejs/describe.ts";
-import { setupOfRole } from "../nodejs/diagnostics/observations.ts";
 import { inMacrotask } from "../nodejs/drain.ts";
 import {
   type Bundle,
   BundleError,
-  type BundleOptions,
   bundleProgram,
-  MissingEntry,
   type ProgramBundle,
   rootOf,
   toSimulatedPath,
 } from "../nodejs/modules/bundle.ts";
 import { listRoleFiles } from "../nodejs/modules/role-files.ts";
 import { loadProgram } from "../nodejs/program.ts";
+import { bundleRole, emptyFiles, envFilesOf, packFiles } from "./bundle-role.ts";
+import {
+  appFields,
+  checkFields,
+  hostsOf,
+  maintenanceOf,
+  roleFields,
+  untoleratedOf,
+  warnOfClientFields,
+  warnOfOthers,
+} from "./check-fields.ts";
 import type { AppSite } from "./connect/prepare.ts";
 import type { PreparedContainers } from "./containers/images.ts";
 import { findMissing } from "./executables/availability.ts";
@@ -251,11 +252,6 @@ function setupOf(
   };
 }
 
-function warnOfClientFields(name: string, { client }: App): string[] {
-  if (client === undefined) return [];
-  return warnOfOthers(name, "the client", client, "go" in client ? goClientFields : executableClientFields);
-}
-
 function moduleOf({ hosted, system, ...rest }: DescribedApp): PreparedApp {
   const module = `import { hostApp } from "seedquake:app";\nexport const protocol = Object.assign(hostApp(${JSON.stringify(hosted)}, import.meta.url), ${JSON.stringify(system)});\n`;
   return { module, ...rest };
@@ -306,99 +302,6 @@ export async function preparePlatformApp(
   }
 }
 
-/** `path`: that of the app's file. @throws BundleError */
-export async function bundleRole(
-  name: string,
-  path: string,
-  role: string,
-  fields: AppRole,
-  envFiles: readonly string[] = [],
-): Promise<BundledRole & { readonly program: ProgramBundle; readonly first: ProgramBundle | undefined }> {
-  const [root, from] = [rootOf(path), dirname(path)];
-  const { entry, files = [], modules = [], empty = [] } = fields;
-  if (typeof entry !== "string") {
-    throw new BundleError(
-      `${name}: the role ${role} has no \`entry\`; write the program's entry file, such as "../src/server.ts"`,
-    );
-  }
-  const file = entry.startsWith(".") || entry.startsWith("/") ? resolve(dirname(path), entry) : entry;
-  const [ownModules, packages] = [modules.filter((one) => one.startsWith(".")), modules.filter((one) => !one.startsWith("."))];
-  const sources = listRoleFiles(ownModules, from, "modules").plain.filter((one) => isModule.test(one));
-  const { replace, setup } = fields;
-  const swapped = findReplacements(`${name}: the role ${role}`, replace, path);
-  const options = { root, from, modules: [...packages, ...sources], replace: swapped };
-  const first = setup === undefined ? undefined : await bundleSetup(`${name}: ${setupOfRole(role)}`, setup, options);
-  const program = await bundleProgram(file, options).catch((error: unknown) => {
-    throw error instanceof MissingEntry ? new BundleError(`${name}: ${noEntry(role, entry, path, root)}`) : error;
-  });
-  const disk = packFiles(
-    [
-      program.entry,
-      ...[join(root, "package.json")].filter((one) => existsSync(one)),
-      ...program.shown,
-      ...(first?.shown ?? []),
-      ...sources,
-      ...listRoleFiles(files, from).plain,
-      ...envFiles.map((one) => resolve(from, one)),
-    ],
-    root,
-    emptyFiles(empty, root, from),
-  );
-  return { program, disk, first, entry: toSimulatedPath(program.entry, root) };
-}
-
-function emptyFiles(paths: readonly string[], root: string, from: string): StartFiles {
-  return paths.map((one) => [
-    one.startsWith("/") ? one : posix.join(toSimulatedPath(resolve(from, one), root), one.endsWith("/") ? "/" : ""),
-    Buffer.alloc(0),
-  ]);
-}
-
-/** The scenario checks that these faults exist. `name`: that of the app. @throws BundleError */
-export function untoleratedOf(name: string, { doesNotTolerate = [] }: Pick<App, "doesNotTolerate">): readonly string[] {
-  if (Array.isArray(doesNotTolerate) && doesNotTolerate.every((one) => typeof one === "string")) return doesNotTolerate;
-  throw new BundleError(
-    `${name}: expected a list of faults as \`doesNotTolerate\`, found ${JSON.stringify(doesNotTolerate)}; write doesNotTolerate: ["power-cut"]`,
-  );
-}
-
-/** `name`: that of the app. @throws BundleError */
-export function maintenanceOf(name: string, { maintenance = [] }: Pick<App, "maintenance">): readonly string[] {
-  if (Array.isArray(maintenance) && maintenance.every((one) => typeof one === "string" && /^[\w-]+$/.test(one)))
-    return maintenance;
-  throw new BundleError(
-    `${name}: expected a list of one-word names as \`maintenance\`, found ${JSON.stringify(maintenance)}; write maintenance: ["compact"], and perform them in \`operate\` or the client`,
-  );
-}
-
-/** @throws BundleError */
-function hostsOf(name: string, { roles }: App): HostName[] {
-  const listOf = (fields: App["roles"][string]) => (("service" in fields ? fields.options : fields) as Partial<AppRole>).hosts;
-  try {
-    return readHosts(Object.fromEntries(Object.entries(roles).map(([role, fields]) => [role, listOf(fields)])));
-  } catch (error) {
-    throw new BundleError(`${name}: ${(error as Error).message}`);
-  }
-}
-
-/** Only their paths are kept, so that no secret is written to a bundle. One in a listed folder does not count. @throws BundleError */
-function envFilesOf(
-  name: string,
-  role: string,
-  { envFile, files = [] }: Pick<AppRole, "envFile" | "files">,
-  { root, from }: { readonly root: string; readonly from: string },
-): Pick<HostedRole, "envFile" | "secretFiles"> {
-  const fromRoot = (path: string): string => relative(root, resolve(from, path)).replaceAll("\\", "/");
-  const secretFiles = listRoleFiles(files, from).secret.map(fromRoot);
-  if (envFile === undefined) return { secretFiles };
-  reportPaths([resolve(from, String(envFile))], { mayBeUntracked: true });
-  if (typeof envFile === "string" && statSync(resolve(from, envFile), { throwIfNoEntry: false })?.isFile() === true)
-    return { secretFiles: [...new Set([...secretFiles, fromRoot(envFile)])], envFile: fromRoot(envFile) };
-  throw new BundleError(
-    `${name}: the \`envFile\` of the role ${role} is ${JSON.stringify(envFile)}, and there is no such file; write its path relative to this file, such as "../.env"`,
-  );
-}
-
 /** @throws BundleError */
 function serviceOf(name: string, role: string, { service }: ServiceRole): Promise<Service> {
   if (Object.hasOwn(services, service)) return services[service]!();
@@ -410,142 +313,6 @@ function serviceOf(name: string, role: string, { service }: ServiceRole): Promis
     `${name}: the role ${role} names no known service; ${didYouMean(String(service), Object.keys(services))}`,
   );
 }
-
-/** `whose` begins the message. @throws BundleError */
-async function bundleSetup(whose: string, setup: unknown, options: BundleOptions): Promise<ProgramBundle> {
-  const missing = new BundleError(
-    `${whose} is ${JSON.stringify(setup)}, and there is no such file; write the path of a program relative to this file, such as "../migrate.ts"`,
-  );
-  const { entry = setup, args = [] } = Object(setup) as Partial<AppRole>;
-  if (typeof entry !== "string") throw missing;
-  if (!Array.isArray(args)) throw new BundleError(`${whose} has ${JSON.stringify(args)} as \`args\`; write a list of strings`);
-  return bundleProgram(entry, options).catch((error: unknown) => {
-    throw error instanceof MissingEntry ? missing : error;
-  });
-}
-
-const appFields = [
-  "description",
-  "roles",
-  "compose",
-  "kubernetes",
-  "images",
-  "client",
-  "ready",
-  "setup",
-  "connect",
-  "operate",
-  "maintenance",
-  "status",
-  "doesNotTolerate",
-  "login",
-  "accounts",
-  "sign",
-  "flows",
-  "facts",
-  "timeoutMs",
-  "isolation",
-] as const satisfies (keyof App)[];
-const roleFields = [
-  "entry",
-  "env",
-  "args",
-  "nodes",
-  "files",
-  "empty",
-  "modules",
-  "replace",
-  "setup",
-  "hosts",
-  "envFile",
-] as const satisfies (keyof AppRole)[];
-
-/** @throws BundleError */
-function checkFields(
-  name: string,
-  { roles, facts = {}, ready, setup, status, connect, login, accounts, sign, flows = {} }: App,
-): void {
-  if (sign !== undefined && typeof sign !== "function")
-    throw new BundleError(
-      `${name}: expected a function as \`sign\` of the app, found a ${typeof sign}; write sign({ url, body }) { return { "x-signature": ... }; }`,
-    );
-  for (const [flow, run] of Object.entries({ ...flows, login })) {
-    if (run === undefined || typeof run === "function") continue;
-    throw new BundleError(
-      `${name}: expected a function as "${flow}", found a ${typeof run}; write async ${flow}({ fetch, user }) { ... }`,
-    );
-  }
-  const isNewName = (one: unknown, i: number, all: readonly unknown[]): boolean =>
-    typeof one === "string" && /^(?!(?:ann|bob|cat)$)[\w-]+$/.test(one) && all.indexOf(one) === i;
-  if (accounts !== undefined && !(Array.isArray(accounts) && accounts.every(isNewName)))
-    throw new BundleError(
-      `${name}: expected distinct one-word names other than ann, bob and cat as \`accounts\`, found ${JSON.stringify(accounts)}; write accounts: ["seller"]`,
-    );
-  if (accounts !== undefined && login === undefined)
-    throw new BundleError(
-      `${name}: expected a function \`login\` that logs the \`accounts\` in, found none; write async login({ fetch, user }) { ... }`,
-    );
-  for (const [field, value] of Object.entries({ ready, setup })) {
-    if (value === undefined || typeof value === "function") continue;
-    throw new BundleError(
-      `${name}: expected a function as \`${field}\` of the app, found ${JSON.stringify(value)}; write async ${field}({ servers, signal }) { ... }`,
-    );
-  }
-  if (status !== undefined && typeof status !== "function")
-    throw new BundleError(
-      `${name}: expected a function as \`status\` of the app, found ${JSON.stringify(status)}; write async status(server, { port, signal }) { ... }`,
-    );
-  if (connect !== undefined && typeof connect !== "function" && typeof connect !== "string")
-    throw new BundleError(
-      `${name}: expected a function or a connection string as \`connect\` of the app, found ${JSON.stringify(connect)}; write async connect(server, { signal }) { ... }`,
-    );
-  for (const [fact, pattern] of Object.entries(facts)) {
-    if (pattern instanceof RegExp) continue;
-    throw new BundleError(
-      `${name}: expected a regular expression for the fact "${fact}", found a ${typeof pattern}; write it as in /^leader of term (?<term>\\d+)/`,
-    );
-  }
-  for (const [role, fields] of Object.entries(roles)) {
-    if ("service" in fields || "command" in fields || isNative(fields) || isContainer(fields)) continue;
-    const { args, files, modules, empty } = fields as AppRole;
-    for (const [field, list = []] of Object.entries({ args, files, modules, empty })) {
-      if (Array.isArray(list) && list.every((one) => typeof one === "string")) continue;
-      throw new BundleError(
-        `${name}: expected a list of strings as \`${field}\` of the role ${role}, found ${JSON.stringify(list)}; write ${JSON.stringify([list].flat().map(String))}`,
-      );
-    }
-  }
-}
-
-/** Warns about unknown fields, and returns the warnings for the reports. They are no error, because an app may keep its own data there. */
-function warnOfOthers(name: string, whose: string, fields: object, known: readonly string[]): string[] {
-  const unknown = Object.keys(fields).filter((field) => !known.includes(field));
-  const texts = unknown.map((field) => `${whose} has a field \`${field}\`, which has no effect; ${didYouMean(field, known)}`);
-  for (const text of texts) process.emitWarning(`${name}: ${text}`);
-  return texts.map(warning);
-}
-
-/** The error message for an entry that does not exist, with a suggested fix. */
-function noEntry(role: string, entry: string, path: string, root: string): string {
-  // A common error is a path relative to the project's folder.
-  const meant = resolve(root, entry);
-  const near = relative(dirname(path), meant).replaceAll("\\", "/");
-  const right = existsSync(meant)
-    ? `write "${near.startsWith("../") ? near : `./${near}`}", the path relative to this file`
-    : undefined;
-  const hint = right ?? 'write its path relative to this file, such as "../src/server.ts", or install the package';
-  return `the entry of the role ${role} is "${entry}", and there is no such file or package; ${hint}`;
-}
-
-/** Packs the initial disk contents into a separate file, because WebAssembly can make them too large for a module. */
-function packFiles(paths: readonly string[], root: string, empty: StartFiles, keepsModes = false): Bundle<Buffer> {
-  const modeOf = (path: string): [mode?: number] => (keepsModes ? [modeOfCopy(statSync(path))] : []);
-  const copies = paths.map((path) => [toSimulatedPath(path, root), readFileSync(path), ...modeOf(path)] as const);
-  const text = encodeFiles([...empty, ...copies]);
-  return { name: `${createHash("sha256").update(text).digest("hex").slice(0, 16)}.files`, text };
-}
-
-const isModule = /(?<!\.d|\.test|\.spec)\.(?:[cm]?[jt]sx?|json)$/;
 
 async function define(
   name: string,

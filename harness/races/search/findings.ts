@@ -20,7 +20,7 @@ import { allNamesOf, effectsOf, type RaceEffects } from "./race-effects.ts";
 /** From the most serious. */
 export const kinds = ["wrong-data", "no-response", "server-error", "serial-error"] as const;
 
-export interface Finding {
+export interface RaceFinding {
   readonly kind: (typeof kinds)[number];
   /** The operation that is to blame. There is one finding of each kind for it, or one for each effect. */
   readonly f: string;
@@ -45,9 +45,9 @@ export interface FindingsContext {
   /** Called as soon as a finding that the user should see at once is confirmed. */
   announce?(violation: Violation, plan: RacePlan): void;
   /** False drops a failed attempt, which then counts as void. */
-  isWorthConfirming?(found: Pick<Finding, "kind">, plan: RacePlan): Experiment<boolean>;
+  isWorthConfirming?(found: Pick<RaceFinding, "kind">, plan: RacePlan): Experiment<boolean>;
   /** Called for each finding of an overlap, with the execution that confirmed it. */
-  confirmed?(finding: Finding, violation: Violation, execution: Execution): void;
+  confirmed?(finding: RaceFinding, violation: Violation, execution: Execution): void;
 }
 
 /** "unknown" has a reason. "void": the requests were not all sent, so the attempt shows nothing. */
@@ -57,14 +57,14 @@ export type Result =
   | { readonly status: "failed"; readonly goesOn?: boolean }
   | { readonly status: "unknown"; readonly reason: string };
 
-type Suspicion = Omit<Finding, "plan"> & { readonly violation: Violation; readonly witness?: string | undefined };
+type Suspicion = Omit<RaceFinding, "plan"> & { readonly violation: Violation; readonly witness?: string | undefined };
 
 const serverError: Impact = { severity: "server-errors", tables: [] };
 
 export class Findings {
   /** Those that fail the scenario, and those that its setting `allow` accepts. */
-  readonly all: Finding[] = [];
-  readonly accepted: Finding[] = [];
+  readonly all: RaceFinding[] = [];
+  readonly accepted: RaceFinding[] = [];
   readonly warnings = new Set<string>();
   /** The places in databases that final reads have changed. */
   readonly writtenByReads = new Set<string>();
@@ -169,7 +169,7 @@ export class Findings {
   }
 
   /** Keeps a finding that the caller has judged and confirmed, unless its operation has one of this kind. */
-  add(finding: Finding, violation: Violation, execution: Execution): void {
+  add(finding: RaceFinding, violation: Violation, execution: Execution): void {
     if (this.has(finding)) return;
     this.listOf(finding).push(finding);
     if (this.listOf(finding) === this.all) this.context.announce?.(violation, finding.plan);
@@ -207,12 +207,12 @@ export class Findings {
     if (alike === undefined && neverSucceeds) this.alwaysFailing.set(symptom, [call.f]);
   }
 
-  private listOf({ impact }: Pick<Finding, "impact">): Finding[] {
+  private listOf({ impact }: Pick<RaceFinding, "impact">): RaceFinding[] {
     const severity = severityOf(impact, this.context.tableRoles);
     return severity !== "wrong-data" && this.runner.settings.allow?.includes(severity) === true ? this.accepted : this.all;
   }
 
-  private has(finding: Pick<Finding, "kind" | "f" | "impact" | "cause" | "effects">): boolean {
+  private has(finding: Pick<RaceFinding, "kind" | "f" | "impact" | "cause" | "effects">): boolean {
     if (this.findsEachEffect && finding.effects !== undefined) {
       // The roles of tables may still change, so only wrong data that does not depend on them stands for a weaker finding.
       const known = [...this.all, ...this.accepted].filter(
@@ -224,7 +224,7 @@ export class Findings {
       return isKnownCheck && allNamesOf(finding.effects).every((name) => names.includes(name));
     }
     const list = this.listOf(finding);
-    const isAlike = ({ kind, f, impact }: Finding): boolean =>
+    const isAlike = ({ kind, f, impact }: RaceFinding): boolean =>
       kind === finding.kind && f === finding.f && (list === this.all || covers(impact, finding.impact));
     return list.some(isAlike);
   }

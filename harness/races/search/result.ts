@@ -17,13 +17,13 @@ import { isListed, type Settings } from "../settings.ts";
 import { withoutJobs } from "./background.ts";
 import type { Candidates, RacePlan } from "./candidates.ts";
 import type { Single } from "./faults.ts";
-import { type Finding, type Findings, kinds } from "./findings.ts";
+import { type Findings, kinds, type RaceFinding } from "./findings.ts";
 import type { Races } from "./races.ts";
 
 /** Plain data. */
 export interface SearchResult extends Measured {
   /** The most serious first. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly RaceFinding[];
   readonly coverage: Coverage;
   /** What was not tested or not compared, and why. */
   readonly notes: readonly string[];
@@ -120,8 +120,8 @@ function idleWritesOf({ known, authentication }: Discovery): string[] {
   return [...names];
 }
 
-export function bySeriousness(findings: readonly Finding[], tableRoles: TableRoles): Finding[] {
-  const rankOf = ({ impact }: Finding): number => severities.indexOf(severityOf(impact, tableRoles));
+export function bySeriousness(findings: readonly RaceFinding[], tableRoles: TableRoles): RaceFinding[] {
+  const rankOf = ({ impact }: RaceFinding): number => severities.indexOf(severityOf(impact, tableRoles));
   return findings.toSorted((a, b) => rankOf(a) - rankOf(b) || kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
 }
 
@@ -160,7 +160,7 @@ function notesOnPairs({ pairs, cutShortBy }: Races): string[] {
 function operationsOf(
   { known, unreached, skipped, authentication }: Discovery,
   pairs: readonly PairCoverage[],
-  findings: readonly Finding[],
+  findings: readonly RaceFinding[],
   { exempt }: Settings,
 ): OperationCoverage[] {
   const names = new Set([...known.map(({ template }) => template.f), ...unreached.keys(), ...skipped]);

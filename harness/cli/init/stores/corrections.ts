@@ -1,7 +1,7 @@
 /** Corrects the guess of how clients reach a store by what a start has shown. */
 
 import type { Observation } from "../../../run/observe.ts";
-import { hasCopy, type SeenNode, type SeenPort, type Sight } from "../../../sim/model/sight.ts";
+import { hasCopy, type PortScan, type SeenNode, type SeenPort } from "../../../sim/model/port-scan.ts";
 import type { Entry } from "./entry.ts";
 import type { Address, Stack } from "./stack.ts";
 
@@ -11,9 +11,9 @@ export type SeenServices = ReadonlyMap<string, SeenNode>;
 const sentinelScheme = "redis+sentinel";
 
 /** A service has the ports of all its nodes. */
-export function seenServicesOf(sight: Sight, names: readonly string[], stack: Pick<Stack, "nodesOf">): SeenServices {
+export function seenServicesOf(scan: PortScan, names: readonly string[], stack: Pick<Stack, "nodesOf">): SeenServices {
   const entries = names.flatMap((name): [string, SeenNode][] => {
-    const nodes = stack.nodesOf(name).flatMap((node) => sight[node] ?? []);
+    const nodes = stack.nodesOf(name).flatMap((node) => scan[node] ?? []);
     const seen = {
       ports: nodes.flatMap(({ ports }) => ports),
       isFinished: nodes.every(({ isFinished }) => isFinished),

@@ -28,7 +28,7 @@ export function observerFor(file: string, limitMs: number): Observer {
       const seen = await withWorkerUntil(deadlineMs, catalogue.own, (worker) =>
         worker.submit({ kind: "observe", scenario, untilMs }),
       );
-      return seen ?? { sight: {}, isReady: false, isLate: true };
+      return seen ?? { scan: {}, isReady: false, isLate: true };
     } catch (error) {
       if (!isUserError(error) && !(error instanceof CodedError)) throw error;
       return { refusal: (error as Error).message.replaceAll(basename(trial), basename(file)) };

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { clientOf } from "../../../hosts/clients/index.ts";
 import type { Observation } from "../../../run/observe.ts";
-import type { SeenPort } from "../../../sim/model/sight.ts";
+import type { SeenPort } from "../../../sim/model/port-scan.ts";
 import { connectOf } from "./entry.ts";
 import { neededBy } from "./needed.ts";
 import { type Draft, type Subject, settle } from "./settle.ts";
@@ -14,7 +14,7 @@ function service(name: string, more: Partial<DescribedService> = {}): DescribedS
 /** A node without ports has finished. */
 function seeing(nodes: Record<string, SeenPort[]>, more: Partial<Observation> = {}): Observation {
   const entries = Object.entries(nodes).map(([node, ports]) => [node, { ports, isFinished: ports.length === 0 }]);
-  return { sight: Object.fromEntries(entries), isReady: true, isLate: false, ...more };
+  return { scan: Object.fromEntries(entries), isReady: true, isLate: false, ...more };
 }
 
 const [primary, replica] = [{ port: 6379, role: "primary" } as const, { port: 6379, role: "replica" } as const];
@@ -22,7 +22,7 @@ const failed = { isReady: false };
 
 /** All nodes of the first start run, and depend on `a`. The services whose names begin with "proxy" were taken for proxies. */
 async function settled(hosts: string[], ...starts: Observation[]) {
-  const kept = Object.keys(starts[0]!.sight);
+  const kept = Object.keys(starts[0]!.scan);
   const stack: Subject["stack"] = { hostsOf: (servers) => [...servers], nodesOf: (name) => [name] };
   const subject: Subject = {
     stack,
@@ -129,7 +129,7 @@ it("keeps the dependencies, the jobs and the parts of a store, and nothing of th
 it("takes an idle service out of the hosts, but not one that has merely failed to listen", async () => {
   const withShell = (isIdle: boolean, more: Partial<Observation>): Observation => ({
     ...seeing({}, more),
-    sight: { a: { ports: [primary], isFinished: false }, shell: { ports: [], isFinished: false, isIdle } },
+    scan: { a: { ports: [primary], isFinished: false }, shell: { ports: [], isFinished: false, isIdle } },
   });
   expect(await settled(["a", "shell"], withShell(true, failed), withShell(false, {}))).toMatchObject({
     tried: ["redis://a,shell", "redis://a"],

@@ -1,7 +1,7 @@
 /** Turns a guess about a store into what a start has shown. */
 
 import type { Observation } from "../../../run/observe.ts";
-import { hasCopy } from "../../../sim/model/sight.ts";
+import { hasCopy } from "../../../sim/model/port-scan.ts";
 import { corrected, type SeenServices, seenServicesOf } from "./corrections.ts";
 import { connectOf, type Entry } from "./entry.ts";
 import { neededBy } from "./needed.ts";
@@ -53,18 +53,18 @@ function keptAfter({ services, store }: Subject, { entry, kept, idle }: Draft, s
   return neededBy([...store.servers, ...idle, ...responding, ...entry.hosts.map(({ name }) => name)], known);
 }
 
-function describeRoles({ sight }: Observation): string[] {
+function describeRoles({ scan }: Observation): string[] {
   const byRole = new Map<string, string[]>();
-  for (const [node, { ports }] of Object.entries(sight)) {
+  for (const [node, { ports }] of Object.entries(scan)) {
     const roles = ports.flatMap(({ role, isSentinel }) => (isSentinel ? "Sentinel" : role === "none" ? "no copy" : (role ?? [])));
     for (const role of new Set(roles)) byRole.set(role, [...(byRole.get(role) ?? []), node]);
   }
   return byRole.size === 0 ? [] : [`saw ${[...byRole].map(([role, nodes]) => `${nodes.join(", ")} (${role})`).join("; ")}`];
 }
 
-function describeTakeover({ sight, hasTakeover, isLate }: Observation): string[] {
+function describeTakeover({ scan, hasTakeover, isLate }: Observation): string[] {
   if (hasTakeover === true) return ["saw writes go on while the leader was cut off, so `supports` has failover"];
-  if (Object.values(sight).filter(({ ports }) => ports.some(hasCopy)).length < 2) return [];
+  if (Object.values(scan).filter(({ ports }) => ports.some(hasCopy)).length < 2) return [];
   const why =
     hasTakeover === false
       ? "no server took over while the leader was cut off"
@@ -74,8 +74,8 @@ function describeTakeover({ sight, hasTakeover, isLate }: Observation): string[]
   return [`note: ${why}; if one should happen, add failover to \`supports\``];
 }
 
-function failureLines({ sight, problem: [first, ...rest] = [] }: Observation): string[] {
-  const listening = Object.entries(sight).flatMap(([node, { ports }]) =>
+function failureLines({ scan, problem: [first, ...rest] = [] }: Observation): string[] {
+  const listening = Object.entries(scan).flatMap(([node, { ports }]) =>
     ports.length === 0
       ? []
       : `${node} listens on ${ports.map(({ port, isTls }) => `${port}${isTls ? " (TLS)" : ""}`).join(", ")}`,
@@ -102,8 +102,8 @@ export async function settle(subject: Subject, guess: Draft, observe: Observer):
     tried.add(keyOf(draft));
     const observation = await observe(subject.textOf(draft));
     if ("refusal" in observation) return { draft, lines: [`still needed: ${observation.refusal}`], outcome: "fails" };
-    const { sight, isReady, isLate, problem, hasTakeover: hasFailover = false } = observation;
-    const seen = seenServicesOf(sight, draft.kept, stack);
+    const { scan, isReady, isLate, problem, hasTakeover: hasFailover = false } = observation;
+    const seen = seenServicesOf(scan, draft.kept, stack);
     if (isLate && !isReady) return { draft, lines: lateLines(draft.entry, seen), outcome: "late" };
     const entry = corrected(draft.entry, store.proxies, seen, observation);
     const idle = [...draft.idle, ...draft.entry.hosts.flatMap(({ name }) => (seen.get(name)?.isIdle === true ? name : []))];

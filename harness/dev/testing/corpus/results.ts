@@ -4,7 +4,7 @@ import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
 import { prepareFile } from "../../../hosts/nodejs/testing/project.ts";
 import { severityOf } from "../../../races/checks/severity.ts";
 import { callOf } from "../../../races/runner/sequence.ts";
-import type { Finding } from "../../../races/search/findings.ts";
+import type { RaceFinding } from "../../../races/search/findings.ts";
 import { type SearchResult, searchOf } from "../../../races/search/search.ts";
 import { type SmallApp, writeApp } from "../../../races/testing/apps.ts";
 import { rerunsOf } from "../../../run/reruns.ts";
@@ -24,7 +24,7 @@ export interface Outcome {
 const withoutLine = (name: string): string => name.replace(/:\d+$/, "");
 
 /** The operation that is blamed, and those that overlap it. */
-function routesOf({ f, plan }: Finding): string[] {
+function routesOf({ f, plan }: RaceFinding): string[] {
   const overlapping = plan.map(callOf).filter(({ group }) => group !== undefined);
   return [f, ...overlapping.map((call) => call.f)].map(withoutLine);
 }

@@ -4,8 +4,8 @@ import { latestFormat, legacyOf } from "../../../compat/formats.ts";
 import type { Context, NodeId } from "../../../protocol.ts";
 import { clientFactsOf } from "../../../run/client-facts.ts";
 import type { Cluster } from "../../../sim/index.ts";
+import type { PortScan } from "../../../sim/model/port-scan.ts";
 import type { HealthyStatuses } from "../../../sim/model/roles.ts";
-import type { Sight } from "../../../sim/model/sight.ts";
 import { shortened } from "../../../text/data.ts";
 import type { Setup } from "../../../worlds/world.ts";
 import type { Operation, RunInfo } from "../../common/define.ts";
@@ -18,8 +18,8 @@ import { discover } from "./discover.ts";
 import { KeptConnection } from "./kept-connection.ts";
 import { type ClientProcess, StatusMachine, statusClientId } from "./machine.ts";
 import { RolePoller } from "./poller.ts";
+import { type Expected, exchangeOver, type Listeners, look, type Start, watchStart } from "./port-scan.ts";
 import { awaitReplication } from "./replication.ts";
-import { type Expected, exchangeOver, type Listeners, look, type Start, watchStart } from "./sight.ts";
 
 /** Far beyond the rounds of the final requests, so that no value is written twice. */
 const firstWriteRound = 900;
@@ -74,7 +74,7 @@ export class StatusRun {
   }
 
   /** See the function of this name. */
-  watchStart(onSight: (sight: Sight, isReady: boolean) => void): boolean {
+  watchStart(onPortScan: (scan: PortScan, isReady: boolean) => void): boolean {
     const { cluster, readiness, expected } = this.options;
     const listeners = (): Listeners =>
       new Map([...readiness.machines].map(([id, { tcp, isFinished }]) => [id, { ports: [...tcp.ports], isFinished }]));
@@ -101,7 +101,7 @@ export class StatusRun {
           return look({ ask: this.askerOf(client), exchange }, listeners(), { isReady, hasSentinels });
         }),
     };
-    return watchStart(start, onSight);
+    return watchStart(start, onPortScan);
   }
 
   /** Before the faults: learns the roles, opens the connection that is kept, and begins to poll. */

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { Cluster } from "../../../sim/cluster.ts";
 import { roots } from "../../../sim/core/chance.ts";
-import { bundleRole } from "../../apps/prepare.ts";
+import { bundleRole } from "../../apps/bundle-role.ts";
 import { Machine } from "../../machine/machine.ts";
 import { inMacrotask } from "../../nodejs/drain.ts";
 import { leadGlobals } from "../../nodejs/globals.ts";

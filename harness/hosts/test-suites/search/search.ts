@@ -10,7 +10,7 @@ import { searchLockOrder } from "../../../races/hazards/lock-order.ts";
 import { type AppRunner, type Experiment, execute } from "../../../races/runner/runner.ts";
 import { type Execution, preemptionsOf } from "../../../races/runner/sequence.ts";
 import type { RacePlan } from "../../../races/search/candidates.ts";
-import { type Finding, Findings } from "../../../races/search/findings.ts";
+import { Findings, type RaceFinding } from "../../../races/search/findings.ts";
 import { type OperationPair, type Races, scheduled, searchRaces } from "../../../races/search/races.ts";
 import { databasesOfRaces } from "../../../races/search/real-processes.ts";
 import { conflictingPoints } from "../../../races/search/schedules.ts";
@@ -36,7 +36,7 @@ import { mayShareRow } from "./used-rows.ts";
 import { limitVariation, Variations } from "./variations.ts";
 
 export interface ConfirmedRace {
-  readonly finding: Finding;
+  readonly finding: RaceFinding;
   readonly violation: Violation;
   readonly execution: Execution;
   readonly race: Omit<SavedRace, "logTables">;

@@ -2,7 +2,7 @@
 
 import { isRecord } from "../../../races/call.ts";
 import { isDeadlock, severityOf } from "../../../races/checks/severity.ts";
-import type { Finding } from "../../../races/search/findings.ts";
+import type { RaceFinding } from "../../../races/search/findings.ts";
 import { allNamesOf, inTables } from "../../../races/search/race-effects.ts";
 import { withFittingRemedy } from "../causes.ts";
 import { mergeFindings, routeEffectsOf } from "../findings.ts";
@@ -13,7 +13,7 @@ import type { ConfirmedRace, SuiteSearch } from "../search/search.ts";
 type Search = Pick<SuiteSearch, "tableRoles">;
 
 /** Beside other wrong data, an extra row in a log is no effect: adding an audit log to a handler must not make its known race new. */
-function effectNamesOf({ kind, impact, effects }: Finding, statements: readonly TimedStatement[]): readonly string[] {
+function effectNamesOf({ kind, impact, effects }: RaceFinding, statements: readonly TimedStatement[]): readonly string[] {
   if (effects !== undefined)
     return impact.severity === "wrong-data" && effects.names.length > 0 ? effects.names : allNamesOf(effects);
   if (impact.severity !== "wrong-data") return ["server error"];

@@ -27,7 +27,7 @@ export interface Focus {
   readonly numbers: ReadonlySet<string>;
 }
 
-export interface Finding {
+export interface Suspects {
   /** The operations that the finding uses, and the one among them whose response is wrong. */
   readonly named: readonly RecordedOperation[];
   readonly wrong: RecordedOperation | undefined;
@@ -65,7 +65,7 @@ export function onsetOfStall({ history }: TracedRun, open: readonly RecordedOper
   return [...successes.toSorted((a, b) => a.returnedAtUs - b.returnedAtUs).slice(-1), ...failures];
 }
 
-export function focusOf(run: TracedRun, { named, wrong, silent }: Finding): Focus {
+export function focusOf(run: TracedRun, { named, wrong, silent }: Suspects): Focus {
   const { atUs: toUs, data, check } = run.violation!;
   const evidence = evidenceOf(run.violation!, run);
   const isStall = check === "liveness" && named.length > 0;

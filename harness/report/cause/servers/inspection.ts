@@ -6,7 +6,7 @@ import { containerOf, isContainerEnd, isPod, platformEventOf, servicesIn } from 
 import type { RecordOf } from "../../words/events.ts";
 import { ms } from "../../words/text.ts";
 import type { Inspection, Stop } from "../model.ts";
-import { type Finding, type Focus, focusOf } from "./focus.ts";
+import { type Focus, focusOf, type Suspects } from "./focus.ts";
 import { recordsUntilResponse, responseTo } from "./responses.ts";
 
 /** A message that arrived longer before a failure is seldom what the node was acting on. */
@@ -63,7 +63,7 @@ function stopsAtResponse(run: TracedRun, operation: RecordedOperation | undefine
  * A read only reveals that an acknowledged write was lost or duplicated, so it is too late for a debugger. But if a later read returns the
  * missing value, nothing was lost, and the stale read is the place to look.
  */
-function stopsAtDamagedWrite(run: TracedRun, { named }: Finding): Stop[] {
+function stopsAtDamagedWrite(run: TracedRun, { named }: Suspects): Stop[] {
   const { check, atUs } = run.violation!;
   const { name, values = [] } = run.judgements?.find((one) => one.check === check)?.evidence?.anomalies?.[0] ?? {};
   if (name !== "lost" && name !== "duplicated") return [];
@@ -115,7 +115,7 @@ function failureOf({ trace, violation }: TracedRun, node: string): TraceRecord |
 }
 
 /** Undefined unless the run has executables and repeats. */
-export function inspectionOf(run: TracedRun, finding: Finding): Inspection | undefined {
+export function inspectionOf(run: TracedRun, finding: Suspects): Inspection | undefined {
   const { trace, violation } = run;
   const inspectableNodes = (run.inspectableNodes ?? []).filter((node) => !servicesIn(trace).has(node));
   if (inspectableNodes.length === 0) return undefined;

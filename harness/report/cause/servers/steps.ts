@@ -16,7 +16,7 @@ import type { Clue } from "./clue.ts";
 import { isPartOfRecreation } from "./container-stops.ts";
 import { rankDelays } from "./delays.ts";
 import { type FaultClue, rankFaults } from "./faults.ts";
-import { type Finding, focusOf } from "./focus.ts";
+import { focusOf, type Suspects } from "./focus.ts";
 import { rankLogLines } from "./logs.ts";
 import { roleAt } from "./lost-writes.ts";
 import {
@@ -30,7 +30,7 @@ import {
 import { rankPlatformEvents } from "./platform.ts";
 import { rankStartOutput } from "./start-output.ts";
 
-export interface ServerOptions extends Finding {
+export interface ServerOptions extends Suspects {
   /** Whether shrinking has shown that the failure needs every fault. */
   readonly isMinimal: boolean;
   readonly isShrunk: boolean;
@@ -117,7 +117,7 @@ function withCrashDescription({ violation, trace }: TracedRun, step: CauseStep):
 }
 
 /** Only where the finding itself does not name the operation that gives the right response. */
-function precedingSteps(run: TracedRun, words: OperationWords, { named, wrong }: Finding): CauseStep[] {
+function precedingSteps(run: TracedRun, words: OperationWords, { named, wrong }: Suspects): CauseStep[] {
   const isUnexplained = named.length === 1 || run.violation!.family === "linearizable";
   return wrong !== undefined && isUnexplained ? stepsOf(rankPrecedingOperations(run, words, wrong)) : [];
 }

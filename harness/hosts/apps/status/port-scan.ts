@@ -1,7 +1,7 @@
 /** Looks at every port of every server while a system starts, so that `init` can correct its guess of a connection string. */
 
 import type { NodeId } from "../../../protocol.ts";
-import type { SeenNode, SeenPort, Sight } from "../../../sim/model/sight.ts";
+import type { PortScan, SeenNode, SeenPort } from "../../../sim/model/port-scan.ts";
 import { tlsGreeting } from "../../clients/greetings.ts";
 import type { TcpStack } from "../../machine/network/tcp.ts";
 import type { AskStatus } from "./ask.ts";
@@ -52,7 +52,7 @@ export function exchangeOver(tcp: TcpStack, wait: () => Promise<void>): Eyes["ex
 }
 
 /** Servers log what they do not understand, so a port gets other requests than `status` only where that leaves a doubt. */
-export async function look({ ask, exchange }: Eyes, listeners: Listeners, { isReady, hasSentinels }: Doubts): Promise<Sight> {
+export async function look({ ask, exchange }: Eyes, listeners: Listeners, { isReady, hasSentinels }: Doubts): Promise<PortScan> {
   async function askPort(server: NodeId, port: number): Promise<SeenPort> {
     // Without details, a client may take a Sentinel for the store beside it.
     const { role } = (await ask({ server, port, needsDetails: true })) ?? {};
@@ -82,10 +82,10 @@ export interface Expected {
 }
 
 /** Whether waiting cannot help. `isSettled`: nothing has changed for long, and no container is still starting. */
-export function contradicts(sight: Sight, { ports, hasTls }: Expected, isSettled: boolean): boolean {
-  const hasResponder = Object.values(sight).some((node) => node.ports.some(({ role }) => role !== undefined));
+export function contradicts(scan: PortScan, { ports, hasTls }: Expected, isSettled: boolean): boolean {
+  const hasResponder = Object.values(scan).some((node) => node.ports.some(({ role }) => role !== undefined));
   return [...ports].some(([server, port]) => {
-    const { ports: seen = [], isFinished = false, isIdle = false } = sight[server] ?? {};
+    const { ports: seen = [], isFinished = false, isIdle = false } = scan[server] ?? {};
     if (isIdle) return true;
     const own = seen.find((one) => one.port === port);
     if (own !== undefined) return own.isTls === true && !hasTls;
@@ -106,15 +106,15 @@ export interface Start {
   /** "asleep": its program has no connection, and no timer that ends during a start. */
   activityOf(server: NodeId): "asleep" | "active" | "dead";
   /** Undefined if the run ends meanwhile. */
-  look(isReady: boolean): Sight | undefined;
+  look(isReady: boolean): PortScan | undefined;
 }
 
 /** Marks the nodes that will not become servers. `quietForUs`: for how long no port has opened or closed. */
-function withIdleNodes(sight: Sight, start: Start, quietForUs: number): Sight {
-  const roles = Object.values(sight).flatMap(({ ports }) => ports.map(({ role }) => role));
+function withIdleNodes(scan: PortScan, start: Start, quietForUs: number): PortScan {
+  const roles = Object.values(scan).flatMap(({ ports }) => ports.map(({ role }) => role));
   const hasFormed = roles.some((role) => role === "primary" || role === "peer") && !roles.includes("detached");
-  if (!hasFormed || !start.hasStarted()) return sight;
-  const nodes = Object.entries(sight).map(([server, node]): [NodeId, SeenNode] => {
+  if (!hasFormed || !start.hasStarted()) return scan;
+  const nodes = Object.entries(scan).map(([server, node]): [NodeId, SeenNode] => {
     const activity = start.activityOf(server);
     const hasWaited = activity === "asleep" || (activity === "active" && quietForUs >= idleAfterUs);
     return [server, node.ports.length === 0 && !node.isFinished && hasWaited ? { ...node, isIdle: true } : node];
@@ -122,8 +122,8 @@ function withIdleNodes(sight: Sight, start: Start, quietForUs: number): Sight {
   return Object.fromEntries(nodes);
 }
 
-/** Runs until the clients are ready, and returns whether they are. `onSight` gets each look, of which the last is the best. */
-export function watchStart(start: Start, onSight: (sight: Sight, isReady: boolean) => void): boolean {
+/** Runs until the clients are ready, and returns whether they are. `onPortScan` gets each look, of which the last is the best. */
+export function watchStart(start: Start, onPortScan: (scan: PortScan, isReady: boolean) => void): boolean {
   let [state, changedUs, dueUs] = ["", 0, Number(quietUs.first)];
   while (!start.isReady()) {
     if (!start.advance()) return false;
@@ -132,12 +132,12 @@ export function watchStart(start: Start, onSight: (sight: Sight, isReady: boolea
     if (start.nowUs() - changedUs < dueUs) continue;
     const seen = start.look(false);
     if (seen === undefined) return false;
-    const sight = withIdleNodes(seen, start, dueUs);
-    onSight(sight, false);
-    if (!start.isReady() && contradicts(sight, start.expected, dueUs > quietUs.first && start.hasStarted())) return false;
+    const scan = withIdleNodes(seen, start, dueUs);
+    onPortScan(scan, false);
+    if (!start.isReady() && contradicts(scan, start.expected, dueUs > quietUs.first && start.hasStarted())) return false;
     dueUs = dueUs === quietUs.first ? quietUs.second : dueUs + quietUs.further;
   }
-  const sight = start.look(true);
-  if (sight !== undefined) onSight(sight, true);
+  const scan = start.look(true);
+  if (scan !== undefined) onPortScan(scan, true);
   return true;
 }

@@ -20,6 +20,6 @@ export interface SeenNode {
   readonly isIdle?: boolean;
 }
 
-export type Sight = Readonly<Record<NodeId, SeenNode>>;
+export type PortScan = Readonly<Record<NodeId, SeenNode>>;
 
 export const hasCopy = ({ role }: SeenPort): boolean => role !== undefined && role !== "none" && role !== "proxy";

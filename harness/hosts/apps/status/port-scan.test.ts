@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { SeenPort, Sight } from "../../../sim/model/sight.ts";
-import { type Eyes, look, type Start, watchStart } from "./sight.ts";
+import type { PortScan, SeenPort } from "../../../sim/model/port-scan.ts";
+import { type Eyes, look, type Start, watchStart } from "./port-scan.ts";
 
 it("tells a store, a Sentinel, TLS and other programs apart", async () => {
   const responses: Record<number, string> = { 2: "*2\r\n$8\r\nsentinel\r\n", 3: "\x15\x03\x03", 4: "HTTP/1.1 400" };
@@ -33,7 +33,7 @@ it("tells a store, a Sentinel, TLS and other programs apart", async () => {
 /** The clients expect port 1 of db. Returns whether they got ready, and the second at which the watch ended. */
 function watch(ports: readonly SeenPort[], { readyAtS = 999, hasStarted = true, hasTls = false } = {}): [boolean, number] {
   let nowS = 0;
-  const sight: Sight = { db: { ports, isFinished: false } };
+  const scan: PortScan = { db: { ports, isFinished: false } };
   const start = {
     expected: { ports: new Map([["db", 1]]), hasTls },
     nowUs: () => nowS * 1e6,
@@ -42,7 +42,7 @@ function watch(ports: readonly SeenPort[], { readyAtS = 999, hasStarted = true, 
     hasStarted: () => hasStarted,
     listeners: () => new Map([["db", { ports: ports.map(({ port }) => port), isFinished: false }]]),
     activityOf: () => "active" as const,
-    look: () => sight,
+    look: () => scan,
   };
   return [watchStart(start, () => {}), nowS];
 }
@@ -58,16 +58,16 @@ it("ends a start early only if waiting cannot help", () => {
 /** The clients expect db and shell, which has no port. Returns the second at which the watch ended, and whether shell counts as idle. */
 function watchShell(activity: ReturnType<Start["activityOf"]>, role: SeenPort["role"], hasStarted = true): [number, boolean] {
   let [nowS, isIdle] = [0, false];
-  const sight: Sight = { db: { ports: [{ port: 1, role }], isFinished: false }, shell: { ports: [], isFinished: false } };
+  const scan: PortScan = { db: { ports: [{ port: 1, role }], isFinished: false }, shell: { ports: [], isFinished: false } };
   const start: Start = {
-    expected: { ports: new Map(Object.keys(sight).map((server) => [server, 1])), hasTls: false },
+    expected: { ports: new Map(Object.keys(scan).map((server) => [server, 1])), hasTls: false },
     nowUs: () => nowS * 1e6,
     advance: () => ++nowS < 300,
     isReady: () => false,
     hasStarted: () => hasStarted,
     listeners: () => new Map(),
     activityOf: () => activity,
-    look: () => sight,
+    look: () => scan,
   };
   watchStart(start, (seen) => {
     isIdle = seen["shell"]!.isIdle === true;
