@@ -1,6 +1,9 @@
 /** What faults know about the servers that run containers: which of them a target may name, their grace periods, and the order of a rollout. */
 
+import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
+import { durations } from "../text/units-schema.ts";
+import { checkUs } from "./amount.ts";
 import type { Cluster, ContainerTraits, Problem } from "./fault.ts";
 import { type Chosen, parseTarget, type Target } from "./target.ts";
 
@@ -37,8 +40,43 @@ export function hasController({ containers }: Pick<Cluster, "containers">): bool
   return [...(containers?.values() ?? [])].some(({ rolloutPlace }) => rolloutPlace !== undefined);
 }
 
+/** The value of `pace` that leaves a rollout to the controllers of the pods. */
+export const byController = "controller";
+
+export const paces = z.union([durations, z.literal(byController)], {
+  error: `expected a duration such as 500ms, a range such as 1s..3s, or ${byController}`,
+});
+
+interface RolloutOptions {
+  readonly pace?: string | undefined;
+  readonly grace?: string | undefined;
+  readonly batch?: number | undefined;
+}
+
+/** An item that chooses pods or times describes an operator who deletes the pods by hand. */
+export function isControlled(item: RolloutOptions, value: Target, cluster: Cluster): boolean {
+  if (item.pace !== undefined) return item.pace === byController;
+  const isWhole = value === "all" || cluster.servers.some(({ role }) => role === value);
+  return isWhole && hasController(cluster) && (item.grace ?? item.batch) === undefined;
+}
+
+export function checkPace({ pace, grace, batch }: RolloutOptions, cluster: Cluster): readonly Problem[] {
+  if (pace !== byController) return checkUs(pace, "pace");
+  const refuse = (message: string): Problem[] => [{ path: ["pace"], code: "does-not-go-together", message }];
+  if ((grace ?? batch) !== undefined) return refuse('a controller follows the manifests; remove "grace" and "batch"');
+  // A scenario that is only listed or skipped knows nothing of its containers.
+  const mayHavePods = cluster.hasSignals === true && (cluster.containers?.size ?? 0) === 0;
+  return hasController(cluster) || mayHavePods ? [] : refuse("only pods have a controller; write a duration");
+}
+
+/** The range of the wait between two nodes that no controller replaces. */
+export function paceOf({ pace }: RolloutOptions, cluster: Cluster, usual: string): string {
+  if (pace === byController) return controllerPace(cluster);
+  return pace ?? (hasController(cluster) ? controllerPace(cluster) : usual);
+}
+
 /** The wait after each step of a controller's rollout, which goes on as soon as a server has been ready for long enough. */
-export function controllerPace({ containers }: Pick<Cluster, "containers">): string {
+function controllerPace({ containers }: Pick<Cluster, "containers">): string {
   return `${Math.max(1, ...[...(containers?.values() ?? [])].map(({ minReadyUs = 0 }) => minReadyUs / 1_000))}ms`;
 }
 

@@ -6,7 +6,7 @@ import type { FaultTarget } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
-import { controllerPace, hasController, hasOwnGrace, orderedForRollout } from "./containers.ts";
+import { byController, checkPace, hasOwnGrace, isControlled, orderedForRollout, paceOf, paces } from "./containers.ts";
 import { generateInOrder, nodeFault } from "./node-fault.ts";
 import { patienceUs } from "./target.ts";
 import { grace, usualGrace } from "./terminate.ts";
@@ -21,7 +21,13 @@ interface Options {
   readonly grace?: string | undefined;
 }
 /** Only the processes of apps have a grace period: `graceUs`, or with `usesOwnGrace` that of each container. */
-type Pace = { readonly downUs: number; readonly paceUs: number; readonly graceUs?: number; readonly usesOwnGrace?: true };
+type Pace = {
+  readonly downUs: number;
+  readonly paceUs: number;
+  readonly graceUs?: number;
+  readonly usesOwnGrace?: true;
+  readonly isControlled?: true;
+};
 
 export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
   word: "rolling-restart",
@@ -33,42 +39,54 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
   examples: ["all", "majority", ["n3", "n1", "n2"]],
   options: {
     down: durations.describe(`how long each is down, or a range (default ${usual.down})`).optional(),
-    pace: durations
-      .describe(`how long to wait between two restarts, or a range (default ${usual.pace}, and none for pods)`)
+    pace: paces
+      .describe(
+        `how long to wait between two restarts, or a range (default ${usual.pace}); ${byController}: pods follow their update strategy, which is the default for all`,
+      )
       .optional(),
     grace,
   },
-  check: (item, { hasSignals }) => [
+  check: (item, cluster) => [
     ...checkUs(item.down, "down"),
-    ...checkUs(item.pace, "pace"),
+    ...checkPace(item, cluster),
     ...checkUs(item.grace, "grace"),
-    ...(item.grace === undefined || hasSignals === true
+    ...(item.grace === undefined || cluster.hasSignals === true
       ? []
       : [{ path: ["grace"], message: '"grace" is for apps, whose processes get SIGTERM; remove it' }]),
   ],
   generateTarget: (value, cluster) => generateInOrder(value, cluster).map((chosen) => orderedForRollout(chosen, value, cluster)),
   draw(item, cluster) {
     const pace = fc
-      .tuple(
-        generateUs(item.down ?? usual.down),
-        generateUs(item.pace ?? (hasController(cluster) ? controllerPace(cluster) : usual.pace)),
-      )
+      .tuple(generateUs(item.down ?? usual.down), generateUs(paceOf(item, cluster, usual.pace)))
       .map(([downUs, paceUs]) => ({ downUs, paceUs }));
     if (cluster.hasSignals !== true) return pace;
+    // As a target of this fault, a role is only one of its nodes.
+    if (isControlled(item, Object(item)["rolling-restart"] === "all" ? "all" : [], cluster))
+      return pace.map((generated) => ({ ...generated, usesOwnGrace: true, isControlled: true }));
     if (item.grace === undefined && hasOwnGrace(cluster)) return pace.map((generated) => ({ ...generated, usesOwnGrace: true }));
     return fc.tuple(pace, generateUs(item.grace ?? usualGrace)).map(([generated, graceUs]) => ({ ...generated, graceUs }));
   },
-  explicit: ({ downUs, paceUs, graceUs }) => ({
+  explicit: ({ downUs, paceUs, graceUs, isControlled }) => ({
     down: formatUs(downUs),
-    pace: formatUs(paceUs),
+    pace: isControlled ? byController : formatUs(paceUs),
     ...(graceUs !== undefined && { grace: formatUs(graceUs) }),
   }),
   milder: (params) => [
     ...shrinkAmount(params.downUs, minUs).map((downUs) => ({ ...params, downUs })),
-    ...shrinkAmount(params.paceUs, minUs).map((paceUs) => ({ ...params, paceUs })),
+    ...(params.isControlled ? [] : shrinkAmount(params.paceUs, minUs)).map((paceUs) => ({ ...params, paceUs })),
   ],
   waitUs: (forUs) => Math.max(forUs ?? 0, patienceUs),
-  begin: restartInTurn,
+  begin(world, id, nodes, pace) {
+    const controllers = pace.isControlled && world.orchestrator?.controllers;
+    const pods = nodes.filter((node) => controllers?.manages(node));
+    const others = nodes.filter((node) => !pods.includes(node));
+    const stopRollout = controllers?.rollOut({ id, nodes: pods, downUs: pace.downUs });
+    const stopOthers = restartInTurn(world, id, others, pace);
+    return () => {
+      stopRollout?.();
+      stopOthers();
+    };
+  },
 });
 
 /** A node that is down already is skipped: the fault that stopped it restarts it. */

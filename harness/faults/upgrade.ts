@@ -7,7 +7,16 @@ import type { Version } from "../sim/model/rollout.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
-import { controllerPace, hasController, inRolloutOrder, orderedForRollout } from "./containers.ts";
+import {
+  byController,
+  checkPace,
+  hasController,
+  inRolloutOrder,
+  isControlled,
+  orderedForRollout,
+  paceOf,
+  paces,
+} from "./containers.ts";
 import type { Cluster, Problem } from "./fault.ts";
 import { generateInOrder, generatePermutation, nodeFault } from "./node-fault.ts";
 import { type Chosen, checkServers, parseTarget, patienceUs, type Target, target } from "./target.ts";
@@ -36,6 +45,7 @@ type Params = Sequel & {
   readonly batch?: number;
   /** A controller rolls back in the order in which it upgrades. */
   readonly keepsOrder?: true;
+  readonly isControlled?: true;
 };
 
 const rollback = z
@@ -62,20 +72,23 @@ function versionFault<const Word extends string>(word: Word, to: Version, doc: s
       .meta({ examples: ["all", "any", ["n3", "n1", "n2"]] }),
     options: {
       down: durations.describe(`how long each is down, or a range (default ${usual.down})`).optional(),
-      pace: durations
-        .describe(`how long to wait once a node is ready, or a range (default ${usual.pace}, and none for pods)`)
+      pace: paces
+        .describe(
+          `how long to wait once a node is ready, or a range (default ${usual.pace}); ${byController}: pods follow their update strategy, which is the default for all and for a role`,
+        )
         .optional(),
       grace,
       batch: z.int().min(1).describe("how many nodes restart at once (default: 1)").optional(),
       ...(to === "new" && { rollback, again }),
     },
     checkTarget: (value, cluster) => checkVersioned(word, to, value, cluster),
-    check: (item, { hasSignals }) => [
-      ...(["down", "pace", "grace"] as const).flatMap((key) => checkUs(item[key], key)),
+    check: (item, cluster) => [
+      ...checkPace(item, cluster),
+      ...(["down", "grace"] as const).flatMap((key) => checkUs(item[key], key)),
       ...(item.again === true && !item.rollback
         ? [{ path: ["again"], message: '"again" upgrades the nodes after a rollback; add "rollback: true", or remove it' }]
         : []),
-      ...(item.grace === undefined || hasSignals === true
+      ...(item.grace === undefined || cluster.hasSignals === true
         ? []
         : [{ path: ["grace"], message: '"grace" is for apps, whose processes get SIGTERM; remove it' }]),
     ],
@@ -84,21 +97,21 @@ function versionFault<const Word extends string>(word: Word, to: Version, doc: s
       const nodes = "nodes" in chosen ? chosen.nodes : [chosen.select];
       const isPartial = nodes.length < groupOf(item[word], cluster).length;
       const servers = nodes.filter((node) => !cluster.versions?.services.includes(node)).length;
-      const isControlled = hasController(cluster);
-      const pace = item.pace ?? (isControlled ? controllerPace(cluster) : usual.pace);
+      const pace = paceOf(item, cluster, usual.pace);
       const times = [item.down ?? usual.down, pace, item.grace ?? "0s"].map((range) => generateUs(range));
       return fc.tuple(generateSequel(item, servers, isPartial), ...times).map(([sequel, downUs, paceUs, graceUs]) => ({
         downUs: downUs!,
         paceUs: paceUs!,
         ...(item.grace !== undefined && { graceUs: graceUs! }),
         ...(item.batch !== undefined && { batch: item.batch }),
-        ...(isControlled && { keepsOrder: true }),
+        ...(hasController(cluster) && { keepsOrder: true }),
+        ...(isControlled(item, item[word], cluster) && { isControlled: true }),
         ...sequel,
       }));
     },
-    explicit: ({ downUs, paceUs, graceUs, keepsOrder: _keepsOrder, ...rest }) => ({
+    explicit: ({ downUs, paceUs, graceUs, keepsOrder: _keepsOrder, isControlled, ...rest }) => ({
       down: formatUs(downUs),
-      pace: formatUs(paceUs),
+      pace: isControlled ? byController : formatUs(paceUs),
       ...(graceUs !== undefined && { grace: formatUs(graceUs) }),
       ...rest,
     }),
@@ -134,7 +147,7 @@ function milder(params: Params): Params[] {
     ...(back ? [forward] : []),
     ...(isRepeated ? [once] : []),
     ...shrinkAmount(params.downUs, minUs).map((downUs) => ({ ...params, downUs })),
-    ...shrinkAmount(params.paceUs, minUs).map((paceUs) => ({ ...params, paceUs })),
+    ...(params.isControlled ? [] : shrinkAmount(params.paceUs, minUs)).map((paceUs) => ({ ...params, paceUs })),
   ];
 }
 

@@ -25,6 +25,7 @@ import type {
   Versions,
 } from "./model/fault-target.ts";
 import { EarlierFaultNames, minStallUs } from "./model/fault-target.ts";
+import type { Orchestrator } from "./model/orchestrator.ts";
 import type { SimNode } from "./node/node.ts";
 import type { ClusterOptions } from "./options.ts";
 import type { ClusterParts } from "./parts.ts";
@@ -41,6 +42,7 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   /** How many faults those periods have ended or kept from beginning. */
   suppressedFaults = 0;
   versions: Versions | undefined = undefined;
+  orchestrator: Orchestrator | undefined = undefined;
   /** Whether a server that is up takes requests. A world whose servers take time to start replaces it. */
   takesRequests: (node: NodeId) => boolean = () => true;
   /** A world with files replaces it. */

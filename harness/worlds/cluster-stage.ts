@@ -90,8 +90,8 @@ export class ClusterStage implements Stage {
     return this.isUp(node) && this.listens(node);
   }
 
-  isAvailable(node: NodeId): boolean {
-    return this.cluster.isReady(node);
+  get orchestrator(): Stage["orchestrator"] {
+    return this.cluster.orchestrator;
   }
 
   standingOf(node: NodeId): Standing {

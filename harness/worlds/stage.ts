@@ -4,6 +4,7 @@ import type { PlannedFault } from "../faults/fault.ts";
 import type { NodeId } from "../protocol.ts";
 import type { ClientOperation } from "../sim/index.ts";
 import type { Standing } from "../sim/model/membership.ts";
+import type { Orchestrator } from "../sim/model/orchestrator.ts";
 import type { Roles } from "../sim/model/roles.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
 import type { Findings } from "./scenario.ts";
@@ -28,10 +29,10 @@ export interface Stage {
   isUp(node: NodeId): boolean;
   /** Whether a fault has stopped it, and it has ended. */
   isDown(node: NodeId): boolean;
-  /** Whether it is up, and has finished its start. */
+  /** Whether it is up and listens. `orchestrator` knows what its probes say. */
   isReady(node: NodeId): boolean;
-  /** Whether a pod passes its probes. */
-  isAvailable?(node: NodeId): boolean;
+  /** A director only asks it questions. It acts through `begin`, so that the plan repeats the run. */
+  readonly orchestrator?: Orchestrator | undefined;
   /** A server that is gone counts as removed. */
   standingOf(node: NodeId): Standing;
   /** Runs for this long, in µs, or until `isOver` returns true after a message or a response. */

@@ -75,6 +75,7 @@ export class AppRun {
     this.ends = new ProgramEnds(setup, cluster);
     const view = runViewOf(app, options, (node) => this.readiness.machines.get(node));
     this.containers = app.platform?.createRun(view) ?? new ComposeRun(view);
+    cluster.orchestrator = this.containers;
     this.machineOptions = { ...app.machineOptions, ...(app.hasContainers && { addressing: this.containers.addressing }) };
     this.readiness = new Readiness(scenario.clients, app.hasContainers ? this.containers : undefined, app.platform?.relays);
     const needsStart = isAwaited(app.definition) || app.nativePrograms.length > 0;

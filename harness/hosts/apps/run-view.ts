@@ -36,6 +36,8 @@ export function runViewOf(
       machineOf(node)?.deferred.push(work);
       cluster.wake(node);
     },
+    startSuccessor: (node) => machineOf(node)!.startSuccessor(),
+    nodes: cluster,
     hasPower: (node) => cluster.isUp(node),
     isPaused: (node) => cluster.isPaused(node),
     graceEndsUs: (node) => cluster.graceEndsUsOf(node),

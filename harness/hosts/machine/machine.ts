@@ -594,6 +594,11 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     ctx.beforeStep(`${ctx.role}${current.hasListened ? "" : " starting"}: ${step}`, weight);
   }
 
+  /** Starts the next process beside the running one. The new one must run and end its predecessor. */
+  startSuccessor(): void {
+    this.boot();
+  }
+
   protected boot(): void {
     const { launch, overlay, discovery, onBoot, onProcess } = this.options;
     if (this.isDone) {

@@ -1,6 +1,6 @@
 /** Compiles the key `old`: finds the old system, and checks that it can run beside the new one. */
 
-import { controllerPace, hasController } from "../../faults/containers.ts";
+import { byController, hasController } from "../../faults/containers.ts";
 import type { Cluster } from "../../faults/fault.ts";
 import { notTested } from "../../text/notes.ts";
 import { didYouMean } from "../../text/suggest.ts";
@@ -91,7 +91,7 @@ export function readImpliedUpgrade(
   if (file.old === undefined || file.format !== undefined || has("upgrade")) return [];
   const implied = impliedUpgrade(withinUs, cluster.servers.length, has("downgrade"));
   const item = readItem(
-    hasController(cluster) ? { ...implied, pace: controllerPace(cluster) } : implied,
+    hasController(cluster) ? { ...implied, pace: byController } : implied,
     ["old"],
     faults,
     report,

@@ -3,6 +3,7 @@
 import type { NodeId } from "../../protocol.ts";
 import type { DelayRule } from "./delays.ts";
 import type { MembershipTarget } from "./membership.ts";
+import type { Orchestrator } from "./orchestrator.ts";
 import type { Rollout, Version } from "./rollout.ts";
 
 /** Identifies one planned fault. Its effects are counted under this id. */
@@ -175,6 +176,8 @@ export interface FaultTarget extends Pick<EarlierFaultNames, "worsen" | "mend" |
   readonly isQuiet?: boolean;
   /** Whether a server is up and takes requests. Where this is absent, it does as soon as it is up. */
   isReady?(node: NodeId): boolean;
+  /** Only in a run of an app. */
+  readonly orchestrator?: Orchestrator | undefined;
   /** Only in a scenario whose members change. */
   readonly operator?: MembershipTarget | undefined;
   /** Only in a scenario with `old`. */

@@ -13,6 +13,8 @@ export interface Rollout {
   readonly downUs: number;
   /** The wait after each step. */
   readonly paceUs: number;
+  /** Set if the controllers of pods decide their order and pace. */
+  readonly isControlled?: true;
   /** How long a process may take to exit after SIGTERM. Default: 10 s. */
   readonly graceUs?: number;
 }

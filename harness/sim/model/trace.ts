@@ -143,6 +143,7 @@ export interface ContainerOutput {
  */
 export type PlatformChange =
   | "recreated"
+  | "retired"
   | "pending"
   | "started"
   | "completed"

@@ -3,6 +3,7 @@
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { FaultId, Versions } from "../../sim/model/fault-target.ts";
+import type { Controllers } from "../../sim/model/orchestrator.ts";
 import { type Rollout, upgradeCheck, type Version } from "../../sim/model/rollout.ts";
 import type { OldVersion } from "../scenario.ts";
 
@@ -30,6 +31,8 @@ export interface RolloutRules {
   readonly graceUs?: number | undefined;
   /** The servers whose start includes the delays of probes. They may take twice as long as the whole system did, beyond the usual time. */
   readonly slowStarters?: readonly NodeId[];
+  /** How long a controller may wait for a pod to stop, and for `minReadySeconds`, in µs. */
+  readonly longestWaitUs?: number;
 }
 
 interface Step extends Rollout {
@@ -53,6 +56,8 @@ export class Rollouts implements Versions {
   private readonly deployment: Deployment | undefined;
   private readonly hasOtherFaults: () => boolean;
   private readonly upgraded = new Set<NodeId>();
+  /** The version of the template of each pod that a controller has been given. */
+  private readonly templates = new Map<NodeId, Version>();
   private queue: Step[] = [];
   private state: "idle" | "busy" | "abandoned" = "idle";
 
@@ -119,7 +124,15 @@ export class Rollouts implements Versions {
       (node) => this.plannedFor(node) !== to && !cluster.isGone(node) && (to === "new" || !this.isService(node)),
     );
     const [first] = left;
-    if (first === undefined) {
+    // A script that paces the rollout needs single steps.
+    const isControlled = rollout.isControlled === true && this.maxStage === Number.POSITIVE_INFINITY;
+    const controllers = isControlled ? cluster.orchestrator?.controllers : undefined;
+    const pods = rollout.nodes.filter((node) => controllers?.manages(node));
+    if (pods.length > 0 && (first === undefined || pods.includes(first))) {
+      this.queue[0] = { ...rollout, nodes: rollout.nodes.filter((node) => !pods.includes(node)) };
+      for (const node of pods) this.templates.set(node, to);
+      this.delegate(controllers!, { ...rollout, nodes: left.filter((node) => pods.includes(node)) });
+    } else if (first === undefined) {
       this.queue.shift();
       this.next();
     } else if (this.isService(first) && !old.migrated.includes(first)) {
@@ -147,17 +160,61 @@ export class Rollouts implements Versions {
     });
   }
 
+  /** The controllers replace the pods. A stage ends whenever one of the new pods is ready. */
+  private delegate(controllers: Controllers, step: Step): void {
+    const { cluster } = this;
+    const timeoutS = this.startTimeoutOf(step.nodes);
+    const longestStepUs = timeoutS * 1_000_000 + (this.rules.longestWaitUs ?? 0);
+    const isReady = (node: NodeId): boolean => cluster.isGone(node) || cluster.orchestrator!.isReady(node);
+    let starting: NodeId[] = [];
+    const onReplace = (node: NodeId): void => {
+      // A pod that its controller keeps may be deleted only after a rollback.
+      const to = controllers.keeps(node) ? this.templates.get(node)! : step.to;
+      if (this.plannedFor(node) === to) return;
+      this.change({ ...step, to }, node);
+      starting.push(node);
+    };
+    this.stage++;
+    const stop = controllers.rollOut({ ...step, onReplace });
+    const poll = (): void => {
+      const { progressUs } = controllers;
+      const ready = starting.filter(isReady);
+      starting = starting.filter((node) => !ready.includes(node));
+      if (ready.length > 0) this.stage += 2;
+      this.announce({ ...step, nodes: ready });
+      if (progressUs === undefined) this.finish({ ...step, nodes: [] });
+      else if (cluster.nowUs < progressUs + longestStepUs) cluster.later(10 * pollUs, poll);
+      else {
+        stop();
+        const node = cluster.servers.find((one) => !isReady(one)) ?? step.nodes[0]!;
+        if (starting.length > 0) this.failStart(starting[0]!, timeoutS);
+        else this.fail(node, "starts", `the rollout stood still for ${timeoutS} s, because ${node} did not stay ready`, false);
+      }
+    };
+    poll();
+  }
+
+  /** In seconds. */
+  private startTimeoutOf(nodes: readonly NodeId[]): number {
+    const isSlow = nodes.some((node) => this.rules.slowStarters?.includes(node));
+    return timeoutsS.start + (isSlow ? Math.ceil((2 * this.startUpUs) / 1_000_000) : 0);
+  }
+
+  private failStart(node: NodeId, timeoutS: number): void {
+    const sentence = `${node} was not ready ${timeoutS} s after it started with the ${this.plannedFor(node)} version`;
+    this.fail(node, "starts", sentence, false);
+  }
+
   private restart(step: Step): void {
     const { cluster } = this;
-    const { id, nodes, downUs, to } = step;
-    const isSlow = nodes.some((node) => this.rules.slowStarters?.includes(node));
-    const timeoutS = timeoutsS.start + (isSlow ? Math.ceil((2 * this.startUpUs) / 1_000_000) : 0);
+    const { id, nodes, downUs } = step;
+    const timeoutS = this.startTimeoutOf(nodes);
     const stopped = new Map<NodeId, boolean>();
     const unready = (): NodeId | undefined => nodes.find((node) => !cluster.isGone(node) && !cluster.isReady(node));
     const conclude = (): void => {
       const node = unready();
       if (node === undefined) this.finish(step);
-      else this.fail(node, "starts", `${node} was not ready ${timeoutS} s after it started with the ${to} version`, false);
+      else this.failStart(node, timeoutS);
     };
     const start = (): void => {
       for (const [node, isOwn] of stopped) {

@@ -26,6 +26,7 @@ export function attachRollouts(
   const containers = [...((protocol as System).world?.containers ?? [])];
   const rollouts = new Rollouts(cluster, scenario.old, deployment, hasOtherFaults, {
     graceUs: legacyOf(format).fixedGrace ? usualGraceUs : undefined,
+    longestWaitUs: Math.max(0, ...containers.map(([, one]) => one.longestStopUs + (one.minReadyUs ?? 0))),
     slowStarters: containers.flatMap(([node, { isReplacedAtStop }]) => (isReplacedAtStop ? node : [])),
   });
   cluster.versions = rollouts;

@@ -167,6 +167,12 @@ export class ComposeRun implements ContainerRun {
     return this.view.nowUs() >= state.releasedUs + delayMs * 1_000;
   }
 
+  /** This is what `docker compose up --wait` waits for. */
+  isReady(node: NodeId): boolean {
+    const { health, latest } = this.nodes.get(node) ?? {};
+    return health?.state !== "healthy" || (!this.isStopped(node) && latest?.checks?.hasPassed !== false);
+  }
+
   /** Whether the node is a container that has run, and does not run now. */
   isStopped(node: NodeId): boolean {
     const latest = this.nodes.get(node)?.latest;

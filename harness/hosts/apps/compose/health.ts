@@ -16,6 +16,8 @@ export interface Health {
 
 /** The checks of one process. Each method must be called inside a handler. */
 export class HealthWatch {
+  /** Whether a check of this process has succeeded. */
+  hasPassed = false;
   /** Whether checks go on after one has succeeded. */
   private isContinuous = false;
   private isRunning = false;
@@ -84,8 +86,9 @@ export class HealthWatch {
       const spawned = process.spawn({
         argv: check.argv,
         isQuiet: true,
-        onExit(exit) {
+        onExit: (exit) => {
           hasEnded = true;
+          this.hasPassed ||= exit.code === 0;
           onResult(hasTimedOut ? "times out" : describeResult(exit), exit.code === 0);
         },
       });

@@ -29,6 +29,8 @@ export class AddressTable implements Addressing {
   private readonly view: Pick<RunView, "draw" | "stacks">;
   private readonly released = new Map<string, { readonly node: NodeId; readonly fate: Fate }>();
   private readonly formerNames = new Set<string>();
+  /** The addresses of nodes that may have two, each with its node. */
+  private readonly pinned = new Map<string, NodeId>();
   /** The nodes that have no address now. */
   private readonly vacant = new Set<NodeId>();
   /** By node: how many it has given up. */
@@ -61,6 +63,8 @@ export class AddressTable implements Addressing {
   }
 
   route(_from: Caller, address: string, port: number): Destination | "unreachable" | undefined {
+    const owner = this.pinned.get(address);
+    if (owner !== undefined) return { node: owner, port, address, isPinned: true };
     const former = this.released.get(address);
     if (former === undefined) return undefined;
     const { node, fate } = former;
@@ -73,10 +77,7 @@ export class AddressTable implements Addressing {
     const { id } = host;
     if (this.vacant.has(id)) return;
     this.vacant.add(id);
-    const count = (this.counts.get(id) ?? 0) + 1;
-    this.counts.set(id, count);
-    const fate = fates[this.view.draw(`address ${count} of ${id}`) % fates.length]!;
-    this.released.set(addressOf(host.ctx, id, this), { node: id, fate });
+    const fate = this.releaseAddress(id, addressOf(host.ctx, id, this));
     host.tcp.loseConnections(() => true);
     // A machine that has the address resets the connections that it does not know.
     for (const stack of this.view.stacks.values())
@@ -104,8 +105,37 @@ export class AddressTable implements Addressing {
     });
   }
 
+  /** From now on, connections to the node's present address state that address. */
+  pin(node: NodeId): void {
+    this.pinned.set(this.addresses.get(node)!, node);
+  }
+
+  /** Gives the node a new address. Returns its earlier one, which works until `releaseAddress`. */
+  protected addAddress({ id, ctx }: Pick<ProcessHost, "id" | "ctx">): string {
+    const previous = addressOf(ctx, id, this);
+    const address = this.unusedAfter(previous, ctx.servers);
+    this.pin(id);
+    this.addresses.set(id, address);
+    const line = `has the new address ${address}; its old pod still runs at ${previous}`;
+    ctx.logEvent(line, { kind: "address", address, previous });
+    return previous;
+  }
+
+  protected releaseAddress(node: NodeId, address: string): Fate {
+    const count = (this.counts.get(node) ?? 0) + 1;
+    this.counts.set(node, count);
+    const fate = fates[this.view.draw(`address ${count} of ${node}`) % fates.length]!;
+    this.pinned.delete(address);
+    this.released.set(address, { node, fate });
+    return fate;
+  }
+
   private unusedAfter(previous: string, servers: readonly NodeId[]): string {
-    const used = new Set([...servers.map((node) => addressOf({ servers }, node, this)), ...this.released.keys()]);
+    const used = new Set([
+      ...servers.map((node) => addressOf({ servers }, node, this)),
+      ...this.released.keys(),
+      ...this.pinned.keys(),
+    ]);
     let address = nextAddress(previous);
     // Clients have the addresses in 10.0.1.0/24.
     while (used.has(address) || address.startsWith("10.0.1.")) address = nextAddress(address);

@@ -2,6 +2,7 @@
 
 import type { Disk, NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
+import type { Orchestrator } from "../../../sim/model/orchestrator.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import type { ContainerTraits } from "../../../worlds/world.ts";
 import type { Image } from "../../machine/disk/image.ts";
@@ -28,6 +29,10 @@ export interface RunView {
   isCalm(): boolean;
   /** Has the node's machine do this in a handler of its own. */
   enqueue(node: NodeId, work: () => void): void;
+  /** Starts a process on the node while its last one still runs. Call it in work for `enqueue`. */
+  startSuccessor(node: NodeId): void;
+  /** How a controller stops and starts nodes on behalf of a fault. */
+  readonly nodes: Pick<Cluster, "later" | "terminate" | "restart" | "effect" | "isUp" | "isPaused">;
   hasPower(node: NodeId): boolean;
   isPaused(node: NodeId): boolean;
   /** When a node that was told to stop will be killed, in µs. */
@@ -49,7 +54,7 @@ export interface ForeignMount {
 }
 
 /** The containers of one run. It outlives the power cuts of their nodes. */
-export interface ContainerRun {
+export interface ContainerRun extends Orchestrator {
   readonly addressing: Addressing;
   /** How long they may take until all clients are ready, in virtual ms. */
   readonly longestStartMs: number;

@@ -4,6 +4,7 @@ import type { NodeId } from "../../../protocol.ts";
 import { remark } from "../../machine/activity.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
 import type { ContainerRun, RunView } from "../containers/platform.ts";
+import { WorkloadControllers } from "./controllers/controllers.ts";
 import type { Manifests, Probe, Workload } from "./manifests/model.ts";
 import { ClusterNetwork } from "./network/cluster-network.ts";
 import { PodSlot } from "./pod-slot.ts";
@@ -26,15 +27,19 @@ export class ControlPlane implements ContainerRun {
   readonly addressing: ClusterNetwork;
   readonly longestStartMs: number;
   readonly view: RunView;
+  readonly controllers: WorkloadControllers;
   private readonly slots = new Map<NodeId, PodSlot>();
   /** The pods that have been ready, have completed, or are standbys. */
   private readonly started = new Set<NodeId>();
+  private readonly standbys = new Set<NodeId>();
   /** By pod, in µs. */
   private readonly runningSinceUs = new Map<NodeId, number>();
 
   constructor(manifests: Pick<Manifests, "services" | "workloads" | "namespace">, first: Addressing, view: RunView) {
     this.view = view;
     this.addressing = new ClusterNetwork(manifests, first, view);
+    const isAvailable = (slot: PodSlot): boolean => slot.hasPod && (this.isAvailable(slot) || this.standsBy(slot));
+    this.controllers = new WorkloadControllers({ view, isAvailable }, this.slots);
     this.longestStartMs = usualStartMs + Math.max(0, ...manifests.workloads.map(probeDelayOf));
     for (const workload of manifests.workloads)
       for (const { node } of workload.pods) this.slots.set(node, new PodSlot(node, workload, this.addressing, view));
@@ -42,6 +47,12 @@ export class ControlPlane implements ContainerRun {
 
   slotOf(node: NodeId): PodSlot {
     return this.slots.get(node)!;
+  }
+
+  isReady(node: NodeId): boolean {
+    const slot = this.slots.get(node);
+    if (slot === undefined || slot.hasCompleted) return true;
+    return slot.readySinceUs !== undefined || this.standsBy(slot);
   }
 
   isWaiting(node: NodeId): boolean {
@@ -99,7 +110,15 @@ export class ControlPlane implements ContainerRun {
       "warning",
       `${node} stays unready even without faults, so the test does not require all pods of ${workload.name} to be ready`,
     );
+    this.standbys.add(node);
     return true;
+  }
+
+  /** Whether the pod runs unready while as many of its workload are ready as without faults. */
+  private standsBy({ node, workload: { pods }, readySinceUs, isTerminating, hasPod, isRunning }: PodSlot): boolean {
+    if (readySinceUs !== undefined || isTerminating || !hasPod || !this.view.hasPower(node)) return false;
+    const unready = pods.filter((pod) => this.slotOf(pod.node).readySinceUs === undefined);
+    return unready.length <= pods.filter((pod) => this.standbys.has(pod.node)).length && isRunning();
   }
 
   /** A pod on a node without power counts as ready for as long as its endpoint does. */

@@ -14,7 +14,7 @@ import type { RoleHost } from "../roles/role-host.ts";
 import { executableOptions } from "../startup/executables.ts";
 import type { RoleRelease, RunOptions } from "../upgrades/release.ts";
 import type { ControlPlane } from "./control-plane.ts";
-import { containerHost } from "./kubelet/container-host.ts";
+import { containerHost, podHost } from "./kubelet/container-host.ts";
 import { Pod, type PodSite } from "./kubelet/pod.ts";
 import type { PodSpec, Service } from "./manifests/model.ts";
 import { ServiceProxy } from "./network/service-proxy.ts";
@@ -42,6 +42,7 @@ function processCreatorOf(
   { platform, spec, env, version }: PodRelease,
 ): ReturnType<PodSite["create"]> {
   const sandbox = slot.createSandbox(host, { spec, images: platform.images, env });
+  const ofPod = slot.suffix;
   const suffix = version === "old" ? " (old)" : "";
   noteInput(`the manifests${suffix}`, platform.manifests.hash);
   return (container, onExit) => {
@@ -50,7 +51,7 @@ function processCreatorOf(
       spec.containers.length > 1 ? ({ kind: "output", container: name, isInit: kind === "init" } as const) : undefined;
     const own = containerHost(host, source, onExit);
     noteInput(`the image ${image}${suffix}`, platform.images.digestOf(image));
-    return startExecutable(own, sandbox.optionsOf(container, own), name);
+    return startExecutable(own, sandbox.optionsOf(container, own), name + ofPod);
   };
 }
 
@@ -58,13 +59,20 @@ function launchPod(host: ProcessHost, plane: ControlPlane, release: PodRelease):
   const { spec } = release;
   const slot = plane.slotOf(spec.node);
   const { kind, name, backoffLimit } = slot.workload;
-  const pod: Pod = new Pod(host, {
+  let address: string | undefined;
+  const own = podHost(host, () => address);
+  const pod: Pod = new Pod(own, {
+    predecessor: slot.predecessor && { pod: slot.kubelet as Pod, onEnded: () => slot.removePredecessor() },
     spec,
     mainContainer: mainContainerOf(spec, plane.view.storePortOf(spec.node)),
     nowUs: plane.view.nowUs,
     obstacle: () => plane.obstacleOf(slot),
-    create: () => processCreatorOf(host, slot, release),
-    publish: (state) => slot.publish(host.address(host.id), state),
+    create() {
+      const createProcess = processCreatorOf(own, slot, release);
+      address = host.address(host.id);
+      return createProcess;
+    },
+    publish: (state) => slot.publish(own.address(host.id), state),
     onFailure(container, exit) {
       if (++slot.failures <= backoffLimit || kind !== "Job" || !host.ctx.isCalm) return;
       const sentence = `the Job ${name} has reached its backoffLimit: its container ${container.name} ${describeResult(exit)}`;
@@ -75,6 +83,7 @@ function launchPod(host: ProcessHost, plane: ControlPlane, release: PodRelease):
       host.exited(pod, { code: 0 });
     },
   });
+  slot.kubelet = pod;
   slot.problem = () => pod.problem;
   slot.isRunning = () => spec.containers.every((one) => one.kind === "init" || pod.running.has(one.name));
   return pod;

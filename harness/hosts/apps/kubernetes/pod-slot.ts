@@ -25,6 +25,21 @@ export function identityOf(spec: PodSpec, workload: Workload, count: number, add
   return { name, uid, address, hostAddress: `192.168.0.${2 + (createHash("sha256").update(spec.node).digest()[0]! % 250)}` };
 }
 
+/** A pod that still runs beside its replacement, on the same machine. */
+export interface Predecessor {
+  readonly address: string;
+  isServing: boolean;
+  isDeleted: boolean;
+  /** Set once no rollout is left to delete it. */
+  isOrphan: boolean;
+}
+
+/** What a slot asks of the kubelet about that pod. */
+export interface PredecessorControl {
+  deletePredecessor(): void;
+  killPredecessor(): void;
+}
+
 export class PodSlot {
   readonly node: NodeId;
   readonly workload: Workload;
@@ -41,6 +56,15 @@ export class PodSlot {
   isRunning: () => boolean = () => false;
   /** How many of its containers have failed. */
   failures = 0;
+  predecessor: Predecessor | undefined;
+  /** The kubelet of its latest pod. */
+  kubelet: PredecessorControl | undefined;
+  /** It tells the folders and processes of a pod from those of its predecessor. */
+  suffix = "";
+  private readonly watchers: (() => void)[] = [];
+  private host: ProcessHost | undefined;
+  /** Whether the next pod has got its address already. */
+  private isPrepared = false;
   private readonly network: ClusterNetwork;
   private readonly view: RunView;
   private pods = 0;
@@ -62,20 +86,83 @@ export class PodSlot {
   createSandbox(host: ProcessHost, options: Pick<SandboxOptions, "spec" | "images" | "env">): PodSandbox {
     const { network, view, node } = this;
     const isNewPod = !this.hasPod;
-    if (isNewPod && this.spec !== undefined) this.logReplacement(host, this.spec);
+    if (isNewPod && this.spec !== undefined && !this.isPrepared) this.logReplacement(host, this.spec);
     const keepsAddress = !isNewPod && view.draw(`address of ${node} after start ${this.sandboxes}`) % keptAddressOdds === 0;
-    if (this.sandboxes++ > 0 && !keepsAddress) network.renew(host);
+    if (this.sandboxes++ > 0 && !keepsAddress && !this.isPrepared) network.renew(host);
+    this.isPrepared = false;
+    this.host = host;
     this.pods += Number(isNewPod);
     this.hasPod = true;
     this.spec = options.spec;
     const identity = identityOf(options.spec, this.workload, this.pods, host.address(node));
-    return new PodSandbox(host, { ...options, identity, disk: this.disk, names: network.dns }, isNewPod);
+    return new PodSandbox(host, { ...options, identity, disk: this.disk, names: network.dns, suffix: this.suffix }, isNewPod);
   }
 
   publish(address: string, { isServing, isTerminating }: { readonly isServing: boolean; readonly isTerminating: boolean }): void {
-    const { node } = this;
+    const { node, predecessor } = this;
+    if (predecessor?.address === address) {
+      predecessor.isServing = isServing && !isTerminating;
+      this.network.endpoints.publishFormer(node, { node, address, isServing, isTerminating });
+      return;
+    }
+    if (isServing && predecessor?.isOrphan === true) this.deletePredecessor();
     this.readySinceUs = isServing && !isTerminating ? (this.readySinceUs ?? this.view.nowUs()) : undefined;
     this.network.endpoints.publish(node, { node, address, isServing, isTerminating });
+  }
+
+  /** Calls `watcher` once, when the next start will be that of another pod. */
+  onReplacement(watcher: () => void): void {
+    this.watchers.push(watcher);
+  }
+
+  /** What its pod cannot share with another on its machine. */
+  get exclusiveResource(): string | undefined {
+    const { spec, host } = this;
+    if ([...(spec?.volumes.values() ?? [])].some(({ kind }) => kind === "claim")) return "a claim";
+    return host?.udp.ports.some((port) => !host.tcp.chosenPorts.has(port)) ? "a UDP port" : undefined;
+  }
+
+  /** Connections that are on their way at `overlap` must already say which pod they mean. */
+  expectOverlap(): void {
+    if (this.hasPod) this.network.pin(this.node);
+  }
+
+  /** Creates the next pod while the present one runs on. It does nothing while the node cannot. */
+  overlap(): void {
+    const { view, node, network, pods } = this;
+    const isPossible = (): boolean =>
+      this.hasPod && !this.isTerminating && this.predecessor === undefined && view.nodes.isUp(node) && !view.nodes.isPaused(node);
+    if (!isPossible()) return;
+    view.enqueue(node, () => {
+      // After a reboot, the pod may not have its sandbox yet.
+      const { host } = this;
+      if (!isPossible() || this.pods !== pods || host === undefined) return;
+      this.logReplacement(host, this.spec!);
+      const address = network.addSuccessor(host);
+      this.predecessor = { address, isServing: this.readySinceUs !== undefined, isDeleted: false, isOrphan: false };
+      this.suffix = this.suffix === "" ? "~2" : "";
+      this.isPrepared = true;
+      this.forget();
+      view.startSuccessor(node);
+    });
+  }
+
+  deletePredecessor(): void {
+    const { predecessor } = this;
+    if (predecessor === undefined || predecessor.isDeleted) return;
+    predecessor.isDeleted = true;
+    this.view.enqueue(this.node, () => this.kubelet?.deletePredecessor());
+  }
+
+  deletePredecessorWhenReady(): void {
+    if (this.predecessor !== undefined) this.predecessor.isOrphan = true;
+    if (this.readySinceUs !== undefined) this.deletePredecessor();
+  }
+
+  /** The predecessor has ended. */
+  removePredecessor(): void {
+    if (this.predecessor !== undefined) this.network.removePredecessor(this.node, this.predecessor.address);
+    this.predecessor = undefined;
   }
 
   /** Its pod has been deleted, or has completed. */
@@ -85,6 +172,8 @@ export class PodSlot {
   }
 
   onPowerCut(): void {
+    this.kubelet?.killPredecessor();
+    this.host = undefined;
     this.readySinceUs = undefined;
     if (this.isTerminating) this.forget();
     else this.network.endpoints.onPowerCut(this.node);
@@ -95,6 +184,7 @@ export class PodSlot {
     this.isTerminating = false;
     this.readySinceUs = undefined;
     this.network.endpoints.publish(this.node, undefined);
+    for (const watcher of this.watchers.splice(0)) watcher();
   }
 
   private logReplacement(host: ProcessHost, { volumes, containers }: PodSpec): void {
@@ -102,8 +192,9 @@ export class PodSlot {
       ...[...volumes].flatMap(([name, one]) => (one.kind === "emptyDir" ? [[folderOf(name, one), `the emptyDir ${name}`]] : [])),
       ...containers.map(({ name }) => [`container:${name}`, `the container ${name}, outside its volumes`]),
     ];
-    const losses = places.flatMap(([folder, place]) => {
-      const files = this.disk.isAttached(folder!) ? describeWrittenFiles(host, `/${folder}`) : undefined;
+    const losses = places.flatMap(([name, place]) => {
+      const folder = name + this.suffix;
+      const files = this.disk.isAttached(folder) ? describeWrittenFiles(host, `/${folder}`) : undefined;
       return files === undefined ? [] : `in ${place} (${files})`;
     });
     const loss = losses.length === 0 ? "" : `, without what the old one wrote ${losses.join(" and ")}`;

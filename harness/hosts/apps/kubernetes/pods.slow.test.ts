@@ -120,3 +120,34 @@ it("has mount points, and warns of a failed hook and of an ignored stop signal",
   expect(said).toContain("warning: b ran the preStop hook of the container db, which failed");
   expect(said).toContain("in the container db, process 1 (sh) ignored SIGTERM, which never reached nc");
 });
+
+it.each([
+  [5, "2 pods, no failure"],
+  [0, "2 pods, failures"],
+])("rolls out a single pod with a preStop delay of %i s: %s", async (seconds, expected) => {
+  const serve = "test ! -e /disk/name; hostname > /disk/name; sleep 3; trap exit TERM; nc -ll -p 80 -e cat /disk/name & wait";
+  const settings = {
+    // Each pod must reach itself on the loopback interface.
+    readinessProbe: {
+      exec: { command: ["sh", "-c", '[ "`nc 127.0.0.1 80`" = `hostname` ]'] },
+      periodSeconds: 1,
+      failureThreshold: 1,
+    },
+    lifecycle: { preStop: { sleep: { seconds } } },
+  };
+  const template = {
+    containers: [container("main", serve, { "/disk": { name: "disk" } }, settings)],
+    volumes: [{ name: "disk" }],
+  };
+  const observe = `sleep 10; result='no failure'; for i in $(seq 130); do nc -w 1 web 80 >> /seen || result=failures; sleep 0.09; done
+    ${report("$(sort -u /seen | wc -l) pods, $result")}`;
+  const { said } = await run(
+    [
+      testPod({ containers: [container("test", observe)] }),
+      controller("Deployment", "web", {}, template),
+      object("Service", "web", { spec: { selector: { app: "web" }, ports: [{ port: 80 }] } }),
+    ],
+    [{ "rolling-restart": ["web-0"], pace: "controller", at: "12s", for: "30s" }],
+  );
+  expect(said).toContain(`"${expected}"`);
+});

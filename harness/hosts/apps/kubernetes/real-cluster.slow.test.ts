@@ -1,23 +1,25 @@
 /** Compares the reader and the control plane with the real API server and controller manager. The test plays the kubelet of both. */
 
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
-import { inRolloutOrder } from "../../../faults/containers.ts";
 import { controller, job, object, podSpec, read } from "./manifests/testing/samples.ts";
-import { PodPlatform } from "./platform.ts";
 import { FakeCluster, service, statefulSet } from "./testing/fake-cluster.ts";
 import { missingPrograms, RealCluster } from "./testing/real-cluster.ts";
 
 interface ApiObject {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly metadata: { readonly name: string; readonly generation: number; readonly deletionTimestamp?: string };
+  readonly metadata: {
+    readonly name: string;
+    readonly generation: number;
+    readonly deletionTimestamp?: string;
+    readonly annotations?: object;
+  };
   readonly spec: object;
   readonly status: Readonly<Record<string, unknown>>;
   readonly endpoints: readonly { targetRef: { name: string }; addresses: string[]; conditions: Record<string, boolean> }[] | null;
 }
 
+const changedTemplate = { spec: { template: { metadata: { annotations: { version: "2" } } } } };
 const missing = missingPrograms();
 const patiently = { timeout: 60_000, interval: 50 };
 let real: RealCluster;
@@ -90,8 +92,10 @@ class Twins {
     return this.compare();
   }
 
-  changeTemplate(): Promise<unknown> {
-    return real.call("PATCH", this.setPath, { spec: { template: { metadata: { annotations: { version: "2" } } } } });
+  async changeTemplate(): Promise<void> {
+    this.ours.rollOut();
+    await real.call("PATCH", this.setPath, changedTemplate);
+    await this.compare();
   }
 
   async terminating(): Promise<string[]> {
@@ -137,6 +141,7 @@ class Twins {
       .poll(status, patiently)
       .toMatchObject({ observedGeneration: metadata.generation, replicas: pods.length, readyReplicas });
     expect(await names()).toEqual(pods);
+    await expect.poll(() => this.terminating(), patiently).toEqual(this.ours.terminating);
     return pods;
   }
 }
@@ -211,17 +216,80 @@ it("waits for minReadySeconds", async () => {
   expect(await twins.setReady("db-0", true, 3_700)).toEqual(["db-0", "db-1"]);
 });
 
-it.each(["OrderedReady", "Parallel"])("rolls out one pod after the other with %s", async (podManagementPolicy) => {
-  const file = join(real.folder, `${podManagementPolicy}.yaml`);
-  writeFileSync(file, JSON.stringify(statefulSet("db", { podManagementPolicy })));
-  const twins = await new Twins({ podManagementPolicy }).start();
+it.each([
+  [{}, "db-2 db-1 db-0"],
+  [{ podManagementPolicy: "Parallel" }, "db-2 db-1 db-0"],
+  [{ updateStrategy: { rollingUpdate: { partition: 1 } } }, "db-2 db-1"],
+  [{ updateStrategy: { type: "OnDelete" } }, ""],
+])("rolls out a StatefulSet with %j", async (spec, expected) => {
+  const twins = await new Twins(spec).start();
   await twins.changeTemplate();
-  for (const node of inRolloutOrder(twins.ours.nodes, { containers: new PodPlatform({ file: [file] }, {}).traits })) {
-    await expect.poll(() => twins.terminating(), patiently).toEqual([node]);
-    await twins.remove(node);
-    expect(await twins.terminating()).toEqual([]);
-    await twins.setReady(node);
+  const order: string[] = [];
+  while (twins.ours.terminating.length > 0) {
+    order.push(...twins.ours.terminating);
+    await twins.remove(order.at(-1)!);
+    await twins.setReady(order.at(-1)!);
   }
+  expect(order.join(" ")).toBe(expected);
+});
+
+it.each([
+  ["OrderedReady", []],
+  ["Parallel", ["db-2"]],
+])("begins a rollout beside an unready pod only without order: %s", async (podManagementPolicy, deleted) => {
+  const twins = await new Twins({ podManagementPolicy }).start();
+  await twins.setReady("db-0", false);
+  await twins.changeTemplate();
+  expect(await twins.terminating()).toEqual(deleted);
+});
+
+it.each([
+  [1, {}],
+  [5, {}],
+  [2, { rollingUpdate: { maxSurge: 0, maxUnavailable: "10%" } }],
+  [4, { rollingUpdate: { maxSurge: 1, maxUnavailable: 2 } }],
+  [3, { rollingUpdate: { maxSurge: "100%", maxUnavailable: 0 } }],
+  [2, { type: "Recreate" }],
+])("rolls out a Deployment of %i with %j", async (replicas, strategy) => {
+  const namespace = `test-${++namespaces}`;
+  const deployment = controller("Deployment", "web", { replicas, strategy }, podSpec({}, { nodeName: "node" })) as ApiObject;
+  const podsPath = pathOf(namespace, { apiVersion: "v1", kind: "Pod" });
+  const ours = new FakeCluster([deployment]).startAll();
+  const list = async (): Promise<ApiObject[]> => (await real.call<{ items: ApiObject[] }>("GET", podsPath)).items;
+  function stateOf({ metadata, status }: ApiObject): string {
+    if (metadata.deletionTimestamp !== undefined) return "terminating";
+    if (metadata.annotations === undefined) return "old";
+    return JSON.stringify(status).includes('"True"') ? "new" : "starting";
+  }
+  const ready = { status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] } };
+  await real.call("POST", "/api/v1/namespaces", object("Namespace", namespace));
+  await real.call("POST", pathOf(namespace, deployment), deployment);
+  await expect.poll(list, patiently).toHaveLength(replicas);
+  for (const { metadata } of await list()) await real.call("PATCH", `${podsPath}/${metadata.name}/status`, ready);
+  const path = `${pathOf(namespace, deployment)}/web`;
+  await expect.poll(() => real.call("GET", path), patiently).toMatchObject({ status: { availableReplicas: replicas } });
+  await real.call("PATCH", path, changedTemplate);
+  const replaced = ours.rollOut();
+  function statesAt(node: string): string[] {
+    const { predecessor, isTerminating, readySinceUs } = ours.plane.slotOf(node);
+    if (!replaced.includes(node)) return [isTerminating ? "terminating" : "old"];
+    const own = readySinceUs === undefined ? "starting" : "new";
+    return predecessor === undefined ? [own] : [own, predecessor.isDeleted ? "terminating" : "old"];
+  }
+  // In each step, one new pod gets ready, or else one old pod ends.
+  for (let step = 0; step < 2 * replicas; step++) {
+    const states = ours.wait(1).reconcile().pods.flatMap(statesAt).sort();
+    await expect.poll(async () => (await list()).map(stateOf).sort(), patiently).toEqual(states);
+    const state = states.includes("starting") ? "starting" : "terminating";
+    const node = ours.pods.find((one) => statesAt(one).includes(state))!;
+    const pod = `${podsPath}/${(await list()).find((one) => stateOf(one) === state)!.metadata.name}`;
+    if (state === "starting") ours.setReady(node);
+    else ours.remove(node);
+    await (state === "starting"
+      ? real.call("PATCH", `${pod}/status`, ready)
+      : real.call("DELETE", `${pod}?gracePeriodSeconds=0`));
+  }
+  expect(ours.wait(1).plane.controllers.progressUs).toBeUndefined();
 });
 
 it("has the conditions of EndpointSlices", async () => {

@@ -19,6 +19,8 @@ export interface SandboxOptions {
   readonly images: PodImages;
   readonly disk: NodeDisk;
   readonly names: NameDirectory;
+  /** It follows the names of the folders that end with the pod. */
+  readonly suffix: string;
   /** What the scenario adds to every container. */
   readonly env: Readonly<Record<string, unknown>>;
 }
@@ -57,7 +59,7 @@ export class PodSandbox implements Sandbox {
     const owner = spec.fsGroup === undefined ? { mode: 0o777, gid: 0 } : { mode: 0o2777, gid: spec.fsGroup };
     for (const [name, volume] of spec.volumes) {
       if (volume.kind === "files") continue;
-      const folder = folderOf(name, volume);
+      const folder = this.folderOf(name);
       if (isInMemory(volume)) this.inMemory.set(name, tmpfsAt(`/${folder}`, host).files);
       else if (!disk.isAttached(folder) || (isNewPod && volume.kind === "emptyDir")) disk.attach(folder, noFiles, owner);
     }
@@ -71,7 +73,7 @@ export class PodSandbox implements Sandbox {
     const written = [fileAt("/etc/hosts", this.hostLines(), host), fileAt("/dev/termination-log", [], host)];
     const ofKubelet = written.filter(({ target }) => !files.mounts.some((mount) => isWithin(target, mount.target)));
     const placement = {
-      root: disk.attach(`container:${container.name}`, stored),
+      root: disk.attach(`container:${container.name}${this.options.suffix}`, stored),
       mounts: [...volumes.map((mount) => this.mountOf(mount)), ...ofKubelet],
       names,
       sandbox: this,
@@ -80,9 +82,15 @@ export class PodSandbox implements Sandbox {
     return { argv: startup.argv, env: startup.env, volumes: [], container: containerOf(spec, host, placement) };
   }
 
+  private folderOf(name: string): string {
+    const { spec, suffix } = this.options;
+    const volume = spec.volumes.get(name)!;
+    return folderOf(name, volume) + (volume.kind === "claim" ? "" : suffix);
+  }
+
   private mountOf({ target, volume, subPath }: WritableMount): ContainerMount {
     const { host } = this;
-    const root = `/${folderOf(volume, this.options.spec.volumes.get(volume)!)}`;
+    const root = `/${this.folderOf(volume)}`;
     const files = this.inMemory.get(volume) ?? host.files;
     createFolders(files, root, subPath);
     const source = subPath === "" ? root : `${root}/${subPath.replace(/\/+$/, "")}`;

@@ -68,10 +68,15 @@ export class TcpPorts {
   listen(socket: PortUser): void {
     const { port } = socket.local;
     this.listeners.set(port, [...(this.listeners.get(port) ?? []), socket]);
-    this.kernel.host.tcp.listen(port, {
-      admit: (peer, peerPort, waiting) => this.admit(port, peer, peerPort, waiting),
-      accept: (connection) => this.accept(port, connection),
-    });
+    const { host } = this.kernel;
+    host.tcp.listen(
+      port,
+      {
+        admit: (peer, peerPort, waiting) => this.admit(port, peer, peerPort, waiting),
+        accept: (connection) => this.accept(port, connection),
+      },
+      host.address(host.id),
+    );
   }
 
   unlisten(socket: PortUser): void {
@@ -80,7 +85,8 @@ export class TcpPorts {
     this.listeners.set(port, others);
     if (others.length > 0) return;
     this.listeners.delete(port);
-    this.kernel.host.tcp.unlisten(port);
+    const { host } = this.kernel;
+    host.tcp.unlisten(port, host.address(host.id));
   }
 
   /** The machine connects to itself from this port. */

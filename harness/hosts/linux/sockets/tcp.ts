@@ -261,7 +261,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
         from: address,
         to: isOnLoopback(peer.address) ? peer.address : destination.address,
       });
-    this.connection = host.tcp.connect(node, destination.port, this, this.local.port, destination.isLost);
+    this.connection = host.tcp.connect(node, destination.port, this, this.local.port, destination);
     this.applyTimeouts();
     return fail("EINPROGRESS");
   }

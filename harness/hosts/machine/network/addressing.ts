@@ -12,6 +12,8 @@ export interface Destination {
   readonly address: string;
   /** Whether its packets vanish, because no machine has that address any more. */
   readonly isLost?: boolean;
+  /** Whether the connection must state `address`, because its machine may have two. */
+  readonly isPinned?: boolean;
 }
 
 export const refusingPort = 0;

@@ -165,10 +165,11 @@ export class Connection {
     return this.rest === undefined ? Math.max(0, this.sendLimit - this.bufferedBytes) : 0;
   }
 
-  connect(): void {
+  /** `address`: given if the peer may have two. */
+  connect(address?: string): void {
     this.isConnectPending = true;
     const segment = { kind: "connect", type: "connect", c: this.number, port: this.port, local: this.localPort } as const;
-    this.transmit(segment, this.stack.progress.mark());
+    this.transmit(address === undefined ? segment : { ...segment, address }, this.stack.progress.mark());
   }
 
   /** False when the send buffer is full, and the writer should wait for `drained`. */

@@ -8,7 +8,7 @@
  * `type` is the name in reports and searches; for data it describes the payload ("POST /notes").
  */
 export type Segment = { readonly type: string; readonly c: number } & (
-  | { readonly kind: "connect"; readonly port: number; readonly local: number }
+  | { readonly kind: "connect"; readonly port: number; readonly local: number; readonly address?: string }
   | { readonly kind: "accept" }
   | { readonly kind: "data"; readonly n: number; readonly bytes: string; readonly ack: number; readonly wantsAck?: true }
   | { readonly kind: "end"; readonly n: number; readonly ack: number }

@@ -7,6 +7,7 @@
 import type { NodeId } from "../../../protocol.ts";
 import type { EventLoop } from "../loop.ts";
 import { type CallPosition, Progress } from "../progress.ts";
+import type { Destination } from "./addressing.ts";
 import { Connection, type SocketEnd, type Stack, type TrafficWatcher } from "./connection.ts";
 import type { Segment } from "./segment.ts";
 
@@ -20,6 +21,8 @@ export interface Acceptor {
   admit?(peer: NodeId, peerPort: number, waiting: number): Admission;
   accept(connection: Connection): void;
 }
+
+type Listeners = Map<number | string, Acceptor>;
 
 export interface Network {
   send(to: NodeId, segment: Segment): void;
@@ -49,11 +52,13 @@ export class TcpStack implements Stack {
   /** The ports that the kernel has chosen, since no program asked for a particular one. */
   readonly chosenPorts = new Set<number>();
   private readonly network: Network;
-  private readonly listeners = new Map<number | string, Acceptor>();
+  private listeners: Listeners = new Map();
+  /** The ports of an earlier address, on which an old pod runs beside its replacement. */
+  private former: { readonly address: string; readonly listeners: Listeners } | undefined;
   private readonly connections = new Map<string, Connection>();
   private readonly lost = new Set<string>();
   /** Connections that the kernel has accepted, and the process not yet. */
-  private readonly unaccepted = new Set<Connection>();
+  private readonly unaccepted = new Map<Connection, Listeners>();
   /** Connections with pending events for a process that stands still. */
   private readonly pending = new Set<Connection>();
   /** The resets of the last handler. Nothing sends them again, so a kill that interrupts the handler must. */
@@ -97,10 +102,22 @@ export class TcpStack implements Stack {
   }
 
   /** False when the port is taken. */
-  listen(port: number | string, listener: Acceptor): boolean {
-    if (this.listeners.has(port)) return false;
-    this.listeners.set(port, listener);
+  listen(port: number | string, listener: Acceptor, address?: string): boolean {
+    const listeners = this.listenersAt(address);
+    if (listeners.has(port)) return false;
+    listeners.set(port, listener);
     return true;
+  }
+
+  /** The present listeners now get only the connections that state this address, and all ports are free again. */
+  retireListeners(address: string): void {
+    this.former = { address, listeners: this.listeners };
+    this.listeners = new Map();
+  }
+
+  private listenersAt(address: string | undefined): Listeners {
+    const { former } = this;
+    return former !== undefined && former.address === address ? former.listeners : this.listeners;
   }
 
   /** The ports on which the process listens, in the order in which it began to. */
@@ -116,19 +133,19 @@ export class TcpStack implements Stack {
     return this.listeners.has(port);
   }
 
-  unlisten(port: number | string): void {
-    this.listeners.delete(port);
-    for (const connection of this.unaccepted) if (connection.localPort === port) connection.reset();
+  unlisten(port: number | string, address?: string): void {
+    const listeners = this.listenersAt(address);
+    listeners.delete(port);
+    for (const [connection, own] of this.unaccepted) if (connection.localPort === port && own === listeners) connection.reset();
   }
 
-  /** `isLost`: see Destination. */
-  connect(peer: NodeId, port: number, end: SocketEnd, localPort = this.freePort(), isLost = false): Connection {
+  connect(peer: NodeId, port: number, end: SocketEnd, localPort = this.freePort(), route?: Destination): Connection {
     const connection = new Connection(this, peer, port, localPort, this.network.draw());
-    if (isLost) this.lost.add(keyOf(peer, connection.number));
+    if (route?.isLost) this.lost.add(keyOf(peer, connection.number));
     this.outgoing.set(localPort, connection);
     connection.end = end;
     this.connections.set(keyOf(peer, connection.number), connection);
-    connection.connect();
+    connection.connect(route?.isPinned ? route.address : undefined);
     return connection;
   }
 
@@ -164,7 +181,8 @@ export class TcpStack implements Stack {
     }
     const isForwarded = !this.listeners.has(segment.port) && this.forwarded.includes(segment.port as number);
     const [port = segment.port] = isForwarded ? this.listeners.keys() : [];
-    const admission = this.admit(from, segment.local, port);
+    const listeners = this.listenersAt(segment.address);
+    const admission = this.admit(from, segment.local, port, listeners.get(port));
     if (admission === "drop") return;
     if (admission === "refuse") {
       this.send(from, { kind: "reset", type: "refused", c: -segment.c, refused: true });
@@ -174,15 +192,14 @@ export class TcpStack implements Stack {
     this.connections.set(keyOf(from, connection.number), connection);
     connection.opened();
     this.send(from, { kind: "accept", type: "accept", c: -segment.c });
-    this.unaccepted.add(connection);
+    this.unaccepted.set(connection, listeners);
     this.wake(connection);
   }
 
-  private admit(peer: NodeId, peerPort: number, port: number | string): Admission {
-    const listener = this.listeners.get(port);
+  private admit(peer: NodeId, peerPort: number, port: number | string, listener: Acceptor | undefined): Admission {
     if (listener === undefined) return "refuse";
     let waiting = 0;
-    for (const { localPort } of this.unaccepted) if (localPort === port) waiting++;
+    for (const { localPort } of this.unaccepted.keys()) if (localPort === port) waiting++;
     return listener.admit?.(peer, peerPort, waiting) ?? "accept";
   }
 
@@ -192,7 +209,8 @@ export class TcpStack implements Stack {
       return;
     }
     this.pending.delete(connection);
-    if (this.unaccepted.delete(connection)) this.listeners.get(connection.localPort)?.accept(connection);
+    const listeners = this.unaccepted.get(connection);
+    if (this.unaccepted.delete(connection)) listeners!.get(connection.localPort)?.accept(connection);
     connection.notify();
   }
 
@@ -215,6 +233,7 @@ export class TcpStack implements Stack {
   /** The process is gone, and the kernel closes its sockets. `resets`: as if each had unread data. */
   closeAll(resets = false): void {
     this.listeners.clear();
+    this.former = undefined;
     for (const connection of [...this.connections.values()]) {
       if (resets || this.unaccepted.has(connection)) connection.reset();
       else connection.close();

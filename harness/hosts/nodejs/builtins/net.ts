@@ -227,7 +227,7 @@ export class Socket extends Duplex {
       }),
       ...this.receiver(address, port),
     };
-    const connection = this[owner].host.tcp.connect(peer, destination.port, end, undefined, destination.isLost);
+    const connection = this[owner].host.tcp.connect(peer, destination.port, end, undefined, destination);
     this.connection = connection;
     this.tap = this[owner].host.instruments?.tap(this[owner], connection);
     this[owner].handles.add(this.keepsAlive);

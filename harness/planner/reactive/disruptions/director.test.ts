@@ -266,15 +266,10 @@ describe("a cluster that fails over after 3 s", () => {
 describe("pods that take 70 s to get ready", () => {
   const model = { takeoverUs: 3_000_000, podStartUs: 70_000_000, list: { recoveryUs: 280_000_000 } };
 
-  it("are rolled out in their controller's order, each as soon as the last is ready", () => {
-    const { faults } = play(["rolling-restart"], model);
-    expect(faults.map(({ fault, nodes }) => `${fault} ${nodes}`)).toEqual(["recreate c", "recreate b", "recreate a"]);
-    for (const i of [1, 2]) expect((faults[i]!.fromUs - faults[i - 1]!.toUs!) / 1_000_000).toBeCloseTo(70, 0);
-  });
-
-  it("get their whole grace period", () => {
+  it("get their whole grace period, for which no other waits", () => {
     const { faults, rows } = play(["recreate-all"], { ...model, shutdownUs: 30_000_000 });
     expect(faults[0]!.toUs! - faults[0]!.fromUs).toBeGreaterThan(30_000_000);
+    expect(faults[1]!.toUs! - faults[1]!.fromUs).toBeLessThan(2_000_000);
     expect(rows).toMatchObject([{ label: "all servers are recreated", resumption: { kind: "resumed" } }]);
   });
 

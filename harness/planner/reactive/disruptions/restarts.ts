@@ -2,13 +2,14 @@
 
 import type { Params } from "../../../faults/fault.ts";
 import type { NodeId } from "../../../protocol.ts";
+import type { Controllers } from "../../../sim/model/orchestrator.ts";
 import { isPod, longestStopOf, orderlyStopOf, stopWordOf } from "../stops.ts";
 import type { Site } from "./site.ts";
 import { inapplicable, type Strike, type Untested } from "./strikes.ts";
 
 /** How long a server stays down if it restarts at once, and if all are down, in µs. */
 const downUs = { one: 100_000, all: 1_000_000 } as const;
-const readinessPollUs = 100_000;
+const pollUs = 100_000;
 const allExcluded = inapplicable("every server is excluded from this fault");
 
 const isOrderly = (word: string): boolean => word === "terminate" || word === "recreate";
@@ -38,66 +39,106 @@ function exitDeadlineOf({ stage, plan }: Site, nodes: readonly NodeId[]): number
 
 /** A fault that is ended before its process has exited would not be repeated by the plan. */
 function awaitExit({ load, stage }: Site, hasExited: () => boolean, untilUs: number): void {
-  load.writeUntil(hasExited, untilUs);
+  load.writeUntil(hasExited, untilUs, pollUs);
   // The workload may have no writes left.
   while (!hasExited() && stage.nowUs < untilUs) stage.wait(Math.min(downUs.one, untilUs - stage.nowUs));
 }
 
 /** Writes until this server is ready, whatever else has recovered, and returns whether it is. */
-export function awaitReady({ load, stage, list, plan }: Site, node: NodeId): boolean {
-  const isReady = (): boolean => stage.isReady(node) && (!isPod(plan, node) || stage.isAvailable?.(node) !== false);
-  if (!load.writeUntil(isReady, stage.nowUs + list.recoveryUs, readinessPollUs)) return false;
-  const minReadyUs = plan.containers?.[node]?.minReadyUs ?? 0;
-  if (minReadyUs > 0) load.writeUntil(() => false, stage.nowUs + minReadyUs);
-  return true;
+export function awaitReady(site: Site, node: NodeId): boolean {
+  const { load, stage, list } = site;
+  return load.writeUntil(() => site.isReady(node), stage.nowUs + list.recoveryUs, pollUs);
 }
 
-/**
- * As an operator would do it: the leader comes last, and the cluster recovers before the next server stops. A controller has its own order,
- * and waits only until the last one is ready.
- */
+/** Pods are left to their controllers. Any other servers come first. */
 export function restartInTurn(site: Site, targets: readonly NodeId[] = site.running): Strike | Untested {
-  const { plan } = site;
-  const placeOf = (node: NodeId): number => plan.containers?.[node]?.rolloutPlace ?? -1;
-  const left = targets
-    .filter((node) => site.members.includes(node) && site.allows(stopWordOf(plan, node), node))
-    .sort((a, b) => placeOf(a) - placeOf(b));
-  if (left.length === 0) return allExcluded;
+  const { plan, stage, members } = site;
+  const allowed = targets.filter((node) => members.includes(node) && site.allows(stopWordOf(plan, node), node));
+  if (allowed.length === 0) return allExcluded;
+  const controllers = stage.orchestrator?.controllers;
+  const others = allowed.filter((node) => controllers?.manages(node) !== true);
+  const pods = allowed.filter((node) => !others.includes(node) && !controllers!.keeps(node));
+  if (others.length + pods.length === 0) return inapplicable("with their updateStrategy, a rollout replaces no pod");
+  const byHand = restartByHand(site, others);
+  if (pods.length === 0 || byHand.isStuck === true) return byHand;
+  if (others.length > 0 && !site.awaitRecovery()) return { ...byHand, isStuck: true };
+  return { servers: [...byHand.servers, ...pods], isStuck: !rollOut(site, controllers!, pods) };
+}
+
+/** An operator takes the leader last, and lets the cluster recover before the next server stops. */
+function restartByHand(site: Site, nodes: readonly NodeId[]): Strike {
+  const { load, stage, list, plan } = site;
   const servers: NodeId[] = [];
-  while (left.length > 0) {
-    const last = servers.at(-1);
-    const isBack = last === undefined || (placeOf(last) < 0 ? site.awaitRecovery() : awaitReady(site, last));
-    if (!isBack) return { servers, isStuck: true };
-    const uncontrolled = left.filter((node) => placeOf(node) < 0);
-    const next = uncontrolled.find((node) => node !== site.leader) ?? left[0]!;
-    left.splice(left.indexOf(next), 1);
+  const isHealthy = (): boolean => stage.orchestrator?.isReady(servers.at(-1)!) !== false;
+  while (servers.length < nodes.length) {
+    if (servers.length > 0) {
+      load.writeUntil(isHealthy, stage.nowUs + list.recoveryUs);
+      if (!site.awaitRecovery()) return { servers, isStuck: true };
+    }
+    const left = nodes.filter((node) => !servers.includes(node));
+    const next = left.find((node) => node !== site.leader) ?? left[0]!;
     servers.push(next);
     restart(site, stopWordOf(plan, next), next);
   }
   return { servers };
 }
 
+/** It has the effect of `kubectl rollout restart`. Returns whether the rollout was completed. */
+function rollOut({ load, stage, list, plan }: Site, controllers: Controllers, nodes: readonly NodeId[]): boolean {
+  const params = { nodes, downUs: downUs.one, paceUs: 1_000, usesOwnGrace: true, isControlled: true };
+  // The platform chooses the length of this fault, so `Site.begin` must not deduct it from an outage.
+  const end = stage.begin({ id: plan.items["recreate"]!.id, fault: "rolling-restart", params });
+  const minReadyUs = Math.max(...nodes.map((node) => plan.containers?.[node]?.minReadyUs ?? 0));
+  const longestStepUs = list.recoveryUs + longestStopOf(plan, nodes) + minReadyUs;
+  const isUnready = (node: NodeId): boolean => !stage.isUp(node) || !stage.orchestrator!.isReady(node);
+  const stateOf = (): string => [controllers.progressUs, ...nodes.map(isUnready)].join();
+  // Clients write most often just after a change, which is when requests fail.
+  for (let hasChanged = true; hasChanged && controllers.progressUs !== undefined; ) {
+    const before = stateOf();
+    const avoided = nodes.filter(isUnready).map((node) => load.avoid(node));
+    hasChanged = load.writeUntil(() => stateOf() !== before, controllers.progressUs + longestStepUs, pollUs);
+    for (const stopAvoiding of avoided) stopAvoiding();
+  }
+  const isComplete = controllers.progressUs === undefined;
+  end();
+  return isComplete;
+}
+
+/** The servers that must have ended before this one starts again. A pod waits only for its controller. */
+function awaitedBy({ plan, stores }: Site, node: NodeId, servers: readonly NodeId[]): readonly NodeId[] {
+  if (isPod(plan, node)) return [node];
+  if (plan.containers?.[node] === undefined) return servers;
+  const peers = [stores, ...plan.groups].filter((group) => group.includes(node)).flat();
+  return servers.filter((other) => other === node || peers.includes(other));
+}
+
+/** Stops the servers at one moment, and returns when all have been started again. */
 export function stopAll(site: Site, word: string, targets?: readonly NodeId[]): Strike | Untested {
   const { load, stage, members } = site;
   const servers = (targets ?? members).filter((node) => site.allows(word, node));
   if (servers.length === 0) return allExcluded;
   // A power cut strikes all at one moment. A process that is told to stop is down from a time of its own.
   const batches = isOrderly(word) ? servers.map((node) => [node]) : [servers];
+  const awaited = batches.map(([node]) => awaitedBy(site, node!, servers));
   if (word === "power-cut") load.writeBurst();
-  const untilUs = site.endOfOutage(Number.POSITIVE_INFINITY);
-  // A job that has finished has no process to stop, so its machine stays up.
-  const hasEnded = (node: NodeId): boolean => stage.isDown(node) || stage.isUp(node);
-  let open = batches.map((nodes) => ({
-    end: site.begin(word, stopParams(site, word, nodes)),
-    isDown: () => nodes.every(hasEnded),
-  }));
-  const exitedUs = exitDeadlineOf(site, servers);
-  awaitExit(site, () => open.every(({ isDown }) => isDown()), Math.min(untilUs, exitedUs));
-  load.writeUntil(() => false, Math.min(untilUs, stage.nowUs + downUs.all));
   // With a short `longest-outage`, some start again while others are still shutting down.
+  const latestUs = site.endOfOutage(Number.POSITIVE_INFINITY);
+  const exitedUs = exitDeadlineOf(site, servers);
+  const endedUs = new Map<NodeId, number>();
+  const endOf = (node: NodeId): number => {
+    // A job that has finished has no process to stop, so its machine stays up.
+    if (!endedUs.has(node) && (stage.isDown(node) || stage.isUp(node))) endedUs.set(node, stage.nowUs);
+    return endedUs.get(node) ?? exitedUs;
+  };
+  let open = batches.map((nodes, i) => ({
+    end: site.begin(word, stopParams(site, word, nodes)),
+    dueUs: () => Math.max(...nodes.map(endOf), Math.min(latestUs, Math.max(...awaited[i]!.map(endOf)) + downUs.all)),
+  }));
+  const nextUs = (): number => Math.min(...open.map(({ dueUs }) => dueUs()));
   while (open.length > 0) {
-    awaitExit(site, () => open.some(({ isDown }) => isDown()), exitedUs);
-    const due = open.filter(({ isDown }) => isDown() || stage.nowUs >= exitedUs);
+    const untilUs = nextUs();
+    awaitExit(site, () => nextUs() < untilUs, untilUs);
+    const due = open.filter(({ dueUs }) => dueUs() <= stage.nowUs);
     for (const { end } of due) end();
     open = open.filter((batch) => !due.includes(batch));
   }

@@ -74,6 +74,12 @@ export class Site {
     return [requests.leader, plan.leader, ...members].find((node) => node !== undefined && members.includes(node));
   }
 
+  /** Whether the server listens. A pod must also pass its probes, since its traffic depends on them. */
+  isReady(node: NodeId): boolean {
+    const { orchestrator } = this.stage;
+    return this.stage.isReady(node) && (orchestrator?.controllers === undefined || orchestrator.isReady(node));
+  }
+
   /** Whether the scenario tolerates this fault at this server, and no exclusion spares it. */
   allows(word: string, node: NodeId): boolean {
     const item = this.plan.items[word];
@@ -192,7 +198,7 @@ export class Site {
   /** Only what the servers have said since this time counts. */
   private isWhole(sinceUs: number): boolean {
     const { stage, members } = this;
-    if (!this.running.every((node) => !members.includes(node) || stage.isReady(node))) return false;
+    if (!this.running.every((node) => !members.includes(node) || this.isReady(node))) return false;
     const polled = stage.roles?.polled.filter((node) => stage.standingOf(node) === "member") ?? [];
     return stage.roles === undefined || isReplicating(stage.roles, polled, sinceUs);
   }

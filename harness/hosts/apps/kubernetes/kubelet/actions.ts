@@ -144,7 +144,7 @@ function exchange(
     failed: (code: string): void => finish({ problem: Object(failures)[code] ?? "connection reset" }),
     drained(): void {},
   };
-  const connection = host.tcp.connect(destination.node, destination.port, end, undefined, destination.isLost);
+  const connection = host.tcp.connect(destination.node, destination.port, end, undefined, destination);
   return () => {
     channel.release();
     connection.close();

@@ -28,6 +28,8 @@ export interface PodSite {
   /** A container has ended by itself with a code other than 0. */
   onFailure(container: PodContainer, exit: Exit): void;
   onCompleted(): void;
+  /** The pod that it replaces, if that still runs on the same machine. */
+  readonly predecessor?: { readonly pod: Pod; onEnded(): void } | undefined;
 }
 
 export class Pod implements Process, ContainerGroup, PodContext {
@@ -43,6 +45,7 @@ export class Pod implements Process, ContainerGroup, PodContext {
   createProcess!: PodContext["createProcess"];
   private readonly site: PodSite;
   private readonly all: readonly RunningContainer[];
+  private predecessor: Pod | undefined;
   private obstacle: string | undefined;
   private isCreated = false;
   private engine: TlsEngine | undefined;
@@ -58,6 +61,7 @@ export class Pod implements Process, ContainerGroup, PodContext {
     this.host = host;
     this.site = site;
     this.spec = site.spec;
+    this.predecessor = site.predecessor?.pod;
     this.loop = new EventLoop(() => host.elapsed());
     this.all = site.spec.containers.map((container) => new RunningContainer(container, this));
   }
@@ -77,6 +81,7 @@ export class Pod implements Process, ContainerGroup, PodContext {
   get nextMs(): number | undefined {
     let next = this.loop.next ?? Number.POSITIVE_INFINITY;
     for (const { instance } of this.all) if (instance?.isPaused === false) next = Math.min(next, instance.process.nextMs ?? next);
+    next = Math.min(next, this.predecessor?.nextMs ?? next);
     return Number.isFinite(next) ? next : undefined;
   }
 
@@ -91,7 +96,7 @@ export class Pod implements Process, ContainerGroup, PodContext {
   runDue(): boolean {
     const task = this.loop.takeDue();
     task?.run?.();
-    if (task !== undefined) return true;
+    if (task !== undefined || this.predecessor?.runDue() === true) return true;
     return this.all.some(({ instance }) => {
       if (instance?.isPaused !== false) return false;
       const before = this.latest;
@@ -113,6 +118,7 @@ export class Pod implements Process, ContainerGroup, PodContext {
   }
 
   kill(): void {
+    this.killPredecessor();
     this.isDead = true;
     this.isReady = false;
     this.present.isDead = true;
@@ -162,21 +168,44 @@ export class Pod implements Process, ContainerGroup, PodContext {
   }
 
   release(): void {
+    this.predecessor?.release();
     for (const container of this.all) container.release();
   }
 
   setPaused(isPaused: boolean): void {
+    this.predecessor?.setPaused(isPaused);
     for (const container of this.all) container.setPaused(isPaused);
   }
 
   /** Stops its containers, and then calls `onStopped`. Returns false if none runs. */
   delete({ usesOwnGrace }: StopOrder, onStopped: () => void): boolean {
-    if (this.processes.length === 0) return false;
+    this.deletePredecessor();
+    if (this.processes.length === 0 && this.predecessor === undefined) return false;
     this.deletion = { onStopped };
     for (const container of this.all) container.onDeletion(usesOwnGrace ? this.spec.graceMs : undefined);
     this.site.publish({ isServing: this.isReady, isTerminating: true });
     this.sync();
     return true;
+  }
+
+  deletePredecessor(): void {
+    const { predecessor } = this;
+    if (predecessor === undefined || predecessor.deletion !== undefined) return;
+    this.host.ctx.logEvent("its old pod is deleted", { kind: "platform", change: "retired" });
+    const onStopped = (): void => {
+      this.killPredecessor();
+      if (this.deletion !== undefined) this.sync();
+    };
+    if (!predecessor.delete({ recreates: true, usesOwnGrace: true }, onStopped)) onStopped();
+  }
+
+  killPredecessor(): void {
+    if (this.predecessor === undefined) return;
+    this.predecessor.kill();
+    this.predecessor = undefined;
+    this.present.isDead = true;
+    this.present = { isDead: false };
+    this.site.predecessor!.onEnded();
   }
 
   // For its containers
@@ -219,6 +248,7 @@ export class Pod implements Process, ContainerGroup, PodContext {
   }
 
   private awaitController(): void {
+    if (this.deletion !== undefined) return;
     const obstacle = this.site.obstacle();
     if (obstacle !== undefined && obstacle !== this.obstacle)
       this.host.ctx.logEvent(`is pending: ${obstacle}`, { kind: "platform", change: "pending" });
@@ -247,7 +277,7 @@ export class Pod implements Process, ContainerGroup, PodContext {
   /** Sidecars get their stop signals after the main containers have ended, the last first. */
   private stopNext({ onStopped }: NonNullable<Pod["deletion"]>): void {
     const running = this.all.filter(({ instance }) => instance !== undefined);
-    if (running.length === 0) onStopped();
+    if (running.length === 0 && this.predecessor === undefined) onStopped();
     else running.findLast(({ spec }) => spec.kind !== "init")?.onTurn();
   }
 

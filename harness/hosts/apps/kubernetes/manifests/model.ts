@@ -121,6 +121,14 @@ export interface PodSpec {
   readonly resolverLines: readonly string[];
 }
 
+/** How a controller replaces pods whose template has changed. Percentages are resolved. */
+export type Strategy =
+  | { readonly kind: "rolling"; readonly maxSurge: number; readonly maxUnavailable: number }
+  | { readonly kind: "recreate" }
+  /** The first `partition` pods keep their template. */
+  | { readonly kind: "ordinal"; readonly partition: number }
+  | { readonly kind: "on-delete" };
+
 export interface Workload {
   readonly kind: "StatefulSet" | "Deployment" | "Pod" | "Job";
   /** Unique among the workloads, and usable as the name of a role. */
@@ -130,6 +138,7 @@ export interface Workload {
   /** `podManagementPolicy: OrderedReady`. */
   readonly isOrdered: boolean;
   readonly minReadyMs: number;
+  readonly strategy: Strategy;
   /** For a Job: how many failures it may have. */
   readonly backoffLimit: number;
   /** The Jobs that must have completed before its pods are created, as Helm's hooks demand. */

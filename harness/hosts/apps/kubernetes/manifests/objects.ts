@@ -64,9 +64,7 @@ function unsupportedIn(written: Written): Refusal[] {
   });
 }
 
-/** A simulated rollout replaces every pod. */
-function keepsOldPods({ kind, fields }: ObjectOf<Kind>): boolean {
-  if (kind !== "StatefulSet") return false;
+function keepsOldPods({ fields }: ObjectOf<"StatefulSet">): boolean {
   const { type, rollingUpdate } = fields.spec.updateStrategy;
   return type === "OnDelete" || rollingUpdate.partition > 0;
 }
@@ -116,7 +114,13 @@ export class Objects {
       ...sentence(used, "listed under `ignore`"),
       ...sentence(this.skippedHooks, "Helm hooks that an installation does not run"),
     ];
+    const kept = this.all("StatefulSet")
+      .filter(keepsOldPods)
+      .map(({ name }) => name);
     return [
+      ...sentence(kept, "its updateStrategy keeps old pods; to replace them, list that field under `ignore`").map((one) =>
+        notTested(`a complete rollout of ${one}`),
+      ),
       ...sentence(this.inert, "without effect in the simulation").map(notTested),
       ...sentence(this.barePods, "Pods without a controller, which the test restarts and replaces like any other").map((one) =>
         notTested(`the permanent loss of ${one}`),
@@ -174,7 +178,6 @@ export class Objects {
     const { name, namespace = this.namespace } = fields.metadata;
     const object = { kind, name, namespace, fields, phase: phaseOf(written)!, place: new Place(written) } as ObjectOf<Kind>;
     if (kind === "Pod" && object.phase === "install") this.barePods.push(name);
-    if (keepsOldPods(object)) this.inert.add("updateStrategy");
     const earlier = this.find(kind, namespace, name);
     if (earlier?.phase === object.phase && JSON.stringify(earlier.fields) !== JSON.stringify(fields))
       throw object.place.error(`${earlier.place.line} has another object of this name; remove or rename one`);

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import type { NodeId } from "../../../../protocol.ts";
 import type { DraftContainer, PodDraft } from "./draft.ts";
-import type { Workload } from "./model.ts";
+import type { Strategy, Workload } from "./model.ts";
 import type { ObjectOf, Objects } from "./objects.ts";
 import type { Place } from "./problems.ts";
 import { type Template, workloadKinds } from "./schema.ts";
@@ -42,6 +42,21 @@ function check(owner: Owner): void {
         .error(`the simulation starts all pods of a Job at once; set \`parallelism\` to ${completions}`);
   } else if (Object.entries(owner.fields.spec.selector.matchLabels).some(([key, value]) => metadata.labels[key] !== value))
     throw owner.place.at("spec", "selector").error("it does not match the labels of the template; make them agree");
+}
+
+/** See `ResolveFenceposts` of the Deployment controller. */
+function strategyOf({ kind, fields }: Owner): Strategy {
+  if (kind === "StatefulSet") {
+    const { type, rollingUpdate } = fields.spec.updateStrategy;
+    return type === "OnDelete" ? { kind: "on-delete" } : { kind: "ordinal", partition: rollingUpdate.partition };
+  }
+  if (kind !== "Deployment" || fields.spec.strategy.type === "Recreate") return { kind: "recreate" };
+  const { replicas, strategy } = fields.spec;
+  const podsOf = (share: number | string): number =>
+    typeof share === "number" ? share : (Number.parseInt(share, 10) * replicas) / 100;
+  const maxSurge = Math.ceil(podsOf(strategy.rollingUpdate.maxSurge));
+  const maxUnavailable = Math.floor(podsOf(strategy.rollingUpdate.maxUnavailable));
+  return { kind: "rolling", maxSurge, maxUnavailable: maxSurge + maxUnavailable === 0 ? 1 : maxUnavailable };
 }
 
 function ordinalsOf({ kind, fields }: Owner): number[] {
@@ -171,6 +186,7 @@ export function workloadsOf(objects: Objects): WorkloadDraft[] {
       pods: nodesOf(owner, name).map((node, i) => draftOf(objects, owner, node, ordinals[i]!)),
       isOrdered: kind === "StatefulSet" && fields.spec.podManagementPolicy === "OrderedReady",
       minReadyMs: kind === "StatefulSet" || kind === "Deployment" ? fields.spec.minReadySeconds * 1_000 : 0,
+      strategy: strategyOf(owner),
       backoffLimit: kind === "Job" ? fields.spec.backoffLimit : retriesOfPod,
       after: owners.filter((other) => isAwaited(other) && isBefore(other, owner)).map((other) => names.get(other)!),
     };

@@ -1,8 +1,10 @@
 /** The addresses of one run on Kubernetes: those of pods, and the ClusterIPs, which kube-proxy leads to a pod for each connection. */
 
+import type { NodeId } from "../../../../protocol.ts";
 import { hashOfName } from "../../../linux/tree/volume.ts";
 import { remark } from "../../../machine/activity.ts";
 import { type Addressing, type Caller, type Destination, refusingPort } from "../../../machine/network/addressing.ts";
+import type { ProcessHost } from "../../../machine/process.ts";
 import { recordLimit } from "../../../nodejs/diagnostics/limits.ts";
 import { AddressTable } from "../../containers/address-table.ts";
 import type { RunView } from "../../containers/platform.ts";
@@ -34,12 +36,28 @@ export class ClusterNetwork extends AddressTable {
     return known === undefined ? undefined : this.dns.lookUp(known).flatMap((one) => (one.type === "A" ? one.address : []));
   }
 
+  /** Gives the node the address of a further pod. Returns that of its present one, which stays in use. */
+  addSuccessor(host: ProcessHost): string {
+    const address = this.addAddress(host);
+    host.tcp.retireListeners(address);
+    this.endpoints.retire(host.id);
+    return address;
+  }
+
+  removePredecessor(node: NodeId, address: string): void {
+    this.releaseAddress(node, address);
+    this.endpoints.publishFormer(node, undefined);
+  }
+
   override route(from: Caller, address: string, port: number): Destination | "unreachable" | undefined {
     const refusal = { node: from.id, port: refusingPort, address };
     if (address === apiAddress) {
       this.onApiContact(from);
       return refusal;
     }
+    // The name of a node leads to its old pod until the new one serves.
+    const former = this.endpoints.formerOf(address);
+    if (former !== undefined && this.endpoints.of(address)?.isServing !== true) return super.route(from, former.address, port);
     const service = this.manifests.services.find((one) => one.address === address);
     if (service === undefined) return super.route(from, address, port);
     // No rule matches another port, so its packets leave the cluster.

@@ -17,6 +17,9 @@ const nodeGraceUs = 50_000_000;
 /** How long a change takes to arrive, in µs. The seed chooses one, and a run without faults has the first. */
 const delaysUs = [500_000, 100_000, 1_000_000, 2_000_000];
 
+/** The key of a pod that runs beside its replacement. */
+const formerOf = (node: NodeId): string => `${node} (former)`;
+
 export class Endpoints {
   private readonly view: Pick<RunView, "nowUs" | "draw" | "isCalm">;
   /** By pod, in the order of their times. */
@@ -31,6 +34,20 @@ export class Endpoints {
     const { view } = this;
     const delayUs = delaysUs[view.isCalm() ? 0 : view.draw("delay of endpoints") % delaysUs.length]!;
     this.add(node, view.nowUs() + delayUs, endpoint);
+  }
+
+  /** The node's pod becomes its former one, and keeps its endpoint. */
+  retire(node: NodeId): void {
+    this.changes.set(formerOf(node), this.changes.get(node) ?? []);
+    this.changes.delete(node);
+  }
+
+  publishFormer(node: NodeId, endpoint: Endpoint | undefined): void {
+    this.publish(formerOf(node), endpoint);
+  }
+
+  formerOf(node: NodeId): Endpoint | undefined {
+    return this.of(formerOf(node));
   }
 
   /** Nothing reports that the pod's node has lost power, so the pod keeps its state for a while. */
@@ -58,7 +75,7 @@ export class Endpoints {
   }
 
   private allOf({ pods }: Service): Endpoint[] {
-    return pods.flatMap((node) => this.of(node) ?? []);
+    return pods.flatMap((node) => [this.formerOf(node) ?? [], this.of(node) ?? []].flat());
   }
 
   /** It replaces the changes that would arrive later. */

@@ -72,7 +72,7 @@ export class ServiceProxy implements Process {
       front.resume();
     };
     front.pause();
-    const back = host.tcp.connect(destination.node, destination.port, { ...toFront, connected }, undefined, destination.isLost);
+    const back = host.tcp.connect(destination.node, destination.port, { ...toFront, connected }, undefined, destination);
   }
 
   deliver(work: () => void): void {

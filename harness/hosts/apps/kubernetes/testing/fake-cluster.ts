@@ -34,6 +34,11 @@ export class FakeCluster {
   readonly manifests: Manifests;
   readonly plane: ControlPlane;
   readonly nodes: readonly NodeId[];
+  private readonly timers: { readonly atUs: number; readonly action: () => void }[] = [];
+  /** By pod that a controller has deleted: what to call at its end. */
+  private readonly deletions = new Map<NodeId, (isOwn: boolean) => void>();
+  /** The nodes that a controller has stopped, and not started again. */
+  private readonly stopped = new Set<NodeId>();
 
   constructor(objects: readonly object[]) {
     this.manifests = read(objects);
@@ -43,8 +48,22 @@ export class FakeCluster {
       nowUs: () => this.nowUs,
       isCalm: () => this.isCalm,
       draw: () => this.drawn,
-      hasPower: (node) => !this.withoutPower.has(node),
+      hasPower: (node) => !this.withoutPower.has(node) && !this.stopped.has(node),
       staysAway: (node) => this.away.has(node),
+      enqueue: (_node, work) => work(),
+      startSuccessor: (node) => this.boot(node),
+      nodes: {
+        later: (afterUs, action) => this.timers.push({ atUs: this.nowUs + afterUs, action }),
+        terminate: (_id, node, _graceUs, then) => {
+          if (this.deletions.has(node)) return false;
+          this.terminate(node).deletions.set(node, then);
+          return true;
+        },
+        restart: (_id, node) => this.stopped.delete(node),
+        effect() {},
+        isUp: (node) => !this.withoutPower.has(node) && !this.stopped.has(node),
+        isPaused: () => false,
+      },
     };
     const addresses = new Map(this.nodes.map((node, i) => [node, `10.244.${i}.2`]));
     this.plane = new ControlPlane(this.manifests, { addresses, aliases: new Map() }, view as RunView);
@@ -64,14 +83,36 @@ export class FakeCluster {
   }
 
   wait(seconds: number): this {
-    this.nowUs += Math.round(seconds * 1_000_000);
+    const untilUs = this.nowUs + Math.round(seconds * 1_000_000);
+    const { timers } = this;
+    while (timers.some(({ atUs }) => atUs <= untilUs)) {
+      const { atUs, action } = timers.sort((a, b) => a.atUs - b.atUs).shift()!;
+      this.nowUs = atUs;
+      action();
+    }
+    this.nowUs = untilUs;
     return this;
+  }
+
+  /** Changes every template. Returns the list to which each pod is added when it is replaced. */
+  rollOut(): NodeId[] {
+    const replaced: NodeId[] = [];
+    this.plane.controllers.rollOut({ id: "f", nodes: this.nodes, downUs: 200_000, onReplace: (node) => replaced.push(node) });
+    this.wait(1);
+    return replaced;
+  }
+
+  /** The nodes with a pod that has been deleted, and still runs. */
+  get terminating(): NodeId[] {
+    const slots = this.nodes.map((node) => this.plane.slotOf(node));
+    return slots.flatMap(({ node, isTerminating, predecessor }) => (isTerminating || predecessor?.isDeleted ? node : []));
   }
 
   /** Creates the missing pods that their controllers allow. */
   reconcile(): this {
     for (const node of this.nodes) {
       const slot = this.plane.slotOf(node);
+      if (this.stopped.has(node)) continue;
       if (!slot.hasPod && !slot.hasCompleted && this.plane.obstacleOf(slot) === undefined) this.boot(node);
     }
     return this;
@@ -104,8 +145,14 @@ export class FakeCluster {
   }
 
   remove(node: NodeId): this {
-    this.plane.slotOf(node).remove(this.hostOf(node));
-    return this;
+    const slot = this.plane.slotOf(node);
+    if (slot.predecessor === undefined) slot.remove(this.hostOf(node));
+    else slot.removePredecessor();
+    const onEnded = this.deletions.get(node);
+    if (!this.deletions.delete(node)) return this;
+    this.stopped.add(node);
+    onEnded!(true);
+    return this.wait(1);
   }
 
   cutPower(node: NodeId): this {
@@ -116,6 +163,13 @@ export class FakeCluster {
 
   private hostOf(id: NodeId): ProcessHost {
     const ctx = { servers: this.nodes, logEvent() {} };
-    return { id, ctx, tcp: { loseConnections() {} }, now: () => 0, address: () => this.addressOf(id) } as unknown as ProcessHost;
+    return {
+      id,
+      ctx,
+      tcp: { loseConnections() {}, retireListeners() {} },
+      udp: { ports: [] },
+      now: () => 0,
+      address: () => this.addressOf(id),
+    } as unknown as ProcessHost;
   }
 }

@@ -61,7 +61,7 @@ export class RealCluster {
     }
     this.run(
       `kube-controller-manager --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false --kube-api-qps=200
-      --controllers=statefulset,endpointslice`,
+      --controllers=statefulset,deployment,replicaset,endpointslice`,
     );
   }
 

@@ -1,0 +1,32 @@
+/** What faults and searches ask of a container platform. Its questions change nothing in the run. */
+
+import type { NodeId } from "../../protocol.ts";
+
+export interface RolloutRequest {
+  /** The id of the fault. */
+  readonly id: string;
+  /** The pods whose template changes. Each controller chooses its own order. */
+  readonly nodes: readonly NodeId[];
+  /** The time between a pod's end and a replacement that has to wait for it, in µs. */
+  readonly downUs: number;
+  /** Is called before a pod starts from the changed template. */
+  onReplace?(node: NodeId): void;
+}
+
+/** The controllers of the workloads. They work at the same time. */
+export interface Controllers {
+  /** When a rollout last made progress, in µs. It is undefined while none is under way. */
+  readonly progressUs: number | undefined;
+  manages(node: NodeId): boolean;
+  /** Whether a rollout leaves this pod as it is. */
+  keeps(node: NodeId): boolean;
+  /** Returns the function that stops it early. */
+  rollOut(request: RolloutRequest): () => void;
+}
+
+export interface Orchestrator {
+  /** Whether the node passes its probes or health check, as far as it did without faults. */
+  isReady(node: NodeId): boolean;
+  /** Compose has none. */
+  readonly controllers?: Controllers;
+}
