@@ -459,11 +459,15 @@ describe("an outage after a recovery", () => {
 });
 
 describe("a primary that returns during the failover", () => {
-  it.each([1e6, 9e6])("is restarted right after a promotion that takes %d µs", (takeoverUs) => {
+  it.each([1e6, 9e6])("is restarted just after, and then just before, a promotion that takes %d µs", (takeoverUs) => {
     const { faults, results } = play(["returns-in-failover"], { takeoverUs });
     const lateUs = faults[0]!.toUs! - faults[0]!.fromUs - takeoverUs;
     expect(lateUs).toBeGreaterThanOrEqual(0);
     expect(lateUs).toBeLessThanOrEqual(200_000);
+    const earlyUs = takeoverUs - (faults[1]!.toUs! - faults[1]!.fromUs);
+    expect(earlyUs).toBeGreaterThan(100_000);
+    expect(earlyUs).toBeLessThan(400_000);
+    expect(faults.flatMap(({ nodes }) => nodes)).toEqual(["b", "a"]);
     expect(results).toMatchObject([{ kind: "resumed" }]);
   });
 

@@ -6,9 +6,10 @@ import type { NodeId } from "../../../protocol.ts";
 import { linksBetween } from "../outages.ts";
 import { isPod, podAloneUs } from "../stops.ts";
 import { leaveBehind, switchOver } from "./administration.ts";
-import { loseLeader, loseReplica, restartAnother, returnInFailover } from "./failover.ts";
 import { awaitReady, restart, restartInTurn, stopAll } from "./restarts.ts";
+import { returnInFailover } from "./returning-primary.ts";
 import type { Site } from "./site.ts";
+import { loseLeader, loseReplica, restartAnother } from "./staying-down.ts";
 import { inapplicable, isExcluded, noLeader, noReplica, replicaOf, type Strike, takeoverOf, type Untested } from "./strikes.ts";
 
 export interface StandardDisruption {

@@ -1,41 +1,15 @@
-/** The standard disruptions that test the claim `failover`. */
+/** The standard disruptions in which a server stays down. */
 
 import type { NodeId } from "../../../protocol.ts";
 import { stopWordOf } from "../stops.ts";
 import { restart } from "./restarts.ts";
 import type { Site } from "./site.ts";
-import { inapplicable, isExcluded, noLeader, replicaOf, type Strike, takeoverOf, type Untested } from "./strikes.ts";
-
-/** The roles are looked at so often, in µs. */
-const pollUs = 50_000;
-/** This part of `longest-outage` is left for the restart itself, in µs. */
-const restartMarginUs = 200_000;
+import { inapplicable, isExcluded, noLeader, replicaOf, type Strike, type Untested } from "./strikes.ts";
 
 const alreadyGone = inapplicable("another server is already gone");
 
-/**
- * Kills the primary, and restarts it as soon as a replica has been promoted. Clients and proxies
- * have yet to learn of that, so a server that starts as a primary may still get their writes.
- */
-export function returnInFailover(site: Site): Strike | Untested {
-  const { leader, list, load, stage } = site;
-  if (leader === undefined) return noLeader;
-  if (!site.allows("kill", leader)) return isExcluded(leader);
-  const obstacle = whyIndispensable(site, leader);
-  if (obstacle !== undefined) return inapplicable(obstacle.reason);
-  if (list.needsLeader === true) return inapplicable("no other server was seen to take over");
-  const hasTakenOver = takeoverOf(site, leader);
-  const untilUs = site.endOfOutage(list.takeoverUs) - restartMarginUs;
-  let isReplaced = false;
-  restart(site, "kill", leader, () => {
-    isReplaced = load.writeUntil(hasTakenOver, untilUs, pollUs);
-  });
-  if (isReplaced) return { servers: [leader] };
-  return { servers: [leader], outageEndUs: stage.nowUs, isUnreplaced: true };
-}
-
 /** Returns why a correct system need not survive the loss of this leader, if it need not. */
-function whyIndispensable(site: Site, leader: NodeId): Untested | undefined {
+export function whyIndispensable(site: Site, leader: NodeId): Untested | undefined {
   const { list, plan } = site;
   const hasReplica = site.replicasOf(leader).length > 0;
   const problem = list.indispensable[leader];
