@@ -171,6 +171,12 @@ const lastFormatWith = {
   unexplainedKills: 8,
   /** The roles of replicas are polled ever less often while their primary is down. */
   latePromotions: 8,
+  /** Clients of Linux servers poll at a fixed rate during the start, and retry a failed last read at once. */
+  eagerClients: 8,
+  /** A watch of the servers does not count the time for which they have already run undisturbed. */
+  uncountedUptime: 8,
+  /** In a warm start too, each pod of a StatefulSet with OrderedReady waits for the initial delays of the one before. */
+  serialStarts: 8,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(
