@@ -149,7 +149,7 @@ export class Plans {
         world.policy.hasConnections && scenario.toleratesFailover === true
           ? () => this.singleDryRun().measurements.replication?.losses ?? []
           : undefined,
-      startUpUs: () => this.startUp().leadUs,
+      startUpUs: () => this.startUp().allowedUs ?? this.startUp().leadUs,
       allowsReordering: protocol.transport === "datagram",
       ignoresWallClock: protocol.ignoresWallClock === true,
       orders: protocol.orders ?? {},

@@ -11,21 +11,17 @@ import { ComparedRound } from "./each-server/compared-round.ts";
 import type { Round, RoundOptions } from "./each-server/directed.ts";
 import { type FrequentFailures, sample } from "./each-server/sample.ts";
 import { type FinalRequestRules, finalRequestRulesOf } from "./final-request-rules.ts";
+import { type Failures, retryPauseUs } from "./retry-pauses.ts";
 import { noteExpiry, waitLimitUs } from "./short-wait.ts";
 import type { Setup, System } from "./world.ts";
 
 /** How long a client waits before it retries a final read that got a response. */
-const retryPauseUs = 50_000;
+const rereadPauseUs = 50_000;
 /** A damaged server may never catch up, so with one a final read is given up after this many retries. */
 const maxRetriesWithDamage = 50;
 
 /** The pause between retries once the settle time is over. Each failed write makes the history harder to check. */
 export const latePauseUs = 5_000_000;
-
-/** A client may have to try each server, or each broken connection of a pool, so its first retries follow at once. */
-const immediateRetries = 20;
-/** Later ones are this share apart of the time since the first failure, or of the time that is left if that is less. */
-const backoffShare = 1 / 16;
 
 export interface FinalRequestOptions {
   /** Whether clients without a response go on after the settle time, for as long as a slow recovery may take. */
@@ -64,7 +60,7 @@ interface Progress {
   /** When that time ends. */
   readonly endUs: number;
   /** The failures since its last success. */
-  failures?: { count: number; readonly sinceUs: number } | undefined;
+  failures?: Failures | undefined;
   /** In an app that uses the server that it is given: the one for the next operation. */
   server?: NodeId;
 }
@@ -297,24 +293,20 @@ export class FinalRequests {
       this.offer(progress, this.isLate ? latePauseUs : this.backOff(progress, operation));
     } else if (only !== "requests" && this.isRetriedRead(progress, operation)) {
       progress.round++;
-      this.offer(progress, retryPauseUs);
+      this.offer(progress, rereadPauseUs);
     } else {
       if (this.isForStory(progress)) progress.creditUs += this.cluster.nowUs - operation.invokedAtUs;
       if (++progress.at < progress.ops.length) this.offer(progress);
     }
   }
 
-  /**
-   * Counts a failure, and returns the pause before its retry in µs. Thousands of refused requests would be most of the cost of a run of complete
-   * servers. The pauses shrink again towards the deadline, so that a late recovery is still seen in time.
-   */
+  /** Counts a failure, and returns the pause before its retry in µs. */
   private backOff(progress: Progress, { invokedAtUs }: ClientOperation): number {
     if ((this.setup.protocol as System).world?.hasCompleteServers !== true || this.legacy.immediateRetries) return 0;
     const { nowUs } = this.cluster;
     progress.failures ??= { count: 0, sinceUs: nowUs };
-    if (++progress.failures.count <= immediateRetries) return 0;
-    const intervalUs = Math.floor(backoffShare * Math.min(nowUs - progress.failures.sinceUs, progress.endUs - nowUs));
-    return Math.max(0, invokedAtUs + intervalUs - nowUs);
+    progress.failures.count++;
+    return retryPauseUs(progress.failures, { invokedAtUs, nowUs, deadlineUs: progress.endUs });
   }
 
   /** A client stays with a server that works, and otherwise tries the next. */

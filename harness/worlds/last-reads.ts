@@ -7,8 +7,9 @@ import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Op } from "../workloads/workload.ts";
 import { latePauseUs } from "./final-requests.ts";
+import { type Failures, retryPauseUs } from "./retry-pauses.ts";
 import { noteExpiry } from "./short-wait.ts";
-import type { Setup } from "./world.ts";
+import type { Setup, System } from "./world.ts";
 
 /** A protocol may serve reads on some servers only. After this many failures, a client of a protocol chooses the server itself. */
 const maxDirectedTries = 3;
@@ -20,6 +21,13 @@ interface LastReadOptions {
   readonly standbys: readonly NodeId[];
   /** How long clients go on if the time is up, in µs. */
   readonly extraTimeUs: () => number;
+}
+
+interface Progress {
+  readonly ops: readonly Op[];
+  round: number;
+  at: number;
+  failures?: Failures | undefined;
 }
 
 /**
@@ -34,41 +42,42 @@ export function makeLastReads(
 ): Settled["unanswered"] {
   const { scenario, workload, format = 1 } = setup;
   const { isHosted, endUs, extraTimeUs } = options;
-  const waiting = new Map<NodeId, { round: number; at: number; failures: number; readonly ops: readonly Op[] }>();
+  const waiting = new Map<NodeId, Progress>();
   /** The servers that have refused a client's reads. */
   const refusing = new Set<unknown>();
   let isLate = false;
-  const send = (client: NodeId): void => {
-    const { round, at, ops, failures } = waiting.get(client)!;
-    const op = refusing.has(ops[at]!["replica"]) ? { ...ops[at]!, replica: client } : ops[at]!;
-    cluster.offer(
-      cluster.nowUs + (isLate && failures > 0 ? latePauseUs : 0),
-      client,
-      finalRequestId(client, "last", round, at),
-      op,
-    );
-  };
   let deadlineUs = endUs;
-  cluster.onReturn = ({ client: { id: client }, id, outcome }) => {
+  const backsOff = (setup.protocol as System).world?.hasCompleteServers === true && !legacyOf(format).eagerClients;
+  const pauseUs = (failures: Failures, invokedAtUs: number): number => {
+    if (isLate) return latePauseUs;
+    return backsOff ? retryPauseUs(failures, { invokedAtUs, nowUs: cluster.nowUs, deadlineUs }) : 0;
+  };
+  const send = (client: NodeId, afterUs = 0): void => {
+    const { round, at, ops } = waiting.get(client)!;
+    const op = refusing.has(ops[at]!["replica"]) ? { ...ops[at]!, replica: client } : ops[at]!;
+    cluster.offer(cluster.nowUs + afterUs, client, finalRequestId(client, "last", round, at), op);
+  };
+  cluster.onReturn = ({ client: { id: client }, id, outcome, invokedAtUs }) => {
     const state = waiting.get(client);
     if (state === undefined || !isFinalRequest({ id })) return;
     if (outcome === "ok") {
       state.at++;
-      state.failures = 0;
+      state.failures = undefined;
       if (!legacyOf(format).finalRequestsFirst) deadlineUs = Math.max(deadlineUs, cluster.nowUs + scenario.settleUs);
     } else {
       state.round++;
-      const isLastTry = ++state.failures === maxDirectedTries || deadlineUs - cluster.nowUs < scenario.settleUs / 2;
+      state.failures ??= { count: 0, sinceUs: cluster.nowUs };
+      const isLastTry = ++state.failures.count === maxDirectedTries || deadlineUs - cluster.nowUs < scenario.settleUs / 2;
       if (isLastTry && !isHosted) refusing.add(state.ops[state.at]!["replica"]);
     }
-    if (state.at < state.ops.length) send(client);
+    if (state.at < state.ops.length) send(client, state.failures && pauseUs(state.failures, invokedAtUs));
     else waiting.delete(client);
     if (waiting.size === 0 && (!legacyOf(format).finalRequestsFirst || !cluster.judgesEnd)) cluster.finish();
   };
   for (const client of scenario.clients) {
     const ops = replicasOf(setup, cluster, client, options).flatMap((replica) => reads.map((op) => ({ ...op, replica })));
     if (ops.length === 0) continue;
-    waiting.set(client, { round: 0, at: 0, failures: 0, ops });
+    waiting.set(client, { round: 0, at: 0, ops });
     send(client);
   }
   for (let untilUs = -1; waiting.size > 0 && cluster.stop === undefined && untilUs < deadlineUs; ) {

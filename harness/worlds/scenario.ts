@@ -365,6 +365,7 @@ export interface DisruptionPlan {
   readonly indispensable: Readonly<Record<NodeId, string>>;
   /** How long a client waits for a response. */
   readonly timeoutUs: number;
+  /** It counts from the end of the start. */
   readonly beginsAtUs: number;
   /** How long the leader stays out if no other server takes over, and how long the cluster may take to recover. */
   readonly takeoverUs: number;

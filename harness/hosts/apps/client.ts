@@ -84,7 +84,14 @@ export class ClientMachine extends Machine<NodeProcess> {
     if (proc === undefined || readiness === undefined || readiness.sessions.has(this.id)) return;
     const nodes = (role?: string): readonly string[] => client.nodes(role);
     const countRequests = (): number => this.contacts.requests;
-    const asked = { servers: nodes(policy.role), client: this.id, nodes, timeoutMs: policy.timeoutMs, countRequests };
+    const asked = {
+      servers: nodes(policy.role),
+      client: this.id,
+      nodes,
+      timeoutMs: policy.timeoutMs,
+      countRequests,
+      machine: this,
+    };
     getReady(proc, (this.process?.exports as { readonly default: App }).default, readiness, asked).catch((error: Error) =>
       readiness.mayFail ? undefined : this.escaped(new CannotHostError(error.message)),
     );

@@ -9,6 +9,7 @@ import type { Cluster } from "../../sim/index.ts";
 import { defaultBudgets } from "../../sim/model/budgets.ts";
 import { deadlockIn } from "../../sim/model/goroutines.ts";
 import type { Healthy } from "../../sim/model/health.ts";
+import type { RoleLog } from "../../sim/model/roles.ts";
 import { firstEffects } from "../../worlds/outages.ts";
 import { type Experiment, endsWhenReady, type Purpose, purposeOf } from "../../worlds/purpose.ts";
 import type { Plan } from "../../worlds/scenario.ts";
@@ -31,6 +32,7 @@ import { directedStartsOf } from "../nodejs/directed-starts.ts";
 import { afterRun } from "../nodejs/leftovers.ts";
 import { followJobs, followRequests } from "../nodejs/request-context.ts";
 import { warnOfFailures } from "./containers/client-problems.ts";
+import type { StartOverlap } from "./containers/platform.ts";
 import { costsOf, type Marks } from "./costs.ts";
 import { withInputs } from "./executables/inputs.ts";
 import { endSharedBoot, listThreads } from "./executables/launch.ts";
@@ -41,6 +43,8 @@ import type { Boot } from "./lifetime/legacy/last-starts.ts";
 import { RunRecovery } from "./lifetime/run-recovery.ts";
 import { runInspector } from "./open-run.ts";
 import { withServerWords } from "./server-faults.ts";
+import { StartBackoff } from "./startup/backoff.ts";
+import { isOneCluster, mayOverlapStart } from "./startup/overlap.ts";
 import { describeServersUp } from "./startup/progress.ts";
 import { StateWatch } from "./state-watch.ts";
 import { statusClientId } from "./status/machine.ts";
@@ -54,6 +58,10 @@ const maxEffects = 500_000;
 export class HostedRun {
   /** Whether it has stalled after a connection timed out sooner than on Linux. See `confirmStall`. */
   followsShortTimeout = false;
+  /** Set it before the run to keep the starts of pods from overlapping. */
+  keepsStartOrder = false;
+  private overlap: StartOverlap | undefined;
+  private isOverlapRejected = false;
   private readonly setup: Setup;
   private readonly plan: Plan;
   private readonly seed: number;
@@ -88,6 +96,11 @@ export class HostedRun {
     this.hasServers = (setup.protocol as System).world?.hasCompleteServers === true;
   }
 
+  /** Whether the run has thrown because of its overlapped start, and must be made again without that. */
+  get needsStartOrder(): boolean {
+    return this.isOverlapRejected || this.overlap?.isDoubtful === true;
+  }
+
   run(): Recording {
     const { setup } = this;
     if (setup.old !== undefined) releaseOf(setup.old).define();
@@ -118,6 +131,7 @@ export class HostedRun {
     const onPortScan = purpose.kind === "measure" ? purpose.onPortScan : undefined;
     if (onPortScan !== undefined && this.status?.watchStart(onPortScan) === false) return run.record();
     this.awaitReadiness(run.cluster);
+    if (this.readyAtUs === undefined) this.endOverlap(run.cluster, undefined);
     this.mark("ready", run.cluster);
     switch (purpose.kind) {
       case "start":
@@ -148,6 +162,7 @@ export class HostedRun {
   private runPlan(run: Simulation, afterHeal: () => void): void {
     const { cluster } = run;
     if (this.readyAtUs !== undefined || this.app?.waits === false) this.beginPolling(cluster);
+    if (this.healthy === undefined) this.endOverlap(cluster, this.status?.roles?.initial);
     this.app?.containers?.onReady?.();
     run.start();
     this.mark("begun", cluster);
@@ -265,6 +280,10 @@ export class HostedRun {
     const onBoot = (node: NodeId): void => void this.boots.push({ node, atUs: cluster.nowUs });
     this.app = this.hosting?.begin(setup, onBoot, this.instruments, cluster, this.seed);
     if (hasServers && this.app !== undefined) this.states = new StateWatch(cluster, this.app.readiness.machines);
+    if (this.app !== undefined && hasServers && !this.legacy.eagerClients) this.app.readiness.backoff = new StartBackoff(cluster);
+    // Only the roles can show that the cluster has formed as it should.
+    if (this.asksRoles && !this.keepsStartOrder && mayOverlapStart(setup, this.plan, this.seed, this.purpose))
+      this.overlap = this.app?.containers?.overlapStart?.();
     this.recovery = new RunRecovery(setup, run, this.app, this.boots);
   }
 
@@ -285,14 +304,20 @@ export class HostedRun {
     app?.awaitTest?.();
     if (app !== undefined && this.purpose.kind === "form") {
       app.readiness.mayFail = true;
-      runUntilReady(cluster, { readiness: app.readiness, waits: false });
+      runUntilReady(cluster, { readiness: app.readiness, waits: false }, () => app.readiness.backoff?.reset());
     } else if (app?.commands !== undefined) this.readyAtUs = app.commands.start(plan, this.seed);
     else if (app !== undefined && (app.waits || endsWhenReady(this.purpose)))
-      this.readyAtUs = runUntilReady(cluster, app, () => (this.listeningAtUs ??= cluster.nowUs));
+      this.readyAtUs = runUntilReady(cluster, app, () => this.onListening(cluster), this.overlap);
     if (this.readyAtUs !== undefined && activity?.fitsTape === true) this.reusableBootUs = activity.result(cluster.events).workUs;
     if (plan.bootSeed !== undefined) endSharedBoot();
     // A dry run cannot know yet whether seeds will share its boot.
     else if (this.options.reuses === "boot") endBoot((this.reusableBootUs ?? 0) >= minBoot.workUs);
+  }
+
+  private onListening({ nowUs }: Cluster): void {
+    if (this.listeningAtUs !== undefined) return;
+    this.listeningAtUs = nowUs;
+    this.app!.readiness.backoff?.reset();
   }
 
   /** Nothing is described of a system that does not get ready, or that fails without any fault. */
@@ -301,8 +326,21 @@ export class HostedRun {
     this.isDescribing = true;
     const healthy = this.recovery!.describe(() => this.mark("idle", cluster));
     const statuses = cluster.stop === undefined ? this.status?.describe() : undefined;
-    this.healthy = healthy && { ...healthy, ...(statuses && { statuses }) };
+    this.endOverlap(cluster, statuses);
+    const savedStartUs = this.overlap?.savedUs ?? 0;
+    this.healthy = healthy && {
+      ...healthy,
+      ...(statuses && { statuses }),
+      ...(savedStartUs > 0 && { savedStartUs, startUs: healthy.startUs + savedStartUs }),
+    };
     this.isDescribing = false;
+  }
+
+  /** No verdict may rest on an overlapped start that has gone wrong. @throws Error, see `needsStartOrder` */
+  private endOverlap({ stop }: Cluster, statuses: RoleLog["initial"] | undefined): void {
+    this.isOverlapRejected = this.overlap?.hasBegun === true && (stop !== undefined || !isOneCluster(statuses));
+    if (this.needsStartOrder) throw new Error("the pods need the real order of their starts");
+    this.overlap?.end();
   }
 
   /** A script must not wait for a node that it has to start itself. */
@@ -360,6 +398,7 @@ export class HostedRun {
       ...(program && { program }),
       ...(this.healthy && { healthy: this.healthy }),
       ...(costs && { costs }),
+      ...(this.overlap?.hasBegun === true && { hasOverlappedStart: true }),
       ...(this.status?.roles && { roles: this.status.roles.log }),
       ...(this.states && { serverStates: this.states.log }),
       ...(this.listeningAtUs !== undefined && { listeningAtUs: this.listeningAtUs }),
@@ -398,6 +437,7 @@ function runUntilReady(
   cluster: Cluster,
   { readiness, waits }: Pick<StartedApp, "readiness" | "waits">,
   onListening?: () => void,
+  overlap?: StartOverlap,
 ): number | undefined {
   let shownUp = -1;
   let { deaf } = readiness;
@@ -407,7 +447,7 @@ function runUntilReady(
     if (up > shownUp) printing.onStage(describeServersUp(up, readiness.awaitedCount));
     shownUp = Math.max(shownUp, up);
     cluster.runUntil(atUs);
-    if (cluster.stop !== undefined) break;
+    if (cluster.stop !== undefined || overlap?.isDoubtful === true) break;
     deaf = readiness.deaf;
     if (deaf.length === 0) onListening?.();
     if (waits ? readiness.areClientsReady : deaf.length === 0) {

@@ -38,9 +38,10 @@ function withDatagramFaults(faults: Setup["faults"]): Setup["faults"] {
   return limited;
 }
 
-function withWatch(recording: Recording, { watchedUs }: RecoveryResult): Recording {
+function withWatch(recording: Recording, { watchedUs, undisturbedUs = 0 }: RecoveryResult): Recording {
   const { activity } = recording;
-  return activity === undefined || watchedUs === undefined ? recording : { ...recording, activity: { ...activity, watchedUs } };
+  if (activity === undefined || watchedUs === undefined) return recording;
+  return { ...recording, activity: { ...activity, watchedUs, wholeWatchUs: undisturbedUs + watchedUs } };
 }
 
 export function worldOfApp(hosting?: Hosting): World {
@@ -51,12 +52,21 @@ export function worldOfApp(hosting?: Hosting): World {
       recovery = result;
     };
     const setup = { ...given, seed, onRecovery, shortWait: options.shortWait };
-    const recording = reusingProcesses(world, options.reuses, () => {
-      if (hosted !== undefined) options.onRestart?.();
-      recovery = noRecovery;
-      hosted = new HostedRun(setup, plan, seed, options, hosting);
-      return withRemarks(() => hosted!.run());
-    });
+    const attempt = (keepsStartOrder: boolean): Recording =>
+      reusingProcesses(world, options.reuses, () => {
+        if (hosted !== undefined) options.onRestart?.();
+        recovery = noRecovery;
+        hosted = new HostedRun(setup, plan, seed, options, hosting);
+        hosted.keepsStartOrder = keepsStartOrder;
+        return withRemarks(() => hosted!.run());
+      });
+    let recording: Recording;
+    try {
+      recording = attempt(false);
+    } catch (error) {
+      if (hosted?.needsStartOrder !== true) throw error;
+      recording = attempt(true);
+    }
     return { recording: withWatch(recording, recovery), recovery, followsShortTimeout: hosted!.followsShortTimeout };
   };
   const run: World["run"] = (setup, plan, seed, options) => {

@@ -101,7 +101,7 @@ export function disruptions(draft: Draft): void {
   const losesServer = runs[index]!.includes("stays-down");
   const isTiming = index === 0 && replication?.untimed !== undefined;
   const isRepeat = makeUp === undefined && turn >= runs.length;
-  const startUs = context.startUpUs() + (isRepeat ? chance.between(0, maxShiftUs) : 0);
+  const shiftUs = isRepeat ? chance.between(0, maxShiftUs) : 0;
   const shortest = shortestWaits(context);
   // A Service is unharmed, but has a node only if clients connect to it.
   const unharmed = scenario.servers.flatMap(({ id }) => (context.unharmed?.includes(id) ? id : []));
@@ -120,7 +120,7 @@ export function disruptions(draft: Draft): void {
     timeoutUs: Math.ceil(scenario.policy.timeoutMs * 1_000),
     // The faults that the scenario lists come first, so that they do not distort the figures.
     beginsAtUs:
-      startUs + Math.max(plan.faults.length > 0 ? plan.healAtUs : 0, losesServer || isTiming || isRepeat ? catchUpUs : 0),
+      shiftUs + Math.max(plan.faults.length > 0 ? plan.healAtUs : 0, losesServer || isTiming || isRepeat ? catchUpUs : 0),
     ...restsOf(draft, isRepeat),
     ...waitsFor(shortest, replication ?? {}),
     ...(isTiming && { timing: { shortest, bystanders } }),

@@ -203,7 +203,7 @@ export class MetricsTotals {
     if (activity !== undefined) {
       this.servers ??= new ServerTotals();
       this.servers.add(activity, verdict === "valid");
-      this.longestWatchUs = Math.max(this.longestWatchUs, activity.watchedUs ?? 0);
+      this.longestWatchUs = Math.max(this.longestWatchUs, activity.wholeWatchUs ?? activity.watchedUs ?? 0);
     }
     if (delaySites !== undefined) this.addDelaySites(delaySites);
     if (membership !== undefined)

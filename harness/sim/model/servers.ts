@@ -73,6 +73,8 @@ export interface ServerActivity {
   readonly hasThreads?: boolean;
   /** How long the servers were watched after the final requests, in µs. Absent if none was restarted, or the run ended earlier. */
   readonly watchedUs?: number;
+  /** The same, with the time for which they had already run undisturbed. */
+  readonly wholeWatchUs?: number;
   /** An estimate of the run's CPU time in µs, from what happened in it. It is the same on every machine. */
   readonly workUs: number;
 }

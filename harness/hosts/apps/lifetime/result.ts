@@ -26,6 +26,8 @@ export interface RecoveryResult {
   readonly waitedUs: number;
   /** How long the servers were watched after the final requests. Absent if they were not. */
   readonly watchedUs?: number | undefined;
+  /** How long they had run undisturbed before that watch. */
+  readonly undisturbedUs?: number;
   /** The servers that need not recover. */
   readonly away: readonly NodeId[];
   readonly blamed?: Blame | undefined;

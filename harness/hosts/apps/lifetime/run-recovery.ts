@@ -26,6 +26,8 @@ import type { Watch } from "./watch.ts";
 const watchUs = 150_000_000;
 const describingEvents = 2_000;
 const lastEvents = { min: 300, share: 0.1 } as const;
+/** However long the servers have run, the description watches them for this long once they are ready. */
+const minDescribingUs = 30_000_000;
 const controlWatch: Watch = { forUs: 10_000_000, maxEvents: Number.POSITIVE_INFINITY };
 
 /** What the world adds to the setup of each run. */
@@ -48,6 +50,7 @@ export class RunRecovery {
   private readonly hasServers: boolean;
   private readonly lives: Lives | undefined;
   private recovery: Recovery | LegacyRecovery | undefined;
+  private undisturbedUs = 0;
 
   /** It must be created before the machines. `boots` grows during the run. */
   constructor(setup: Setup & RecoveryOptions, run: Simulation, app: StartedApp | undefined, boots: readonly Boot[]) {
@@ -79,7 +82,8 @@ export class RunRecovery {
     const { cluster, lives, setup } = this;
     if (lives === undefined) return undefined;
     const maxEvents = Math.max(describingEvents, cluster.events / 4);
-    const servers = this.describeServers({ forUs: watchUs, maxEvents, minUs: hasLongWatches(setup) ? longWatchUs : 0 });
+    const longUs = Math.max(minDescribingUs, longWatchUs - this.measureUndisturbedUs());
+    const servers = this.describeServers({ forUs: watchUs, maxEvents, minUs: hasLongWatches(setup) ? longUs : 0 });
     onIdle();
     const programs = Object.fromEntries(lives.all.map(({ id, programs }) => [id, programs]));
     const responses = cluster.stop === undefined ? this.run.describeResponses() : undefined;
@@ -136,7 +140,7 @@ export class RunRecovery {
     });
     app?.containers?.finishHooks?.(cluster, this.setup.scenario.settleUs, isExcused);
     const lateRequests = hasResponded && !isExcused && !skipsWatch ? this.awaitServers() : undefined;
-    const result = { ...(recovery?.result ?? noRecovery), lateRequests };
+    const result = { ...(recovery?.result ?? noRecovery), lateRequests, undisturbedUs: this.undisturbedUs };
     this.setup.onRecovery?.(result);
     return result;
   }
@@ -149,6 +153,14 @@ export class RunRecovery {
     const { servers } = this.setup.scenario;
     const [waiting] = this.run.settled?.unanswered ?? [];
     return waiting && (waiting.server ?? (servers.length === 1 ? servers[0]!.id : undefined));
+  }
+
+  /** The time since the last fault has ended and any server has started or opened a port, in µs. It counts towards a watch. */
+  private measureUndisturbedUs(): number {
+    const { nowUs } = this.cluster;
+    if (this.legacy.uncountedUptime) return 0;
+    const changesUs = this.lives!.all.map(({ upSinceUs }) => upSinceUs);
+    return nowUs - Math.max(this.run.calmSinceUs ?? nowUs, ...changesUs);
   }
 
   private describeServers(watch: Watch): Healthy {
@@ -170,8 +182,13 @@ export class RunRecovery {
     if (restarted.length === 0) return void recovery.awaitServers(undefined);
     const { seed } = setup;
     const isLong = seed !== undefined && hasLongWatch(setup, seed) && !this.run.hasViolation();
-    const maxEvents = Math.max(lastEvents.min, cluster.events * lastEvents.share);
-    recovery.awaitServers({ forUs: watchUs, maxEvents, minUs: isLong ? longWatchUs : 0 });
+    this.undisturbedUs = this.measureUndisturbedUs();
+    const usualEvents = Math.max(lastEvents.min, cluster.events * lastEvents.share);
+    const leftUs = longWatchUs - this.undisturbedUs;
+    // Only a quiet cluster is watched beyond the long watch.
+    const isCovered = !this.legacy.uncountedUptime && (isLong || leftUs <= 0);
+    const maxEvents = isCovered ? Math.min(usualEvents, describingEvents) : usualEvents;
+    recovery.awaitServers({ forUs: watchUs, maxEvents, minUs: isLong ? leftUs : 0 });
     return isLong && !isEndStillJudged(setup, cluster, seed) ? this.sendLateRequests(restarted) : undefined;
   }
 

@@ -61,8 +61,10 @@ export class ServerLife implements Life, WatchedServer {
   private readonly run: LifeContext;
   readonly isTest: boolean;
   private portCount = 0;
+  private listenerCount = 0;
   private promptRestarts = 0;
   private startedUs = 0;
+  private listenedUs = 0;
   private earlyExits = 0;
   private hasContactedPeer = false;
   private isStartPending = false;
@@ -78,6 +80,11 @@ export class ServerLife implements Life, WatchedServer {
 
   get isFinished(): boolean {
     return this.isTest || this.machine.isDone || this.machine.isFinished;
+  }
+
+  /** When it or one of its containers last started or opened a TCP port, in µs. */
+  get upSinceUs(): number {
+    return Math.max(this.startedUs, this.listenedUs);
   }
 
   get hasProcess(): boolean {
@@ -188,7 +195,10 @@ export class ServerLife implements Life, WatchedServer {
   }
 
   onIdle(): void {
-    const portCount = this.machine.tcp.listenerCount + this.machine.udp.open;
+    const { listenerCount } = this.machine.tcp;
+    if (listenerCount > this.listenerCount) this.listenedUs = this.run.cluster.nowUs;
+    this.listenerCount = listenerCount;
+    const portCount = listenerCount + this.machine.udp.open;
     if (portCount !== this.portCount) addLasting(this.openedPorts, this.ports());
     this.portCount = portCount;
     this.noteStartedPrograms();

@@ -16,6 +16,7 @@ import { recordLimit } from "../../nodejs/diagnostics/limits.ts";
 import { classified } from "../../nodejs/diagnostics/observations.ts";
 import type { ContainerRun } from "../containers/platform.ts";
 import { sleep, withTimeout } from "../timers.ts";
+import type { StartBackoff, WaitingClient } from "./backoff.ts";
 import { Diagnosis } from "./diagnosis.ts";
 import { HopelessStart, isUnfinishedJob } from "./hopeless.ts";
 import { startProgress } from "./progress.ts";
@@ -48,6 +49,8 @@ export class Readiness {
   isRefused = false;
   /** Set if faults strike before the app is ready, so that `ready` and `setup` need not succeed. */
   mayFail = false;
+  /** Without it, clients poll at a fixed rate. */
+  backoff: StartBackoff | undefined;
   /** The latest machine of each server that runs a program of the user. */
   readonly machines = new Map<NodeId, Machine>();
   /** How long this app may take until all clients are ready, in virtual ms. */
@@ -156,6 +159,7 @@ export function isAwaited({ ready, setup }: App): boolean {
 }
 
 interface ClientFacts {
+  readonly machine: WaitingClient;
   readonly timeoutMs: number;
   /** A number that grows whenever the client connects or sends something. */
   countRequests(): number;
@@ -209,7 +213,7 @@ export async function getReady(
   proc: AppProcess,
   app: App,
   readiness: Readiness,
-  { timeoutMs, countRequests, ...asked }: Omit<Asked, "signal" | "session"> & ClientFacts,
+  { machine, timeoutMs, countRequests, ...asked }: Omit<Asked, "signal" | "session"> & ClientFacts,
 ): Promise<void> {
   const { clients, sessions } = readiness;
   let activeAtMs = proc.host.elapsed();
@@ -235,7 +239,10 @@ export async function getReady(
   };
 
   const first = clients[0]!;
-  const pause = (usualMs: number): Promise<unknown> => sleep(proc, readiness.isRefused ? refusedEveryMs : usualMs);
+  const pause = (usualMs: number): Promise<unknown> => {
+    const minMs = readiness.isRefused ? refusedEveryMs : usualMs;
+    return readiness.backoff?.pause(machine, minMs, (ms) => sleep(proc, ms)) ?? sleep(proc, minMs);
+  };
   if (asked.client !== first) while (!sessions.has(first)) await pause(lookEveryMs);
   else {
     let isActive = false;

@@ -29,6 +29,7 @@ export class Site {
   running: readonly NodeId[] = [];
   /** A disruption has taken this server away for good. */
   keptDown: NodeId | undefined;
+  private readonly beginsAtUs: number;
   private slowestWriteUs = 0;
   private readonly endedFaults: Interruption[] = [];
 
@@ -36,6 +37,8 @@ export class Site {
     this.stage = stage;
     this.plan = plan;
     this.list = plan.disruptions!;
+    // The operations are planned for time 0, and have been postponed until the end of the start.
+    this.beginsAtUs = (operations[0]?.atUs ?? 0) + this.list.beginsAtUs;
     this.requests = new Requests(stage, facts, operations, plan.proxies, plan.stores);
     const { leader, list } = this;
     // One client uses the leader itself, and so still reaches it when it is cut off.
@@ -110,7 +113,7 @@ export class Site {
   /** Writes until the cluster is whole, and learns how writes fare without faults. Returns false if they do not succeed. */
   warmUp(): boolean {
     const { load, stage, list } = this;
-    if (list.beginsAtUs > stage.nowUs) stage.wait(list.beginsAtUs - stage.nowUs);
+    if (this.beginsAtUs > stage.nowUs) stage.wait(this.beginsAtUs - stage.nowUs);
     const untilUs = stage.nowUs + list.recoveryUs;
     if (!load.writeUntil(() => load.worksSince(0), untilUs)) return false;
     const fromUs = stage.nowUs;
