@@ -1,13 +1,17 @@
 /** Lets clients poll less often as a start goes on. Their timers would be most of its events. */
 
+import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
-import type { Machine } from "../../machine/machine.ts";
 
 /** A pause lasts for this share of the wait so far. */
 const share = 1 / 32;
 const maxPauseMs = 500;
 
-export type WaitingClient = Pick<Machine, "id" | "deferred" | "deliver">;
+export interface WaitingClient {
+  readonly id: NodeId;
+  /** Has its process run `work` at the machine's next timer. */
+  enqueue(work: () => void): void;
+}
 
 export class StartBackoff {
   private readonly cluster: Pick<Cluster, "nowUs" | "wake">;
@@ -34,7 +38,7 @@ export class StartBackoff {
   reset(): void {
     this.sinceUs = this.cluster.nowUs;
     for (const [client, end] of this.pauses) {
-      client.deferred.push(() => client.deliver(end));
+      client.enqueue(end);
       this.cluster.wake(client.id);
     }
     this.pauses.clear();
