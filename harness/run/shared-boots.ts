@@ -22,10 +22,12 @@ const longBoot = { workUs: 5_000_000, seeds: 10 } as const;
 export type BootSharing = "in turn" | "in a row";
 
 /** Judges by a dry run. Undefined if the boot is not worth sharing. */
-export function bootSharingOf({ reusableBootUs = 0, activity, costs, program }: Recording): BootSharing | undefined {
+export function bootSharingOf({ reusableBootUs = 0, activity, costs, program, healthy }: Recording): BootSharing | undefined {
   const runUs = costs?.runUs ?? activity?.workUs ?? 0;
   if (program !== undefined || reusableBootUs < Math.max(minBoot.workUs, minBoot.share * runUs)) return undefined;
-  return reusableBootUs >= longBoot.workUs ? "in a row" : "in turn";
+  // A boot that is cheap only because its pods have overlapped must not cause more boots.
+  const savedShare = healthy?.savedStartUs === undefined ? 0 : healthy.savedStartUs / healthy.startUs;
+  return reusableBootUs / (1 - savedShare) >= longBoot.workUs ? "in a row" : "in turn";
 }
 
 /** Consecutive seeds take the boots of their block in turn. Each round begins at a random one, so that no profile always gets the same. */

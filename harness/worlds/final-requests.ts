@@ -306,7 +306,7 @@ export class FinalRequests {
     const { nowUs } = this.cluster;
     progress.failures ??= { count: 0, sinceUs: nowUs };
     progress.failures.count++;
-    return retryPauseUs(progress.failures, { invokedAtUs, nowUs, deadlineUs: progress.endUs });
+    return retryPauseUs("final request", progress.failures, { invokedAtUs, nowUs, deadlineUs: progress.endUs });
   }
 
   /** A client stays with a server that works, and otherwise tries the next. */

@@ -50,7 +50,7 @@ export function makeLastReads(
   const backsOff = (setup.protocol as System).world?.hasCompleteServers === true && !legacyOf(format).eagerClients;
   const pauseUs = (failures: Failures, invokedAtUs: number): number => {
     if (isLate) return latePauseUs;
-    return backsOff ? retryPauseUs(failures, { invokedAtUs, nowUs: cluster.nowUs, deadlineUs }) : 0;
+    return backsOff ? retryPauseUs("last read", failures, { invokedAtUs, nowUs: cluster.nowUs, deadlineUs }) : 0;
   };
   const send = (client: NodeId, afterUs = 0): void => {
     const { round, at, ops } = waiting.get(client)!;

@@ -16,6 +16,8 @@ export interface SettleOptions extends FinalRequestOptions {
   readonly seed: number;
   /** Whether the faults have exceeded what the system tolerates, so that monitors may wait in vain. */
   readonly isExcused: boolean;
+  /** The last reads begin this much earlier than usual, and keep their deadline. In µs. */
+  readonly skippedQuietUs?: number;
 }
 
 /** `digest`: see `settle`. */
@@ -34,6 +36,11 @@ function lastReadsOf({ scenario, workload }: Setup): Op[] {
 
 function waitsBeforeFinalRequests(setup: Setup, seed: number): boolean {
   return !legacyOf(setup.format ?? 1).finalRequestsFirst && !isOneIn(finalRequestsFirstEvery, setup, seed);
+}
+
+/** Whether this run has last reads, and leaves the system alone for the settle time before them. */
+export function waitsBeforeLastReads(setup: Setup, seed: number): boolean {
+  return lastReadsOf(setup).length > 0 && waitsBeforeFinalRequests(setup, seed);
 }
 
 /** Whether this run judges the final state after its final requests, so that further writes would disturb that. */
@@ -72,7 +79,7 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
 
   if (isQuietFirst) {
     const quietEndUs = deadlineUs();
-    if (needsWholeTime) cluster.runUntil(quietEndUs);
+    if (needsWholeTime) cluster.runUntil(quietEndUs - (options.skippedQuietUs ?? 0));
     else cluster.runWhileAwaited(quietEndUs);
     const unanswered = read(quietEndUs + scenario.settleUs);
     if (unanswered.length > 0) return { unanswered, fromUs: quietEndUs };

@@ -39,7 +39,7 @@ export interface SimulationParts {
   readonly postponesPlan?: boolean;
 }
 
-export interface FinalRequestSettings extends Pick<SettleOptions, "isHosted" | "mayRecoverSlowly"> {
+export interface FinalRequestSettings extends Pick<SettleOptions, "isHosted" | "mayRecoverSlowly" | "skippedQuietUs"> {
   /** Whether the time to settle grows by an outage that is longer than it. */
   readonly outagesExtendSettle?: boolean;
 }

@@ -12,8 +12,8 @@ export interface Mark {
 /** `idle`: after the servers were watched without requests. `begun` and `ended`: around the plan and its final requests. */
 export type Marks = Partial<Record<"ready" | "idle" | "begun" | "ended", Mark>>;
 
-/** Undefined if the run has ended early. */
-export function costsOf({ ready, idle = ready, begun, ended }: Marks, servers: number): Costs | undefined {
+/** Undefined if the run has ended early. `skippedUs`: the idle time that other runs have in addition. */
+export function costsOf({ ready, idle = ready, begun, ended }: Marks, servers: number, skippedUs = 0): Costs | undefined {
   if (ready === undefined || idle === undefined || begun === undefined || ended === undefined) return undefined;
   const idleUs = (1_000_000 * (idle.workUs - ready.workUs)) / Math.max(1, idle.atUs - ready.atUs);
   const planUs = ended.workUs - begun.workUs;
@@ -23,6 +23,6 @@ export function costsOf({ ready, idle = ready, begun, ended }: Marks, servers: n
     idleUs: Math.round(idleUs),
     operationUs: Math.round(busyUs / Math.max(1, ended.operations - begun.operations)),
     restartUs: Math.round(ready.workUs / (servers + 1)),
-    runUs: ready.workUs + planUs,
+    runUs: ready.workUs + planUs + Math.round((idleUs * skippedUs) / 1_000_000),
   };
 }

@@ -390,7 +390,8 @@ export class HostedRun {
     const mustServe = this.hasServers && program === undefined && recording.skipsWorkload !== true;
     const diagnosis = mustServe && app?.waits === true ? app.readiness.diagnosis : undefined;
     const brokenSetUp = diagnosis?.explain(recording, readyAtUs !== undefined, hosting?.mask?.forReaders ?? hosting?.mask);
-    const costs = this.purpose.kind === "measure" && costsOf(this.marks, this.setup.scenario.servers.length);
+    const costs =
+      this.purpose.kind === "measure" && costsOf(this.marks, this.setup.scenario.servers.length, this.recovery?.skippedQuietUs);
     if (brokenSetUp !== undefined) printing.onStage(brokenSetUp[0]!);
     return {
       ...recording,

@@ -6,7 +6,7 @@ import type { Cluster } from "../../../sim/index.ts";
 import type { Healthy } from "../../../sim/model/health.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
 import { hasLongWatch, hasLongWatches, longWatchUs, sendFinalRequestsAgain } from "../../../worlds/long-watch.ts";
-import { isEndStillJudged } from "../../../worlds/settle.ts";
+import { isEndStillJudged, waitsBeforeLastReads } from "../../../worlds/settle.ts";
 import type { Simulation } from "../../../worlds/simulation.ts";
 import type { Setup, System } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
@@ -28,6 +28,7 @@ const describingEvents = 2_000;
 const lastEvents = { min: 300, share: 0.1 } as const;
 /** However long the servers have run, the description watches them for this long once they are ready. */
 const minDescribingUs = 30_000_000;
+const dryQuietUs = 3_000_000;
 const controlWatch: Watch = { forUs: 10_000_000, maxEvents: Number.POSITIVE_INFINITY };
 
 /** What the world adds to the setup of each run. */
@@ -41,6 +42,8 @@ export interface RecoveryOptions {
 }
 
 export class RunRecovery {
+  /** See `SettleOptions`. */
+  skippedQuietUs = 0;
   private readonly setup: Setup & RecoveryOptions;
   private readonly run: Simulation;
   private readonly cluster: Cluster;
@@ -133,16 +136,26 @@ export class RunRecovery {
     const awaitListeners = (): void => (isExcused || !hasServers ? undefined : recovery?.awaitListeners());
     app?.commands?.finish(awaitListeners);
     awaitListeners();
+    this.skippedQuietUs = this.needlessQuietUs();
     const hasResponded = run.sendFinalRequests({
       isHosted: true,
       outagesExtendSettle: hasServers && !legacy.periodicSeeds,
       mayRecoverSlowly: this.mayRecoverSlowly(),
+      skippedQuietUs: this.skippedQuietUs,
     });
     app?.containers?.finishHooks?.(cluster, this.setup.scenario.settleUs, isExcused);
     const lateRequests = hasResponded && !isExcused && !skipsWatch ? this.awaitServers() : undefined;
     const result = { ...(recovery?.result ?? noRecovery), lateRequests, undisturbedUs: this.undisturbedUs };
     this.setup.onRecovery?.(result);
     return result;
+  }
+
+  /** No checker judges the last reads of a dry run. Without faults, it waits only for what the servers do soon after a write. In µs. */
+  private needlessQuietUs(): number {
+    const { run, cluster, setup } = this;
+    const isDryRun = run.purpose.kind === "measure" && run.purpose.describes;
+    if (!isDryRun || !this.hasServers || cluster.firstEffectsUs.size > 0 || cluster.judgesEnd) return 0;
+    return waitsBeforeLastReads(setup, setup.seed!) ? Math.max(0, setup.scenario.settleUs - dryQuietUs) : 0;
   }
 
   /** The server that runs but does not serve at the end, where the run shows which one it is. */
@@ -188,7 +201,8 @@ export class RunRecovery {
     // Only a quiet cluster is watched beyond the long watch.
     const isCovered = !this.legacy.uncountedUptime && (isLong || leftUs <= 0);
     const maxEvents = isCovered ? Math.min(usualEvents, describingEvents) : usualEvents;
-    recovery.awaitServers({ forUs: watchUs, maxEvents, minUs: isLong ? leftUs : 0 });
+    const forUs = Math.max(0, watchUs - this.undisturbedUs);
+    recovery.awaitServers({ forUs, maxEvents, minUs: isLong ? leftUs : 0 });
     return isLong && !isEndStillJudged(setup, cluster, seed) ? this.sendLateRequests(restarted) : undefined;
   }
 
