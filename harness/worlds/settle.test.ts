@@ -21,10 +21,11 @@ interface Habits {
   readonly gossips?: boolean;
   readonly readsOn?: string;
   readonly writesFromMs?: number;
+  readonly readsFromMs?: number;
 }
 
 /** A store in memory that sends all it has with every update. Unless it gossips, only another update repairs a replica. */
-function replica(ctx: Context<{ type: "state"; cells: Cells }>, { gossips, readsOn, writesFromMs = 0 }: Habits) {
+function replica(ctx: Context<{ type: "state"; cells: Cells }>, { gossips, readsOn, writesFromMs = 0, readsFromMs = 0 }: Habits) {
   const cells: Record<string, Cell> = {};
   const merge = (others: Cells): void => {
     for (const [key, cell] of Object.entries(others)) {
@@ -46,6 +47,7 @@ function replica(ctx: Context<{ type: "state"; cells: Cells }>, { gossips, reads
       if (f === "read") {
         const elements = Object.keys(cells).flatMap((name) => cells[name]!.value ?? []);
         if (readsOn !== undefined && readsOn !== ctx.id) ctx.fail(request, "not the primary");
+        else if (ctx.elapsed() < readsFromMs) ctx.fail(request, "loading");
         else ctx.reply(request, key === "" ? elements : (cells[key]?.value ?? null));
       } else if (ctx.elapsed() < writesFromMs) ctx.fail(request, "starting");
       else {
@@ -185,5 +187,23 @@ describe("the failed final requests of Linux servers", () => {
 
   it("still see a recovery just before the deadline", () => {
     expect([19_900, 20_100].map((ms) => run(6, ms).verdict)).toEqual(["valid", "invalid"]);
+  });
+});
+
+describe("the failed last reads of Linux servers", () => {
+  function run(format: 8 | 9, readsFromMs: number) {
+    const prepared = load("clients: 1\nworkload: { set-full: { operations: 1, within: 1s } }\ncheck: [converges]\nsettle: 20s", {
+      readsFromMs,
+    });
+    const protocol = { ...prepared.protocol, world: { ...simulated, hasCompleteServers: true } };
+    return runTraced({ ...prepared, protocol, format, invariants: [] }, 1, { plan: { operations: [], faults: [], healAtUs: 0 } });
+  }
+
+  it("back off, except in earlier formats", () => {
+    expect(run(8, 30_000).history.length).toBeGreaterThan(5 * run(9, 30_000).history.length);
+  });
+
+  it("still see a recovery just before the deadline", () => {
+    expect([39_900, 40_100].map((ms) => run(9, ms).verdict)).toEqual(["valid", "invalid"]);
   });
 });
