@@ -3,7 +3,7 @@ export const benchmarks: Readonly<Record<string, string>> = {
   executables: "a simulated run of Redis and of ZooKeeper, compared with real processes",
   images: "a simulated run of a large container image, compared with the same executable",
   campaigns: "whole commands on Redis and ZooKeeper, compared with another build",
-  "first-result": "the first commands on compose files with Redis and PostgreSQL, compared with another build",
+  "first-result": "the first commands on compose files and charts with Redis and PostgreSQL, compared with another build",
   go: "a simulated run of etcd and of its Raft library, compared with real processes",
   failover: "the time until writes resume after a pause of the primary, compared with real processes",
   cpython: "how many of CPython's tests of system calls pass in the simulation",

@@ -1,15 +1,16 @@
 /**
- * The CPU time of the commands with which a user of compose files begins, with the simulated processes. `--build <folder>`, which can be
- * repeated, names the built checkouts to compare; the default is this one. A name takes one group of commands.
+ * The CPU time of the commands with which a user of compose files or charts begins, with the simulated processes.
+ * Names select groups of commands. `--against <checkout>` also times another build, and prints its time as a multiple.
+ * `--build <checkout>` replaces this one. Both can be repeated.
  */
 
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { row } from "../common.ts";
 import { timeRun } from "../timed-command.ts";
-import { scenarios, writeProjects } from "./projects.ts";
+import { scenarios, sentinelManifests, writeProjects } from "./projects.ts";
 
 interface Command {
   readonly title: string;
@@ -17,6 +18,8 @@ interface Command {
   readonly args: readonly string[];
   /** The exit status that it must have. */
   readonly status: number;
+  /** A file without which it is skipped. */
+  readonly needs?: string;
 }
 
 const oneRun = ["--runs", "1", "--shrink", "none"];
@@ -24,6 +27,16 @@ const edited = { ...scenarios.cluster, faults: ["tolerated", { pause: "standby1"
 
 /** The commands of a group share a cache, which is empty at first. */
 const groups: Readonly<Record<string, readonly Command[]>> = {
+  sentinel: [
+    {
+      title: "three pods with Sentinel, one run",
+      scenario: scenarios.sentinel,
+      args: oneRun,
+      status: 0,
+      needs: sentinelManifests,
+    },
+  ],
+  chart: [{ title: "the example chart, three runs", scenario: scenarios.chart, args: ["--shrink", "none"], status: 1 }],
   readme: [{ title: "the README's Redis, to its shrunk story", scenario: scenarios.readme, args: ["--bail"], status: 1 }],
   password: [{ title: "a wrong password, to its message", scenario: scenarios.password, args: oneRun, status: 3 }],
   cluster: [
@@ -43,19 +56,30 @@ function measure(folder: string, { scenario, args, status }: Command, build: str
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { build: { type: "string", multiple: true, default: ["."] }, verbose: { type: "boolean" } },
+  options: {
+    build: { type: "string", multiple: true, default: ["."] },
+    against: { type: "string", multiple: true, default: [] },
+    verbose: { type: "boolean" },
+  },
 });
 const unknown = positionals.find((name) => !Object.hasOwn(groups, name));
 if (unknown !== undefined) throw new Error(`expected one of ${Object.keys(groups).join(", ")}, found ${unknown}`);
+const builds = [...values.build, ...values.against];
+const unbuilt = builds.find((build) => !existsSync(join(build, "dist/harness/cli.js")));
+if (unbuilt !== undefined) throw new Error(`expected a built checkout in ${unbuilt}, found no dist/; run npm ci there`);
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-bench-")));
 process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
 await writeProjects(folder);
-row("CPU time with", values.build[0]!, values.build.slice(1).join(", "));
+row("CPU time with", builds[0]!, builds.slice(1).join(", "));
 for (const [name, commands] of Object.entries(groups)) {
   if (positionals.length > 0 && !positionals.includes(name)) continue;
   for (const command of commands) {
-    const [first, ...others] = values.build.map((build, i) => {
+    if (command.needs !== undefined && !existsSync(command.needs)) {
+      row(command.title, "skipped", `there is no ${command.needs}`);
+      continue;
+    }
+    const [first, ...others] = builds.map((build, i) => {
       process.env["SEEDQUAKE_CACHE"] = join(folder, `cache-${name}-${i}`);
       return measure(folder, command, build);
     });

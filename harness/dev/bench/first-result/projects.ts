@@ -1,15 +1,20 @@
-/** Writes the compose projects of the benchmark, with images made from the installed Redis, PostgreSQL and BusyBox. */
+/** Writes the projects of the benchmark, with images made from the installed Redis, PostgreSQL and BusyBox. */
 
-import { mkdirSync, readdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { installedFiles, shellFiles, type TestImage, writeArchive } from "../../../hosts/images/testing/build.ts";
 
 const data = { name: "data", type: "directory", uid: 999, gid: 999 } as const;
 
-function redisImage(): TestImage {
+/** Three pods with Redis and Sentinel. They are outside data. */
+export const sentinelManifests = "../shared/reference/prototypes/cluster-speed/workloads/sentinel.manifests.yaml";
+
+/** `more`: further programs. */
+function redisImage(more: readonly string[] = []): TestImage {
+  const sentinel = { name: "usr/local/bin/redis-sentinel", type: "symlink", linkname: "/usr/bin/redis-server" } as const;
   return {
     name: "redis:7",
-    layers: [[...shellFiles(), ...installedFiles(["redis-server"]), data]],
+    layers: [[...shellFiles(), ...installedFiles(["redis-server", ...more]), sentinel, data]],
     settings: { WorkingDir: "/data" },
   };
 }
@@ -61,6 +66,22 @@ export const scenarios = {
     faults: ["tolerated"],
     runs: 10,
   },
+  sentinel: {
+    kubernetes: "./sentinel.manifests.yaml",
+    images: ["./pods.tar"],
+    connect: "redis+sentinel://kv/main",
+    supports: ["persistence", "failover"],
+    check: ["replicas-agree", "invariants"],
+    faults: ["tolerated"],
+  },
+  chart: {
+    kubernetes: { chart: "./chart", release: "store" },
+    images: ["./pods.tar"],
+    connect: `redis://:\${PASSWORD}@store`,
+    supports: ["persistence"],
+    faults: ["tolerated"],
+    runs: 3,
+  },
   password: { compose: "./password.compose.yaml", images: ["./redis.tar"], connect: "redis://:a-wrong-one@db:6379", faults: [] },
   cluster: { compose: "./postgres.compose.yaml", images: ["./postgres.tar"], ...cluster, faults: ["tolerated"] },
 };
@@ -71,6 +92,9 @@ export async function writeProjects(folder: string): Promise<void> {
     symlinkSync(realpathSync(`node_modules/${driver}`), join(folder, "node_modules", driver));
   writeFileSync(join(folder, "package.json"), "{}");
   for (const [name, services] of Object.entries(composeFiles)) writeFileSync(join(folder, name), JSON.stringify({ services }));
+  cpSync("scenarios/kubernetes/chart", join(folder, "chart"), { recursive: true });
+  if (existsSync(sentinelManifests)) cpSync(sentinelManifests, join(folder, scenarios.sentinel.kubernetes));
+  await writeArchive(join(folder, "pods.tar"), [redisImage(["redis-cli", "getent"])]);
   await writeArchive(join(folder, "redis.tar"), [redisImage()]);
   await writeArchive(join(folder, "postgres.tar"), [postgresImage()]);
 }
