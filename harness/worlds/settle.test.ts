@@ -9,6 +9,7 @@ import { asExplicit } from "../scenario/explicit.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { writeExplicit } from "../scenario/text/write.ts";
 import { workloads } from "../workloads/index.ts";
+import { waitsBeforeLastReads } from "./settle.ts";
 import { simulated } from "./simulated.ts";
 
 interface Cell {
@@ -196,7 +197,9 @@ describe("the failed last reads of Linux servers", () => {
       readsFromMs,
     });
     const protocol = { ...prepared.protocol, world: { ...simulated, hasCompleteServers: true } };
-    return runTraced({ ...prepared, protocol, format, invariants: [] }, 1, { plan: { operations: [], faults: [], healAtUs: 0 } });
+    const setup = { ...prepared, protocol, format, invariants: [] };
+    const seed = [1, 2, 3, 4].find((one) => waitsBeforeLastReads(setup, one))!;
+    return runTraced(setup, seed, { plan: { operations: [], faults: [], healAtUs: 0 } });
   }
 
   it("back off, except in earlier formats", () => {
