@@ -1,3 +1,5 @@
+/** Bundles the user's files into one module, and saves it for this process. */
+
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
