@@ -16,6 +16,7 @@ const reasons = new Map([
   ),
   ["agrees with the kernel's counter for a server whose children do most of the work", "the kernel may not permit that counter"],
   ["pinned digests of executables", "they hold for the C library, the compiler and the Redis of Debian 12, and Node.js 20"],
+  ["a real Docker engine", "it needs root, and a system that permits new namespaces and cgroups"],
   ...["better-sqlite3", "sqlite3"].flatMap((driver) => [
     [`give the same values and errors as in ${driver}`, unbuilt] as const,
     [`copies, functions and the order of calls are as in ${driver}`, unbuilt] as const,
