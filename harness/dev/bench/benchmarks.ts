@@ -6,6 +6,7 @@ export const benchmarks: Readonly<Record<string, string>> = {
   "first-result": "the first commands on compose files and charts with Redis and PostgreSQL, compared with another build",
   go: "a simulated run of etcd and of its Raft library, compared with real processes",
   failover: "the time until writes resume after a pause of the primary, compared with real processes",
+  containers: "the table of disruptions for Sentinel and etcd, compared with a real Docker engine",
   cpython: "how many of CPython's tests of system calls pass in the simulation",
   apps: "the memory and time that simulating a Node.js app costs",
   alerts: "the CPU time of a long run whose metrics are scraped",
