@@ -144,6 +144,7 @@ const stored: typeof foreign = {
   "hosts/test-suites/unsealed-run.ts": ["the program"],
   // A campaign's notes may come from journals, where they are plain strings.
   "races/coverage/left-out.ts": ["two nodes of", "as this case has one"],
+  "report/words/short-gaps.ts": ["faults that"],
   "report/explain/explanations.ts": ["Usual causes", "What to do"],
   "report/explain/pasted.ts": ["what this means: seedquake explain"],
   "report/html/document.ts": ["script type"],

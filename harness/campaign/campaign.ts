@@ -64,6 +64,8 @@ export interface Campaign {
   readonly silent?: readonly string[];
   /** What checkers want the user to know, such as which operations of an API never succeeded. */
   readonly notes?: readonly string[];
+  /** What an acknowledged write had, or else what the built-in client asks for. One of `notes` has it too. */
+  readonly guarantee?: string;
   /** For Linux servers: routine notes on how far the search went. Reports have them among the notes, and the console only with `--verbose`. */
   readonly statistics?: readonly string[];
   /** The warnings and unplanned exits of its runs. The most frequent ones are also in `notes`, as sentences. */

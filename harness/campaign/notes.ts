@@ -16,7 +16,7 @@ import { formatUs } from "../text/units.ts";
 import type { System, World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import { assertionNotes } from "./servers/assertion-notes.ts";
-import { clientNotes } from "./servers/client-notes.ts";
+import { clientNotes, guaranteeOf } from "./servers/client-notes.ts";
 import { connectWarnings } from "./servers/failover-claim.ts";
 import { unaskedNotes } from "./servers/requests.ts";
 import { durationNotes, searchStatistics } from "./servers/search-notes.ts";
@@ -27,8 +27,12 @@ type Results = Pick<
   "runs" | "valid" | "invalid" | "operations" | "metrics" | "notes" | "remarks" | "coverage" | "effects" | "failures"
 >;
 
-/** The fields `notes` and `statistics`, which are absent if they are empty. */
-export function notesOf(prepared: Prepared, results: Results, requests?: ServerRequests): Pick<Campaign, "notes" | "statistics"> {
+/** The fields `notes`, `guarantee` and `statistics`, which are absent if they are empty. */
+export function notesOf(
+  prepared: Prepared,
+  results: Results,
+  requests?: ServerRequests,
+): Pick<Campaign, "notes" | "guarantee" | "statistics"> {
   const { scenario, protocol, world } = prepared;
   const { metrics } = results;
   const isPass = results.invalid === 0 && (results.valid > 0 || results.runs === 0) && scenario.explicit === undefined;
@@ -55,7 +59,12 @@ export function notesOf(prepared: Prepared, results: Results, requests?: ServerR
     ...(isPass ? unaskedNotes(requests, builtInClient !== undefined) : []),
     ...(isPass ? [...(scenario.notesOnPass ?? []), ...untestedNotes(scenario, maintenance, results)] : []),
   ];
-  return { ...(notes.length > 0 && { notes }), ...(areApart && statistics.length > 0 && { statistics }) };
+  const guarantee = guaranteeOf(builtInClient, metrics)?.brief;
+  return {
+    ...(guarantee !== undefined && { guarantee }),
+    ...(notes.length > 0 && { notes }),
+    ...(areApart && statistics.length > 0 && { statistics }),
+  };
 }
 
 function extentNotes({ limits, longestOutageUs }: Prepared["scenario"], extent: Extent): string[] {

@@ -18,6 +18,7 @@ import { checkersOf } from "../workloads/checkers.ts";
 import { intactValues } from "../workloads/servers/intact-values.ts";
 import { describeWithMaintenance } from "../workloads/servers/maintenance.ts";
 import { pageParts } from "./page-parts.ts";
+import { describeSettingPlace } from "./setting-places.ts";
 import { linesOf, sourceLines } from "./source-lines.ts";
 import { missingParts, paint } from "./terminal.ts";
 
@@ -69,6 +70,10 @@ export function setting(catalogue: Catalogue, outDir: string, failures: readonly
     demands: (scenario, check) => demandsOf(scenario, check, catalogue),
     breaks: ({ protocol, mutant }) =>
       catalogue.protocols.find(({ name }) => name === protocol)?.mutants.find(({ name }) => name === mutant)?.breaks,
+    placeOfSettings: ({ protocol }) => {
+      const app = catalogue.own?.platformApps?.[protocol];
+      return app && describeSettingPlace(app);
+    },
     holders: (scenario, trace, endUs) => {
       const protocol = catalogue.protocols.find(({ name }) => name === scenario.protocol);
       return protocol === undefined ? [] : holders(protocol, scenario, trace, endUs);

@@ -14,7 +14,7 @@ import type { Detection, Scored } from "./reporters/confidence.ts";
 /**
  * The parts of a workload that reports need: how to format its operations in histories and sentences, and its model.
  */
-export type Words = Pick<Workload, "history" | "describe" | "model">;
+export type Words = Pick<Workload, "history" | "describe" | "describeForServers" | "model">;
 
 export type Style = "bold" | "dim" | "red" | "green" | "yellow" | "cyan";
 
@@ -45,6 +45,8 @@ export interface Setting extends MissingPartSink {
   readonly demands: (scenario: Scenario, check: string) => string | undefined;
   /** What the scenario's mutant does wrong, in a sentence. */
   readonly breaks: (scenario: Scenario) => string | undefined;
+  /** For containers: a sentence that says where the settings of their servers go. */
+  readonly placeOfSettings?: (scenario: Scenario) => string | undefined;
   /** The nodes that the protocol's selectors pointed at during a run. Absent if the protocol is unknown. */
   readonly holders?: (scenario: Scenario, trace: readonly TraceRecord[], endUs: number) => readonly HolderPeriod[];
   /** The lines around a place in the source ("protocols/raft/log.ts:87"); undefined where it cannot be read. */

@@ -2,7 +2,7 @@
 
 import type { WriteCounts } from "../check/disruptions.ts";
 import { countOf } from "../text/count.ts";
-import type { FailedDisruption, Run } from "./run.ts";
+import type { FailedDisruption, Run, Violation } from "./run.ts";
 
 /** The verbs in the labels of the table, each with its past tense. */
 const pastTenses = new Map([
@@ -10,7 +10,6 @@ const pastTenses = new Map([
   ["are", "were"],
   ["restarts", "restarted"],
   ["returns", "returned"],
-  ["begins", "began"],
   ["stays", "stayed"],
   ["falls", "fell"],
   ["stop", "stopped"],
@@ -45,13 +44,25 @@ export function describeLoss({ lost, acknowledged }: WriteCounts): string {
 
 /** A sentence without a capital and a full stop. */
 export function describeDamage({ row, damage }: FailedDisruption): string {
-  if (damage === "outage") return `writes did not resume ${occasionOf(row.label, "after")}`;
+  if (damage === "outage") return `the system did not recover ${occasionOf(row.label, "after")}`;
   return `${describeLoss(row.writes!)} ${occasionOf(row.label, "when")}`;
 }
 
+/** A checker's sentence without the name of the anomaly with which it begins, if it does. */
+export function withoutAnomaly({ data }: Violation, sentence: string): string {
+  const label = `${String(data?.["anomaly"])}: `;
+  return sentence.startsWith(label) ? sentence.slice(label.length) : sentence;
+}
+
+/** Checkers call a write lost if one of the last reads lacks it, even if the others have it. */
+export function withTrueAnomaly({ violation, writes }: Pick<Run, "violation" | "writes">, sentence: string): string {
+  const isKept = violation!.code === "lost" && writes?.lost === 0 && writes.missed !== undefined;
+  return isKept ? `incomplete read: ${withoutAnomaly(violation!, sentence)}` : sentence;
+}
+
 /** What a failing run has shown. A checker's sentence on a loss lists every value that was read. */
-export function describeFailure({ violation, disruption }: Pick<Run, "violation" | "disruption">): string {
-  if (disruption === undefined) return violation!.sentence;
-  const damage = describeDamage(disruption);
-  return disruption.damage === "loss" ? damage : `${damage}: ${violation!.sentence}`;
+export function describeFailure(run: Pick<Run, "violation" | "disruption" | "writes">): string {
+  const { violation, disruption } = run;
+  if (disruption?.damage === "loss") return describeDamage(disruption);
+  return withTrueAnomaly(run, violation!.sentence);
 }

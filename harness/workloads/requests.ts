@@ -50,6 +50,13 @@ export const requests: Workload<Settings> = {
     const { cost, key } = op as unknown as Work;
     return `request ${formatUs(cost * 1_000)} of work${key === undefined ? "" : ` on ${key}`}${result === undefined ? "" : ` -> ${formatResult(result)}`}`;
   },
+
+  // A real server does its own work, whatever the cost says.
+  describeForServers({ f, key }, result) {
+    if (f !== "request") return undefined;
+    const asked = key === undefined ? "request" : `request on ${String(key)}`;
+    return result === undefined ? asked : `${asked} -> ${formatResult(result)}`;
+  },
 };
 
 /** A short response as it is, so that stories say who gave it. */

@@ -125,4 +125,6 @@ export interface Workload<Settings = unknown> {
   history(op: Op, result: unknown): HistoryFields & { readonly ok: boolean };
   /** "write x = 7", "write x = 7 -> ok": for stories and timelines. */
   describe(op: Op, result: unknown): string;
+  /** Replaces `describe` in the stories of Linux servers, unless it returns undefined. */
+  describeForServers?(op: Op, result: unknown): string | undefined;
 }

@@ -40,7 +40,7 @@ export interface WorkerJob {
 }
 
 /** A run with a violation. `isOfServers`: of Linux servers, whose runs are slow to repeat. */
-export type Found = Pick<Run, "seed" | "violation" | "coverage" | "disruption"> & { readonly isOfServers?: boolean };
+export type Found = Pick<Run, "seed" | "violation" | "coverage" | "disruption" | "writes"> & { readonly isOfServers?: boolean };
 
 /** What a worker says about a job. Only `found`, `measured`, `suspicion`, `firstRun` and `searchProgress` may come before its last word. */
 export interface WorkerMessage {
@@ -138,10 +138,10 @@ const observer: TaskObserver = {
   },
   begins,
   measured: (measured) => say({ id: job, measured }),
-  found({ seed, violation, coverage, activity, disruption }) {
+  found({ seed, violation, coverage, activity, disruption, writes }) {
     if (announced.has(violation!.check)) return;
     announced.add(violation!.check);
-    const details = { ...(coverage && { coverage }), ...(disruption && { disruption }) };
+    const details = { ...(coverage && { coverage }), ...(disruption && { disruption }), ...(writes && { writes }) };
     say({ id: job, found: { seed, violation: violation!, ...details, isOfServers: activity !== undefined } });
   },
   suspects: (suspicion) => say({ id: job, suspicion }),

@@ -12,7 +12,8 @@ const replicasAgree = "replicas-agree";
 
 export function clientNotes(prepared: Prepared, results: Pick<Campaign, "invalid" | "failures" | "metrics">): string[] {
   const { builtInClient } = prepared.protocol as System;
-  const notes = guaranteeNotes(builtInClient, results.metrics);
+  const guarantee = guaranteeOf(builtInClient, results.metrics);
+  const notes = guarantee === undefined ? [] : [guarantee.note];
   if (builtInClient === undefined) return notes;
   if (results.failures.some(({ run }) => isTolerableLoss(prepared, builtInClient.checks, run)))
     notes.push(`if you accept lost writes after a failover or a crash, write \`check: [${replicasAgree}]\`, which allows them`);
@@ -24,13 +25,18 @@ export function clientNotes(prepared: Prepared, results: Pick<Campaign, "invalid
 }
 
 /** What the servers that take writes have said. Without that, only the client's request is known. */
-function guaranteeNotes(client: System["builtInClient"], { search }: Campaign["metrics"]): string[] {
+export function guaranteeOf(
+  client: System["builtInClient"],
+  { search }: Campaign["metrics"],
+): { readonly brief: string; readonly note: string } | undefined {
   const writers = Object.values(search?.statuses?.byServer ?? {}).filter(({ role }) => role === "primary" || role === "peer");
   const obtained = new Set(writers.flatMap(({ guarantee }) => guarantee ?? []));
-  if (obtained.size > 0) return [`before the faults, an acknowledged write had ${[...obtained].join("; or ")}`];
-  if (client === undefined) return [];
+  const had = [...obtained].join("; or ");
+  if (had !== "") return { brief: had, note: `before the faults, an acknowledged write had ${had}` };
+  if (client === undefined) return undefined;
   const { summary, settings } = client.guarantee;
-  return [`the ${client.name} client asks for ${summary}${settings.length > 0 ? ` (${settings.join("; ")})` : ""}`];
+  const brief = `the ${client.name} client asks for ${summary}`;
+  return { brief, note: settings.length > 0 ? `${brief} (${settings.join("; ")})` : brief };
 }
 
 /** Whether the default check has found lost writes that a failover or a crash can explain. `defaults`: the client's checks by workload. */

@@ -1,7 +1,7 @@
 /** What `seedquake replay` prints about the verdict of a run. */
 
 import { causeFor } from "../../report/cause/index.ts";
-import { inspectionLines } from "../../report/failure/inspection.ts";
+import { inspectionHint } from "../../report/failure/inspection.ts";
 import { storyLines } from "../../report/failure/story.ts";
 import type { ReportedRun } from "../../report/reported-run.ts";
 import type { Setting } from "../../report/reporter.ts";
@@ -28,7 +28,7 @@ export function violationLines(reported: ReportedRun, violation: Violation, sett
     digest === undefined ? title : `${title} (seed ${reported.run.seed}, digest ${digest})`,
     ...wrapped(headline, "", "", width).map((line) => paint("bold", line)),
     ...(isTraced ? storyLines(reported, setting, width, setting.paint) : []),
-    ...(isTraced ? inspectionLines(reported, setting, width, setting.paint) : []),
+    ...(isTraced ? inspectionHint(reported, setting).flatMap((hint) => ["", `inside    ${hint}`]) : []),
   ];
 }
 

@@ -60,6 +60,7 @@ describe.skipIf(lacks("mariadbd"))("mysql://", () => {
     const { status, said } = await runOnce("mariadb", 'env: { FLUSH: "0" }', ...powerCut("db1"));
     expect(status, said).toBe(1);
     expect(said).toMatch(/db2 has not rejoined the cluster.*\d+ of \d+ acknowledged writes were lost.*server_errno=1236/);
+    expect(said).toContain("remedy Set innodb_flush_log_at_trx_commit and sync_binlog to 1");
   });
 });
 

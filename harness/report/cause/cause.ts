@@ -17,7 +17,7 @@ import type { Cause } from "./model.ts";
 import { findDeparture } from "./right-code.ts";
 import { focusOf } from "./servers/focus.ts";
 import { inspectionOf } from "./servers/inspection.ts";
-import { lostWritesSentence, settingAdvice } from "./servers/lost-writes.ts";
+import { lostWritesSentence, returnedPrimarySentence, settingAdvice, withDamage } from "./servers/lost-writes.ts";
 import { roleSteps } from "./servers/roles.ts";
 import { roomIn } from "./servers/room.ts";
 import { type ServerOptions, serverSteps } from "./servers/steps.ts";
@@ -44,7 +44,7 @@ export function causeOf(
   const hasServers = run.story === "servers";
   const abridge = hasServers ? listAbridger(run) : (text: string) => text;
   const wording: Words = hasServers
-    ? { ...givenWords, describe: (...args) => abridge(givenWords.describe(...args)) }
+    ? { ...givenWords, describe: (...args) => abridge(givenWords.describeForServers?.(...args) ?? givenWords.describe(...args)) }
     : givenWords;
   const summary = headline(run, wording)!;
   const { operations, culprit } = summary;
@@ -58,6 +58,7 @@ export function causeOf(
   const { race, difference } = app ?? {};
   const needsOthers = hasServers && isMinimal && run.nearest?.change.kind === "without-fault" && faultCount(run.plan) > 1;
   const remarks = [
+    returnedPrimarySentence(run),
     versionsSentence(run) ?? difference?.sentence,
     needsOthers && "Removing any one of the faults makes this failure disappear.",
     diskModelSentence(run),
@@ -67,7 +68,7 @@ export function causeOf(
   const nearest = remarks.filter(Boolean).join(" ") || undefined;
   const overlap =
     race !== undefined && run.nearest?.change.kind === "apart" ? `"${race[0]}" and "${race[1]}" overlapped` : undefined;
-  const sentence = abridge(summary.because?.(difference?.repeated ?? overlap) ?? summary.sentence);
+  const sentence = withDamage(run, abridge(summary.because?.(difference?.repeated ?? overlap) ?? summary.sentence));
   const findings = [goroutines.sentence ?? stall?.sentence, lostWritesSentence(run)].filter(Boolean).join(" ");
   const cause: Cause = {
     headline: findings === "" ? sentence : `${sentence.replace(/\.?$/, ".")} ${findings}`,
@@ -95,8 +96,8 @@ function causeOfServers(
   general: Cause,
   options: Omit<ServerOptions, "fits" | "output" | "roles">,
 ): Cause {
-  const remedy = general.remedy ?? settingAdvice(run, focusOf(run, options).fromUs);
-  const cause = { ...general, ...(remedy !== undefined && { remedy }) };
+  const remedy = general.remedy === undefined ? settingAdvice(run, focusOf(run, options).fromUs) : undefined;
+  const cause: Cause = { ...general, ...(remedy !== undefined && { remedy, isRemedyASetting: true }) };
   const roles = roleSteps(run);
   // Roles and advice take no room from the other steps, which would lose evidence where more is known.
   const room = roomIn({ ...general, steps: completeSteps(run, []) }, lastLinesOf(run));

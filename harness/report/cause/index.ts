@@ -23,10 +23,10 @@ export function causeFor({ scenario, run, folder, failure }: ReportedRun, settin
   if (!known.has(run)) {
     const words = setting.words(scenario.workload.name);
     const isShrunk = (failure?.shrinkRuns ?? 0) > 0;
-    known.set(
-      run,
-      partOf(setting, `${folder}, cause`, () => alertCause(run) ?? causeOf(run, words, run.correct, failure?.minimal, isShrunk)),
-    );
+    const explain = (): Cause | undefined => alertCause(run) ?? causeOf(run, words, run.correct, failure?.minimal, isShrunk);
+    const cause = partOf(setting, `${folder}, cause`, explain);
+    const place = cause?.isRemedyASetting && setting.placeOfSettings?.(scenario);
+    known.set(run, cause && place ? { ...cause, remedy: `${cause.remedy} ${visible(place)}` } : cause);
   }
   return known.get(run);
 }

@@ -25,6 +25,8 @@ export interface Inspection {
 
 export interface Cause extends Advice {
   readonly headline: string;
+  /** Set if `remedy` is the advice of the servers on their settings. */
+  readonly isRemedyASetting?: true;
   readonly steps: readonly CauseStep[];
   /** For a stall: the goroutines that wait, what each node was left with, and the exchanges that never end. */
   readonly sections?: readonly Section[];

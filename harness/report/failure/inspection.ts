@@ -1,6 +1,7 @@
 /** The commands that end a story: they replay the failure with a debugger or a shell, or save its disks or packets. */
 
 import { causeFor } from "../cause/index.ts";
+import type { Stop } from "../cause/model.ts";
 import { type ReportedRun, replayOf } from "../reported-run.ts";
 import { noPaint, type Paint, type Setting } from "../reporter.ts";
 import { argument } from "../words/names.ts";
@@ -22,8 +23,8 @@ export function inspectionCommands(reported: ReportedRun, setting: Setting): Ins
   const until = (atUs: number): string => `${replay} --until ${ms(atUs)}ms`;
   const commands: InspectionCommand[] = [];
   if (stop !== undefined) {
-    const { container, atUs, when } = stop;
-    const node = container === undefined ? stop.node : `${stop.node}/${container}`;
+    const { atUs, when } = stop;
+    const node = targetOf(stop);
     commands.push({ what: `debug ${visible(node)} ${when}`, command: `${until(atUs)} --gdb ${argument(node)}` });
     commands.push({ what: "open a shell on it", command: `${until(atUs)} --exec ${argument(node)}` });
   }
@@ -42,4 +43,17 @@ export function inspectionLines(reported: ReportedRun, setting: Setting, width =
   const purposes = commands.map(({ what }) => what);
   const sentence = `To ${[purposes.slice(0, -1).join(", "), purposes.at(-1)].filter(Boolean).join(", or ")}:`;
   return ["", ...wrapped(sentence, "", "", width), ...commands.map(({ command }) => `  ${paint("cyan", command)}`)];
+}
+
+/** One line in the place of those commands, or none. It continues the command that replays the failure. */
+export function inspectionHint(reported: ReportedRun, setting: Setting): string[] {
+  const inspection = causeFor(reported, setting)?.inspection;
+  if (inspection === undefined) return [];
+  const { stop } = inspection;
+  if (stop === undefined) return ["story.txt has commands that save the disks and packets"];
+  return [`add --until ${ms(stop.atUs)}ms --exec ${argument(targetOf(stop))} for a shell; story.txt has more`];
+}
+
+function targetOf({ node, container }: Stop): string {
+  return container === undefined ? node : `${node}/${container}`;
 }

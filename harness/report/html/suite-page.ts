@@ -13,11 +13,12 @@ import type { Setting } from "../reporter.ts";
 import { forecastSentence, thoroughnessSentence } from "../reporters/confidence.ts";
 import { compareCases } from "../words/comparison.ts";
 import { describeServers } from "../words/disruptions.ts";
+import { operationsCell } from "../words/figures.ts";
 import { baselineStatusOf, beyondLine, figuresReason, isGood, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
 import { describeSkipped, skippedCounts } from "../words/skipped.ts";
 import { allNotes } from "../words/tested.ts";
-import { count, percent, visible } from "../words/text.ts";
+import { count, visible } from "../words/text.ts";
 import { pageDisruptions } from "./disruptions-part.ts";
 import { pageFormat, type SuiteFailure, type SuiteLimit, type SuitePage, type SuiteRow } from "./model.ts";
 
@@ -100,7 +101,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
     unknown,
     events,
     virtualUs,
-    ...(operations.asked === 0 ? {} : { answered: percent(operations.ok + operations.fail, operations.asked) }),
+    ...(operations.asked === 0 ? {} : { answered: operationsCell(campaign) }),
     faults: Object.entries(campaign.effects).map(([id, { planned, effective }]) => ({ id, planned, effective })),
     goals: Object.entries(campaign.goals).map(([name, times]) => {
       const why = times === 0 ? reasons.get(name) : undefined;

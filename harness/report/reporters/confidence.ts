@@ -248,7 +248,7 @@ function effects({ effective, items, unplanned = 0 }: Confidence["faults"], inef
   const more = ineffective.length > maxNamedFaults ? ` and ${ineffective.length - maxNamedFaults} more` : "";
   const names = ineffective.length === 0 ? "" : ` (no effect: ${ineffective.slice(0, maxNamedFaults).join(", ")}${more})`;
   if (unplanned === 0) return `${effective} of ${count(items, "fault")} had an effect${names}`;
-  return `tried ${items - unplanned} of ${count(items, "possible fault")}, and ${effective} had an effect${names}`;
+  return `tried ${items - unplanned} of ${count(items, "fault type")}, and ${effective} had an effect${names}`;
 }
 
 /** "caught both planted mutants" */

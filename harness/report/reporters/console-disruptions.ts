@@ -2,52 +2,71 @@
 
 import type { Campaign } from "../../campaign/campaign.ts";
 import type { Setting } from "../reporter.ts";
-import { type DisruptionTable, describeServers, disruptionTable } from "../words/disruptions.ts";
+import { cellLines, fitColumns, columnGap as gap } from "../words/columns.ts";
+import { compareCases } from "../words/comparison.ts";
+import { comparisonCells } from "../words/comparison-cells.ts";
+import { type DisruptionRow, type DisruptionTable, describeServers, disruptionTable } from "../words/disruptions.ts";
 import { wrapped } from "../words/wrap.ts";
+import { isBriefPass } from "./console-pass.ts";
 
 type Look = Pick<Setting, "paint" | "width">;
 
-const gap = "  ";
-
 /** The first lines of a campaign's result, below its verdict. */
-export function disruptionLines({ scenario, metrics: { search } }: Campaign, { paint, width = Infinity }: Look): string[] {
+export function disruptionLines(campaign: Campaign, setting: Look & Pick<Setting, "verbose">): string[] {
+  const { scenario, metrics, failures } = campaign;
+  const { paint, width = Infinity, verbose = false } = setting;
   const inner = width - gap.length;
-  const table = disruptionTable(scenario, search?.disruptions);
-  const servers = describeServers(search);
+  const table = disruptionTable(scenario, metrics.search?.disruptions);
+  const isBrief = isBriefPass(campaign, setting);
+  const servers = isBrief ? undefined : describeServers(metrics.search);
+  // A failure has its own command.
+  const hasReplay = verbose || (!isBrief && failures.length === 0);
   const lines = [
-    ...(table === undefined ? [] : [...rowLines(table, { paint, width: inner }, true), ...replayLines(table, paint)]),
+    ...(table === undefined ? [] : rowLines(table, { paint, width: inner }, true)),
+    ...(table !== undefined && hasReplay ? replayLines(table, paint) : []),
     ...(servers === undefined ? [] : wrapped(servers, "servers   ", " ".repeat(10), inner)),
   ].map((line) => `${gap}${line}`);
   return table === undefined ? lines : ["", ...lines, ""];
 }
 
 /** The heading, the rows and the footnote. A reason why a row was not tested runs over the columns to its right. */
-export function rowLines(
-  { head, rows, footnote }: DisruptionTable,
-  { paint, width = Infinity }: Look,
-  hasSeeds: boolean,
-): string[] {
-  const measured = rows.filter(({ result }) => result !== "untested");
-  const widthOf = (cells: readonly string[]): number => Math.max(...cells.map(({ length }) => length)) + gap.length;
-  const labelWidth = widthOf([head, ...rows].map(({ label }) => label));
-  const resumptionWidth = widthOf([head, ...measured].map(({ resumption }) => resumption));
-  const seedHead = hasSeeds && measured.length > 0 ? "seed" : "";
-  const fits = labelWidth + resumptionWidth + widthOf([head.lost ?? ""]) + seedHead.length <= width;
-  const lostHead = head.lost === undefined || fits ? head.lost : "writes lost";
-  const lostWidth = lostHead === undefined ? 0 : widthOf([lostHead, ...measured.map(({ lost }) => lost)]);
-  const line = (label: string, resumption: string, lost: string, seed: string): string =>
-    `${label.padEnd(labelWidth)}${resumption.padEnd(resumptionWidth)}${lost.padEnd(lostWidth)}${seed}`.trimEnd();
-  const body = rows.flatMap(({ label, resumption, lost, result, seed }) => {
-    const seedText = hasSeeds && seed !== undefined ? String(seed) : "";
-    if (result === "untested") {
-      const text = seedText === "" ? resumption : `${resumption} (seed ${seedText})`;
-      return wrapped(text, label.padEnd(labelWidth), " ".repeat(labelWidth + gap.length), width);
-    }
-    const text = line(label, resumption, lost, seedText);
-    return result === "bad" ? paint("yellow", text) : text;
+export function rowLines({ head, rows, footnote }: DisruptionTable, look: Look, hasSeeds: boolean): string[] {
+  const { paint, width = Infinity } = look;
+  const seedOf = ({ seed }: DisruptionRow): string => (hasSeeds ? String(seed ?? "") : "");
+  const cellsOf = (row: typeof head, seed: string): string[] => [
+    row.label,
+    row.resumption,
+    ...(head.lost === undefined ? [] : [row.lost ?? ""]),
+    seed,
+  ];
+  const seedHead = hasSeeds && rows.some(({ result }) => result !== "untested") ? "seed" : "";
+  const cells = rows.map((row) => (row.result === "untested" ? [row.label] : cellsOf(row, seedOf(row))));
+  const whole = cellsOf(head, seedHead);
+  const fits = cellLines(whole, fitColumns([whole, ...cells], Infinity))[0]!.length <= width;
+  const heading = fits ? whole : cellsOf({ ...head, lost: "writes lost" }, seedHead);
+  const widths = fitColumns([heading, ...cells], width);
+  const body = rows.flatMap((row, i) => {
+    if (row.result !== "untested")
+      return cellLines(cells[i]!, widths).map((line) => (row.result === "bad" ? paint("yellow", line) : line));
+    const text = seedOf(row) === "" ? row.resumption : `${row.resumption} (seed ${seedOf(row)})`;
+    return cellLines([row.label, text], [widths[0]!, Math.min(text.length, width - widths[0]! - gap.length)]);
   });
-  const heading = paint("dim", line(head.label, head.resumption, lostHead ?? "", seedHead));
-  return [heading, ...body, ...(footnote === undefined ? [] : [paint("dim", footnote)])];
+  return [...cellLines(heading, widths).map((line) => paint("dim", line)), ...body, ...footnoteLines(footnote, look)];
+}
+
+function footnoteLines(footnote: string | undefined, { paint, width = Infinity }: Look): string[] {
+  return footnote ? wrapped(footnote, "", gap, width).map((line) => paint("dim", line)) : [];
+}
+
+/** The tables of each file's cases in adjacent columns. An empty line follows each file. */
+export function comparisonLines(campaigns: readonly Campaign[], { paint, width = Infinity }: Look): string[] {
+  const inner = width - gap.length;
+  return compareCases(campaigns).flatMap((comparison) => {
+    const { rows, footnote } = comparisonCells(comparison);
+    const widths = fitColumns(rows, inner);
+    const lines = [...rows.flatMap((cells) => cellLines(cells, widths)), ...footnoteLines(footnote, { paint, width: inner })];
+    return [`outages and losses in the cases of ${comparison.file}:`, ...lines.map((line) => `${gap}${line}`), ""];
+  });
 }
 
 /** One command stands for all rows, as they differ only in the seed. */

@@ -12,6 +12,7 @@ import { isExpectedFind } from "../words/sentences.ts";
 import { exitLines, gapLists, noteLines, testedSentence, warningLines } from "../words/tested.ts";
 import { count } from "../words/text.ts";
 import { usualWidth, wrapped } from "../words/wrap.ts";
+import { isBriefPass, passLines } from "./console-pass.ts";
 
 const maxGapsOfKind = 5;
 /** More notes than this would bury a failure. */
@@ -36,10 +37,18 @@ export function searchLines(
   const page = inFolder(out, coverageFolders([...earlier, campaign]).get(campaign) ?? "", coverageFiles.page);
   // A case that finds its expected violation prints only one line.
   const cases = earlier.filter((one) => one.scenario.file === campaign.scenario.file && !isExpectedFind(one));
-  const above = new Set(cases.flatMap((one) => [...mainGapsOf(one), ...warningLines(one).map(withoutVolatile)]));
+  const gapsOf = (one: Campaign): string[] => (isBriefPass(one, setting) ? [] : mainGapsOf(one));
+  const above = new Set(cases.flatMap((one) => [...gapsOf(one), ...warningLines(one).map(withoutVolatile)]));
   const warnings = warningLines(campaign);
   const shownWarnings = warnings.filter((line) => verbose || !above.has(withoutVolatile(line)));
   const repeated = warnings.length - shownWarnings.length;
+  const problems = [
+    ...[...shownWarnings, ...(repeated === 0 ? [] : [`${count(repeated, "warning")} listed above`])]
+      .flatMap(wrapInTerminal)
+      .map((line) => paint("yellow", line)),
+    ...exitLines(campaign).flatMap(wrapInTerminal),
+  ];
+  if (isBriefPass(campaign, setting)) return [...problems, ...passLines(campaign, setting)];
   const isOpen = (gap: string): boolean => verbose || !scenarios.some((other) => closesGap(other, campaign.scenario, gap));
   const [gaps, notes] = [gapLists(campaign).flat().filter(isOpen), noteLines(campaign)];
   const wantedGaps = verbose ? gaps : mainGapsOf(campaign).filter(isOpen);
@@ -49,10 +58,7 @@ export function searchLines(
     all.length === shown.length ? [] : [count(all.length - shown.length, shown.length === 0 ? noun : `more ${noun}`)];
   const folded = [...rest(gaps, wantedGaps, "gap"), ...rest(notes, shownNotes, "note")];
   return [
-    ...[...shownWarnings, ...(repeated === 0 ? [] : [`${count(repeated, "warning")} listed above`])]
-      .flatMap(wrapInTerminal)
-      .map((line) => paint("yellow", line)),
-    ...exitLines(campaign).flatMap(wrapInTerminal),
+    ...problems,
     ...(tested === undefined ? [] : wrap(`tested: ${tested}`)),
     ...[...code, ...(code.length === 0 ? [] : [`annotated source: ${page}`])].flatMap(wrap),
     ...shownGaps.flatMap(wrap),

@@ -2,11 +2,12 @@
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { withoutVolatile } from "../../races/names.ts";
+import { describeDamage } from "../../run/damage.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { formatUs } from "../../text/units.ts";
 import { fullName, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
-import { inspectionLines } from "../failure/inspection.ts";
+import { inspectionHint, inspectionLines } from "../failure/inspection.ts";
 import { needsInShort, noReturnSentence } from "../failure/lost.ts";
 import { storyLines } from "../failure/story.ts";
 import { missingLines } from "../missing.ts";
@@ -22,6 +23,7 @@ import {
 } from "../reported-run.ts";
 import type { Live, Look, Paint, Reporter, Setting, Style } from "../reporter.ts";
 import { correlationLines, scoreLines } from "../telemetry/index.ts";
+import { operationShare } from "../words/figures.ts";
 import { inFolder } from "../words/names.ts";
 import {
   baselineLines,
@@ -46,7 +48,8 @@ import { warningLines } from "../words/tested.ts";
 import { count, percent, visible } from "../words/text.ts";
 import { usualWidth, wrapped } from "../words/wrap.ts";
 import { confidenceLines, forecastSentence, thoroughnessSentence } from "./confidence.ts";
-import { disruptionLines } from "./console-disruptions.ts";
+import { comparisonLines, disruptionLines } from "./console-disruptions.ts";
+import { isBriefPass } from "./console-pass.ts";
 import { simulationLines } from "./console-simulations.ts";
 import { searchLines } from "./console-tested.ts";
 import { campaignCosts } from "./costs.ts";
@@ -87,9 +90,10 @@ export function campaignLine(
   { paint, verbose = false }: Pick<Setting, "paint" | "verbose">,
   status: Standing = campaign.verdict,
 ): string {
-  const { scenario, runs, invalid, unknown, operations, goals, timing } = campaign;
+  const { scenario, runs, invalid, unknown, goals, timing } = campaign;
   const [, mark, style] = lookOf(status);
   const faults = effective(campaign);
+  const share = operationShare(campaign);
   const reached = Object.values(goals).filter((times) => times > 0).length;
   const finds = isExpectedFind(campaign) && !verbose;
   const stalenessUs = campaign.figures["staleness"];
@@ -103,12 +107,13 @@ export function campaignLine(
     ...(campaign.cutShortOf === undefined ? [] : [`cut short by --time (${runs} of ${campaign.cutShortOf} planned)`]),
     ...(invalid === 0 || finds ? [] : [`${invalid} invalid`]),
     ...(unknown === 0 ? [] : [`${unknown} unknown`]),
-    ...(invalid === 0 ? serverFigures(campaign) : []),
+    ...(invalid === 0 || verbose ? serverFigures(campaign, verbose) : []),
     ...(stalenessUs === undefined || finds ? [] : [`reads up to ${formatUs(stalenessUs)} old`]),
     ...(verbose
       ? [
           faults.planned === 0 ? noFaults(scenario) : `faults ${faults.effective}/${faults.planned} effective`,
-          operations.asked === 0 ? "no operations" : `answered ${percent(operations.ok + operations.fail, operations.asked)}`,
+          ...(share === undefined ? ["no operations"] : []),
+          ...(share?.outcome === "answered" ? [`answered ${share.percent}`] : []),
           ...(Object.keys(goals).length === 0 ? [] : [`goals ${reached}/${Object.keys(goals).length}`]),
         ]
       : []),
@@ -118,12 +123,21 @@ export function campaignLine(
 }
 
 /** What a pass of Linux servers rests on: "48% of operations succeeded", "leader 37 times". */
-function serverFigures({ operations: { asked, ok, fail, info }, metrics: { facts } }: Campaign): string[] {
+function serverFigures(campaign: Campaign, verbose: boolean): string[] {
+  const { facts } = campaign.metrics;
   if (facts === undefined) return [];
+  const { asked, ok, fail, info } = campaign.operations;
   const invoked = ok + fail + info;
-  const counts = Object.entries(facts).map(([name, times]) => `${visible(name)} ${times === 0 ? "never" : count(times, "time")}`);
-  const unsent = invoked < asked / 2 ? [`${percent(asked - invoked, asked)} of the planned operations never sent`] : [];
-  return [...(invoked === 0 ? [] : [`${percent(ok, invoked)} of operations succeeded`]), ...counts, ...unsent];
+  const share = operationShare(campaign);
+  // Beside a table, the share would be taken for availability, although it depends on the faults.
+  const hasShare = share !== undefined && (share.isLow || !isBriefPass(campaign, { verbose }));
+  // The facts that never occurred are listed as not tested.
+  const occurred = Object.entries(facts).filter(([, times]) => times > 0);
+  return [
+    ...(hasShare ? [`${share.isLow ? "only " : ""}${share.percent} of operations succeeded`] : []),
+    ...occurred.map(([name, times]) => `${visible(name)} ${count(times, "time")}`),
+    ...(invoked < asked / 2 ? [`${percent(asked - invoked, asked)} of the planned operations never sent`] : []),
+  ];
 }
 
 /** The exhaustive search replaces the scenario's planned faults with its own crashes and late messages. */
@@ -234,7 +248,8 @@ export function campaignLines(
       lines.push(`  ${found(campaign, failure)}${short ? `; ${sizes(failure)}` : ""}`);
   } else lines.push(...(status === "known" ? [campaign.reason] : reasonBeside(campaign)).map((line) => `  ${visible(line)}`));
   lines.push(...[...fruitlessLine(campaign), ...bugsLine(campaign), ...beyondLine(campaign)].map((line) => `  ${line}`));
-  lines.push(...discoveriesLine(campaign).flatMap((line) => wrapped(line, "  ", "    ", setting.width ?? usualWidth)));
+  if (!isBriefPass(campaign, setting))
+    lines.push(...discoveriesLine(campaign).flatMap((line) => wrapped(line, "  ", "    ", setting.width ?? usualWidth)));
   lines.push(...searchLines(campaign, earlier, setting, scenarios));
   // A campaign that ends at its first violation has scored too few runs to compare anything.
   if (!expected && !(short && status === "as expected" && scenarioJudgesAlerts(campaign) && !verbose))
@@ -256,7 +271,7 @@ export function campaignLines(
   for (const failure of campaign.failures) {
     const own = reported.get(failure)!;
     const about = [...(verbose ? [`as found  ${paint("dim", asFound(own))}`] : []), ...aboutLines(failure, own, setting)];
-    const inspection = inspectionLines(own, setting, (setting.width ?? usualWidth) - indent, paint);
+    const inspection = verbose ? inspectionLines(own, setting, (setting.width ?? usualWidth) - indent, paint) : [];
     const whole = [...violationLines(campaign, failure, own, setting), "", ...about, ...inspection];
     if (lines.at(-1) !== "") lines.push("");
     lines.push(...whole.map((line) => (line === "" ? "" : `${" ".repeat(indent)}${line}`)));
@@ -269,7 +284,7 @@ export function campaignLines(
 const maxNamed = 10;
 
 /**
- * Three lines per failure: headline, report path, replay command. Includes expected failures if there is only one
+ * For each failure: headline, report path, replay command, and how to look inside. Includes expected failures if there is only one
  * scenario.
  */
 function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): string[] {
@@ -287,15 +302,18 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
     if (campaign.failures.length === 0) return isAlone ? [] : [named(visible(campaign.reason))];
     return newFirst(campaign, setting).map((failure) => {
       const own = reported.get(failure)!;
+      const { disruption } = failure.run;
+      const damage = disruption === undefined ? "" : `: ${visible(describeDamage(disruption))}`;
       return [
         // The only failure has its headline a few lines above.
         ...named(
           isAlone && campaign.failures.length === 1
-            ? `${visible(failure.violation.check)} is violated${failure.unconfirmed === true ? " (not replayed)" : baselineMark(failure, setting)}`
+            ? `${visible(failure.violation.check)} is violated${failure.unconfirmed === true ? " (not replayed)" : baselineMark(failure, setting)}${damage}`
             : headlineFor(own, setting) + baselineMark(failure, setting),
         ),
         `  report  ${inFolder(out, own.folder, "report.html")}`,
         `  replay  ${paint("cyan", replayOf(own, out))}`,
+        ...inspectionHint(own, setting).map((hint) => `  inside  ${hint}`),
       ];
     });
   });
@@ -339,9 +357,11 @@ function liveLine({ campaigns }: Suite, { out, maxLiveRuns }: Setting): string[]
 /** The closing lines: scenarios not run, baseline notes, the verdicts, and each failure by name. */
 export function endLines(suite: Suite, setting: Setting): string[] {
   const { paint, width } = setting;
-  const could = confidenceLines(suite, setting.measured ?? [], setting.scored).map((line) => paint("dim", line));
+  const isBrief = suite.campaigns.every((campaign) => isBriefPass(campaign, setting));
+  const could = isBrief ? [] : confidenceLines(suite, setting.measured ?? [], setting.scored).map((line) => paint("dim", line));
   const notes = [...notRunLine(suite), ...baselineLines(setting), ...missingLines(setting), ...liveLine(suite, setting)];
   return [
+    ...comparisonLines(suite.campaigns, setting),
     // Lines are not wrapped in a file or a pipe, so that they can be searched.
     ...(width === undefined ? notes : notes.flatMap((line) => wrapped(line, "", "  ", width))),
     ...could,

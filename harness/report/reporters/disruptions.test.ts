@@ -77,9 +77,56 @@ describe("the console", () => {
     expect(text).toMatch(/† .* 0 of 44; some reads lack 3 .*\n +† not tested: the loss of unsynced writes/);
   });
 
-  it("has no column of losses and no footnote if no row needs them", () => {
+  it("has no column of losses if they were not counted, and says so", () => {
     const text = consoleReporter.render(suiteOf(valid, searchWith({ disruptions: [rowWith()] })), setting);
-    expect(text).toMatch(/disruption +writes resume after +seed\n +primary is cut off +3\.8 s +1\n +replay .* --seed 1\n/);
+    expect(text).toMatch(/resume after +seed\n +primary is cut off +3\.8 s +1\n +lost writes were not counted\n/);
+  });
+
+  it("speaks of neither leaders nor writes for a service that stores nothing", () => {
+    const row = rowWith({ label: "leader is paused", servers: ["web"], isInferred: true });
+    const web = { ...valid, scenario: { ...scenario, workload: { ...scenario.workload, name: "requests" } } };
+    const text = consoleReporter.render(suiteOf(web, searchWith({ disruptions: [row] })), setting);
+    expect(text).toContain("web is paused ");
+    expect(text).not.toMatch(/leader|writes/);
+  });
+
+  it.each([80, 100])("has at most eight lines of %i columns beside the table and the warnings of a pass", (width) => {
+    const notes = [
+      "warning: a hook failed",
+      "not tested: faults that no run had: hold, loss, slow-link, disconnect, slow-lane",
+      "not tested: `failover`, a leader that stays down (seed 4 was not run)",
+      ...Array.from({ length: 20 }, (_, i) => `not tested: the operation o${i}, because it is denied`),
+    ];
+    const guarantee = "a copy on 2 replicas";
+    const text = consoleReporter.render(suiteOf({ ...valid, notes, guarantee }), { ...setting, width });
+    const [verdict, _table, ...rest] = text.trim().split("\n\n");
+    const [warning, ...lines] = rest.join("\n").split("\n");
+    expect(warning).toBe("  warning: a hook failed");
+    expect([verdict, ...lines]).toHaveLength(8);
+    expect(lines.slice(0, -1).filter(({ length }) => length > width)).toEqual([]);
+    expect(text).toMatch(/guarantee: a copy on 2 replicas\n {2}not tested: `failover`, the operation o0, the .*\d+\s+more\n/s);
+  });
+
+  it("gives the share of successes only if it is low, and as the other reports do", () => {
+    const withOk = (ok: number) => suiteOf({ ...valid, operations: { asked: 110, ok, fail: 100 - ok, info: 0 } });
+    expect(consoleReporter.render(withOk(76), setting)).not.toContain("succeeded");
+    expect(consoleReporter.render(withOk(31), setting)).toContain("only 31% of operations succeeded");
+    expect(markdown(withOk(31), setting)).toContain("| 31% succeeded |");
+    expect(suitePage(withOk(31), setting).scenarios[0]!.answered).toBe("31% succeeded");
+  });
+
+  it("prints one replay command for a failure", () => {
+    expect(consoleReporter.render(suiteOf(violated), setting).match(/seedquake replay/g)).toHaveLength(1);
+  });
+
+  it("puts the cases of a file into adjacent columns, as Markdown does", () => {
+    const campaigns = Object.entries({ safe: 0, fast: 5 }).flatMap(([name, lost]) => {
+      const own = searchWith({ disruptions: [rowWith({ writes: { acknowledged: 9, lost } })] });
+      return suiteOf({ ...valid, scenario: { ...scenario, case: name } }, own).campaigns;
+    });
+    const suite = { ...suiteOf(valid), campaigns };
+    expect(consoleReporter.render(suite, setting)).toMatch(/disruption +safe +fast\n.* 0 of 9 +\(!\) 3\.8 s; lost: 5 of 9\n/);
+    expect(markdown(suite, setting)).toContain("| 3.8 s; lost: 0 of 9 | (!) 3.8 s; lost: 5 of 9 |");
   });
 
   it("does not count a fault that no run planned as one without effect", () => {
@@ -90,7 +137,7 @@ describe("the console", () => {
     };
     const { mutant: _, ...correct } = valid.scenario;
     const lines = confidenceLines(suiteOf({ ...valid, scenario: correct, effects }), []);
-    expect(lines.join()).toContain("tried 2 of 3 possible faults, and 1 had an effect");
+    expect(lines.join()).toContain("tried 2 of 3 fault types, and 1 had an effect");
   });
 });
 

@@ -7,7 +7,10 @@ import { storyLines } from "../failure/story.ts";
 import { missingLines } from "../missing.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
+import { type Comparison, compareCases } from "../words/comparison.ts";
+import { comparisonCells } from "../words/comparison-cells.ts";
 import { describeServers, disruptionTable } from "../words/disruptions.ts";
+import { operationsCell } from "../words/figures.ts";
 import { inFolder } from "../words/names.ts";
 import {
   baselineLines,
@@ -26,7 +29,7 @@ import {
 import { sizes } from "../words/sizes.ts";
 import { describeSkipped, skippedCounts } from "../words/skipped.ts";
 import { exitLines, gapLists, noteLines, testedSentence, warningLines } from "../words/tested.ts";
-import { count, percent, visible } from "../words/text.ts";
+import { count, visible } from "../words/text.ts";
 import { countVerdicts } from "../words/verdicts.ts";
 
 /**
@@ -63,7 +66,7 @@ function codeBlock(lines: readonly string[], language: string): string[] {
 function table(campaigns: readonly Campaign[], setting: Setting): string[] {
   if (campaigns.length === 0) return [];
   const rows = campaigns.map((campaign) => {
-    const { scenario, runs, operations } = campaign;
+    const { scenario, runs } = campaign;
     const status = standing(campaign, setting);
     const faults = effective(campaign);
     return [
@@ -71,11 +74,11 @@ function table(campaigns: readonly Campaign[], setting: Setting): string[] {
       escapeMarkdown(fullName(scenario)),
       String(runs),
       faults.planned === 0 ? "none" : `${faults.effective} of ${faults.planned}`,
-      operations.asked === 0 ? "" : percent(operations.ok + operations.fail, operations.asked),
+      operationsCell(campaign),
       escapeMarkdown(gateReason(campaign, setting)),
     ];
   });
-  const head = ["verdict", "scenario", "runs", "faults with effect", "answered", "why"];
+  const head = ["verdict", "scenario", "runs", "faults with effect", "operations", "why"];
   return [head, head.map((_, i) => ([2, 3, 4].includes(i) ? "--:" : "---")), ...rows].map(tableRow);
 }
 
@@ -104,6 +107,18 @@ function disruptionSection({ scenario, metrics: { search } }: Campaign): string[
   }
   if (servers !== undefined) lines.push(`Servers: ${escapeMarkdown(servers)}`, "");
   return lines;
+}
+
+function comparisonSection(comparison: Comparison): string[] {
+  const { rows, footnote } = comparisonCells(comparison);
+  const [heading = [], ...body] = rows.map((cells) => cells.map(escapeMarkdown));
+  return [
+    `### Outages and losses in the cases of ${escapeMarkdown(comparison.file)}`,
+    "",
+    ...[heading, heading.map(() => "---"), ...body].map(tableRow),
+    "",
+    ...(footnote === "" ? [] : [escapeMarkdown(footnote), ""]),
+  ];
 }
 
 /** How many gaps of one kind are listed for a scenario. */
@@ -209,6 +224,7 @@ export function markdown(suite: Suite, setting: Setting): string {
     "",
     `${extent}${interrupted ? "; interrupted" : ""}.`,
     "",
+    ...compareCases(campaigns).flatMap(comparisonSection),
     ...campaigns.flatMap(disruptionSection),
     ...(notes.length === 0 ? [] : [...notes.map((note) => `- ${escapeMarkdown(note)}`), ""]),
     ...(noteworthy.length === 0 ? [] : [...table(noteworthy, setting), ""]),

@@ -33,7 +33,10 @@ export interface DisruptionTable {
   readonly footnote?: string;
 }
 
-type Replayed = Pick<Scenario, "file" | "case" | "strategy">;
+type Replayed = Pick<Scenario, "file" | "case" | "strategy"> & Partial<Pick<Scenario, "workload">>;
+
+/** This workload is for a service that stores nothing, such as a web app. */
+const hasNoWrites = ({ workload }: Replayed): boolean => workload?.name === "requests";
 
 const startNote = "times exclude container start-up";
 const marks = { inferred: "*", spared: "†" } as const;
@@ -49,14 +52,21 @@ export function disruptionTable(scenario: Replayed, disruptions: readonly Disrup
   const hasLosses = disruptions.some((row) => describeLosses(row) !== undefined);
   const rows = disruptions.map((disruption) => rowOf(scenario, disruption, hasLosses));
   const footnotes = [
-    ...(disruptions.some(({ isInferred }) => isInferred) ? [`${marks.inferred} the leader is inferred from the traffic`] : []),
+    ...(disruptions.some((row) => hasInferredLeader(scenario, row))
+      ? [`${marks.inferred} the leader is inferred from the traffic`]
+      : []),
     ...(disruptions.some(({ sparesVolume }) => sparesVolume)
       ? [`${marks.spared} not tested: the loss of unsynced writes on the shared volume`]
       : []),
     ...(disruptions.some(hasStartedServer) ? [startNote] : []),
+    ...(hasLosses || hasNoWrites(scenario) ? [] : ["lost writes were not counted"]),
   ];
   return {
-    head: { label: "disruption", resumption: "writes resume after", ...(hasLosses && { lost: "acknowledged writes lost" }) },
+    head: {
+      label: "disruption",
+      resumption: `${hasNoWrites(scenario) ? "responses" : "writes"} resume after`,
+      ...(hasLosses && { lost: "acknowledged writes lost" }),
+    },
     rows,
     ...(footnotes.length > 0 && { footnote: footnotes.join("; ") }),
   };
@@ -73,12 +83,23 @@ export function disruptionsOfRun(
   );
 }
 
+function hasInferredLeader(scenario: Replayed, { isInferred }: Disruption): boolean {
+  return isInferred === true && !hasNoWrites(scenario);
+}
+
+/** Without writes nothing leads, so the name of the server replaces the role that was inferred. */
+function labelOf(scenario: Replayed, row: Disruption): string {
+  const { label, servers, isInferred } = row;
+  if (hasInferredLeader(scenario, row)) return `${visible(label)}${marks.inferred}`;
+  return visible(isInferred === true ? label.replace(/^\S+/, (role) => servers[0] ?? role) : label);
+}
+
 function rowOf(scenario: Replayed, disruption: Disruption, hasLosses: boolean): DisruptionRow {
-  const { label, seed, isInferred, sparesVolume, resumption, writes } = disruption;
+  const { seed, sparesVolume, resumption, writes } = disruption;
   const isBad = resumption.kind === "never" || (writes?.lost ?? 0) > 0 || writes?.missed !== undefined;
   const uncounted = hasLosses && resumption.kind !== "untested" ? "not known" : "";
   return {
-    label: `${visible(label)}${isInferred === true ? marks.inferred : ""}${sparesVolume === true ? marks.spared : ""}`,
+    label: `${labelOf(scenario, disruption)}${sparesVolume === true ? marks.spared : ""}`,
     resumption: describeResumption(disruption),
     lost: describeLosses(disruption) ?? uncounted,
     result: isBad ? "bad" : resumption.kind === "untested" ? "untested" : "good",

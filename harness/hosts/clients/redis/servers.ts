@@ -203,7 +203,7 @@ export class Servers {
     const infos = await inTurn(servers, (server) => this.infoOf(this.addressOf(server), signal));
     const primaries = new Set(infos.flatMap((info) => (info["role"] === "master" ? [info["master_replid"]] : [])));
     if (primaries.size > 1)
-      throw new Error(`${servers.join(", ")} have ${primaries.size} independent primaries; name only one and its replicas`);
+      throw new Error(`${servers.join(", ")} have ${primaries.size} independent primaries. ${unreplicatedAdvice}`);
     return infos.map((info) => replicasIn(info).length);
   }
 
@@ -245,6 +245,8 @@ export class Servers {
   }
 }
 
+const unreplicatedAdvice =
+  "If they should replicate, their configuration is wrong: check `replicaof`. If they are separate stores, test each by itself";
 const isDetached = "is not connected to its primary";
 const isClusterNode = "is a node of Redis Cluster; write the scheme redis+cluster";
 

@@ -133,7 +133,8 @@ async function detailsOf(redis: Redis, info: Info, role: string, { options }: Ta
   const commands = [copies > 0 && "WAIT", sync === "WAITAOF" && sync].filter(Boolean).join(" or ");
   const caveat = commands && `. Most applications do not send ${commands}, so test with \`wait=off\` in \`connect\` too`;
   const replicated = [
-    minReplicas === "0" && "Set min-replicas-to-write to 1 or more, so that a primary without replicas stops accepting writes.",
+    minReplicas === "0" &&
+      "Set min-replicas-to-write to 1 or more and keep min-replicas-max-lag above 0, so that a primary without replicas stops accepting writes.",
     !waits && "Send WAIT after each write, since the primary acknowledges it before any replica has it.",
   ];
   return {

@@ -2,6 +2,7 @@
 
 import { evidenceOf } from "../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
+import { periodOfDisruption } from "./period.ts";
 import { fileWritesIn, recordsUntilResponse, responseTo } from "./responses.ts";
 
 /** A time in which something went wrong. */
@@ -13,7 +14,7 @@ export interface Moment {
 }
 
 export interface Focus {
-  /** From the first operation that the finding names, such as an acknowledged write, to the violation. */
+  /** From the disruption that has failed, or else the first operation that the finding names, to the violation. */
   readonly fromUs: number;
   readonly toUs: number;
   readonly moments: readonly Moment[];
@@ -79,8 +80,9 @@ export function focusOf(run: TracedRun, { named, wrong, silent }: Suspects): Foc
   const responder = wrong && responseTo(run, wrong)?.node;
   const suspect = typeof data?.["node"] === "string" ? data["node"] : (silent ?? responder);
   const holders = earlier.flatMap((one) => [responseTo(run, one) ?? [], fileWritesIn(recordsUntilResponse(run, one))].flat());
+  const fromUs = earlier.length === 0 ? Math.min(firstUs * (1 - lastShare), evidence.fromUs) : firstUs;
   return {
-    fromUs: earlier.length === 0 ? Math.min(firstUs * (1 - lastShare), evidence.fromUs) : firstUs,
+    fromUs: periodOfDisruption(run)?.fromUs ?? fromUs,
     toUs,
     moments: moments.length === 0 ? [{ fromUs: toUs, toUs }] : moments,
     suspect,

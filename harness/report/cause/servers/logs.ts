@@ -16,9 +16,11 @@ import type { Section } from "../stall/index.ts";
 import type { CauseStep } from "../step.ts";
 import { stepAt } from "./clue.ts";
 import { decreasedCounters } from "./counters.ts";
+import { dataSourceLines } from "./data-sources.ts";
 import { distanceUs, type Focus, nearness, numbersIn } from "./focus.ts";
 import { type Line, serverLines } from "./log-lines.ts";
 import { lossesNamedIn } from "./losses.ts";
+import { duringDisruption } from "./period.ts";
 
 const weights = { error: 3, rare: 2.5, warning: 2, decrease: 2, value: 1.5, unknown: 1 } as const;
 /** With fewer passing runs, it means little that they lack a line. */
@@ -122,18 +124,32 @@ export interface RankedLogs {
   newProblemsBeside(steps: readonly CauseStep[]): Section[];
 }
 
+function groupByPattern(lines: readonly Line[]): ReadonlyMap<string, Line[]> {
+  const undeclared = lines.filter(({ fact }) => fact === undefined);
+  return groupBy(undeclared, ({ pattern }) => pattern);
+}
+
+/** If writes were lost: the lines that say where servers got their data afterwards. */
+export function dataSourceSteps(run: TracedRun, { fromUs }: Focus): CauseStep[] {
+  if ((run.writes?.lost ?? 0) === 0) return [];
+  const isDuring = duringDisruption(run);
+  const lines = serverLines(run).filter(({ record }) => record.atUs >= fromUs && isDuring(record));
+  return dataSourceLines(lines).map((line) => stepOf(line));
+}
+
 /** `output`: lines that the story has anyway. */
 export function rankLogLines(run: TracedRun, focus: Focus, output: readonly string[]): RankedLogs {
-  const all = serverLines(run);
-  const weightOf = patternWeights(run, all);
-  const facts = all.filter(({ fact }) => fact !== undefined);
-  const byPattern = groupBy(
-    all.filter(({ fact }) => fact === undefined),
-    ({ pattern }) => pattern,
-  );
+  const whole = serverLines(run);
+  const weightOf = patternWeights(run, whole);
+  const isDuring = duringDisruption(run);
+  const all = whole.filter(({ record }) => isDuring(record));
+  const facts = whole.filter(({ fact }) => fact !== undefined);
+  const byPattern = groupByPattern(all);
   const isFlooded = hasFlood(run.trace);
   // A number in a complaint counts attempts, which begin again with each process. In a long line, it might be cut off.
-  const withState = [...byPattern.values()].filter(([first]) => !isProblem(first!) && first!.text.length <= max.counterLength);
+  const withState = [...groupByPattern(whole).values()].filter(
+    ([first]) => !isProblem(first!) && first!.text.length <= max.counterLength,
+  );
   const decreased = decreasedCounters(run.trace, isFlooded ? [] : withState);
   const printed = output.join("\n");
   const isUnprinted = ({ record }: Line): boolean => !printed.includes(visible(withNodeNames(run, record.message, record.n)));

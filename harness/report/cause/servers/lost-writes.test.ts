@@ -69,6 +69,11 @@ describe("advice about a setting", () => {
     expect(adviceAfter(records, changes)).toBe(expected);
   });
 
+  it("is given if a replica cannot follow a primary that has lost writes", () => {
+    const violation = { family: "invariant", code: "cannot-start", data: { responds: true }, atUs: 1_000 };
+    expect(adviceAfter(stop("kv1", "power-cut", 50), returns, { violation })).toBe("Sync the log.");
+  });
+
   it.each([
     ["no write was lost", { writes: { lost: 0, acknowledged: 2 } }],
     ["the violation is a stall", { violation: { family: "liveness", atUs: 1_000 } }],

@@ -4,6 +4,7 @@ import type { TracedRun } from "../../../run/run.ts";
 import type { RoleChange, RoleLog } from "../../../sim/model/roles.ts";
 import { count } from "../../words/text.ts";
 import type { CauseStep } from "../step.ts";
+import { type Period, periodOfDisruption } from "./period.ts";
 
 const maxChanges = 6;
 
@@ -38,8 +39,20 @@ function lastDemotion({ changes }: RoleLog, transitions: readonly Transition[], 
   return mayHavePrimary ? undefined : transitions.findLast(({ from }) => from?.role === "primary");
 }
 
+/** The log as if it began with the period. Each server's first role is its last one before that. */
+function rolesDuring(roles: RoleLog, period: Period | undefined): RoleLog {
+  if (period === undefined) return roles;
+  const earlier = roles.changes.filter(({ atUs }) => atUs < period.fromUs);
+  const first = new Map(earlier.map((change) => [change.node, change]));
+  const during = roles.changes.filter(({ atUs }) => atUs >= period.fromUs && atUs <= period.toUs);
+  const atStart = [...first.values()].map((change) => ({ ...change, atUs: period.fromUs - 1 }));
+  return { ...roles, changes: [...atStart, ...during] };
+}
+
 /** The primary at the beginning, and the latest changes before the violation. Those of primaries come before those of replicas. */
-export function roleSteps({ roles, trace, violation }: TracedRun): CauseStep[] {
+export function roleSteps(run: TracedRun): CauseStep[] {
+  const { trace, violation } = run;
+  const roles = run.roles && rolesDuring(run.roles, periodOfDisruption(run));
   const transitions = roles === undefined ? [] : transitionsIn(roles, violation!.atUs);
   const first = transitions.filter(({ from }) => from === undefined).map(({ to }) => to);
   if (first.length < 2) return [];

@@ -17,7 +17,7 @@ import { isPartOfRecreation } from "./container-stops.ts";
 import { rankDelays } from "./delays.ts";
 import { type FaultClue, rankFaults } from "./faults.ts";
 import { focusOf, type Suspects } from "./focus.ts";
-import { rankLogLines } from "./logs.ts";
+import { dataSourceSteps, rankLogLines } from "./logs.ts";
 import { roleAt } from "./lost-writes.ts";
 import {
   missingWrites,
@@ -27,6 +27,7 @@ import {
   rankStallOperations,
   requestSteps,
 } from "./operations.ts";
+import { duringDisruption } from "./period.ts";
 import { rankPlatformEvents } from "./platform.ts";
 import { rankStartOutput } from "./start-output.ts";
 
@@ -143,6 +144,24 @@ function faultsIfNoneShown(faults: readonly Clue[], shown: ReadonlyMap<number, C
   return stepsOf(firstOfEach(faults, ({ source }) => source)).slice(0, minFaults);
 }
 
+/** Reads show that the other disruptions have not lost the write. An outage may have an earlier cause. */
+function mayBeCause(run: TracedRun): (step: CauseStep) => boolean {
+  return run.disruption?.damage === "loss" ? duringDisruption(run) : () => true;
+}
+
+/** A server that stays down is a part of the later disruptions too. */
+function faultsOfDisruption(run: TracedRun, faults: readonly FaultClue[]): FaultClue[] {
+  return faults.filter(({ step, word }) => mayBeCause(run)(step) || word === "gone");
+}
+
+/** The operations of the finding stay, since a disruption may lose a write from long before. */
+function withinDisruption(run: TracedRun, ranked: Record<Kind, readonly CauseStep[]>): typeof ranked {
+  const limited = { ...ranked };
+  for (const kind of ["acts", "platform", "maintenance", "requests"] as const)
+    limited[kind] = ranked[kind].filter(duringDisruption(run));
+  return limited;
+}
+
 function hasPeers({ history, trace }: TracedRun): boolean {
   const clients = new Set(history.map(({ client }) => client));
   return trace.filter(({ kind, node }) => kind === "start" && !clients.has(node)).length > 1;
@@ -158,7 +177,8 @@ export function serverSteps(
   const focus = focusOf(run, options);
   const isSmall = options.isMinimal || faultCount(run.plan) <= (options.isShrunk ? maxShrunkFaults : fewFaults);
   const { logs, facts, complaintAfter, firstProblemAfter, newProblemsBeside } = rankLogLines(run, focus, options.output);
-  const faults = rankFaults(run, words, focus, complaintAfter);
+  const allFaults = rankFaults(run, words, focus, complaintAfter);
+  const faults = faultsOfDisruption(run, allFaults);
   const delays = rankDelays(run, words, focus, isSmall);
   const maintenance = rankMaintenance(run, words, focus);
   const platform = rankPlatformEvents(run, focus);
@@ -170,7 +190,6 @@ export function serverSteps(
     ({ place }) => place,
   );
   const disturbances = [...ofKind("crash"), ...ofKind("outage"), ...relevantDelays.slice(0, 1)];
-  const hasCrash = ofKind("crash").some(({ isRelevant }) => isRelevant);
   // A fact of a line follows it in the trace.
   const isNew = ({ n }: CauseStep): boolean => !given.some((step) => step.n === n + 1 && step.weight === "fact");
   const ranked: Record<Kind, readonly CauseStep[]> = {
@@ -193,7 +212,7 @@ export function serverSteps(
     // The outage of a single server seldom does more than make its clients wait.
     outages: stepsOf(ofKind("outage").filter(({ isRelevant }) => isRelevant)).slice(0, hasPeers(run) ? all : 1),
     // A crash is a likelier cause than a delay.
-    delays: stepsOf(relevantDelays).slice(0, hasCrash ? 1 : all),
+    delays: stepsOf(relevantDelays).slice(0, ofKind("crash").some(({ isRelevant }) => isRelevant) ? 1 : all),
     maintenance: stepsOf(maintenance),
     platform: [...starts.others, ...platform.others],
     logs: logs.filter((step) => isNew(step) && !starts.quoted.has(step.n)),
@@ -202,7 +221,7 @@ export function serverSteps(
 
   const maintenanceInFocus = maintenance.filter(({ step }) => step.atUs >= focus.fromUs);
   const withOmitted = (steps: ReadonlyMap<number, CauseStep>): CauseStep[] => [
-    ...omittedSteps([...faults, ...delays], maintenanceInFocus, steps),
+    ...omittedSteps([...allFaults, ...delays], maintenanceInFocus, steps),
     ...steps.values(),
   ];
   const ofEachFault = [faults, delays].flatMap((clues) => stepsOf(firstOfEach<Clue>(clues, ({ source }) => source)));
@@ -210,10 +229,10 @@ export function serverSteps(
   const required = [
     ...ranked.operations.slice(0, evidenceOf(run.violation!, run).isCycle ? all : requiredOperations),
     ...(isSmall ? ofEachFault : []),
-    ...platform.decisive,
-    ...starts.decisive,
+    ...[...platform.decisive, ...starts.decisive].filter(mayBeCause(run)),
+    ...dataSourceSteps(run, focus),
   ];
-  const shown = takeTurns(required, ranked, (steps) => options.fits(withOmitted(steps)));
+  const shown = takeTurns(required, withinDisruption(run, ranked), (steps) => options.fits(withOmitted(steps)));
   const areLogsCrowdedOut = ranked.logs.slice(0, minLogs).some(({ n }) => !shown.has(n));
   const problems = ranked.crashes.filter(({ n }) => shown.has(n)).flatMap(({ n }) => firstProblemAfter(run.trace[n - 1]!) ?? []);
   const extraFaults = options.isShrunk ? ofEachFault : faultsIfNoneShown([...faults, ...delays], shown);

@@ -40,7 +40,7 @@ export function SuiteRows({ protocol, rows }: Props): JSX.Element {
               <th scope="col">scenario</th>
               <th scope="col">verdict</th>
               <th scope="col">runs</th>
-              <th scope="col">answered</th>
+              <th scope="col">operations</th>
               <th scope="col">faults with an effect</th>
               <th scope="col">goals reached</th>
               <th scope="col">latency 95 %</th>
@@ -177,7 +177,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
         {invalid > 0 && <p>{invalid} invalid</p>}
         {unknown > 0 && <p>{unknown} unknown</p>}
       </td>
-      <td data-name="answered">{answered}</td>
+      <td data-name="operations">{answered}</td>
       <td data-name="faults with an effect">
         {planned > 0 && `${effective} of ${planned}`}
         {faults.length > 1 && (
