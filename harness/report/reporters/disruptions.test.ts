@@ -57,10 +57,9 @@ describe("the console", () => {
         primary stays down*  never                            not known                 1
         another restarts     not tested: writes never resumed
         * the leader is inferred from the traffic
-        replay    npx seedquake replay scenarios/abd.yaml --seed 408 (or another row's seed)
-        servers   Redis 7.0.15; primary: db1; replicas: db2, db3; proxy: <lb>
 
-        1 note: --verbose, or reports/"
+        servers: Redis 7.0.15; primary: db1; replicas: db2, db3; proxy: <lb>
+        details: --verbose, or reports/"
     `);
     expect(consoleReporter.render(suiteOf(valid), { ...setting, verbose: true })).toContain("note: runs by profile");
   });
