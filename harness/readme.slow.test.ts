@@ -26,7 +26,8 @@ function runSeedquake(command: string, status: number): string {
 
 /** The table of disruptions in a result, without its indentation. */
 function tableIn(output: string): string {
-  return /^ {2}disruption +writes resume.*?(?=\n {2}replay )/ms.exec(output)![0].replace(/^ {2}/gm, "");
+  const result = output.slice(output.search(/^✗ violation/m));
+  return /^ {2}disruption +writes resume.*?(?=\n {2}servers )/ms.exec(result)![0].replace(/^ {2}/gm, "");
 }
 
 /** The story after shrinking, up to its remedy. */

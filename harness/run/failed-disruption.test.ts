@@ -44,6 +44,11 @@ it("blames none for a violation that is not about a loss", () => {
   expect(blame([], { check: "liveness" })).toBeUndefined();
 });
 
+it("blames a stall on the disruption from which the system has not recovered", () => {
+  const findings = { periods: { ...periods, kill: { ...periods.kill, hasRecovered: false } } };
+  expect(blame([], { check: "liveness" }, findings)).toMatchObject({ row: { name: "kill" }, damage: "outage" });
+});
+
 it("keeps the disruption after shrinking only with one of its faults", () => {
   const shrunkTo = (id: string) => {
     const run = { trace: [{ kind: "fault", id, atUs: 5 }], effects: { [id]: 1 }, violation: { atUs: 9 } };

@@ -27,9 +27,10 @@ export function failedDisruptionOf(
     return period === undefined ? [] : { row, fromUs: period.fromUs, toUs: period.toUs };
   });
   played.sort((a, b) => a.fromUs - b.fromUs);
-  const isOutage = finding.violation.check === "liveness";
+  const { check, code } = finding.violation;
+  const isOutage = check === "liveness" || code === "cannot-start";
   const found = isOutage
-    ? played.find(({ row }) => row.resumption.kind === "never")
+    ? played.find(({ row }) => findings?.periods?.[row.name]?.hasRecovered === false)
     : findLosing(played, finding, history, findLostWrites);
   if (found === undefined) return undefined;
   const own = [...firstEffectsUs].filter(([, atUs]) => atUs >= found.fromUs && atUs <= found.toUs);

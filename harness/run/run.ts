@@ -130,7 +130,7 @@ export interface Run {
 /** The standard disruption that a violation is due to. */
 export interface FailedDisruption {
   readonly row: Disruption;
-  /** "loss": it has lost a write that the violation names. "outage": writes never resumed. */
+  /** "loss": it has lost a write that the violation names. "outage": the system has not recovered from it. */
   readonly damage: "loss" | "outage";
   /** Its period in this run, in µs. */
   readonly fromUs: number;

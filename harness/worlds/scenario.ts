@@ -394,6 +394,8 @@ export interface DisruptionPeriod {
   readonly toUs: number;
   /** The interruption that the row shows began at this time. It is absent if there was none. */
   readonly interruptedUs?: number | undefined;
+  /** It is false if the period has ended because the wait for a recovery was over. */
+  readonly hasRecovered?: boolean;
 }
 
 /** What a directed run learns as it goes. */

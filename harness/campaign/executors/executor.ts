@@ -62,12 +62,13 @@ export interface ShrinkProgress {
 /** A single run that is still going on. */
 export interface LongRun extends Pick<Position, "seed" | "event" | "atUs"> {
   readonly scenario: Scenario;
-  /** Why it is made: as a seed of the campaign, to plan one, or again for the report of a failure. */
-  readonly purpose: "seed" | "plan" | "failure";
+  /** Why it is made: as a seed of the campaign, to plan one, to check that one repeats, or again for the report of a failure. */
+  readonly purpose: "seed" | "plan" | "determinism" | "failure";
   /** How long it has been going on, in real ms. */
   readonly elapsedMs: number;
   /** While its servers are starting: how many are up. A start that is stuck has the last error of `ready`, or their latest output. */
   readonly waitsFor?: string;
+  readonly isStuck?: true;
 }
 
 /** Where a worker stood. */

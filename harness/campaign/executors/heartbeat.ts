@@ -1,7 +1,7 @@
 /** Counters in shared memory, by which the pool sees the progress of a worker's run even if it never ends. */
 
 import { lastLines } from "../../sim/model/budgets.ts";
-import type { Position } from "./executor.ts";
+import type { LongRun, Position } from "./executor.ts";
 
 /** The index of each number. */
 export const beatAt = {
@@ -66,16 +66,21 @@ export function keepLine({ beats, text }: Heart, line: string): void {
 }
 
 /** See `printing.onWait`. */
-export function keepWait({ text }: Heart, reason: string): void {
-  writeLine(text, lastLines.count, reason);
+export function keepWait({ text }: Heart, reason: string, summary = ""): void {
+  writeLine(text, lastLines.count, `${summary}\n${reason}`);
 }
 
-/** What the start of the current run is waiting for. An entry script is rehearsed before any time passes, so its latest line stands for that. */
-export function waitOf(heart: Heart, isSetUpStuck: boolean): string | undefined {
+/** What the start of the current run is waiting for. `isOverdue` says that it has taken too much real time. */
+export function waitOf(heart: Heart, isOverdue: boolean): Pick<LongRun, "waitsFor" | "isStuck"> {
   const { atUs, printed } = positionOf(heart);
+  // An entry script is rehearsed before any time passes, so only its output shows its progress.
   const line = atUs === 0 ? printed.findLast((one) => one.trim() !== "") : undefined;
-  if (line === undefined) return readLine(heart.text, lastLines.count) || undefined;
-  return isSetUpStuck ? `its set-up last printed: ${line}` : "its set-up is running";
+  const [summary, reason] =
+    line === undefined
+      ? readLine(heart.text, lastLines.count).split("\n")
+      : ["its set-up is running", `its set-up last printed: ${line}`];
+  if (!reason) return {};
+  return summary && !isOverdue ? { waitsFor: summary } : { waitsFor: reason, isStuck: true };
 }
 
 function readLine(text: Uint16Array, index: number): string {

@@ -80,8 +80,20 @@ const idleWorkers = new Map<WorkerSlot, string>();
 const maxIdle = 4;
 
 const minLongRunMs = 5_000;
-/** A set-up counts as stuck when it has taken this long, since no virtual time passes in it. */
-const minStuckMs = 60_000;
+/** A start counts as stuck when it has taken this long, however little virtual time has passed. */
+const minStuckMs = 120_000;
+
+/** The same holds for a start that `--time` is about to end. */
+function isStartOverdue(task: Task, elapsedMs: number): boolean {
+  const untilMs = (task.kind === "batch" ? task.startUntilMs : undefined) ?? Infinity;
+  return elapsedMs >= minStuckMs || performance.timeOrigin + performance.now() + minLongRunMs >= untilMs;
+}
+
+function purposeOf(task: Task): LongRun["purpose"] {
+  if (task.kind !== "batch") return "failure";
+  if (task.step === undefined) return "seed";
+  return task.step.kind === "dry-run" ? "plan" : "determinism";
+}
 
 /** A handler that uses no processor is given up after this many times as long. */
 const maxTimeoutFactor = 20;
@@ -178,12 +190,10 @@ export class Pool implements Executor {
       const { seed, event, atUs } = positionOf(slot);
       if (job === undefined || run === undefined || performance.now() - run.sinceMs < minLongRunMs) return [];
       const elapsedMs = performance.now() - run.sinceMs;
-      const waitsFor = waitOf(slot, elapsedMs >= minStuckMs);
-      if (event === 0 && waitsFor === undefined) return [];
-      const purpose = beats[beatAt.planning] === 1 ? "plan" : job.task.kind === "batch" ? "seed" : "failure";
-      return [
-        { scenario: job.task.scenario, purpose, seed, event, atUs, elapsedMs, ...(waitsFor !== undefined && { waitsFor }) },
-      ];
+      const wait = waitOf(slot, isStartOverdue(job.task, elapsedMs));
+      if (event === 0 && wait.waitsFor === undefined) return [];
+      const purpose = beats[beatAt.planning] === 1 ? "plan" : purposeOf(job.task);
+      return [{ scenario: job.task.scenario, purpose, seed, event, atUs, elapsedMs, ...wait }];
     });
   }
 

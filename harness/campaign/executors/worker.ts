@@ -74,7 +74,7 @@ printing.onLine = (line, node = "") => {
   firstRun.onLine(line, node);
 };
 printing.onStage = (text) => firstRun.onStage(text);
-printing.onWait = (text) => keepWait(heart, text);
+printing.onWait = (text, summary) => keepWait(heart, text, summary);
 printing.onProgress = () => void beats[beatAt.pulse]!++;
 
 /** The warnings of this job that were not printed. */

@@ -74,7 +74,7 @@ describe("a Go server", { timeout: 300_000 }, () => {
       "2",
     );
     expect(status, said).toBe(0);
-    expect(said).toMatch(/\d+% of operations succeeded, compacted never, restored 2 times/);
+    expect(said).toMatch(/\d+% of operations succeeded, restored 2 times/);
     expect(said).toContain("never ran: main.compact ");
     expect(said).toContain("faults that the scenario does not have: kill, pause");
     expect(said).toMatch(/facts that never occurred: compacted(?!, spoiled)/);

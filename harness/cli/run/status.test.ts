@@ -62,7 +62,7 @@ function linesOf(act: (status: Status) => void): unknown[] {
   return lines;
 }
 
-it("logs what a slow start is waiting for, and the time until a deadline", () => {
+it("logs at once what a stuck start is waiting for, and the time until a deadline", () => {
   const run = {
     scenario: scenarioOf("db", "set"),
     purpose: "plan",
@@ -71,6 +71,7 @@ it("logs what a slow start is waiting for, and the time until a deadline", () =>
     elapsedMs: 9_000,
     atUs: 2e6,
     waitsFor: "WRONGPASS",
+    isStuck: true,
   } as const;
   const lines = linesOf((status) => {
     vi.advanceTimersByTime(5_000);
@@ -81,7 +82,7 @@ it("logs what a slow start is waiting for, and the time until a deadline", () =>
     );
     vi.advanceTimersByTime(30_500);
   });
-  expect(lines).toEqual(["after 35 s: db: dry run, starting: WRONGPASS; up to 20 s left\n"]);
+  expect(lines).toEqual(["after 6 s: db: dry run, starting: WRONGPASS; up to 49 s left\n"]);
 });
 
 it("estimates the rest after a slow first run, and then from the later runs alone", () => {

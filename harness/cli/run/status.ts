@@ -11,7 +11,7 @@ import { complain } from "../terminal.ts";
 const logEveryMs = 30_000;
 /** A start that takes less time needs no line in a log. */
 const quietMs = 5_000;
-/** How often the line beside the bar is renewed during a long run. */
+/** How often the current runs are looked at. */
 const lookEveryMs = 1_000;
 
 /** What is known about a command's length before any run has ended. Times are in ms. */
@@ -134,7 +134,7 @@ export class Status {
 
   /**
    * Keeps the line of progress up to date, until the returned function is called. Without a bar, it
-   * logs that line every 30 s. It needs a timer, because a run or a search may take minutes.
+   * logs that line every 30 s, and when a start gets stuck. It needs a timer, because a run or a search may take minutes.
    * `current` is the first scenario that has not finished.
    */
   logWhileSilent(
@@ -143,16 +143,23 @@ export class Status {
     extent: Extent = {},
   ): () => void {
     this.extent = extent;
+    let dueMs = performance.now() + logEveryMs;
+    let wasStuck = false;
     const update = (): void => {
       // The progress of a search says more than one of its dry runs.
       const run = longRuns().find(({ purpose, scenario }) => purpose !== "plan" || !this.searches.has(fullName(scenario)));
       const line = this.lineOf(run) ?? idleText(current(), this.searches);
       const { latest } = this;
-      if (this.bar === undefined) this.stage(line);
-      else if (latest === undefined || (latest.phase === "run" && (run !== undefined || !this.shown)))
+      if (this.bar === undefined) {
+        const isNewlyStuck = run?.isStuck === true && !wasStuck;
+        if (performance.now() < dueMs && !isNewlyStuck) return;
+        wasStuck ||= isNewlyStuck;
+        dueMs = performance.now() + logEveryMs;
+        this.stage(line);
+      } else if (latest === undefined || (latest.phase === "run" && (run !== undefined || !this.shown)))
         this.show("", latest?.time?.elapsed ?? latest?.runs ?? 0, latest?.time?.of ?? latest?.of ?? 1, undefined, () => line);
     };
-    const timer = setInterval(update, this.bar === undefined ? logEveryMs : lookEveryMs).unref();
+    const timer = setInterval(update, lookEveryMs).unref();
     return () => clearInterval(timer);
   }
 
@@ -202,6 +209,7 @@ function longRunText({ scenario, purpose, seed = -1, atUs, waitsFor }: LongRun):
   const step = {
     seed: seed < 0 ? "dry run" : `seed ${seed}`,
     plan: "dry run",
+    determinism: `checking that seed ${seed} repeats`,
     failure: "explaining a failure",
   }[purpose];
   const state = waitsFor === undefined ? `at ${formatRoughDuration(atUs)} of virtual time` : `starting: ${visible(waitsFor)}`;

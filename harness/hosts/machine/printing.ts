@@ -5,8 +5,8 @@ export const printing = {
   onLine(_line: string, _node = ""): void {},
   /** Called when the start of an app has made progress, as in "2 of 3 servers are up". */
   onStage(_text: string): void {},
-  /** Called with what the start of an app is waiting for, masked, and with "" when it is over. */
-  onWait(_text: string): void {},
+  /** Called with what the start of an app is waiting for, masked, and with "" when it is over. A start that is not stuck also has a summary. */
+  onWait(_text: string, _summary?: string): void {},
   /** Tells the watchdog that the handler is not stuck. Only for a process whose work in one handler has limits of its own. */
   onProgress(): void {},
   /** If set, it gets the warnings of each run, which are then not printed. */

@@ -51,7 +51,7 @@ it("counts the failovers of a pass, and suggests testing a server that stays dow
 });
 
 it("passes a correct cluster whose leader stays down", async () => {
-  const { said, status } = await run(raft("supports: [persistence, failover]"), "--runs", "4");
+  const { said, status } = await run(raft("supports: [persistence, failover]"), "--runs", "4", "--verbose");
   expect(status, said).toBe(0);
   expect(said).not.toContain("that stays down");
   expect(searchOf().losses).toBeGreaterThan(0);

@@ -75,7 +75,7 @@ describe("a server that stays down", () => {
   });
 
   it("is no copy that its shard needs", { tags: "gate" }, async () => {
-    const { said, status } = await run(scenarioOf(pairs, ...failover), "--runs", "1", ...reactively);
+    const { said, status } = await run(scenarioOf(pairs, ...failover), "--runs", "1", "--verbose", ...reactively);
     expect(status, said).toBe(0);
     expect(said).toContain("not tested: `failover`, a leader that stays down");
   });

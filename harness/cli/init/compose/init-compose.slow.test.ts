@@ -36,6 +36,7 @@ describe("a compose file with a server that a built-in client recognizes", () =>
     ]);
     const tried = await start("init", "--app", "compose.yaml", "--time", "10m").ended;
     expect(tried.said).toMatch(/converges is violated.*lost/);
+    expect(tried.said).toMatch(/seed 1 has ended disruption .* violation .*not shrunk/);
     expect(tried.said).not.toContain("w0rd");
   });
 });

@@ -81,7 +81,7 @@ it.each(["", "ls /shared;"])("ends a start at the limit of --time, and shows wha
   const busy = script(first + loop, { volumes });
   define("", { db: busy, job: script("true", { volumes }) });
   const { status, said } = await run({ SEEDQUAKE_STRACE: "" }, " --time 1s");
-  expect(said).toMatch(/a dry run is starting.*last printed: loading the index/);
+  expect(said).toMatch(/dry run, starting.*last printed: loading the index/);
   expect(said).toMatch(/not ready when --time ended/);
   expect(status).toBe(3);
 });

@@ -16,12 +16,12 @@ export function describeServersUp(up: number, of: number): string {
   return `${up} of ${of} servers are up`;
 }
 
-/** Returns a function that gets each state of one start. `limitMs` is in virtual time. */
-export function startProgress(limitMs: number): (state: StartState, obstacle: () => string) => string {
+/** Returns a function that gets each state of one start, and returns its summary. That is empty once the start is stuck. `limitMs` is in virtual time. */
+export function startProgress(limitMs: number): (state: StartState) => string {
   let best = { up: 0, atMs: 0 };
-  return ({ atMs, up, of, isRefused }, obstacle) => {
+  return ({ atMs, up, of, isRefused }) => {
     if (up > best.up) best = { up, atMs };
     const isStuck = isRefused || atMs - best.atMs >= stuckShare * limitMs;
-    return isStuck ? obstacle() : describeServersUp(up, of);
+    return isStuck ? "" : describeServersUp(up, of);
   };
 }

@@ -193,9 +193,9 @@ function watchStart(
     const atMs = host.elapsed();
     const up = readiness.countUp(readiness.deaf);
     const state = { atMs, up, of: readiness.awaitedCount, isRefused: readiness.isRefused };
-    const progress = progressOf(state, () => readiness.withLatestLine(why));
-    if (progress !== shown && readiness.machines.size > 0) printing.onWait(readiness.mask(progress));
-    shown = progress;
+    const [obstacle, summary] = [readiness.withLatestLine(why), progressOf(state)];
+    if (obstacle + summary !== shown && readiness.machines.size > 0) printing.onWait(readiness.mask(obstacle), summary);
+    shown = obstacle + summary;
     if (atMs >= limitMs || isStartOverdue()) {
       const reasons = app.ready === undefined ? [readiness.portProblem ?? why] : [why, readiness.portProblem];
       const when =

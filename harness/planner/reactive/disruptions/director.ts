@@ -169,7 +169,7 @@ function measure(site: Site, played: Played, restUs: number): { row: Disruption;
   };
   const isInterrupted = resumption.kind !== "uninterrupted" && resumption.kind !== "untested";
   const interruptedUs = isInterrupted ? site.longestSince(fromUs)?.fromUs : undefined;
-  stage.findings.periods = { ...stage.findings.periods, [name]: { fromUs, toUs: stage.nowUs, interruptedUs } };
+  stage.findings.periods = { ...stage.findings.periods, [name]: { fromUs, toUs: stage.nowUs, interruptedUs, hasRecovered } };
   if (hasRecovered) return { row };
   const slowness = `the cluster did not recover within ${formatUs(list.recoveryUs)} after "${label}"`;
   return { row, obstacle: resumption.kind === "never" ? "writes never resumed" : slowness };
