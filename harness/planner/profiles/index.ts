@@ -23,7 +23,7 @@ import { threadRaces } from "./thread-races.ts";
 
 export interface ProfileEntry {
   readonly build: ProfileBuilder;
-  /** Its share of the work, among the profiles whose preconditions hold. With 0, it has only the first seeds. */
+  /** Its share of the work, among the profiles whose preconditions hold. With 0, it has only the first seeds and their repeats. */
   readonly weight: number;
   /** Its weight under a workload of transactions, whose anomalies need overlapping operations, or a crash between the phases of a commit. */
   readonly weightWithTransactions?: number;
@@ -48,7 +48,7 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
     build: disruptions,
     weight: 0,
     needs: ["tolerated", "requests", "openLoad", "openEnd"],
-    description: "the [standard disruptions](disruptions.md), in the first runs",
+    description: "the [standard disruptions](disruptions.md)",
   },
   reactive: {
     build: reactive,

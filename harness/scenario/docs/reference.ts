@@ -270,7 +270,7 @@ Every third run mostly repeats one move. With \`supports: [failover]\`, the othe
 \`--strategy reactive\` also searches protocols and other simulated systems under \`tolerated\`. The names ${profiles["reactive"]!.aliases!.map((name) => `\`${name}\``).join(", ")} stand for it.`;
 
 function weightsOf({ weight, weightWithTransactions, weightWithoutCopies }: ProfileEntry): string {
-  if (weight === 0) return "only the first seeds";
+  if (weight === 0) return "the first seeds, and a few later ones";
   const withTransactions = weightWithTransactions === undefined ? "" : `; with transactions ${weightWithTransactions}`;
   const withoutCopies = weightWithoutCopies === undefined ? "" : `; ${weightWithoutCopies} if a write reaches only one server`;
   return `${weight}${withTransactions}${withoutCopies}`;

@@ -30,7 +30,7 @@ describe.skipIf(lacks("etcd"))("etcd", () => {
     const lines = ["faults: [tolerated]", "runs: 1", 'env: { ETCD_SNAPSHOT_COUNT: "100" }'];
     const { status, said } = await run(lines, "--seed", "3", "--verbose");
     expect(status, said).toBe(0);
-    expect(said).toMatch(/planned switchover (?:no interruption|[\d.]+ s) 3 replica falls far behind/);
+    expect(said).toMatch(/planned switchover (?:no interruption|[\d.]+ s) 0 of [1-9]\d* 3 replica falls far behind/);
     expect(said).toMatch(/etcd\d fell far behind, and recovered from a snapshot/);
   });
 });

@@ -60,6 +60,19 @@ describe("a primary that stays down", () => {
     expect(status).toBe(0);
   });
 
+  it("loses writes if it returns as Sentinel begins the failover", async () => {
+    const durable = "--appendonly yes --appendfsync always";
+    const server = (line: string) =>
+      shell(
+        `[ -e r.conf ] || echo ${line} >r.conf; exec redis-server r.conf --protected-mode no --repl-diskless-sync-delay 0 ${durable}`,
+      );
+    const system = compose({ a: server(""), b: server("replicaof a 6379"), sentinel });
+    const keys = { connect: "redis+sentinel://sentinel/m?wait=off", supports: ["persistence", "failover"] };
+    const { said } = await run({ ...system, ...keys }, "--runs 1");
+    expect(said).toMatch(/killed and restarts [\d.]+ s 0 of/);
+    expect(said).toMatch(/returns during failover [\d.]+ s [1-9]\d+ of \d+ \([\d.]+ s of writes\)/);
+  });
+
   it("is spared with a warning if `connect` names no other server", async () => {
     expect((await lose(compose(pair()), "redis://a")).said).toMatch(/warning: `failover` was not tested.* Add b to its hosts/);
   });
@@ -74,4 +87,13 @@ it.each([
   const { status, said } = await run({ ...system, ...keys }, "--runs 1");
   expect(said).toMatch(text);
   expect(status).toBe(exitStatus);
+});
+
+it("counts lost writes under the workload key-value", async () => {
+  const system = compose({ db: redis("--appendonly yes --appendfsync no") });
+  const workload = { "key-value": { operations: 40, within: "1s" } };
+  const keys = { connect: "redis://db?wait=off", supports: ["persistence"], workload, check: ["linearizable"] };
+  const { status, said } = await run({ ...system, ...keys, limits: { "lost-writes": 0 } }, "--runs 1");
+  expect(said).toMatch(/stops and starts [\d.]+ s 0 of [1-9].* loses power [\d.]+ s [1-9]\d* of/);
+  expect(status).toBe(1);
 });
