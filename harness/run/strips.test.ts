@@ -50,6 +50,12 @@ it("combines the state, the role and the faults of each server, and leaves out f
   ]);
 });
 
+it("marks a rollout when it reaches the pod", () => {
+  const rollout = { id: "r", fault: "rolling-restart", atUs: 10e6, params: { nodes: ["a"] } };
+  const { servers } = stripOf({ faults: [rollout], serverStates: [{ atUs: 17e6, node: "a", state: "stopping" }] });
+  expect(servers[0]!.faults).toEqual([[7_000, "rolling-restart"]]);
+});
+
 it("stays small for a long run, without dropping a write or covering a gap", () => {
   const writes = Array.from({ length: 10_000 }, (_, i) => write(10_000 + i + (i < 9_000 ? 0 : 30_000)));
   const serverStates = writes

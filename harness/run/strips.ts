@@ -74,7 +74,7 @@ function stripOf(source: StripSource, subject: StripSubject): Strip {
     return {
       node,
       phases: phasesOf(source, node, cuts, shown, ms),
-      faults: own.slice(0, max.faults).map((fault) => [ms(fault.fromUs), fault.word]),
+      faults: own.slice(0, max.faults).map((fault) => [ms(arrivalUs(source, fault, node)), fault.word]),
     };
   });
   return {
@@ -116,6 +116,13 @@ function faultsOf({ faults }: StripSource, { fromUs, toUs, servers }: StripSubje
     toUs: atUs + forUs,
     nodes: Array.isArray(nodes) ? nodes : servers,
   }));
+}
+
+/** A rollout is one fault, which reaches its pods one after the other. */
+function arrivalUs({ serverStates = [] }: StripSource, { word, fromUs, toUs }: FaultPeriod, node: NodeId): number {
+  if (word !== "rolling-restart") return fromUs;
+  const own = serverStates.filter((change) => change.node === node && change.atUs >= fromUs && change.atUs <= toUs);
+  return own.find(({ state }) => state === "stopping" || state === "down")?.atUs ?? fromUs;
 }
 
 function phasesOf(

@@ -52,13 +52,15 @@ export class StateWatch {
     if (process === undefined || process.isDead) return "down";
     const { containers } = process;
     if (!cluster.isUp(node)) return "down";
+    if (!cluster.isPaused(node) && cluster.orchestrator?.hasServingPredecessor?.(node) === true) return "ready";
     // A ready pod runs all its containers, which saves listing them.
     if (containers?.isReady === false && !containers.running.has(containers.names[0]!)) return "down";
     if (cluster.isPaused(node)) return "paused";
     if (cluster.isTerminating(node)) return "stopping";
     if (containers !== undefined) return containers.isReady ? "ready" : "unready";
-    if (machine.port === undefined) return listeners.has(node) ? "unready" : "ready";
+    const health = cluster.orchestrator?.isReady(node) === false ? "unready" : "ready";
+    if (machine.port === undefined) return listeners.has(node) ? "unready" : health;
     listeners.add(node);
-    return "ready";
+    return health;
   }
 }

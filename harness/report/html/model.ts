@@ -248,6 +248,8 @@ export interface Diagram {
   readonly left: number;
   /** If some are left out: the period that has all its records. */
   readonly complete?: { readonly fromUs: number; readonly toUs: number };
+  /** When the failing disruption began. The diagram opens there. */
+  readonly focusUs?: number;
   /** The record of the violation. */
   readonly violation?: number;
 }

@@ -216,6 +216,7 @@ function diagram({ scenario, run }: ReportedRun, trace: readonly TraceRecord[], 
     trace: packed,
     states,
     left: trace.length - drawn.length,
+    ...(run.disruption && { focusUs: run.disruption.fromUs }),
     ...(complete && { complete }),
     ...(violation === undefined ? {} : { violation: violation.n }),
   };

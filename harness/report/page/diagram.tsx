@@ -175,7 +175,7 @@ export function DiagramSection(props: Props): JSX.Element {
         window={shown}
         theme={theme}
         onWindow={setShown}
-        draw={(surface) => drawDiagram(scene, surface)}
+        draw={(surface) => drawDiagram({ ...scene, story: steps }, surface)}
         tip={(n) => <Tip record={recordOf(view, n)!} view={view} operations={operations} />}
         onPick={(n) => (n === undefined ? onUnpin() : onCursor(n, true))}
         onKey={key}

@@ -131,7 +131,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
     const first = steps.find(({ n }) => n !== 0);
     const last = steps.at(-1);
     const to = last === undefined ? total : Math.min(total, at(Math.max(last.atUs, disputedUs.at(-1) ?? 0)) + 50);
-    const begin = first === undefined ? 0 : at(Math.min(first.atUs, disputedUs[0] ?? first.atUs)) - 20;
+    const begin = first === undefined ? 0 : at(diagram?.focusUs ?? Math.min(first.atUs, disputedUs[0] ?? first.atUs)) - 20;
     // The axis is compressed to fit the steps of a cause. Of any other story, the end is shown.
     const from = Math.max(0, begin, cause === undefined ? to - 1000 : 0);
     return { from: Math.min(from, Math.max(0, to - 300)), to };

@@ -2,7 +2,7 @@
 
 import { type Disruption, type DisruptionName, disruptionNames } from "../../check/disruptions.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { isClearlyWorse } from "./damage.ts";
+import { losesMore, resumesLater } from "./damage.ts";
 import { type DisruptionRow, type DisruptionTable, disruptionTable } from "./disruptions.ts";
 import { visible } from "./text.ts";
 
@@ -15,6 +15,8 @@ export interface ComparedCase {
 export interface ComparedCell extends DisruptionRow {
   /** Whether another case does clearly better. One may lose writes, and the other be slower. */
   readonly isWorse: boolean;
+  /** In what it is worse. */
+  readonly drawbacks: readonly ("missing writes" | "longer outage")[];
 }
 
 export interface ComparedRow {
@@ -71,8 +73,11 @@ function compareRow(name: DisruptionName, columns: readonly Column[]): ComparedR
   const cells = columns.map(({ disruptions, table }) => {
     const place = disruptions.findIndex((row) => row.name === name);
     if (place < 0) return null;
-    const isWorse = all.some((other) => isClearlyWorse(disruptions[place]!, other));
-    return { ...table.rows[place]!, isWorse };
+    const row = disruptions[place]!;
+    const drawbacks: ComparedCell["drawbacks"][number][] = [];
+    if (all.some((other) => losesMore(row, other))) drawbacks.push("missing writes");
+    if (all.some((other) => resumesLater(row, other))) drawbacks.push("longer outage");
+    return { ...table.rows[place]!, isWorse: drawbacks.length > 0, drawbacks };
   });
   const labels = new Set(cells.flatMap((cell) => cell?.label ?? []));
   return { name, label: [...labels].join(" / "), cells };

@@ -5,7 +5,7 @@ import { type Disruption, interruptionUs, type Resumption, samplesOf } from "../
 /** Two outages differ only if both limits are exceeded, since timers alone cause smaller gaps. */
 const minGap = { us: 2_000_000, factor: 1.25 } as const;
 
-/** Explains `isClearlyWorse` to the reader. */
+/** Explains `losesMore` and `resumesLater` to the reader. */
 export const meaningOfWorse =
   "another case keeps the writes that this one loses, resumes where this one does not, or is faster by over 2 s and a fifth";
 
@@ -37,10 +37,18 @@ export function lossLevel(row: Disruption): number | undefined {
   return mostWrites(row, "lost") > 0 ? 2 : Math.sign(mostWrites(row, "missed"));
 }
 
-/** Compares the worst samples. What was not tested or not counted is neither better nor worse. */
-export function isClearlyWorse(row: Disruption, other: Disruption): boolean {
-  if (row.resumption.kind === "untested" || other.resumption.kind === "untested") return false;
-  if ((lossLevel(row) ?? 0) > (lossLevel(other) ?? Number.POSITIVE_INFINITY)) return true;
+/** Compares the worst samples. What was not counted is neither better nor worse. */
+export function losesMore(row: Disruption, other: Disruption): boolean {
+  return areTested(row, other) && (lossLevel(row) ?? 0) > (lossLevel(other) ?? Number.POSITIVE_INFINITY);
+}
+
+function areTested(...rows: Disruption[]): boolean {
+  return rows.every(({ resumption }) => resumption.kind !== "untested");
+}
+
+/** Compares the worst samples. */
+export function resumesLater(row: Disruption, other: Disruption): boolean {
+  if (!areTested(row, other)) return false;
   if (outageLevel(row) + outageLevel(other) > 0) return outageLevel(row) > outageLevel(other);
   const otherUs = outageUs(other);
   return outageUs(row) > Math.max(otherUs + minGap.us, otherUs * minGap.factor);

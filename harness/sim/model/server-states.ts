@@ -3,7 +3,7 @@
 import type { NodeId } from "../../protocol.ts";
 
 /**
- * - "ready": a pod's probes say so. Any other server is ready while it listens, or if it never has.
+ * - "ready": a pod's probes say so. Any other server is ready while it listens, or if it never has, once its health check has passed.
  * - "stopping": it has been told to stop, and still runs.
  * - "down": its process, or the main container of its pod, does not run.
  * - "finished": it is a job that has done its work.

@@ -39,7 +39,9 @@ describe.skipIf(missing !== undefined)("the table of disruptions", () => {
     const [left, right] = await boxesOf(page, ".strip .is-outage");
     expect(right!.y).toBe(left!.y);
     expect(right!.width).toBeCloseTo(left!.width, 0);
-    expect(await page.locator("td.marked").allTextContents()).toEqual([expect.stringMatching(/7 of 27.*▲ worse/)]);
+    expect(await page.locator("td.marked").allTextContents()).toEqual([
+      expect.stringMatching(/7 of 27.*▲ worse: missing writes/),
+    ]);
     expect(await page.locator(".disruptions").count()).toBe(1);
     await release(page);
   });

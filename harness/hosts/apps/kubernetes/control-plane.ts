@@ -58,6 +58,10 @@ export class ControlPlane implements ContainerRun {
     return slot.readySinceUs !== undefined || this.standsBy(slot);
   }
 
+  hasServingPredecessor(node: NodeId): boolean {
+    return this.slots.get(node)?.predecessor?.isServing === true;
+  }
+
   isWaiting(node: NodeId): boolean {
     return this.slots.get(node)?.hasBegun === false;
   }

@@ -89,12 +89,12 @@ function Row({ row, cases, scale }: Columns & { readonly row: ComparedRow }): JS
               not part of this case
             </td>
           );
-        const { isWorse } = row.cells[i]!;
+        const { isWorse, drawbacks } = row.cells[i]!;
         return (
           <td key={name} class={`${lookOf(own)}${isWorse ? " marked" : ""}`} data-name={name}>
             <Figures row={own} table={disruptions!} />
             {scale && own.strip && <StripView strip={own.strip} scale={scale} />}
-            {isWorse && <span class="tag">▲ worse</span>}
+            {isWorse && <span class="tag">▲ worse: {drawbacks.join(", ")}</span>}
             {own.hasViolation && <span class="tag">✗ violation</span>}
             <Course row={own} />
           </td>

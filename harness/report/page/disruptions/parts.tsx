@@ -68,7 +68,8 @@ export function Summary({ table, scenario }: TableProps & { readonly scenario: S
       ))}
       {ranked.map((row) => (
         <div key={row.label} class={`ranked ${lookOf(row)}`}>
-          <span class="tag">{row.rank}</span> <strong>{row.label}</strong> – <Figures row={row} table={table} />
+          <span class="tag">{row.rank}</span> <strong>{row.label}</strong> –{" "}
+          <Figures row={row.hasLoss ? row : { ...row, lost: "" }} table={table} />
           <Course row={row} />
         </div>
       ))}

@@ -21,11 +21,11 @@ function lastChangeMs({ failed, lost, outage, servers }: Strip): number {
   return Math.max(failed.at(-1)?.[1] ?? 0, lost.at(-1)?.[1] ?? 0, outage?.[1] ?? 0, ...phases);
 }
 
-/** The time before the faults takes at most a third of the axis, however old the lost writes are. */
+/** The time before the faults takes at most three fifths of the axis, however old the lost writes are. */
 export function scaleOf(strips: readonly Strip[]): Scale {
   const toMs = Math.max(minLengthMs, ...strips.map(lastChangeMs)) * 1.1;
   const earliestMs = Math.min(...strips.map(({ span, lost }) => Math.min(span[0], lost[0]?.[0] ?? 0)));
-  const fromMs = Math.max(-toMs / 2, Math.min(earliestMs, 0) - toMs / 50);
+  const fromMs = Math.max(-1.5 * toMs, Math.min(earliestMs, 0) - toMs / 50);
   const leastMs = (toMs - fromMs) / maxTicks;
   let power = 1;
   while (10 * power < leastMs) power *= 10;

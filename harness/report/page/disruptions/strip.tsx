@@ -162,7 +162,8 @@ export function StripNote(): JSX.Element {
   return (
     <p class="faint small">
       Each strip shows the worst sample of its row, and all have one time scale. Clients write less often during a long wait, so a
-      gap between marks is no outage. A pod is ready when its probes say so, and any other server when it listens.
+      gap between marks is no outage. A pod is ready when its probes say so, and any other server when it listens and has passed
+      its health check, if it has one.
     </p>
   );
 }

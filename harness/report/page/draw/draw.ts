@@ -32,6 +32,7 @@ export interface Scene extends Frame {
   readonly cursor: number;
   /** The story's steps, by their records. */
   readonly steps: ReadonlyMap<number, number>;
+  readonly story?: readonly { readonly who: string }[];
 }
 
 /** Lanes that are drawn, and how high everything is. */
@@ -85,7 +86,7 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   const segments = isDense ? [] : drawMessages(scene, surface, sheet, isFolded);
   if (isDense) drawDensity(scene, surface, sheet, shown);
   const spots = drawEvents(scene, surface, sheet, isDense ? shown.filter(({ kind }) => lasting.has(kind)) : shown);
-  drawStepNumbers(view, scene.steps, surface, sheet);
+  drawStepNumbers(view, scene.steps, surface, sheet, scene.story);
   drawMoments(scene, surface, sheet);
   // Last, so that nothing covers them.
   drawOperations(scene, surface, sheet, true);

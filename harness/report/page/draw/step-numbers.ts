@@ -10,6 +10,7 @@ export function drawStepNumbers(
   steps: ReadonlyMap<number, number>,
   { colours }: Surface,
   { x, y, rowOf, top, labels }: Sheet,
+  story: readonly { readonly who: string }[] = [],
 ): void {
   const rows = new Map<number, { x: number; numbers: number[] }[]>();
   const found = [...steps].flatMap(([n, step]) => {
@@ -17,7 +18,9 @@ export function drawStepNumbers(
     return record === undefined ? [] : [{ step, record }];
   });
   for (const { step, record } of found.sort((a, b) => a.record.atUs - b.record.atUs)) {
-    const lane = view.laneOf.get(record.node);
+    // A change of role has no record, so its step refers to that of any node at the same time.
+    const own = view.laneOf.get(record.node);
+    const lane = own === undefined ? undefined : (view.laneOf.get(story[step - 1]?.who ?? "") ?? own);
     if (lane === undefined ? record.kind !== "fault" : !rowOf.has(lane)) continue;
     const [at, row] = [x(record.atUs), lane === undefined ? top - 5 : y(lane) - 16];
     const badges = rows.get(row) ?? [];
