@@ -1,11 +1,12 @@
 /** A connection string in an app's file, with seedquake's own Redis as the server. */
 
+import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
 import { project } from "../../live/testing/project.ts";
 
-const { write, run } = project();
+const { write, run, start, folder, read } = project();
 
-function runApp(fields: string, ...scenario: string[]) {
+function writeApp(fields: string, ...scenario: string[]): void {
   write(
     "a.app.ts",
     'import { defineApp, redis } from "seedquake/app";',
@@ -13,6 +14,10 @@ function runApp(fields: string, ...scenario: string[]) {
     `${fields} });`,
   );
   write("s.yaml", "app: ./a.app.ts", "runs: 2", ...scenario);
+}
+
+function runApp(fields: string, ...scenario: string[]) {
+  writeApp(fields, ...scenario);
   return run("s.yaml", "--shrink", "none");
 }
 
@@ -50,6 +55,19 @@ it("gives an app's own operate the driver's connection, and then states no guara
   expect(status, said).toBe(0);
   expect(said).toContain("1 of 1 goal reached");
   expect(said).not.toMatch(/asks for|an acknowledged write had/);
+});
+
+it("traces the source lines of an app's own operate, and none of the built-in client", async () => {
+  async function sitesOf(fields: string): Promise<string[]> {
+    writeApp(fields, counter);
+    await start("replay", "s.yaml", "--seed", "1", "--out", "traced").ended;
+    const files = readdirSync(`${folder}/traced`, { recursive: true, encoding: "utf8" });
+    const trace = read(`traced/${files.find((file) => file.endsWith("trace.jsonl"))}`);
+    return trace.match(/"site":"[^"]*"/g) ?? [];
+  }
+  const operate = 'operate: (op, { connection }) => connection.incrby("sum", op.value ?? 0)';
+  expect(await sitesOf(`connect: "redis://cache", ${operate}`)).toContainEqual(expect.stringContaining("a.app.ts:3"));
+  expect(await sitesOf('connect: "redis://cache"')).toEqual([]);
 });
 
 it.each([
