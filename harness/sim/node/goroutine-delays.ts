@@ -15,9 +15,15 @@ interface Dependencies {
   readonly faultEffects: FaultEffects;
 }
 
+interface OwnDelays extends NodeDelays {
+  /** It is read several times for each system call, so it is no getter. */
+  epoch: number;
+  readonly rules: Map<FaultId, DelayRule>;
+}
+
 export class GoroutineDelays {
   private readonly deps: Dependencies;
-  private readonly nodes = new Map<SimNode, { readonly rules: Map<FaultId, DelayRule>; epoch: number }>();
+  private readonly nodes = new Map<SimNode, OwnDelays>();
   private epochs = 0;
   private lines: Record<keyof DelayCoverage, Set<string>> | undefined;
 
@@ -32,18 +38,28 @@ export class GoroutineDelays {
 
   /** Undefined removes the fault's rule. A delay that has begun runs to its end. */
   setRule(id: FaultId, node: SimNode, rule: DelayRule | undefined): void {
-    const rules = this.nodes.get(node)?.rules ?? new Map<FaultId, DelayRule>();
-    if (rule === undefined) rules.delete(id);
-    else rules.set(id, rule);
-    this.nodes.set(node, { rules, epoch: rules.size === 0 ? 0 : ++this.epochs });
+    const own = this.ownOf(node);
+    if (rule === undefined) own.rules.delete(id);
+    else own.rules.set(id, rule);
+    own.epoch = own.rules.size === 0 ? 0 : ++this.epochs;
   }
 
   of(node: SimNode): NodeDelays {
-    const { nodes, deps } = this;
+    return this.ownOf(node);
+  }
+
+  private ownOf(node: SimNode): OwnDelays {
+    const own = this.nodes.get(node) ?? this.create(node);
+    this.nodes.set(node, own);
+    return own;
+  }
+
+  private create(node: SimNode): OwnDelays {
+    const { deps } = this;
+    const rules = new Map<FaultId, DelayRule>();
     return {
-      get epoch() {
-        return nodes.get(node)?.epoch ?? 0;
-      },
+      epoch: 0,
+      rules,
       ran: ({ line }) => {
         if (node.isClient) return;
         this.lines ??= { ran: new Set(), delayed: new Set(), delayedThreads: new Set() };
@@ -51,7 +67,7 @@ export class GoroutineDelays {
       },
       at(pass) {
         let result: number | undefined;
-        for (const [by, rule] of nodes.get(node)?.rules ?? []) {
+        for (const [by, rule] of rules) {
           const forUs = rule.delayAt(pass);
           result = forUs ?? result;
           if (!forUs) continue;

@@ -93,9 +93,10 @@ export class CommandQueue implements Batch {
 
   /** As `writeWord`, whose checks of ranges are too slow here. */
   private setWord(at: number, value: number): void {
-    this.view.setUint32(at, value, true);
-    const isSmall = (value | 0) === value;
-    this.view.setInt32(at + 4, isSmall ? value >> 31 : Math.min(Math.floor(value / 2 ** 32), 2 ** 31 - 1), true);
+    const low = value | 0;
+    const high = low === value ? low >> 31 : Math.min(Math.floor(value / 2 ** 32), 2 ** 31 - 1) | 0;
+    this.view.setInt32(at, low, true);
+    this.view.setInt32(at + 4, high, true);
   }
 
   /** Returns where the bytes go. The buffer may be a new one then. */

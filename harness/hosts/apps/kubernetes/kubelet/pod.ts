@@ -69,7 +69,7 @@ export class Pod implements Process, ContainerGroup, PodContext {
   // As a process
 
   get hasListened(): boolean {
-    return this.past.hasListened || this.processes.some(({ hasListened }) => hasListened);
+    return this.past.hasListened || this.all.some(({ instance }) => instance?.process.hasListened === true);
   }
 
   get programChanges(): number {
@@ -154,9 +154,12 @@ export class Pod implements Process, ContainerGroup, PodContext {
   }
 
   get running(): ReadonlyMap<string, Process> {
-    const isMain = ({ spec }: RunningContainer): number => Number(spec.name === this.site.mainContainer);
-    const sorted = this.all.toSorted((a, b) => isMain(b) - isMain(a));
-    return new Map(sorted.flatMap(({ spec, instance }) => (instance === undefined ? [] : [[spec.name, instance.process]])));
+    const running = new Map<string, Process>();
+    // The main container is first, and keeps its place when it is set again.
+    const main = this.all.find(({ spec }) => spec.name === this.site.mainContainer);
+    if (main?.instance !== undefined) running.set(main.spec.name, main.instance.process);
+    for (const { spec, instance } of this.all) if (instance !== undefined) running.set(spec.name, instance.process);
+    return running;
   }
 
   mayKill(order: ContainerKill): boolean {
