@@ -65,11 +65,8 @@ function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
   // Node records each fetch, and handles a full buffer in real time.
   const { performance } = globalThis;
   performance.setResourceTimingBufferSize(2 ** 31 - 1);
-  const forgetLines = nameLines(
-    () => currentProcess()?.origin,
-    () => currentProcess()?.loop.occasion,
-    hasUserCode,
-  );
+  const earlierLine = () => currentProcess()?.origin;
+  const forgetLines = nameLines(earlierLine, () => currentProcess()?.loop.occasion, hasUserCode);
   const replaced: Replacement[] = [];
   const put = (holder: object, name: string, value: unknown): void => {
     const before = Object.getOwnPropertyDescriptor(holder, name);
