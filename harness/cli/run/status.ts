@@ -34,6 +34,8 @@ export class Status {
   /** The failure that is being shrunk: when that began, and its last share of the budget. */
   private shrunk: { readonly seed: number; readonly sinceMs: number; spent: number } | undefined;
   private extent: Extent = {};
+  /** The last stage that was shown beside the bar. It stays until there is more to say. */
+  private shownStage: string | undefined;
   /** The first result of the current campaign. What came before it is not repeated, so it says little about the later runs. */
   private first: { readonly sinceMs: number; readonly atMs: number; readonly runs: number } | undefined;
   /** By the scenario's name. */
@@ -53,7 +55,8 @@ export class Status {
   campaign(name: string, sinceMs: number, progress: Progress, workers = ""): void {
     const { phase, runs, resumed = 0, of, violations, time, smaller } = progress;
     const speed = ((runs - resumed) * 1000) / Math.max(1, performance.now() - sinceMs);
-    const rate = `runs, ${Math.round(speed)} per second, ${violations} violations${workers}`;
+    const perSecond = speed < 1 ? "" : `${Math.round(speed)} per second, `;
+    const rate = `runs, ${perSecond}${violations} violations${workers}`;
     // Nobody watches a campaign on many machines, so its log gets a line now and then.
     if (this.bar === undefined && workers !== "" && phase === "run" && performance.now() - this.loggedMs >= logEveryMs) {
       this.loggedMs = performance.now();
@@ -123,8 +126,10 @@ export class Status {
   /** Shows a stage of a long run: beside the bar, or as a line if there is no bar. */
   stage(text: string): void {
     const elapsedMs = performance.now() - this.startedMs;
-    if (this.bar !== undefined) this.show("", 0, 1, undefined, () => text);
-    else if (elapsedMs >= quietMs) complain(`after ${roughly(elapsedMs)}: ${text}`);
+    if (this.bar !== undefined) {
+      this.shownStage = text;
+      this.show("", 0, 1, undefined, () => text);
+    } else if (elapsedMs >= quietMs) complain(`after ${roughly(elapsedMs)}: ${text}`);
   }
 
   /** Records how far the search of a scenario has come, for `logWhileSilent`. */
@@ -148,7 +153,7 @@ export class Status {
     const update = (): void => {
       // The progress of a search says more than one of its dry runs.
       const run = longRuns().find(({ purpose, scenario }) => purpose !== "plan" || !this.searches.has(fullName(scenario)));
-      const line = this.lineOf(run) ?? idleText(current(), this.searches);
+      const line = this.lineOf(run) ?? this.shownStage ?? idleText(current(), this.searches);
       const { latest } = this;
       if (this.bar === undefined) {
         const isNewlyStuck = run?.isStuck === true && !wasStuck;
@@ -182,6 +187,7 @@ export class Status {
     this.latest = undefined;
     this.endsAtMs = undefined;
     this.shrunk = undefined;
+    this.shownStage = undefined;
     this.hide();
   }
 

@@ -43,7 +43,7 @@ export function rowLines({ head, rows, footnote }: DisruptionTable, look: Look, 
   const cells = rows.map((row) => (row.result === "untested" ? [row.label] : cellsOf(row, seedOf(row))));
   const whole = cellsOf(head, seedHead);
   const fits = cellLines(whole, fitColumns([whole, ...cells], Infinity))[0]!.length <= width;
-  const heading = fits ? whole : cellsOf({ ...head, lost: "writes lost" }, seedHead);
+  const heading = fits ? whole : cellsOf({ ...head, resumption: "outage", lost: "writes lost" }, seedHead);
   const widths = fitColumns([heading, ...cells], width);
   const body = rows.flatMap((row, i) => {
     if (row.result !== "untested")

@@ -18,7 +18,8 @@ const maxWidth = 100;
 /** Whether the campaign is shown as its table, its warnings and `passLines`. */
 export function isBriefPass({ verdict, failures, metrics }: Campaign, { verbose }: Pick<Setting, "verbose">): boolean {
   const hasTable = (metrics.search?.disruptions?.length ?? 0) > 0;
-  return hasTable && verdict === "as expected" && failures.length === 0 && verbose !== true;
+  const hasPassedSoFar = verdict === "as expected" || verdict === "interrupted";
+  return hasTable && hasPassedSoFar && failures.length === 0 && verbose !== true;
 }
 
 /** The line on the servers is left out if the gaps need its room. */

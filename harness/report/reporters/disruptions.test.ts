@@ -66,7 +66,7 @@ describe("the console", () => {
 
   it("begins a failure with it too, within the width of a terminal", () => {
     const lines = consoleReporter.render(suiteOf(violated), { ...setting, width: 80 }).split("\n");
-    expect(lines[2]).toMatch(/^ {2}disruption +writes resume after +writes lost +seed$/);
+    expect(lines[2]).toMatch(/^ {2}disruption +outage +writes lost +seed$/);
     expect(lines.slice(2, 10).filter(({ length }) => length > 80)).toEqual([]);
   });
 

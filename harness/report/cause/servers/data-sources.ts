@@ -11,7 +11,8 @@ const copy = /\bfull (?:re)?sync|\binitial sync\b|\bstate transfer\b|\b(?:instal
 const rollback = /\brewind|\brollback (?:common point|complete)|\btruncating\b/i;
 
 const kinds: readonly ((line: Line) => boolean)[] = [
-  ({ text, crash }) => crash !== undefined && load.test(text),
+  // If the crash has damaged a file, its own step explains the loss.
+  ({ text, crash }) => crash?.kind === "crash" && !crash.losses?.length && load.test(text),
   ({ text }) => copy.test(text),
   ({ text }) => rollback.test(text),
 ];
