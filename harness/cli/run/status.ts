@@ -55,7 +55,7 @@ export class Status {
   campaign(name: string, sinceMs: number, progress: Progress, workers = ""): void {
     const { phase, runs, resumed = 0, of, violations, time, smaller } = progress;
     const speed = ((runs - resumed) * 1000) / Math.max(1, performance.now() - sinceMs);
-    const perSecond = speed < 1 ? "" : `${Math.round(speed)} per second, `;
+    const perSecond = speed < 1 && workers === "" ? "" : `${Math.round(speed)} per second, `;
     const rate = `runs, ${perSecond}${violations} violations${workers}`;
     // Nobody watches a campaign on many machines, so its log gets a line now and then.
     if (this.bar === undefined && workers !== "" && phase === "run" && performance.now() - this.loggedMs >= logEveryMs) {
