@@ -6,8 +6,11 @@ import { nameOfSignal } from "./crash.ts";
 
 const maxNames = 3;
 
-function namesOf(processes: readonly LinuxProcess[]): string {
-  const names = new Set(processes.map(({ mainThread }) => mainThread.name));
+/** Workers and short commands come and go, and would give one cause several warnings. So this prefers other programs that listen. */
+function childNamesOf(process: LinuxProcess, running: readonly LinuxProcess[]): string {
+  const children = running.filter(({ parent, mainThread }) => parent === process && mainThread.name !== process.mainThread.name);
+  const servers = children.filter((child) => process.kernel.listeners.has(child));
+  const names = new Set((servers.length > 0 ? servers : children).map(({ mainThread }) => mainThread.name));
   return [...names].slice(0, maxNames).join(", ");
 }
 
@@ -24,7 +27,7 @@ export function describeStopSignal(running: readonly LinuxProcess[], signal: num
   const subject = last.pid === 1 ? `process 1 (${name})` : `the process ${name}`;
   const signalName = nameOfSignal(signal);
   if (wasIgnored && effectOf(last, signal) === "handle") return `${subject} ignored ${signalName}, as it had no handler yet`;
-  const children = namesOf(running.filter(({ parent }) => parent === last));
+  const children = childNamesOf(last, running);
   if (wasIgnored) return `${subject} ignored ${signalName}${children && `, which never reached ${children}`}`;
   return `${subject} got ${signalName}, but did not end${children && ` or pass it on to ${children}`}`;
 }
