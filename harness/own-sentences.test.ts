@@ -105,7 +105,7 @@ const foreign: Readonly<Record<string, readonly string[]>> = {
   "hosts/go/native/overlay.ts": ["TEXT runtime", "const have"],
   "hosts/go/native/protocol.ts": ["system call"],
   "hosts/images/compose/command.ts": ["failed to"],
-  "hosts/images/find.ts": ["no such", "failed to", "connect to"],
+  "hosts/images/engine-problems.ts": ["no such", "failed to", "connect to"],
   "hosts/learner/client.ts": ["is missing", "no key", "logged in", "access denied"],
   "hosts/learner/messages.ts": ["is missing", "must be", "cannot be", "not allowed", "not permitted", "at least", "longer than"],
   "hosts/linux/exits/missing.ts": [
