@@ -31,3 +31,9 @@ it("does not count the first election, or the first response of a shard", () => 
   expect(takeovers("a detached", "b detached", "a primary", "b replica a")).toEqual([]);
   expect(takeovers("a primary", "b ?", "b primary")).toEqual([]);
 });
+
+it("does not count a replica that starts as a primary, and is then attached again", () => {
+  expect(takeovers(...pair, "b primary", "b detached a", "b replica a")).toEqual([]);
+  expect(takeovers(...pair, "a ?", "b ?", "b primary", "a primary", "b replica a")).toEqual([]);
+  expect(takeovers(...pair, "a ?", "b primary", "a primary", "b replica a")).toEqual(["b"]);
+});

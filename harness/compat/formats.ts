@@ -177,6 +177,10 @@ const lastFormatWith = {
   uncountedUptime: 8,
   /** In a warm start too, each pod of a StatefulSet with OrderedReady waits for the initial delays of the one before. */
   serialStarts: 8,
+  /** An upgrade replaces every pod, renders a chart as an installation, knows a claim by its volume's name, and may change any field. */
+  reinstalledPods: 8,
+  /** A PostgreSQL standby is not asked whether its replay is paused. */
+  unaskedReplay: 8,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -46,7 +46,7 @@ export interface Cluster {
   /** Whether its nodes, clients too, communicate over TCP. */
   readonly usesTcp?: boolean;
   /** Only in a scenario with `old`. `services`: the nodes that seedquake provides, which an upgrade does not restart. */
-  readonly versions?: { readonly services: readonly NodeId[] };
+  readonly versions?: { readonly services: readonly NodeId[]; readonly unchanged?: readonly NodeId[] };
   /** Whether its nodes can receive SIGTERM. */
   readonly hasSignals?: boolean;
   /** The servers that run containers. Absent if unknown. */

@@ -96,7 +96,7 @@ function versionFault<const Word extends string>(word: Word, to: Version, doc: s
     generateFor(item, cluster, chosen) {
       const nodes = "nodes" in chosen ? chosen.nodes : [chosen.select];
       const isPartial = nodes.length < groupOf(item[word], cluster).length;
-      const servers = nodes.filter((node) => !cluster.versions?.services.includes(node)).length;
+      const servers = nodes.filter((node) => !keepsRunning(node, cluster)).length;
       const pace = paceOf(item, cluster, usual.pace);
       const times = [item.down ?? usual.down, pace, item.grace ?? "0s"].map((range) => generateUs(range));
       return fc.tuple(generateSequel(item, servers, isPartial), ...times).map(([sequel, downUs, paceUs, graceUs]) => ({
@@ -166,6 +166,10 @@ function generateSequel({ rollback, again }: Options, servers: number, isPartial
     .map(([roll, count, repeat]) => sequel(roll === 0 && (count === servers || count), again ?? repeat === 0));
 }
 
+function keepsRunning(node: NodeId, { versions }: Cluster): boolean {
+  return versions?.services.includes(node) === true || versions?.unchanged?.includes(node) === true;
+}
+
 /** The nodes of `all` or of a role. Empty for any other target. */
 function groupOf(value: Target, { servers }: Cluster): NodeId[] {
   return servers.filter(({ role }) => value === "all" || value === role).map(({ id }) => id);
@@ -197,7 +201,7 @@ function generateOrder(to: Version, value: Target, cluster: Cluster): fc.Arbitra
     return generateInOrder(value, Array.isArray(value) ? cluster : withoutServices(cluster)).map((chosen) =>
       orderedForRollout(chosen, value, cluster),
     );
-  const services = group.filter((id) => cluster.versions?.services.includes(id));
+  const services = group.filter((id) => (to === "new" ? keepsRunning(id, cluster) : cluster.versions?.services.includes(id)));
   const orders = generatePermutation(group.filter((id) => !services.includes(id))).map((nodes) => inRolloutOrder(nodes, cluster));
   if (to === "old") return orders.map((nodes) => ({ nodes }));
   // A later item may rely on the whole role being upgraded.

@@ -87,7 +87,7 @@ export function clusterOf(
       ...Object.keys({ ...selectors, ...(role !== undefined && { leader: true }) }),
       ...(scenario.old ? ["old", "new"] : []),
     ],
-    ...(scenario.old && { versions: { services: scenario.old.services } }),
+    ...(scenario.old && { versions: scenario.old }),
     transport,
     usesTcp: hasMachines,
     hasSignals: hasMachines,

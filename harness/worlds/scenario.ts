@@ -125,6 +125,10 @@ export interface OldVersion {
   /** The nodes that seedquake provides, and the databases among them for which the new version has a migration. */
   readonly services: readonly NodeId[];
   readonly migrated: readonly NodeId[];
+  /** The nodes that an upgrade does not restart, because their template is the same. */
+  readonly unchanged?: readonly NodeId[];
+  /** The pods that their controller does not replace, even if it is not. */
+  readonly kept?: readonly NodeId[];
   readonly notes: readonly string[];
   /** In a run that is made for comparison: every node has this version throughout, and an upgrade only restarts it. */
   readonly only?: "old" | "new";

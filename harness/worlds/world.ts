@@ -3,6 +3,7 @@
 import type { CodePlace } from "../check/checkers/code-events.ts";
 import type { Recording, WorldKind } from "../check/checkers/recording.ts";
 import type { Script } from "../check/checkers/reruns.ts";
+import type { Legacy } from "../compat/formats.ts";
 import { latestFormat, legacyOf } from "../compat/formats.ts";
 import type { ContainerTraits, Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
@@ -22,7 +23,14 @@ import type { ShortWait } from "./short-wait.ts";
 import type { Director } from "./stage.ts";
 
 /** See `OldVersion`. */
-export type VersionComparison = Partial<Pick<OldVersion, "services" | "migrated" | "notes">>;
+export type VersionComparison = Partial<Pick<OldVersion, "services" | "migrated" | "notes" | "unchanged" | "kept">>;
+
+/** What a scenario adds to the comparison of two versions. */
+export interface VersionContext {
+  readonly legacy: Legacy;
+  /** Whether it gives them different options or variables. */
+  readonly hasOtherEnv: boolean;
+}
 
 export type { ContainerTraits };
 
@@ -92,7 +100,7 @@ export interface World {
   /** Why a workload with a script cannot run on this system; undefined if it can. */
   whyNoScripts?(): string | undefined;
   /** What an upgrade from `old` involves under this workload, or why it cannot be tested. Absent if the world cannot run two versions. */
-  compareVersions?(old: System, workload: string): VersionComparison | string;
+  compareVersions?(old: System, workload: string, context: VersionContext): VersionComparison | string;
   /** The moments that its faults can wait for; default: all. */
   readonly moments?: readonly MomentWord[];
   /** Where results that depend only on its system and a key are kept across commands. Undefined if they cannot be kept safely. */

@@ -9,11 +9,15 @@ import { possibleMixtures, versionedServers } from "../../worlds/upgrades/mixtur
 import type { CampaignTotals } from "../totals.ts";
 
 /** Why the runs say nothing about the upgrade, if that is so. */
-export function whyUpgradeUntested({ old, faults }: Scenario, { goals, runs }: CampaignTotals): string | undefined {
+export function whyUpgradeUntested({ old, faults, servers }: Scenario, { goals, runs }: CampaignTotals): string | undefined {
   if (old === undefined || (goals.get(mixedGoal) ?? 0) > 0) return undefined;
   // A scenario that only migrates has nothing to do on a branch without a migration, which a note says.
   const targets = faults.flatMap(({ fault, item }): string[] => (fault === "upgrade" ? [Object(item).upgrade].flat() : []));
   if (targets.every((node) => old.services.includes(node) && !old.migrated.includes(node))) return undefined;
+  // The same holds where no pod is to be replaced.
+  const named = servers.filter(({ id, role }) => targets.includes(id) || targets.includes(role));
+  const isLeft = ({ id }: { readonly id: string }): boolean => [old.unchanged, old.kept].some((nodes) => nodes?.includes(id));
+  if ((named.length > 0 && !targets.includes("all") ? named : servers).every(isLeft)) return undefined;
   return `no operation succeeded while the versions were mixed, in ${countOf(runs, "run")}; start the upgrade earlier, lengthen its "pace", or add operations`;
 }
 

@@ -81,9 +81,9 @@ export class BundledApp {
   }
 
   /** The variables that tell a built-in client where to connect. */
-  clientVariables({ earlyClients }: Legacy): Environment {
+  clientVariables({ unaskedReplay, earlyClients }: Legacy): Environment {
     if (this.target === undefined) return {};
-    return { [targetVariable]: JSON.stringify({ ...this.target, isEarly: earlyClients }) };
+    return { [targetVariable]: JSON.stringify({ ...this.target, isEarly: earlyClients, unaskedReplay }) };
   }
 
   /** The role that clients use, unless the scenario names another. */

@@ -67,7 +67,7 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
     serviceRoles: Object.keys(roles.services),
     secrets: app.secrets,
     publicNames: app.platform?.publicNames,
-    compareVersions: (old) => compareReleases(old, roles),
+    compareVersions: (old, _workload, context) => compareReleases(old, roles, context),
   };
 }
 

@@ -40,6 +40,7 @@ describe("PostgreSQL", () => {
     ["a streaming standby", standby({ status: "streaming", sender_host: "a" }), "replica of a"],
     ["a standby, for a user who sees only the receiver's pid", standby({ status: null, sender_host: null }), "replica"],
     ["a standby that waits on another timeline", standby({ status: "waiting", sender_host: "a" }), "detached of a"],
+    ["a standby whose replay is paused", standby({ status: "streaming" }, { is_paused: true }), "detached"],
     ["a standby without a receiver", standby(null), "detached"],
     ["a standby that lacks the tables so far", standby({ status: null }, { has_table: false }), "replica"],
     ["a primary that was made read-only", server({ is_read_only: true }), "detached"],

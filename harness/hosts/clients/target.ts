@@ -21,6 +21,8 @@ export interface Target {
   readonly innerPorts?: Readonly<Record<string, number>> | undefined;
   /** Set in the replay of an earlier format (`earlyClients` in compat/formats.ts). */
   readonly isEarly?: boolean;
+  /** See compat/formats.ts. */
+  readonly unaskedReplay?: boolean;
   /** Returns the port that the string gives for one of `servers`, or else the default of the scheme. */
   portOf(server: string): number;
 }

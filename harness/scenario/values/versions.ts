@@ -1,5 +1,6 @@
 /** Compiles the key `old`: finds the old system, and checks that it can run beside the new one. */
 
+import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import { byController, hasController } from "../../faults/containers.ts";
 import type { Cluster } from "../../faults/fault.ts";
 import { notTested } from "../../text/notes.ts";
@@ -46,23 +47,26 @@ export function compileOld(
     const known = catalogue.protocols.filter((one) => worldOf(one).runs === runs).map((one) => one.name);
     return refuse(`there is no ${runs} "${name}"; ${didYouMean(name, known)}`, runs);
   }
-  const comparison = whyIncompatible(system, current) ?? world.compareVersions?.(system, Object.keys(file.workload)[0]!);
-  if (comparison === undefined) return refuse(`${current.name} cannot run in two versions; remove the key`);
-  if (typeof comparison === "string") return refuse(comparison);
-
+  const incompatibility = whyIncompatible(system, current);
+  if (incompatibility !== undefined) return refuse(incompatibility);
   const shared = Object.entries(file.options ?? {}).filter(([option]) => Object.hasOwn(system.options ?? {}, option));
   const own = {
     ...compileOptions({ ...Object.fromEntries(shared), ...old.options }, system, report),
     ...(world.nodeKind !== "handlers" && options),
     ...compileEnvironment(old.env, system, report),
   };
-  const { services = [], migrated = [], notes = [] } = comparison;
+  const hasOtherEnv = JSON.stringify(own) !== JSON.stringify(options);
+  const context = { legacy: legacyOf(file.format ?? latestFormat), hasOtherEnv };
+  const comparison = world.compareVersions?.(system, Object.keys(file.workload)[0]!, context);
+  if (comparison === undefined) return refuse(`${current.name} cannot run in two versions; remove the key`);
+  if (typeof comparison === "string") return refuse(comparison);
+  const { services = [], migrated = [], notes = [], ...ofPods } = comparison;
   const isIdentical =
     (exported === undefined ? system === current : exported.isUnchanged && name === current.name) &&
     migrated.length === 0 &&
     file.mutant === undefined &&
     (old.args === undefined || JSON.stringify(old.args) === JSON.stringify(file.args ?? [])) &&
-    JSON.stringify(own) === JSON.stringify(options);
+    !hasOtherEnv;
   return {
     protocol: system.name,
     file: name,
@@ -71,6 +75,7 @@ export function compileOld(
     ...(exported && { git: { commit: exported.commit, ...(old.build !== undefined && { build: old.build }) } }),
     services,
     migrated,
+    ...ofPods,
     notes: [
       ...(exported?.notes ?? []),
       ...(isIdentical ? [notTested("a change of version, because the old and the new version are identical")] : notes),

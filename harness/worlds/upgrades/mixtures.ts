@@ -9,7 +9,7 @@ import type { VersionChange } from "./rollouts.ts";
 
 /** The servers that an upgrade restarts. */
 export function versionedServers({ servers, old }: Scenario): Scenario["servers"] {
-  return servers.filter(({ id, role }) => role !== "" && !old!.services.includes(id));
+  return servers.filter(({ id, role }) => role !== "" && !old!.services.includes(id) && !old!.unchanged?.includes(id));
 }
 
 function rolesOf(scenario: Scenario): (readonly [role: string, nodes: readonly NodeId[]])[] {

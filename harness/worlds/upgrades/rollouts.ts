@@ -91,12 +91,13 @@ export class Rollouts implements Versions {
         this.plannedFor(node) === version &&
         cluster.isUp(node) &&
         !old.services.includes(cluster.role(node)) &&
+        !old.unchanged?.includes(node) &&
         cluster.role(node) !== "",
     );
   }
 
   isService(node: NodeId): boolean {
-    return this.old.services.includes(node);
+    return this.old.services.includes(node) || this.old.unchanged?.includes(node) === true;
   }
 
   rollOut(id: FaultId, rollout: Rollout): void {
@@ -120,6 +121,7 @@ export class Rollouts implements Versions {
       return;
     }
     const { to, batch = 1 } = rollout;
+    this.applyObjects(rollout);
     const left = rollout.nodes.filter(
       (node) => this.plannedFor(node) !== to && !cluster.isGone(node) && (to === "new" || !this.isService(node)),
     );
@@ -146,6 +148,18 @@ export class Rollouts implements Versions {
       if (this.isService(first)) this.migrate({ ...rollout, nodes: [first] });
       else this.restart({ ...rollout, nodes: left.slice(0, batch).filter((node) => !this.isService(node)) });
     }
+  }
+
+  /** A pod with an unchanged template runs on. If a fault replaces it, the next one gets the present ConfigMaps and Secrets. */
+  private applyObjects(step: Step): void {
+    const { cluster, old, upgraded } = this;
+    const nodes = cluster.servers.filter((node) => old.unchanged?.includes(node) && this.plannedFor(node) !== step.to);
+    for (const node of nodes) {
+      if (step.to === "new") upgraded.add(node);
+      else upgraded.delete(node);
+    }
+    if (nodes.length > 0 || step.nodes.some((node) => old.unchanged?.includes(node))) cluster.effect(step.id);
+    this.announce({ ...step, nodes });
   }
 
   private migrate(step: Step): void {

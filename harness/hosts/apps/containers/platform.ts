@@ -4,7 +4,7 @@ import type { Disk, NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Orchestrator } from "../../../sim/model/orchestrator.ts";
 import type { Variables } from "../../../text/secrets.ts";
-import type { ContainerTraits } from "../../../worlds/world.ts";
+import type { ContainerTraits, VersionComparison, VersionContext } from "../../../worlds/world.ts";
 import type { Image } from "../../machine/disk/image.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
 import type { TcpStack } from "../../machine/network/tcp.ts";
@@ -102,8 +102,8 @@ export interface Platform {
   /** See `relays` of Cluster in faults/fault.ts. The app need not have all of these nodes. */
   readonly relays?: readonly NodeId[];
   readonly traits: ReadonlyMap<NodeId, ContainerTraits>;
-  /** What an upgrade from `old` leaves untested, or else why it cannot be simulated. */
-  compareWith?(old: Platform): readonly string[] | string;
+  /** What an upgrade from `old` changes and leaves untested, or else why it cannot be simulated. */
+  compareWith?(old: Platform, context: VersionContext): VersionComparison | string;
   /** The files with which the containers of each node first start. @throws ImageError */
   initialFiles(): ReadonlyMap<NodeId, readonly InitialFiles[]>;
   createRun(view: RunView): ContainerRun;

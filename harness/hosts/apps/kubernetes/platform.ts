@@ -3,16 +3,19 @@
 import type { NodeId } from "../../../protocol.ts";
 import type { KubernetesSettings } from "../../../scenario/values/kubernetes.ts";
 import type { Variables } from "../../../text/secrets.ts";
-import type { ContainerTraits } from "../../../worlds/world.ts";
+import { Secrets } from "../../../text/secrets.ts";
+import type { ContainerTraits, VersionComparison, VersionContext } from "../../../worlds/world.ts";
 import type { ListedImage } from "../../images/archive.ts";
+import { ImageError } from "../../images/error.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
 import type { Platform, RunView } from "../containers/platform.ts";
 import { ControlPlane } from "./control-plane.ts";
 import type { Manifests, PodSpec, Probe, Service, Workload } from "./manifests/model.ts";
-import { readManifests } from "./manifests/read.ts";
+import { readManifests, readUpgrade } from "./manifests/read.ts";
 import { domainOf, labelOf } from "./network/cluster-dns.ts";
 import { PodImages } from "./pod-images.ts";
 import { identityOf } from "./pod-slot.ts";
+import { changesOf, type Upgrade, upgradeOf } from "./upgrade.ts";
 import { compareManifests } from "./versions.ts";
 
 /** What a container gets after its stop signal at least, and a sidecar after that. In ms. */
@@ -76,12 +79,16 @@ export class PodPlatform implements Platform {
   readonly relays: readonly NodeId[];
   readonly allowedFaults = new Map<NodeId, readonly string[]>();
   readonly traits: ReadonlyMap<NodeId, ContainerTraits>;
+  private readonly settings: KubernetesSettings;
+  /** By the installed version. */
+  private readonly upgrades = new WeakMap<PodPlatform, Upgrade>();
 
   /** `images`: by name. @throws ImageError */
   constructor(settings: KubernetesSettings, images: Readonly<Record<string, ListedImage>>) {
     const manifests = readManifests(settings);
     const { workloads, services } = manifests;
     this.manifests = manifests;
+    this.settings = settings;
     this.images = new PodImages(images);
     this.addressing = addressingOf(manifests);
     this.secrets = manifests.secrets;
@@ -106,12 +113,27 @@ export class PodPlatform implements Platform {
     return new ControlPlane(this.manifests, this.addressing, view);
   }
 
-  compareWith(old: Platform): readonly string[] | string {
-    return old instanceof PodPlatform ? compareManifests(old.manifests, this.manifests) : [];
+  compareWith(old: Platform, { legacy, hasOtherEnv }: VersionContext): VersionComparison | string {
+    if (!(old instanceof PodPlatform)) return {};
+    const notes = compareManifests(old.manifests, this.manifests);
+    if (typeof notes === "string") return notes;
+    if (legacy.reinstalledPods) return { notes };
+    try {
+      const changes = changesOf(old, this.upgradeFrom(old, true), hasOtherEnv);
+      if (typeof changes === "string") return changes;
+      return { ...changes, unchanged: [...changes.unchanged!, ...this.relays], notes: [...notes, ...changes.notes!] };
+    } catch (error) {
+      if (!(error instanceof ImageError)) throw error;
+      return new Secrets([...old.secrets, ...this.secrets]).mask(error.message);
+    }
   }
 
-  podOf(node: NodeId): PodSpec | undefined {
-    return this.manifests.workloads.flatMap(({ pods }) => pods).find((pod) => pod.node === node);
+  /** Loading the scenario has rendered it, so a run starts no Helm. @throws ImageError */
+  upgradeFrom(old: PodPlatform, isFresh = false): Upgrade {
+    const { settings, upgrades, manifests, images } = this;
+    if (settings.chart === undefined) return { manifests, images, notes: [] };
+    if (isFresh || !upgrades.has(old)) upgrades.set(old, upgradeOf(this, readUpgrade(settings, old.settings, isFresh)));
+    return upgrades.get(old)!;
   }
 
   serviceOf(node: NodeId): Service | undefined {

@@ -71,6 +71,15 @@ export class PodImages {
     this.images = images;
   }
 
+  /** The same images, for other manifests. */
+  copy(): PodImages {
+    return new PodImages(this.images);
+  }
+
+  has(image: string): boolean {
+    return Object.hasOwn(this.images, image);
+  }
+
   digestOf(image: string): string {
     return this.images[image]!.digest;
   }

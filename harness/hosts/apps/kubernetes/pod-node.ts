@@ -3,6 +3,7 @@
 import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
+import { maskOf } from "../../common/env-files.ts";
 import type { ContainerControl } from "../../machine/containers.ts";
 import type { MachineOptions } from "../../machine/machine.ts";
 import type { ProcessHost } from "../../machine/process.ts";
@@ -18,12 +19,13 @@ import { containerHost, podHost } from "./kubelet/container-host.ts";
 import { Pod, type PodSite } from "./kubelet/pod.ts";
 import type { PodSpec, Service } from "./manifests/model.ts";
 import { ServiceProxy } from "./network/service-proxy.ts";
-import type { PodPlatform } from "./platform.ts";
+import { PodPlatform } from "./platform.ts";
 import { emptyPodDisk, type PodSlot } from "./pod-slot.ts";
+import type { PodVersion } from "./upgrade.ts";
 
 /** One version of one pod. */
 interface PodRelease {
-  readonly platform: PodPlatform;
+  readonly platform: PodVersion;
   readonly spec: PodSpec;
   readonly env: Environment;
   readonly version: Version;
@@ -104,7 +106,10 @@ function controlOf(slot: PodSlot, longestStopUs: number): ContainerControl {
 }
 
 function podRelease(app: BundledApp, ctx: MachineContext, release: PodRelease): RoleRelease {
-  const { longestStopUs } = release.platform.traits.get(ctx.id)!;
+  const { longestStopUs } = app.platform!.traits.get(ctx.id)!;
+  // An upgrade may have secrets that an installation of its version lacks.
+  const { secrets } = release.platform.manifests;
+  const mask = secrets === app.platform!.secrets ? app.machineOptions.mask : maskOf([...app.secrets, ...secrets]);
   return {
     image: emptyPodDisk,
     setup: undefined,
@@ -115,6 +120,7 @@ function podRelease(app: BundledApp, ctx: MachineContext, release: PodRelease): 
         ...app.machineOptions,
         ...run,
         ...executableOptions(ctx, {}, emptyPodDisk),
+        mask,
         diskModel: "ext4",
         isExternal: true,
         isAppStarting: run.awaitsClients,
@@ -145,9 +151,11 @@ function serviceRelease(app: BundledApp, service: Service): RoleRelease {
 
 export function loadPodRole(app: BundledApp, platform: PodPlatform): RoleHost {
   return {
-    releaseOn(ctx, env, version) {
-      const spec = platform.podOf(ctx.id);
-      if (spec !== undefined) return podRelease(app, ctx, { platform, spec, env, version });
+    releaseOn(ctx, env, version, _toleratesRecreation, installed) {
+      const isUpgrade = installed instanceof PodPlatform && !ctx.legacy.reinstalledPods;
+      const own = isUpgrade ? platform.upgradeFrom(installed) : platform;
+      const spec = own.manifests.workloads.flatMap(({ pods }) => pods).find(({ node }) => node === ctx.id);
+      if (spec !== undefined) return podRelease(app, ctx, { platform: own, spec, env, version });
       const service = platform.serviceOf(ctx.id);
       if (service !== undefined) return serviceRelease(app, service);
       throw new CannotHostError(`${app.hosted.name} has no pod ${ctx.id}; give both versions the same number of replicas`);

@@ -61,6 +61,7 @@ export class PodSlot {
   kubelet: PredecessorControl | undefined;
   /** It tells the folders and processes of a pod from those of its predecessor. */
   suffix = "";
+  private readonly claims = new Map<string, string>();
   private readonly watchers: (() => void)[] = [];
   private host: ProcessHost | undefined;
   /** Whether the next pod has got its address already. */
@@ -95,7 +96,11 @@ export class PodSlot {
     this.hasPod = true;
     this.spec = options.spec;
     const identity = identityOf(options.spec, this.workload, this.pods, host.address(node));
-    return new PodSandbox(host, { ...options, identity, disk: this.disk, names: network.dns, suffix: this.suffix }, isNewPod);
+    return new PodSandbox(
+      host,
+      { ...options, identity, disk: this.disk, names: network.dns, suffix: this.suffix, claims: this.claims },
+      isNewPod,
+    );
   }
 
   publish(address: string, { isServing, isTerminating }: { readonly isServing: boolean; readonly isTerminating: boolean }): void {

@@ -1,7 +1,7 @@
 /** Checks an app's manifests, unpacks their images, and describes their roles. */
 
 import { type KubernetesSettings, mainPathOf } from "../../../scenario/values/kubernetes.ts";
-import { notTested } from "../../../text/notes.ts";
+import { notTested, warning } from "../../../text/notes.ts";
 import { Secrets } from "../../../text/secrets.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import type { App } from "../../common/define.ts";
@@ -56,6 +56,28 @@ function checkContainers({ manifests, images, addressing }: PodPlatform): void {
   }
 }
 
+/** A simulated claim is empty and open to all, like those of the provisioners for local folders. */
+function claimNotesOf({ manifests, images, addressing }: PodPlatform): string[] {
+  const unowned: string[] = [];
+  let hasClaims = false;
+  for (const workload of manifests.workloads) {
+    const pod = workload.pods[0]!;
+    const identity = identityOf(pod, workload, 1, addressing.addresses.get(pod.node)!);
+    const writers = pod.containers.filter(({ mounts }) =>
+      mounts.some(({ volume, isReadOnly }) => !isReadOnly && pod.volumes.get(volume)!.kind === "claim"),
+    );
+    if (writers.length === 0) continue;
+    hasClaims = true;
+    const hasRoot = writers.some((container) => images.startupOf(pod, container, identity).credentials.uid[0] === 0);
+    if (pod.fsGroup === undefined && !hasRoot) unowned.push(workload.name);
+  }
+  const problem = `on block storage only root may write to a new claim, and ${unowned.join(", ")} runs as another user without \`fsGroup\``;
+  return [
+    ...(unowned.length > 0 ? [warning(`${problem}; the test let it write`)] : []),
+    ...(hasClaims ? [notTested("a new claim with a lost+found folder")] : []),
+  ];
+}
+
 function notesOf({ services, notes }: Manifests, roles: readonly HostedNativeRole[]): string[] {
   const described = roles.map(({ name, names = [] }) => (names.join() === name ? name : `${name} (${names.join(", ")})`));
   const withUdp = services.filter(
@@ -90,8 +112,9 @@ export async function prepareKubernetes(
     const wanted = wantedImagesOf(manifests);
     const { usedImages, ...found } = await portableImages(wanted, archives, mask);
     const images = Object.fromEntries(wanted.map(({ name }, i) => [name, found.images[i]!]));
-    checkContainers(new PodPlatform(settings, images));
-    const notes = [...notesOf(manifests, roles), ...found.notes].map(mask);
+    const platform = new PodPlatform(settings, images);
+    checkContainers(platform);
+    const notes = [...notesOf(manifests, roles), ...claimNotesOf(platform), ...found.notes].map(mask);
     return { platform: { settings: { kubernetes: settings }, images, hash: manifests.hash }, roles, notes, usedImages };
   } catch (error) {
     if (!(error instanceof NotInstalledError) || settings.install === undefined)

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { controller, job, object, podSpec, read } from "./manifests/testing/samples.ts";
 import { FakeCluster, service, statefulSet } from "./testing/fake-cluster.ts";
 import { missingPrograms, RealCluster } from "./testing/real-cluster.ts";
+import { updates } from "./testing/updates.ts";
 
 interface ApiObject {
   readonly apiVersion: string;
@@ -305,4 +306,13 @@ it("has the conditions of EndpointSlices", async () => {
     await step();
     for (const name of ["db", "peers"]) await twins.compareEndpoints(name);
   }
+});
+
+it.each(updates)("refuses the same updates as the reader: %s", async (field, before, after) => {
+  const namespace = `test-${++namespaces}`;
+  const path = pathOf(namespace, before as ApiObject);
+  await real.call("POST", "/api/v1/namespaces", object("Namespace", namespace));
+  const { metadata } = await real.call<ApiObject>("POST", path, before);
+  const result = await real.call("PATCH", `${path}/${metadata.name}`, after).then(() => "accepted", String);
+  expect(result).toMatch(field === undefined ? /^accepted$/ : /immutable|Forbidden/);
 });

@@ -21,6 +21,8 @@ export interface SandboxOptions {
   readonly names: NameDirectory;
   /** It follows the names of the folders that end with the pod. */
   readonly suffix: string;
+  /** The folder of each claim on the disk, by the name of the claim. A pod adds its new ones. */
+  readonly claims: Map<string, string>;
   /** What the scenario adds to every container. */
   readonly env: Readonly<Record<string, unknown>>;
 }
@@ -83,9 +85,13 @@ export class PodSandbox implements Sandbox {
   }
 
   private folderOf(name: string): string {
-    const { spec, suffix } = this.options;
+    const { spec, suffix, claims } = this.options;
     const volume = spec.volumes.get(name)!;
-    return folderOf(name, volume) + (volume.kind === "claim" ? "" : suffix);
+    const usual = folderOf(name, volume);
+    if (volume.kind !== "claim") return usual + suffix;
+    const key = this.host.ctx.legacy.reinstalledPods ? name : volume.claimName;
+    if (!claims.has(key)) claims.set(key, [...claims.values()].includes(usual) ? `${usual}~${key}` : usual);
+    return claims.get(key)!;
   }
 
   private mountOf({ target, volume, subPath }: WritableMount): ContainerMount {

@@ -1,7 +1,9 @@
-/** An upgrade replaces pods. The controllers and Services of its run are those of the new version throughout. */
+/** What an upgrade changes. The controllers and Services of its run are those of the new version throughout. */
 
+import type { NodeId } from "../../../protocol.ts";
 import { notTested } from "../../../text/notes.ts";
-import type { Manifests, Service } from "./manifests/model.ts";
+import { placeholderOf } from "./manifests/draft.ts";
+import type { Manifests, PodSpec, Service, Workload } from "./manifests/model.ts";
 
 const nodesOf = ({ workloads }: Manifests): string[] => workloads.flatMap(({ pods }) => pods.map(({ node }) => node));
 
@@ -25,4 +27,62 @@ export function compareManifests(old: Manifests, current: Manifests): string[] |
     return `the new version changes or removes the Service ${changed.name}, which cannot be simulated; give both versions the same, or add Service/${changed.name} to \`ignore\``;
   const jobs = current.workloads.flatMap(({ kind, name }) => (kind === "Job" ? name : []));
   return jobs.length === 0 ? [] : [notTested(`the new version of ${jobs.join(", ")}, because an upgrade runs no Jobs`)];
+}
+
+/** The pod that mounts each claim. */
+function claimsOf({ workloads }: Manifests): Map<string, NodeId> {
+  const claims = new Map<string, NodeId>();
+  for (const { node, namespace, volumes } of workloads.flatMap(({ pods }) => pods))
+    for (const volume of volumes.values()) if (volume.kind === "claim") claims.set(`${namespace}/${volume.claimName}`, node);
+  return claims;
+}
+
+/** Why the new objects cannot be applied to the installed ones. */
+export function whyRefused(old: Manifests, current: Manifests): string | undefined {
+  for (const { title, namespace, place, fingerprints } of current.fixed) {
+    const before = old.fixed.find((one) => one.title === title && one.namespace === namespace)?.fingerprints;
+    const changed = [...fingerprints].flatMap(([field, value]) => ((before?.get(field) ?? value) === value ? [] : field));
+    if (changed.length > 0)
+      return `${place}: the API server refuses to change ${changed.join(" and ")} of the ${title}; keep what the old version has`;
+  }
+  const owners = claimsOf(old);
+  const moved = [...claimsOf(current)].find(([claim, node]) => (owners.get(claim) ?? node) !== node);
+  return moved && `the claim ${moved[0]} moves to ${moved[1]}, and the simulation has no shared disks; leave it with its pod`;
+}
+
+/** What a pod gets from ConfigMaps and Secrets. */
+function settingsOf({ node, volumes, containers }: PodSpec): string {
+  return JSON.stringify([[...volumes], containers.map((one) => one.invocationIn(placeholderOf(node)))]);
+}
+
+/** `unchanged`: the workloads of `current` whose pods are not replaced. */
+export function notesOnPods(old: Manifests, current: Manifests, unchanged: readonly Workload[]): string[] {
+  const notes: string[] = [];
+  const oldPodOf = ({ name }: Workload): PodSpec | undefined => old.workloads.find((one) => one.name === name)?.pods[0];
+  const add = (workloads: readonly Workload[], sentence: (names: string) => string): void => {
+    if (workloads.length > 0) notes.push(notTested(sentence(workloads.map(({ name }) => name).join(", "))));
+  };
+  const running = current.workloads.filter((one) => one.kind !== "Job" && oldPodOf(one) !== undefined);
+  if (running.every((one) => unchanged.includes(one)))
+    add(running, (names) => `a rollout, because the upgrade changes no pod template of ${names}`);
+  add(
+    running.filter((one) => unchanged.includes(one) && settingsOf(one.pods[0]!) !== settingsOf(oldPodOf(one)!)),
+    (names) =>
+      `the new settings of ${names}, whose pods the upgrade does not replace; add a checksum of them to the pod template`,
+  );
+  add(
+    running.filter((one) => hasRefreshedFiles(oldPodOf(one)!, one.pods[0]!)),
+    (names) => `the update of mounted ConfigMaps and Secrets in the running pods of ${names}`,
+  );
+  return notes;
+}
+
+/** A kubelet updates such files within a minute or two, unless they are mounted with `subPath`. */
+function hasRefreshedFiles(old: PodSpec, current: PodSpec): boolean {
+  const filesOf = ({ volumes }: PodSpec, name: string): string | undefined => {
+    const volume = volumes.get(name);
+    return volume?.kind === "files" ? JSON.stringify(volume.files.filter((one) => !one.contentsIn)) : undefined;
+  };
+  const whole = old.containers.flatMap(({ mounts }) => mounts).filter(({ subPath }) => subPath === "");
+  return whole.some(({ volume }) => (filesOf(current, volume) ?? filesOf(old, volume)) !== filesOf(old, volume));
 }

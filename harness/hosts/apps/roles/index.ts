@@ -67,8 +67,16 @@ export class Roles implements Release {
     return this.hosts.get(role)?.server;
   }
 
-  roleOf(ctx: Context, env: Options, version: Version = "new", toleratesRecreation = false): RoleRelease | undefined {
-    return this.hosts.get(ctx.role)?.releaseOn?.(ctx as MachineContext, env as Environment, version, toleratesRecreation);
+  roleOf(
+    ctx: Context,
+    env: Options,
+    version: Version = "new",
+    toleratesRecreation = false,
+    installed?: Release["platform"],
+  ): RoleRelease | undefined {
+    return this.hosts
+      .get(ctx.role)
+      ?.releaseOn?.(ctx as MachineContext, env as Environment, version, toleratesRecreation, installed);
   }
 
   databaseOf(role: string): DatabaseRelease | undefined {

@@ -4,12 +4,19 @@ import type { MachineContext } from "../../../sim/contract/machine.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
 import type { Server } from "../../databases/service.ts";
 import type { Environment } from "../bundled-app.ts";
+import type { Platform } from "../containers/platform.ts";
 import type { RoleRelease } from "../upgrades/release.ts";
 
 /** One role of one version of an app, with its files loaded. It has either `releaseOn` or `server`. */
 export interface RoleHost {
   /** How the user's program runs on one node. `env`: what the scenario adds. @throws CannotHostError */
-  releaseOn?(ctx: MachineContext, env: Environment, version: Version, toleratesRecreation: boolean): RoleRelease;
+  releaseOn?(
+    ctx: MachineContext,
+    env: Environment,
+    version: Version,
+    toleratesRecreation: boolean,
+    installed?: Platform,
+  ): RoleRelease;
   /** The server that seedquake provides. */
   readonly server?: Server;
 }

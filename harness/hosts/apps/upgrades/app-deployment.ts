@@ -74,7 +74,8 @@ export class AppDeployment implements Deployment {
     const { scenario, releases, first, setUp } = this;
     const database = scenario.old!.migrated.find((one) => migratorOf(one) === ctx.id);
     if (database !== undefined) return this.migratorOf(ctx, database);
-    const current = releases.new.roleOf(ctx, scenario.options, "new", scenario.toleratesRecreation)!;
+    const installed = first === "old" ? releases.old.platform : undefined;
+    const current = releases.new.roleOf(ctx, scenario.options, "new", scenario.toleratesRecreation, installed)!;
     // A role that the old version lacks runs a program that ends at once.
     const absent: RoleRelease = {
       ...current,

@@ -3,7 +3,7 @@
 import type { Context, Options } from "../../../protocol.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
 import { notTested } from "../../../text/notes.ts";
-import type { System, VersionComparison } from "../../../worlds/world.ts";
+import type { System, VersionComparison, VersionContext } from "../../../worlds/world.ts";
 import type { Server } from "../../databases/service.ts";
 import { comparisonOf, type PendingMigration, pendingMigration, type SchemaSource } from "../../databases/upgrades/pending.ts";
 import type { Image } from "../../machine/disk/image.ts";
@@ -46,8 +46,14 @@ export interface Release {
   /** Reads the app's file. It must be called before a run, outside of any process. */
   define(): void;
   serverOf(role: string): Server | undefined;
-  /** Undefined if this version lacks the role. `env`: what the scenario adds. */
-  roleOf(ctx: Context, env: Options, version?: Version, toleratesRecreation?: boolean): RoleRelease | undefined;
+  /** Undefined if this version lacks the role. `env`: what the scenario adds. `installed`: what this version upgrades. */
+  roleOf(
+    ctx: Context,
+    env: Options,
+    version?: Version,
+    toleratesRecreation?: boolean,
+    installed?: Platform,
+  ): RoleRelease | undefined;
   /** Undefined for a service without migrations. */
   databaseOf(role: string): DatabaseRelease | undefined;
 }
@@ -64,7 +70,7 @@ export function pendingMigrations(old: Release, current: Release): Map<string, P
   );
 }
 
-export function compareReleases(system: System, current: Release): VersionComparison | string {
+export function compareReleases(system: System, current: Release, context: VersionContext): VersionComparison | string {
   const old = releaseOf(system);
   const changed = system.roles.find(({ name }) => old.services[name] !== current.services[name]);
   if (changed !== undefined)
@@ -72,10 +78,14 @@ export function compareReleases(system: System, current: Release): VersionCompar
   const comparison = comparisonOf(Object.keys(current.services), pendingMigrations(old, current));
   const hasSameImages = current.images.size > 0 && [...current.images].every(([name, digest]) => old.images.get(name) === digest);
   if (typeof comparison === "string") return comparison;
-  const untested = (old.platform && current.platform?.compareWith?.(old.platform)) ?? [];
-  if (typeof untested === "string") return untested;
+  const ofPlatform = (old.platform && current.platform?.compareWith?.(old.platform, context)) ?? {};
+  if (typeof ofPlatform === "string") return ofPlatform;
   const note = notTested(
     "a change of image, because both versions have the same ones; give the old version other tags or `images`",
   );
-  return { ...comparison, notes: [...(comparison.notes ?? []), ...untested, ...(hasSameImages ? [note] : [])] };
+  return {
+    ...comparison,
+    ...ofPlatform,
+    notes: [...(comparison.notes ?? []), ...(ofPlatform.notes ?? []), ...(hasSameImages ? [note] : [])],
+  };
 }

@@ -25,6 +25,9 @@ const stateQuery = `select pg_is_in_recovery() as is_standby, current_setting('t
   (select to_jsonb(w) - 'conninfo' from pg_stat_wal_receiver w) as receiver, ${table} is not null as has_table,
   exists (select from pg_subscription_rel where srrelid = ${table}) as has_subscription`;
 
+/** A standby goes on streaming while its replay is paused, as it is when a setting is lower than on the primary. */
+const pausedColumn = ", case when pg_is_in_recovery() then pg_is_wal_replay_paused() end as is_paused";
+
 const subscriberQuery = `select exists (select from pg_stat_subscription w where w.subid = r.srsubid and w.relid is null and w.pid is not null) as is_applying,
   exists (select from pg_publication_tables where tablename = 'seedquake_marks') as publishes from ${subscriptions}`;
 
@@ -63,7 +66,7 @@ async function roleOf(query: Query, state: Row): Promise<ServerStatus | undefine
   if (state["is_standby"]) {
     const receiver = state["receiver"] as { readonly status: string | null; readonly sender_host?: string | null } | null;
     const isStreaming = receiver !== null && (receiver.status ?? "streaming") === "streaming";
-    return { role: isStreaming ? "replica" : "detached", follows: textOf(receiver?.sender_host) };
+    return { role: isStreaming && !state["is_paused"] ? "replica" : "detached", follows: textOf(receiver?.sender_host) };
   }
   const subscribed = state["has_subscription"] ? await query(subscriberQuery) : [];
   if (subscribed === undefined) return undefined;
@@ -127,7 +130,7 @@ export function postgresStatus(target: Target, requested: string, open: OpenQuer
     const { isDistributed, ...named } = found;
     const product = asked.needsDetails && named;
     if (isDistributed) return (await query("select 1")) && { role: "peer", ...product };
-    const state = await rowOf(query, stateQuery);
+    const state = await rowOf(query, target.unaskedReplay ? stateQuery : stateQuery + pausedColumn);
     if (state === undefined) return undefined;
     const isMember =
       members.has(host) || asked.servers.includes(host) || state["has_table"] || (await isCopy(query, state, asked));

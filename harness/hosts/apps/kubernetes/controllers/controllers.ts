@@ -5,6 +5,7 @@ import type { Controllers, RolloutRequest } from "../../../../sim/model/orchestr
 import type { Workload } from "../manifests/model.ts";
 import type { PodSlot } from "../pod-slot.ts";
 import { type ControllerSite, WorkloadRollout } from "./rollout.ts";
+import { keptPodsOf } from "./strategies.ts";
 
 /** How often a controller looks at its pods, in µs. */
 const syncUs = 100_000;
@@ -29,9 +30,7 @@ export class WorkloadControllers implements Controllers {
   }
 
   keeps(node: NodeId): boolean {
-    const { strategy, pods } = this.slots.get(node)!.workload;
-    if (strategy.kind !== "ordinal") return strategy.kind === "on-delete";
-    return pods.findIndex((pod) => pod.node === node) < strategy.partition;
+    return keptPodsOf(this.slots.get(node)!.workload).includes(node);
   }
 
   rollOut(request: RolloutRequest): () => void {

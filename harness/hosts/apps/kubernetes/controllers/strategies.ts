@@ -1,6 +1,7 @@
 /** Which pods a controller creates and deletes next. See `rolling.go` and `stateful_set_control.go` of Kubernetes. */
 
-import type { Strategy } from "../manifests/model.ts";
+import type { NodeId } from "../../../../protocol.ts";
+import type { Strategy, Workload } from "../manifests/model.ts";
 
 /** One replica during a rollout. A pod that is terminating does not count. */
 export interface Replica {
@@ -45,4 +46,11 @@ export function advance(replicas: readonly Replica[], strategy: Strategy, isOrde
     const next = replicas.find((one) => !servesNew(one));
     if (next !== undefined) replace(next);
   }
+}
+
+/** The pods that no rollout replaces. */
+export function keptPodsOf({ strategy, pods }: Workload): NodeId[] {
+  const nodes = pods.map(({ node }) => node);
+  if (strategy.kind === "ordinal") return nodes.slice(0, strategy.partition);
+  return strategy.kind === "on-delete" ? nodes : [];
 }

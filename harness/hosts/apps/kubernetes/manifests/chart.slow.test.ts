@@ -14,7 +14,7 @@ import { epochUs } from "../../../../sim/node/clock.ts";
 import { NotInstalledError } from "../../../images/error.ts";
 import { findHelm } from "./helm.ts";
 import type { Manifests } from "./model.ts";
-import { readManifests } from "./read.ts";
+import { readManifests, readUpgrade } from "./read.ts";
 import { controller, firstContainerOf, pod } from "./testing/samples.ts";
 
 let folder: string;
@@ -165,4 +165,32 @@ it("reports Helm's errors without passwords, and its own with their template", (
 it("says that Helm is missing", () => {
   vi.stubEnv("PATH", folder);
   expect(() => read({ chart: chartWith({}) })).toThrow(NotInstalledError);
+});
+
+it("renders an upgrade that finds the installed Secrets, also from a packed dependency, and keeps generated values", () => {
+  const chart = chartWith({
+    mode: ".Release.IsUpgrade",
+    found: 'include "password" .',
+    generated: "randAlphaNum 16",
+    absent: '(lookup "v1" "Secret" "other" "s").data | default "no lookup"',
+    piped: '"s" | lookup "v1" "Secret" .Release.Namespace | dig "kind" "none"',
+  });
+  write("common/Chart.yaml", "apiVersion: v2\nname: common\nversion: 1.0.0\ntype: library\n");
+  write(
+    `common/templates/_${"long".repeat(30)}.tpl`,
+    `{{/* It's a lookup. */}}{{ define "password" }}{{- $old := lookup "v1" "Secret" (print .Release.Namespace) "s" -}}
+    {{ if $old }}{{ b64dec $old.data.found }}{{ else if .Release.IsUpgrade }}{{ fail "lost" }}{{ else }}{{ randAlphaNum 16 }}{{ end }}{{ end }}`,
+  );
+  execFileSync("tar", ["-czf", write("--chart/charts/common-1.0.0.tgz", ""), "--format=pax", "-C", folder, "common"]);
+  const { variables } = read({ chart });
+  expect(variables).toMatchObject({ S_MODE: "false", S_PIPED: "none", S_ABSENT: "no lookup" });
+  expect(readUpgrade({ chart }, { chart }, true).variables).toEqual({ ...variables, S_MODE: "true", S_PIPED: "Secret" });
+});
+
+it("says where an installation on a cluster would differ", () => {
+  const chart = chartWith({ a: '.Capabilities.APIVersions.Has "policy/v1beta1"', b: '.Capabilities.APIVersions.Has "apps/v1"' });
+  write("--chart/values.schema.json", '{ "required": ["size"] }');
+  const capabilities = expect.stringContaining("Has for policy/v1beta1, which");
+  expect(read({ chart }).notes).toEqual([expect.stringMatching(/^warning: .* would refuse these values: .*size/), capabilities]);
+  expect(read({ chart, values: [write("v.yaml", "size: 1")] }).notes).toEqual([capabilities]);
 });

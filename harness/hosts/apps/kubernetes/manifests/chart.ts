@@ -14,14 +14,18 @@ import { readRange } from "../../../linux/tree/real-volume.ts";
 import { encodeFiles, makeImage, type StartFiles } from "../../../machine/disk/image.ts";
 import { cachedSetup } from "../../executables/setup-cache.ts";
 import { reportChart } from "./chart-inputs.ts";
+import { chartNotes } from "./chart-notes.ts";
 import { variableNameOf } from "./environment.ts";
 import { reading, shownPath } from "./files.ts";
 import { type ChartRequest, Helm, valuesNameOf } from "./helm.ts";
+import { withLookups } from "./lookups.ts";
 import type { NamedValue } from "./passwords.ts";
 import { simulateHelm } from "./simulated-helm.ts";
 
 export interface Rendered {
   readonly text: string;
+  /** For an upgrade: another rendering, which differs in the values that the chart generates. */
+  readonly other?: string | undefined;
   readonly notes: readonly string[];
   /** The passwords in the files of values, which a chart may put elsewhere than in a Secret. */
   readonly secrets: readonly Variables[];
@@ -94,8 +98,7 @@ function hashOfProgram(executable: string): string {
   return hashOfContents({ realPath, size: statSync(realPath).size, readAt: (at, length) => readRange(realPath, at, length) });
 }
 
-interface Repeatable {
-  readonly text: string;
+interface Repeatable extends Pick<Rendered, "text" | "other"> {
   /** Otherwise, it is the same only while the cache has it. */
   readonly isPortable: boolean;
 }
@@ -106,17 +109,27 @@ function renderRepeatably(helm: Helm, chart: string, files: StartFiles, epochMs:
   const first = helm.render(hasRemoteSchema);
   if (!hasMatch(files, varyingCall) && helm.render(hasRemoteSchema) === first) return { text: first, isPortable: true };
   const text = simulateHelm({ executable: helm.executable, args: helm.argumentsFor(`./${chart}`), files, epochMs });
-  return { text: text ?? first, isPortable: text !== undefined };
+  if (text === undefined) return { text: first, other: helm.render(hasRemoteSchema), isPortable: false };
+  return { text, other: first, isPortable: true };
 }
 
 /** The cache has the result encrypted with the files that it was made from. `values`: the contents of those files. @throws ImageError */
-function renderCached(helm: Helm, request: ChartRequest, values: readonly Buffer[], epochMs: number): Repeatable {
-  const chart = statSync(request.chart).isDirectory() ? "chart" : "chart.tgz";
-  const own = reading(request.chart, () => filesAt(request.chart, chart));
-  const files = [...own, ...values.map((bytes, i) => [valuesNameOf(i), bytes] as const)];
+function renderCached(
+  helm: Helm,
+  request: ChartRequest,
+  values: readonly Buffer[],
+  epochMs: number,
+): Repeatable & Pick<Rendered, "notes"> {
+  const { installed, namespace } = request;
+  const name = statSync(request.chart).isDirectory() ? "chart" : "chart.tgz";
+  const own = reading(request.chart, () => filesAt(request.chart, name));
+  helm.copy = installed && withLookups(own, installed, namespace);
+  const chart = helm.copy === undefined ? name : "chart";
+  const files = [...(helm.copy ?? own), ...values.map((bytes, i) => [valuesNameOf(i), bytes] as const)];
   const key = JSON.stringify([helm.argumentsFor(chart), epochMs, hashOfProgram(helm.executable)]);
   const inputs = createHash("sha256").update(encodeFiles(files)).digest("hex");
-  return cachedSetup(key, [], () => [makeImage([]), renderRepeatably(helm, chart, files, epochMs)], inputs)[1];
+  const render = () => ({ ...renderRepeatably(helm, chart, files, epochMs), notes: installed ? [] : chartNotes(helm, own) });
+  return cachedSetup(key, [], () => [makeImage([]), render()], inputs)[1];
 }
 
 /** `epochMs`: that of the runs' machines. @throws ImageError */
@@ -134,7 +147,13 @@ export function renderChart(request: ChartRequest, epochMs: number): Rendered {
   const helm = new Helm(request, (text) => new Secrets(named(/KEY|SECRET|PASS|TOKEN|AUTH|CREDENTIAL|COOKIE|UR[LI]/)).mask(text));
   const defaults = defaultsOf(chart);
   const secrets = [...named(credentialName), defaultPasswordsOf(defaults)].filter((one) => Object.keys(one).length > 0);
-  const { text, isPortable } = renderCached(helm, request, values, epochMs);
+  const { text, other, isPortable, notes } = renderCached(helm, request, values, epochMs);
   const note = `${shownPath(chart)} may generate values such as passwords, and ${helm.executable} does not run in the simulation, so seeds and counterexamples may give other runs on another computer or without the cache; set those values, or put Helm's own executable on the PATH`;
-  return { text, notes: isPortable ? [] : [warning(note)], secrets, values: [...values.flatMap(valuesIn), ...defaults] };
+  return {
+    text,
+    other: request.installed && other,
+    notes: isPortable ? notes : [...notes, warning(note)],
+    secrets,
+    values: [...values.flatMap(valuesIn), ...defaults],
+  };
 }

@@ -1,12 +1,14 @@
 /** Runs the user's `helm template` so that it finds no cluster, registry or plugin. */
 
 import { type SpawnSyncReturns, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { Mask } from "../../../../text/secrets.ts";
 import { findExecutable } from "../../../executables/files/locate.ts";
 import { ImageError, NotInstalledError } from "../../../images/error.ts";
+import type { StartFiles } from "../../../machine/disk/image.ts";
+import type { Fields } from "./documents.ts";
 import { shownPath } from "./files.ts";
 
 /** The paths are absolute. */
@@ -15,6 +17,8 @@ export interface ChartRequest {
   readonly values: readonly string[];
   readonly release: string;
   readonly namespace: string;
+  /** For an upgrade: the objects of the installed release. */
+  readonly installed?: readonly Fields[] | undefined;
 }
 
 /** The version whose defaults and rules the simulation has. */
@@ -51,6 +55,8 @@ export function findHelm(): string {
 
 export class Helm {
   readonly executable = findHelm();
+  /** A changed copy of the chart, below "chart", which is rendered instead. */
+  copy: StartFiles | undefined;
   private readonly request: ChartRequest;
   private readonly mask: Mask;
   private flags = [noValidation];
@@ -62,14 +68,15 @@ export class Helm {
   }
 
   /** The files of values are in the working directory. */
-  argumentsFor(chart: string): string[] {
-    const { values, release, namespace } = this.request;
+  argumentsFor(chart: string, flags = this.flags): string[] {
+    const { values, release, namespace, installed } = this.request;
     const files = values.map((_, i) => `--values=${valuesNameOf(i)}`);
     return [
       "template",
       `--namespace=${namespace}`,
       `--kube-version=${kubernetesVersion}`,
-      ...this.flags,
+      ...flags,
+      ...(installed === undefined ? [] : ["--is-upgrade"]),
       ...files,
       "--",
       release,
@@ -90,19 +97,35 @@ export class Helm {
     return this.render(false);
   }
 
-  private run(): SpawnSyncReturns<string> {
+  /** Returns what the chart's schemas object to. They must not refer to any URL. */
+  validate(): string | undefined {
+    const result = this.run([]);
+    return result.status === 0 ? undefined : this.problemOf(result);
+  }
+
+  private run(flags = this.flags): SpawnSyncReturns<string> {
     const home = mkdtempSync(join(tmpdir(), "seedquake-helm-"));
     try {
       for (const [i, file] of this.request.values.entries()) symlinkSync(file, join(home, valuesNameOf(i)));
+      for (const [path, bytes] of this.copy ?? []) {
+        mkdirSync(dirname(join(home, path)), { recursive: true });
+        writeFileSync(join(home, path), bytes);
+      }
       const env = { ...helmEnvironmentOf(home), PATH: process.env["PATH"] };
       const options = { cwd: home, env, input: "", encoding: "utf8", timeout: timeoutMs, maxBuffer: 2 ** 27 } as const;
-      return spawnSync(this.executable, this.argumentsFor(this.request.chart), options);
+      return spawnSync(this.executable, this.argumentsFor(this.copy ? "./chart" : this.request.chart, flags), options);
     } finally {
       rmSync(home, { recursive: true, force: true });
     }
   }
 
-  private rejection({ stderr, error, status, signal }: SpawnSyncReturns<string>): ImageError {
+  private rejection(result: SpawnSyncReturns<string>): ImageError {
+    const { chart, installed } = this.request;
+    const command = installed === undefined ? "helm template" : "helm template --is-upgrade";
+    return new ImageError(`\`${command}\` rejects ${shownPath(chart)}: ${this.problemOf(result)}`);
+  }
+
+  private problemOf({ stderr, error, status, signal }: SpawnSyncReturns<string>): string {
     const { chart, values } = this.request;
     const printed = (stderr ?? "").replace(/^.*?^Error: /ms, "").replace(/^Use --debug .*/m, "");
     const named = printed.replace(/values-(\d+)\.yaml/g, (name, number) =>
@@ -115,6 +138,6 @@ export class Helm {
     const advice = text.includes("missing in charts/")
       ? `; seedquake downloads nothing, so run \`helm dependency build ${shownPath(chart)}\``
       : "";
-    return new ImageError(`\`helm template\` rejects ${shownPath(chart)}: ${problem}${advice}`);
+    return problem + advice;
   }
 }

@@ -40,7 +40,7 @@ export interface VolumeFile {
 }
 
 export type Volume =
-  | { readonly kind: "claim" }
+  | { readonly kind: "claim"; readonly claimName: string }
   | { readonly kind: "emptyDir"; readonly isInMemory: boolean }
   | { readonly kind: "files"; readonly files: readonly VolumeFile[] };
 
@@ -139,6 +139,8 @@ export interface Workload {
   readonly isOrdered: boolean;
   readonly minReadyMs: number;
   readonly strategy: Strategy;
+  /** It changes with the template of its pods. */
+  readonly revision: string;
   /** For a Job: how many failures it may have. */
   readonly backoffLimit: number;
   /** The Jobs that must have completed before its pods are created, as Helm's hooks demand. */
@@ -168,11 +170,23 @@ export interface Service {
   readonly ports: readonly ServicePort[];
 }
 
+/** The fields of one object that no update may change. */
+export interface FixedFields {
+  /** "StatefulSet db". */
+  readonly title: string;
+  readonly namespace: string;
+  /** "manifests.yaml:31". */
+  readonly place: string;
+  /** By the name of the field. */
+  readonly fingerprints: ReadonlyMap<string, string>;
+}
+
 export interface Manifests {
   /** That of the release, in which clients look names up. */
   readonly namespace: string;
   readonly workloads: readonly Workload[];
   readonly services: readonly Service[];
+  readonly fixed: readonly FixedFields[];
   /** The values to mask, also in base64. */
   readonly secrets: readonly Variables[];
   /** What `connect` may use as ${NAME}. */

@@ -31,6 +31,11 @@ export class Place {
   }
 
   /** "manifests.yaml:31", or a chart's template. */
+  /** What is written there. */
+  get value(): unknown {
+    return valueAt(this.written.data, this.path);
+  }
+
   get line(): string {
     return this.written.placeOf(this.path);
   }

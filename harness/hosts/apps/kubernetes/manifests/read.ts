@@ -8,10 +8,12 @@ import type { Variables } from "../../../../text/secrets.ts";
 import { threadData } from "../../../common/thread-data.ts";
 import { ImageError } from "../../../images/error.ts";
 import { renderChart } from "./chart.ts";
-import { parseSource, type Source } from "./documents.ts";
+import { type Fields, parseSource, type Source } from "./documents.ts";
 import type { PodDraft } from "./draft.ts";
 import type { Surroundings } from "./environment.ts";
 import { shownPath, sourcesAt } from "./files.ts";
+import { settleGenerated } from "./generated.ts";
+import { fixedFieldsOf } from "./immutable.ts";
 import type { Manifests } from "./model.ts";
 import { Objects } from "./objects.ts";
 import { type NamedValue, passwordsOf } from "./passwords.ts";
@@ -26,18 +28,32 @@ import { workloadsOf } from "./workloads.ts";
 interface Loaded {
   readonly sources: readonly Source[];
   readonly notes: readonly string[];
+  /** See Rendered. */
+  readonly other?: string | undefined;
   readonly secrets: readonly Variables[];
   readonly values: readonly NamedValue[];
 }
 
+const dataIn = (sources: readonly Source[]): Fields[] => sources.flatMap(parseSource).map(({ data }) => data);
+
 function load(
   { file = [], chart, values = [], release = "release", namespace = "default" }: KubernetesSettings,
   epochMs: number,
+  installed?: readonly Fields[],
 ): Loaded {
   const files = file.flatMap(sourcesAt);
   if (chart === undefined) return { sources: files, notes: [], secrets: [], values: [] };
-  const { text, ...rest } = renderChart({ chart, values, release, namespace }, epochMs);
+  const { text, ...rest } = renderChart({ chart, values, release, namespace, installed }, epochMs);
   return { sources: [...files, { name: shownPath(chart), text, isRendered: true }], ...rest };
+}
+
+/** `installed`: see ChartRequest. */
+function loadOnce(settings: KubernetesSettings, epochMs: number, isFresh: boolean, installed?: readonly Fields[]): Loaded {
+  const absolute = withKubernetesPaths(settings, resolve);
+  const { file, chart, values, release, namespace } = absolute;
+  const key = `seedquake kubernetes ${JSON.stringify([file, chart, values, release, namespace, chart && epochMs, installed])}`;
+  if (isFresh || !threadData.has(key)) threadData.set(key, load(absolute, epochMs, installed));
+  return threadData.get(key) as Loaded;
 }
 
 /** It leaves out the values of Secrets, and the annotations in which charts keep checksums of them. */
@@ -56,9 +72,17 @@ function hashOf(objects: Objects): string {
 export function manifestsIn(
   sources: readonly Source[],
   { namespace, ignore = [] }: Pick<KubernetesSettings, "namespace" | "ignore"> = {},
-  chart: Pick<Loaded, "secrets" | "values"> = { secrets: [], values: [] },
+  chart: Pick<Loaded, "secrets" | "values" | "other"> = { secrets: [], values: [] },
+  installed: readonly Fields[] = [],
 ): Manifests {
-  const objects = new Objects(sources.flatMap(parseSource), namespace, ignore);
+  const written = sources.flatMap(parseSource);
+  const other = dataIn([{ name: "the chart", text: chart.other ?? "", isRendered: true }]);
+  settleGenerated(
+    written.map(({ data }) => data),
+    other,
+    installed,
+  );
+  const objects = new Objects(written, namespace, ignore);
   const workloads = workloadsOf(objects);
   const drafts = workloads.flatMap(({ pods }) => pods);
   if (drafts.length === 0)
@@ -77,6 +101,7 @@ export function manifestsIn(
     namespace: objects.namespace,
     workloads: workloads.map((workload) => ({ ...workload, pods: workload.pods.map(around).map(podOf) })),
     services,
+    fixed: fixedFieldsOf(objects),
     // The first name of a value is its mask, which baselines store.
     secrets: [...secretsOf(objects.all("Secret")), ...chart.secrets, ...passwordsOf(objects, drafts, chart.values)],
     variables: variablesOf(objects.all("Secret"), drafts.map(around)),
@@ -90,11 +115,16 @@ export function manifestsIn(
  * @throws ImageError with a message that has the place, or NotInstalledError
  */
 export function readManifests(settings: KubernetesSettings, epochMs: number = defaultEpochMs, isFresh = false): Manifests {
-  const absolute = withKubernetesPaths(settings, resolve);
-  const { file, chart, values, release, namespace } = absolute;
-  const key = `seedquake kubernetes ${JSON.stringify([file, chart, values, release, namespace, chart && epochMs])}`;
-  if (isFresh || !threadData.has(key)) threadData.set(key, load(absolute, epochMs));
-  const { sources, notes, ...ofChart } = threadData.get(key) as Loaded;
+  const { sources, notes, ...ofChart } = loadOnce(settings, epochMs, isFresh);
   const manifests = manifestsIn(sources, settings, ofChart);
   return { ...manifests, notes: [...notes, ...manifests.notes] };
+}
+
+/** What `helm upgrade` applies where `old` is installed. @throws ImageError */
+export function readUpgrade(settings: KubernetesSettings, old: KubernetesSettings, isFresh: boolean): Manifests {
+  // The files beside a chart were not visible to its installation either.
+  const own = loadOnce(old, defaultEpochMs, false).sources.filter(({ isRendered }) => isRendered || old.chart === undefined);
+  const installed = dataIn(own);
+  const { sources, ...ofChart } = loadOnce(settings, defaultEpochMs, isFresh, installed);
+  return manifestsIn(sources, settings, ofChart, installed);
 }

@@ -59,7 +59,7 @@ function volumeOf(around: Surroundings, { name: _, ...sources }: WrittenVolume, 
   const { emptyDir, persistentVolumeClaim, configMap, secret, downwardAPI, projected } = sources;
   const kinds = Object.keys(sources);
   if (kinds.length > 1) throw place.error(`expected one kind of volume, found ${kinds.join(" and ")}`);
-  if (persistentVolumeClaim !== undefined) return { kind: "claim" };
+  if (persistentVolumeClaim !== undefined) return { kind: "claim", claimName: persistentVolumeClaim.claimName };
   const defaultMode = (configMap ?? secret ?? downwardAPI ?? projected)?.defaultMode;
   // An ephemeral claim lives as long as its pod, and a volume without a source is an emptyDir.
   if (defaultMode === undefined) return { kind: "emptyDir", isInMemory: Boolean(emptyDir?.medium) };

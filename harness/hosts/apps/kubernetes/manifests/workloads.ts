@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import type { NodeId } from "../../../../protocol.ts";
 import type { DraftContainer, PodDraft } from "./draft.ts";
+import { fingerprintOf } from "./immutable.ts";
 import type { Strategy, Workload } from "./model.ts";
 import type { ObjectOf, Objects } from "./objects.ts";
 import type { Place } from "./problems.ts";
@@ -187,6 +188,7 @@ export function workloadsOf(objects: Objects): WorkloadDraft[] {
       isOrdered: kind === "StatefulSet" && fields.spec.podManagementPolicy === "OrderedReady",
       minReadyMs: kind === "StatefulSet" || kind === "Deployment" ? fields.spec.minReadySeconds * 1_000 : 0,
       strategy: strategyOf(owner),
+      revision: fingerprintOf(kind === "Pod" ? fields.spec : templateOf(owner)),
       backoffLimit: kind === "Job" ? fields.spec.backoffLimit : retriesOfPod,
       after: owners.filter((other) => isAwaited(other) && isBefore(other, owner)).map((other) => names.get(other)!),
     };
