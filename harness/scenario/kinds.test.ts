@@ -1165,3 +1165,9 @@ describe("every workload", () => {
     }
   });
 });
+
+test("only a counterexample may repeat connect under old", () => {
+  const text = composed('connect: redis://cache\nold: { compose: ./c.yaml, connect: "redis://cache" }');
+  expect(complaints(text)).toContain("old.connect");
+  expect(complaints(`format: 8\n${text}`)).not.toContain("old.connect");
+});

@@ -122,7 +122,8 @@ export class ClusterStage implements Stage {
       if (this.faults[index]!.forUs !== undefined) return;
       const endUs = this.freeTimeUs();
       // The time of `terminate` counts from the exit.
-      this.faults[index] = { ...planned, forUs: endUs - (this.cluster.terminatedUs.get(planned.id) ?? planned.atUs) };
+      const exitedUs = this.schedule.countsFromEffect(planned) ? this.cluster.terminatedUs.get(planned.id) : undefined;
+      this.faults[index] = { ...planned, forUs: endUs - (exitedUs ?? planned.atUs) };
       this.schedule.endAt(endUs, planned);
       this.runUntil(endUs);
     };

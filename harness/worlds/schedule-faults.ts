@@ -52,8 +52,13 @@ export class FaultSchedule {
 
   /** Ends a fault that was added without `forUs`, exactly as `forUs` would have. A crash must have had its effect when it began. */
   endAt(atUs: number, planned: PlannedFault): void {
-    const endsByItself = this.faultOf(planned).forFrom === "effect";
+    const endsByItself = this.countsFromEffect(planned);
     this.cluster.at(atUs, () => (endsByItself ? this.active.get(planned.id)?.() : this.end(planned)));
+  }
+
+  /** Whether the fault's `forUs` counts from its effect, and not from its beginning. */
+  countsFromEffect(planned: PlannedFault): boolean {
+    return this.faultOf(planned).forFrom === "effect";
   }
 
   /** When a fault last began or ended, in µs. Undefined while one is active. A crash ends by itself, and only its node shows when. */

@@ -14,6 +14,8 @@ const needsPlatform = 'this needs "compose" or "kubernetes" in the scenario';
 export function withPlatformApp(variant: Variant, names: Readonly<Record<string, string>>, report: Report): Variant | undefined {
   const { compose, kubernetes, images, connect, ...data } = variant.data;
   const { compose: oldCompose, kubernetes: oldKubernetes, images: oldImages, ...old } = Object(data["old"]);
+  // A counterexample repeats `connect` there.
+  if (data["format"] !== undefined && old.connect === connect) delete old.connect;
   const hasOldApp = [oldCompose, oldKubernetes, oldImages].some((value) => value !== undefined);
   const here: Report = (at, ...rest) => report(variant.origin(at), ...rest);
   const refuse = (key: string, message: string): undefined => void here([key], "either-or", message, "key");

@@ -1,10 +1,10 @@
 /** Rollouts and upgrades of a web server, as its clients see them. */
 
 import { expect, it } from "vitest";
-import { composeProject } from "../containers/testing/compose-project.ts";
+import { composeProject, report } from "../containers/testing/compose-project.ts";
 import { controller, object } from "./manifests/testing/samples.ts";
 
-const { write, seedquake } = composeProject();
+const { write, seedquake, textOf } = composeProject();
 
 /** Writes NAME.ts, an app whose pods run `lines` before they serve. `claim`: the names of a volume and of its claim. */
 function app(name: string, lines: string, spec: object = {}, claim?: readonly [string, string]): string {
@@ -15,9 +15,9 @@ function app(name: string, lines: string, spec: object = {}, claim?: readonly [s
     command: ["sh", "-c", script.replaceAll("$", () => "$$")],
     readinessProbe: { exec: { command: ["true"] }, initialDelaySeconds: 5 },
     lifecycle: { preStop: { sleep: { seconds: 3 } } },
-    volumeMounts: claim && [{ name: claim[0], mountPath: "/data" }],
+    volumeMounts: [{ name: claim?.[0] ?? "data", mountPath: "/data" }],
   };
-  const volumes = claim && [{ name: claim[0], persistentVolumeClaim: { claimName: claim[1] } }];
+  const volumes = [{ name: claim?.[0] ?? "data", persistentVolumeClaim: claim && { claimName: claim[1] } }];
   const items = [
     controller("Deployment", "web", spec, { containers: [main], volumes }),
     object("Service", "web", { spec: { selector: { app: "web" }, ports: [{ port: 80 }] } }),
@@ -62,4 +62,16 @@ it.each([
   const { said } = await run({ app: app("new", "test ! -e /data/old || exit 0", {}, [volume, claim]), old, faults });
   expect(said).toMatch(expected);
   expect(said).not.toContain("fsGroup");
+});
+
+it("repeats the rollout of the table from its counterexample", async () => {
+  // Only the power cut, which follows the rollout, keeps the emptyDir.
+  const lines = `test ! -e /data/seen || ${report("rebooted")}; touch /data/seen; sync`;
+  const web = app("new", lines, { replicas: 2, strategy: { type: "Recreate" } });
+  await run({ app: web, supports: ["persistence"], faults: ["tolerated"] }, " --seed 2 --out first");
+  await seedquake("replay first/s-2/counterexample.yaml --out again");
+  const linesOf = (text: string): string[] => [...new Set(text.match(/"vt":[^}]*"msg":"rolling-restart/g))];
+  const first = linesOf(textOf("first"));
+  expect(first).toHaveLength(2);
+  expect(linesOf(textOf("again"))).toEqual(first);
 });
