@@ -10,6 +10,8 @@ export interface SimulationCost {
   count: number;
   virtualUs: number;
   events: number;
+  /** The exchanges with the real processes of executables. Absent if there were none. */
+  roundTrips?: number;
   /** Of the worker threads and their processes. Absent where the platform does not tell. */
   cpuMs?: number;
 }
@@ -80,6 +82,13 @@ export function countSimulation(cluster: { readonly nowUs: number; readonly even
   cost.events += cluster.events;
 }
 
+/** Adds to the `roundTrips` of the current reason. */
+export function countRoundTrips(count: number): void {
+  if (meter === undefined || count === 0) return;
+  const cost = costOf(meter.costs, meter.reason);
+  cost.roundTrips = (cost.roundTrips ?? 0) + count;
+}
+
 /** Returns the sum for each reason, in the order of `reasons`. */
 export function sumOfCosts(...parts: readonly SimulationCosts[]): SimulationCosts {
   const sum: SimulationCosts = {};
@@ -89,6 +98,7 @@ export function sumOfCosts(...parts: readonly SimulationCosts[]): SimulationCost
       cost.count += part.count;
       cost.virtualUs += part.virtualUs;
       cost.events += part.events;
+      if (part.roundTrips !== undefined) cost.roundTrips = (cost.roundTrips ?? 0) + part.roundTrips;
       if (part.cpuMs !== undefined) cost.cpuMs = (cost.cpuMs ?? 0) + part.cpuMs;
     }
   }

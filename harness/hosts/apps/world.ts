@@ -2,8 +2,10 @@
 
 import type { Recording } from "../../check/checkers/recording.ts";
 import { defaultEpochMs } from "../../sim/index.ts";
+import { countRoundTrips } from "../../worlds/reasons.ts";
 import { appCapabilities, type Setup, type World } from "../../worlds/world.ts";
 import { masked } from "../common/env-files.ts";
+import { realRoundTrips } from "../executables/stub/real-process.ts";
 import { reusingProcesses } from "../executables/tape/reuse.ts";
 import { withRemarks } from "../machine/activity.ts";
 import { datagramType } from "../machine/network/segment.ts";
@@ -60,12 +62,15 @@ export function worldOfApp(hosting?: Hosting): World {
         hosted.keepsStartOrder = keepsStartOrder;
         return withRemarks(() => hosted!.run());
       });
+    const earlierTrips = realRoundTrips();
     let recording: Recording;
     try {
       recording = attempt(false);
     } catch (error) {
       if (hosted?.needsStartOrder !== true) throw error;
       recording = attempt(true);
+    } finally {
+      countRoundTrips(realRoundTrips() - earlierTrips);
     }
     return { recording: withWatch(recording, recovery), recovery, followsShortTimeout: hosted!.followsShortTimeout };
   };

@@ -406,7 +406,9 @@ const campaign = z.looseObject({
     .looseObject({
       wallMs: z.number(),
       workers: count,
-      simulations: record(z.looseObject({ count, virtualUs: us, events: count, cpuMs: count.optional() }))
+      simulations: record(
+        z.looseObject({ count, virtualUs: us, events: count, roundTrips: count.optional(), cpuMs: count.optional() }),
+      )
         .describe("What the workers have simulated, by reason")
         .optional(),
     })

@@ -1,0 +1,30 @@
+/** Guards the speed of a chart by counts, which the load of the machine does not change. */
+
+import { expect, it } from "vitest";
+import type { SimulationCosts } from "../../../worlds/reasons.ts";
+import { delayedRedis, primary, replica } from "./testing/delayed-redis.ts";
+
+const { describe, read, seedquake } = delayedRedis();
+
+/** Each is about a tenth above its count, and a fifth for round trips, which follow the installed libraries. */
+const limits = {
+  "dry-run": { count: 1, virtualUs: 1, events: 1, roundTrips: 1 },
+  seed: { count: 1, virtualUs: 1, events: 1, roundTrips: 1 },
+} as const;
+
+it("runs three pods with delayed probes within its counts", { timeout: 200_000, tags: "gate" }, async () => {
+  const faults = [{ recreate: "db-2", at: "1s", "back-after": "1s" }];
+  describe([primary, replica, replica], { faults });
+  const { status, said } = await seedquake();
+  expect(status, said).toBe(0);
+  const costs: SimulationCosts = JSON.parse(read("reports/summary.json")).campaigns[0].timing.simulations;
+  console.log(JSON.stringify(costs));
+  // Whether determinism is checked depends on the elapsed time.
+  const { determinism, ...others } = costs;
+  expect(determinism?.count ?? 0).toBeLessThanOrEqual(1);
+  const reasons = Object.entries(others).flatMap(([reason, { count }]) => (count > 0 ? reason : []));
+  expect(reasons).toEqual(Object.keys(limits));
+  for (const reason of ["dry-run", "seed"] as const)
+    for (const figure of ["count", "virtualUs", "events", "roundTrips"] as const)
+      expect.soft(costs[reason]![figure], `${figure} of ${reason}`).toBeLessThanOrEqual(limits[reason][figure]);
+});
