@@ -9,7 +9,6 @@ import { asExplicit } from "../scenario/explicit.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { writeExplicit } from "../scenario/text/write.ts";
 import { workloads } from "../workloads/index.ts";
-import { waitsBeforeLastReads } from "./settle.ts";
 import { simulated } from "./simulated.ts";
 
 interface Cell {
@@ -198,8 +197,8 @@ describe("the failed last reads of Linux servers", () => {
     });
     const protocol = { ...prepared.protocol, world: { ...simulated, hasCompleteServers: true } };
     const setup = { ...prepared, protocol, format, invariants: [] };
-    const seed = [1, 2, 3, 4].find((one) => waitsBeforeLastReads(setup, one))!;
-    return runTraced(setup, seed, { plan: { operations: [], faults: [], healAtUs: 0 } });
+    // This seed makes its last reads before its final requests.
+    return runTraced(setup, 2, { plan: { operations: [], faults: [], healAtUs: 0 } });
   }
 
   it("back off, except in earlier formats", () => {

@@ -38,14 +38,14 @@ function waitsBeforeFinalRequests(setup: Setup, seed: number): boolean {
   return !legacyOf(setup.format ?? 1).finalRequestsFirst && !isOneIn(finalRequestsFirstEvery, setup, seed);
 }
 
-/** Whether this run has last reads, and leaves the system alone for the settle time before them. */
-export function waitsBeforeLastReads(setup: Setup, seed: number): boolean {
-  return lastReadsOf(setup).length > 0 && waitsBeforeFinalRequests(setup, seed);
+/** Whether the run has last reads, which follow the whole settle time. */
+export function hasLastReads(setup: Setup): boolean {
+  return lastReadsOf(setup).length > 0;
 }
 
 /** Whether this run judges the final state after its final requests, so that further writes would disturb that. */
 export function isEndStillJudged(setup: Setup, cluster: Cluster, seed: number): boolean {
-  return (cluster.judgesEnd || lastReadsOf(setup).length > 0) && !waitsBeforeFinalRequests(setup, seed);
+  return (cluster.judgesEnd || hasLastReads(setup)) && !waitsBeforeFinalRequests(setup, seed);
 }
 
 /**
@@ -57,6 +57,7 @@ export function isEndStillJudged(setup: Setup, cluster: Cluster, seed: number): 
  */
 export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): Settlement {
   const { scenario, format = 1 } = setup;
+  const { skippedQuietUs = 0 } = options;
   const lastReads = lastReadsOf(setup);
   const needsWholeTime = cluster.judgesEnd || lastReads.length > 0;
   const isQuietFirst = waitsBeforeFinalRequests(setup, options.seed);
@@ -79,7 +80,7 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
 
   if (isQuietFirst) {
     const quietEndUs = deadlineUs();
-    if (needsWholeTime) cluster.runUntil(quietEndUs - (options.skippedQuietUs ?? 0));
+    if (needsWholeTime) cluster.runUntil(quietEndUs - skippedQuietUs);
     else cluster.runWhileAwaited(quietEndUs);
     const unanswered = read(quietEndUs + scenario.settleUs);
     if (unanswered.length > 0) return { unanswered, fromUs: quietEndUs };
@@ -94,8 +95,9 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
   const sent =
     isQuietFirst && finalRequests.canAskEachServer
       ? finalRequests.sendAfterReadingEachServer(endUs)
-      : finalRequests.send({ endUs, lastsUntilEnd });
+      : finalRequests.send({ endUs, lastsUntilEnd: lastsUntilEnd && skippedQuietUs === 0 });
   if (sent.unanswered.length > 0) return { fromUs, ...sent };
+  if (lastsUntilEnd && skippedQuietUs > 0) cluster.linger(Math.max(0, endUs - skippedQuietUs - cluster.nowUs));
   const unanswered = isQuietFirst ? [] : read(endUs + scenario.settleUs);
   if (unanswered.length > 0) return { unanswered, fromUs: endUs };
   // Further writes would disturb a final state that has yet to be judged.

@@ -168,7 +168,7 @@ export class HostedRun {
     this.mark("begun", cluster);
     run.runPlan({ instruments: this.instruments, listens: (node) => this.listens(node), roles: this.status?.roles });
     if (run.awaitsHeal) {
-      this.recovery!.countEarlierWait();
+      this.recovery!.beforeHeal();
       run.heal();
       this.app?.ends?.awaitEnd();
       run.settleMembership();

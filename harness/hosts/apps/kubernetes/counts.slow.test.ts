@@ -14,7 +14,10 @@ const limits = {
 
 it("runs three pods with delayed probes within its counts", { timeout: 200_000, tags: "gate" }, async () => {
   const faults = [{ recreate: "db-2", at: "1s", "back-after": "1s" }];
-  describe([primary, replica, replica], { faults });
+  const workload = { "set-full": { operations: 20, within: "20s" } };
+  // A quiet cluster would be watched for longer, since that costs little.
+  const servers = [primary, replica, replica].map((server) => `${server} --hz 30`);
+  describe(servers, { faults, workload, check: ["replicas-agree", "invariants"] });
   const { status, said } = await seedquake();
   expect(status, said).toBe(0);
   const costs: SimulationCosts = JSON.parse(read("reports/summary.json")).campaigns[0].timing.simulations;

@@ -160,7 +160,8 @@ describe("a busy server that was restarted", () => {
   it("is watched for a minute in the first run, but not in all", async () => {
     const file = scenario({ roles: { ids: role("ticks") } }, "given.server", `faults: [${kill("ids")}]`);
     const [first, later] = [await simulate(file), await simulate(file, 4)];
-    expect([first.outcome, first.remarks, first.activity?.watchedUs]).toEqual(["valid", "", 60_000_000]);
+    expect([first.outcome, first.remarks, Math.floor(first.activity!.wholeWatchUs! / 1e6)]).toEqual(["valid", "", 60]);
+    expect(first.activity!.watchedUs).toBeLessThan(60_000_000);
     expect(later.activity?.watchedUs).toBeLessThan(30_000_000);
   });
 

@@ -6,7 +6,7 @@ import type { Cluster } from "../../../sim/index.ts";
 import type { Healthy } from "../../../sim/model/health.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
 import { hasLongWatch, hasLongWatches, longWatchUs, sendFinalRequestsAgain } from "../../../worlds/long-watch.ts";
-import { isEndStillJudged, waitsBeforeLastReads } from "../../../worlds/settle.ts";
+import { hasLastReads, isEndStillJudged } from "../../../worlds/settle.ts";
 import type { Simulation } from "../../../worlds/simulation.ts";
 import type { Setup, System } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
@@ -54,6 +54,8 @@ export class RunRecovery {
   private readonly lives: Lives | undefined;
   private recovery: Recovery | LegacyRecovery | undefined;
   private undisturbedUs = 0;
+  /** When the last fault other than a crash has ended, in µs. It is known from the heal on. */
+  private calmSinceUs = 0;
 
   /** It must be created before the machines. `boots` grows during the run. */
   constructor(setup: Setup & RecoveryOptions, run: Simulation, app: StartedApp | undefined, boots: readonly Boot[]) {
@@ -106,18 +108,23 @@ export class RunRecovery {
   }
 
   /** Call it just before the heal. It reads nothing from the director of a run, so that a counterexample gets the same deadline. */
-  countEarlierWait(): void {
-    const { cluster, boots } = this;
-    const { calmSinceUs } = this.run;
-    if (!this.hasServers || this.legacy.uncountedWaits || calmSinceUs === undefined || cluster.firstEffectsUs.size === 0) return;
+  beforeHeal(): void {
+    const { operations, nowUs } = this.cluster;
+    // A switchover disturbs the cluster as a fault does.
+    const maintainedUs = operations.findLast(({ op }) => isMaintenance(op))?.invokedAtUs ?? 0;
+    this.calmSinceUs = Math.max(this.run.calmSinceUs ?? nowUs, maintainedUs);
+    this.countEarlierWait();
+  }
+
+  private countEarlierWait(): void {
+    const { cluster, boots, calmSinceUs } = this;
+    if (!this.hasServers || this.legacy.uncountedWaits || cluster.firstEffectsUs.size === 0) return;
     const isAway = (id: NodeId): boolean => !cluster.isUp(id) || cluster.isTerminating(id) || cluster.isGone(id);
     const { servers, membership } = this.setup.scenario;
     // A change of the members may be completed after the heal.
     if (membership !== undefined || servers.some(({ id, spare }) => spare !== true && isAway(id))) return;
     const sentUs = cluster.operations.map(({ invokedAtUs }) => invokedAtUs);
-    // A switchover disturbs the cluster as a fault does.
-    const maintainedUs = cluster.operations.findLast(({ op }) => isMaintenance(op))?.invokedAtUs ?? 0;
-    cluster.earlierWaitUs = earlierWaitUs(cluster.nowUs, Math.max(calmSinceUs, maintainedUs, boots.at(-1)?.atUs ?? 0), sentUs);
+    cluster.earlierWaitUs = earlierWaitUs(cluster.nowUs, Math.max(calmSinceUs, boots.at(-1)?.atUs ?? 0), sentUs);
   }
 
   /** For a cluster that may not have formed: its servers must only be able to start. */
@@ -155,7 +162,7 @@ export class RunRecovery {
     const { run, cluster, setup } = this;
     const isDryRun = run.purpose.kind === "measure" && run.purpose.describes;
     if (!isDryRun || !this.hasServers || cluster.firstEffectsUs.size > 0 || cluster.judgesEnd) return 0;
-    return waitsBeforeLastReads(setup, setup.seed!) ? Math.max(0, setup.scenario.settleUs - dryQuietUs) : 0;
+    return hasLastReads(setup) ? Math.max(0, setup.scenario.settleUs - dryQuietUs) : 0;
   }
 
   /** The server that runs but does not serve at the end, where the run shows which one it is. */
@@ -173,7 +180,7 @@ export class RunRecovery {
     const { nowUs } = this.cluster;
     if (this.legacy.uncountedUptime) return 0;
     const changesUs = this.lives!.all.map(({ upSinceUs }) => upSinceUs);
-    return nowUs - Math.max(this.run.calmSinceUs ?? nowUs, ...changesUs);
+    return nowUs - Math.max(this.calmSinceUs, ...changesUs);
   }
 
   private describeServers(watch: Watch): Healthy {
