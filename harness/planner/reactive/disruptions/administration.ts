@@ -5,9 +5,9 @@ import { type CopyEvidence, directedOperation, directedTimeoutMs } from "../../.
 import type { Op } from "../../../workloads/workload.ts";
 import type { Response } from "../requests.ts";
 import { stopWordOf } from "../stops.ts";
+import { type Action, isExcluded, noLeader, noReplica, replicaOf, takeoverOf, type Untested } from "./actions.ts";
+import type { DisruptionRun } from "./disruption-run.ts";
 import { restart } from "./restarts.ts";
-import type { Site } from "./site.ts";
-import { isExcluded, noLeader, noReplica, replicaOf, type Strike, takeoverOf, type Untested } from "./strikes.ts";
 
 /** A cluster that has just recovered may refuse a switchover for a while. */
 const switchoverAttempts = { count: 5, pauseUs: 3_000_000 } as const;
@@ -16,8 +16,8 @@ const pollUs = 100_000;
 const noResponse: Response = { outcome: "info", output: undefined, reason: "no response came in time" };
 
 /** One client performs the operation, while the others go on writing. */
-function administer(site: Site, op: Op, untilUs = Number.POSITIVE_INFINITY): Response {
-  const { load, requests, stage, list } = site;
+function administer(run: DisruptionRun, op: Op, untilUs = Number.POSITIVE_INFINITY): Response {
+  const { load, requests, stage, list } = run;
   const endUs = Math.min(untilUs, stage.nowUs + 1_000 * directedTimeoutMs + 2 * list.timeoutUs);
   stage.wait(Math.min(list.timeoutUs + pollUs, endUs - stage.nowUs), () => requests.hasIdleClient);
   const id = requests.perform(load.serverOf, op);
@@ -26,20 +26,20 @@ function administer(site: Site, op: Op, untilUs = Number.POSITIVE_INFINITY): Res
 }
 
 /** Returns whether the cluster is whole afterwards. */
-export function performRoutine(site: Site): boolean {
-  const { routine = [] } = site.list;
-  for (const name of routine) administer(site, directedOperation(name));
-  return routine.length === 0 || site.awaitRecovery();
+export function performRoutine(run: DisruptionRun): boolean {
+  const { routine = [] } = run.list;
+  for (const name of routine) administer(run, directedOperation(name));
+  return routine.length === 0 || run.awaitRecovery();
 }
 
-export function switchOver(site: Site): Strike | Untested {
-  const { leader, list, load, stage } = site;
+export function switchOver(run: DisruptionRun): Action | Untested {
+  const { leader, list, load, stage } = run;
   if (leader === undefined) return noLeader;
-  const hasTakenOver = takeoverOf(site, leader);
-  let response = administer(site, directedOperation("switchover"));
+  const hasTakenOver = takeoverOf(run, leader);
+  let response = administer(run, directedOperation("switchover"));
   for (let left = switchoverAttempts.count - 1; left > 0 && response.outcome === "fail"; left--) {
     load.writeUntil(() => false, stage.nowUs + switchoverAttempts.pauseUs);
-    response = administer(site, directedOperation("switchover"));
+    response = administer(run, directedOperation("switchover"));
   }
   if (response.outcome === "fail") return { reason: response.reason ?? "the servers refused it" };
   if (list.leaders !== "asked" && response.outcome !== "ok") return { reason: response.reason ?? noResponse.reason! };
@@ -49,25 +49,25 @@ export function switchOver(site: Site): Strike | Untested {
   return { reason: response.reason ?? "no other server took over" };
 }
 
-export function leaveBehind(site: Site): Strike | Untested {
-  const replica = replicaOf(site);
+export function leaveBehind(run: DisruptionRun): Action | Untested {
+  const replica = replicaOf(run);
   if (replica === undefined) return noReplica;
-  const word = stopWordOf(site.plan, replica);
-  if (!site.allows(word, replica)) return isExcluded(replica);
-  const untilUs = site.endOfOutage(Number.POSITIVE_INFINITY);
+  const word = stopWordOf(run.plan, replica);
+  if (!run.allows(word, replica)) return isExcluded(replica);
+  const untilUs = run.endOfOutage(Number.POSITIVE_INFINITY);
   let recycled = noResponse;
-  restart(site, word, replica, () => {
-    recycled = administer(site, directedOperation("recycle-log", { server: replica }), untilUs - 2 * pollUs);
+  restart(run, word, replica, () => {
+    recycled = administer(run, directedOperation("recycle-log", { server: replica }), untilUs - 2 * pollUs);
   });
-  const strike = { servers: [replica], outageEndUs: site.stage.nowUs };
-  if (recycled.outcome !== "ok") return { ...strike, shortfall: recycled.reason ?? noResponse.reason! };
-  return { ...strike, findCopy: () => findCopy(site, replica, recycled.output) };
+  const action = { servers: [replica], outageEndUs: run.stage.nowUs };
+  if (recycled.outcome !== "ok") return { ...action, shortfall: recycled.reason ?? noResponse.reason! };
+  return { ...action, findCopy: () => findCopy(run, replica, recycled.output) };
 }
 
-function findCopy(site: Site, replica: NodeId, before: unknown): CopyEvidence {
+function findCopy(run: DisruptionRun, replica: NodeId, before: unknown): CopyEvidence {
   // Without its own word, a server that listens may still be stuck.
-  if (!["primary", "replica"].includes(site.stage.roles?.of(replica)?.role ?? ""))
+  if (!["primary", "replica"].includes(run.stage.roles?.of(replica)?.role ?? ""))
     return { isSeen: false, reason: `${replica} does not report whether it follows` };
-  const { outcome, output, reason } = administer(site, directedOperation("check-copy", { server: replica, before }));
+  const { outcome, output, reason } = administer(run, directedOperation("check-copy", { server: replica, before }));
   return outcome === "ok" ? (output as CopyEvidence) : { isSeen: false, reason: reason ?? noResponse.reason! };
 }

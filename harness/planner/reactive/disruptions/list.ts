@@ -5,19 +5,19 @@ import type { Params } from "../../../faults/fault.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { linksBetween } from "../outages.ts";
 import { isPod, podAloneUs } from "../stops.ts";
+import { type Action, inapplicable, isExcluded, noLeader, noReplica, replicaOf, takeoverOf, type Untested } from "./actions.ts";
 import { leaveBehind, switchOver } from "./administration.ts";
+import type { DisruptionRun } from "./disruption-run.ts";
 import { awaitReady, restart, restartInTurn, stopAll } from "./restarts.ts";
 import { returnInFailover } from "./returning-primary.ts";
-import type { Site } from "./site.ts";
 import { loseLeader, loseReplica, restartAnother } from "./staying-down.ts";
-import { inapplicable, isExcluded, noLeader, noReplica, replicaOf, type Strike, takeoverOf, type Untested } from "./strikes.ts";
 
 export interface StandardDisruption {
-  /** Which of the five runs has it, from 0. */
+  /** This is the index of its run, from 0 to 4. */
   readonly run: number;
   /** It is listed only if the scenario tolerates all of these faults. "gone" stands for `supports: [failover]`, and "stop" for any orderly restart. */
   readonly needs: readonly string[];
-  /** The maintenance operation that a built-in client must perform for it. */
+  /** A built-in client must perform this maintenance operation for it. */
   readonly operation?: string;
   /**
    * The cluster must have "several" servers, "copies" of the data, copies whose servers report
@@ -27,12 +27,12 @@ export interface StandardDisruption {
   /** The label is the subject and the predicate. */
   readonly subject: "leader" | "replica" | "another" | "all" | "none";
   readonly predicate: string;
-  /** For a system with one server. */
+  /** This replaces the predicate in a system with one server. */
   readonly singular?: string;
-  /** Set if it strikes during the disruption before it. No run can begin with it, and the remaining servers may be too few to serve. */
+  /** It is set if the disruption happens during the one before it. No run can begin with it, and the remaining servers may be too few to serve. */
   readonly overlapsPrevious?: true;
   /** Returns why it cannot be played, before it has begun any fault. */
-  play(site: Site): Strike | Untested;
+  play(run: DisruptionRun): Action | Untested;
 }
 
 /** A server that restarts while it is cut off stays so for this long, in µs. */
@@ -52,7 +52,7 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
     needs: ["kill"],
     subject: "leader",
     predicate: "is killed and restarts",
-    play: (site) => restartLeader(site, "kill"),
+    play: (run) => restartLeader(run, "kill"),
   },
   "returns-in-failover": {
     run: 0,
@@ -84,7 +84,7 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
     subject: "all",
     predicate: "stop and start",
     singular: "stops and starts",
-    play: (site) => stopAll(site, "terminate"),
+    play: (run) => stopAll(run, "terminate"),
   },
   "power-cut": {
     run: 1,
@@ -92,7 +92,7 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
     subject: "all",
     predicate: "lose power",
     singular: "loses power",
-    play: (site) => stopAll(site, "power-cut"),
+    play: (run) => stopAll(run, "power-cut"),
   },
   recreate: {
     run: 2,
@@ -100,7 +100,7 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
     cluster: "several",
     subject: "leader",
     predicate: "is recreated",
-    play: (site) => restartLeader(site, "recreate"),
+    play: (run) => restartLeader(run, "recreate"),
   },
   "replica-recreate": {
     run: 2,
@@ -116,7 +116,7 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
     subject: "all",
     predicate: "are recreated",
     singular: "is recreated",
-    play: (site) => stopAll(site, "recreate"),
+    play: (run) => stopAll(run, "recreate"),
   },
   "stays-down": { run: 3, needs: ["gone"], subject: "leader", predicate: "stays down", play: loseLeader },
   "replica-stays-down": {
@@ -156,49 +156,49 @@ export const standardDisruptions: Readonly<Record<DisruptionName, StandardDisrup
   },
 };
 
-/** Why this server may not get this fault, if it may not. */
-function whySpared(site: Site, word: string, node: NodeId): Untested | undefined {
-  if (site.allows(word, node)) return undefined;
-  const isListed = site.plan.items[word]?.nodes.includes(node) === true;
-  return word === "recreate" && !isListed && site.plan.containers?.[node]?.hasVolume !== true
+/** Returns why this server may not get this fault, if it may not. */
+function whySpared(run: DisruptionRun, word: string, node: NodeId): Untested | undefined {
+  if (run.allows(word, node)) return undefined;
+  const isListed = run.plan.items[word]?.nodes.includes(node) === true;
+  return word === "recreate" && !isListed && run.plan.containers?.[node]?.hasVolume !== true
     ? inapplicable(`${node} has no volume`)
     : isExcluded(node);
 }
 
 /** Clients and proxies still reach it, so that it can acknowledge writes which the others never get. */
-function linksOf({ members, plan }: Site, node: NodeId): Params {
+function linksOf({ members, plan }: DisruptionRun, node: NodeId): Params {
   const others = members.filter((other) => other !== node);
   const peers = others.filter((other) => !plan.proxies.includes(other));
   return { links: linksBetween([node], peers.length > 0 ? peers : others) };
 }
 
 /** An unharmed server keeps all its links. */
-function mayCut(site: Site, links: Params): boolean {
-  return site.stores.every((node) => site.members.includes(node)) && site.permits("partition", links);
+function mayCut(run: DisruptionRun, links: Params): boolean {
+  return run.stores.every((node) => run.members.includes(node)) && run.permits("partition", links);
 }
 
-function cutOffLeader(site: Site): Strike | Untested {
-  const { leader } = site;
+function cutOffLeader(run: DisruptionRun): Action | Untested {
+  const { leader } = run;
   if (leader === undefined) return noLeader;
-  const links = linksOf(site, leader);
-  if (!mayCut(site, links)) return cannotCut;
-  return takeOut(site, leader, "partition", links);
+  const links = linksOf(run, leader);
+  if (!mayCut(run, links)) return cannotCut;
+  return takeOut(run, leader, "partition", links);
 }
 
-function pauseLeader(site: Site): Strike | Untested {
-  const { leader } = site;
+function pauseLeader(run: DisruptionRun): Action | Untested {
+  const { leader } = run;
   if (leader === undefined) return noLeader;
-  if (!site.allows("pause", leader)) return isExcluded(leader);
-  return takeOut(site, leader, "pause", { nodes: [leader] });
+  if (!run.allows("pause", leader)) return isExcluded(leader);
+  return takeOut(run, leader, "pause", { nodes: [leader] });
 }
 
 /** Keeps the leader out until another server has taken over, or for as long as that may take. */
-function takeOut(site: Site, leader: NodeId, word: string, params: Params): Strike {
-  const { load, stage, requests, list } = site;
-  const [fromUs, untilUs] = [stage.nowUs, site.endOfOutage(list.takeoverUs)];
-  const hasTakenOver = takeoverOf(site, leader);
+function takeOut(run: DisruptionRun, leader: NodeId, word: string, params: Params): Action {
+  const { load, stage, requests, list } = run;
+  const [fromUs, untilUs] = [stage.nowUs, run.endOfOutage(list.takeoverUs)];
+  const hasTakenOver = takeoverOf(run, leader);
   const stopAvoiding = load.avoid(leader, word !== "partition");
-  const end = site.begin(word, params);
+  const end = run.begin(word, params);
   requests.traffic.ignored = [leader];
   const isReplaced = load.writeUntil(hasTakenOver, untilUs);
   const replacedUs = stage.nowUs;
@@ -211,66 +211,66 @@ function takeOut(site: Site, leader: NodeId, word: string, params: Params): Stri
   return { servers: [leader], outageEndUs: stage.nowUs, servedAfterUs, isUnreplaced: !isReplaced && list.leaders === "asked" };
 }
 
-function restartLeader(site: Site, word: string): Strike | Untested {
-  const { leader } = site;
+function restartLeader(run: DisruptionRun, word: string): Action | Untested {
+  const { leader } = run;
   if (leader === undefined) return noLeader;
-  const reason = whySpared(site, word, leader);
+  const reason = whySpared(run, word, leader);
   if (reason !== undefined) return reason;
-  restart(site, word, leader);
+  restart(run, word, leader);
   return { servers: [leader] };
 }
 
-function restartReplica(site: Site): Strike | Untested {
-  const replica = replicaOf(site);
+function restartReplica(run: DisruptionRun): Action | Untested {
+  const replica = replicaOf(run);
   if (replica === undefined) return noReplica;
-  const links = linksOf(site, replica);
-  if (!site.allows("kill", replica)) return isExcluded(replica);
-  if (!mayCut(site, links)) return cannotCut;
-  const untilUs = site.endOfOutage(Number.POSITIVE_INFINITY);
-  const stopAvoiding = site.load.avoid(replica);
-  const end = site.begin("partition", links);
-  restart(site, "kill", replica);
-  awaitStartAlone(site, replica, untilUs);
-  site.load.writeUntil(() => false, Math.min(untilUs, site.stage.nowUs + aloneUs));
+  const links = linksOf(run, replica);
+  if (!run.allows("kill", replica)) return isExcluded(replica);
+  if (!mayCut(run, links)) return cannotCut;
+  const untilUs = run.endOfOutage(Number.POSITIVE_INFINITY);
+  const stopAvoiding = run.load.avoid(replica);
+  const end = run.begin("partition", links);
+  restart(run, "kill", replica);
+  awaitStartAlone(run, replica, untilUs);
+  run.load.writeUntil(() => false, Math.min(untilUs, run.stage.nowUs + aloneUs));
   end();
   stopAvoiding();
-  return { servers: [replica], outageEndUs: site.stage.nowUs };
+  return { servers: [replica], outageEndUs: run.stage.nowUs };
 }
 
-function awaitStartAlone({ load, stage, plan }: Site, node: NodeId, untilUs: number): void {
+function awaitStartAlone({ load, stage, plan }: DisruptionRun, node: NodeId, untilUs: number): void {
   const startUs = Math.min(aloneUs + plan.startUs, isPod(plan, node) ? podAloneUs : Number.POSITIVE_INFINITY);
   load.writeUntil(() => stage.isReady(node), Math.min(untilUs, stage.nowUs + startUs));
 }
 
 /** Start scripts and init containers choose a role while they reach no other server. The old container still shuts down as usual. */
-function recreateReplica(site: Site): Strike | Untested {
-  const { load, stage, members } = site;
+function recreateReplica(run: DisruptionRun): Action | Untested {
+  const { load, stage, members } = run;
   const replica =
     replicaOf(
-      site,
-      members.filter((node) => site.allows("recreate", node)),
-    ) ?? replicaOf(site);
+      run,
+      members.filter((node) => run.allows("recreate", node)),
+    ) ?? replicaOf(run);
   if (replica === undefined) return noReplica;
-  const links = linksOf(site, replica);
-  const reason = whySpared(site, "recreate", replica) ?? (mayCut(site, links) ? undefined : cannotCut);
+  const links = linksOf(run, replica);
+  const reason = whySpared(run, "recreate", replica) ?? (mayCut(run, links) ? undefined : cannotCut);
   if (reason !== undefined) return reason;
   const stopAvoiding = load.avoid(replica);
   let cut = { untilUs: 0, end: (): void => {} };
-  restart(site, "recreate", replica, () => {
-    cut = { untilUs: site.endOfOutage(Number.POSITIVE_INFINITY), end: site.begin("partition", links) };
+  restart(run, "recreate", replica, () => {
+    cut = { untilUs: run.endOfOutage(Number.POSITIVE_INFINITY), end: run.begin("partition", links) };
   });
-  awaitStartAlone(site, replica, cut.untilUs);
-  useDirectly(site, replica, cut.untilUs);
+  awaitStartAlone(run, replica, cut.untilUs);
+  useDirectly(run, replica, cut.untilUs);
   cut.end();
   const outageEndUs = stage.nowUs;
-  const isReady = awaitReady(site, replica);
-  if (isReady) useDirectly(site, replica, Number.POSITIVE_INFINITY);
+  const isReady = awaitReady(run, replica);
+  if (isReady) useDirectly(run, replica, Number.POSITIVE_INFINITY);
   stopAvoiding();
   return { servers: [replica], outageEndUs, isStuck: !isReady };
 }
 
 /** A second primary acknowledges these writes, and its reads lack the others. A replica may refuse them, so the row's figures leave them out. */
-function useDirectly({ load, stage, requests }: Site, node: NodeId, untilUs: number): void {
+function useDirectly({ load, stage, requests }: DisruptionRun, node: NodeId, untilUs: number): void {
   for (let left = ownRequests.count; left > 0 && stage.nowUs < untilUs; left--)
     for (const kind of ["write", "read"] as const) {
       if (stage.isReady(node) && requests.openAt(node) === 0) requests.send(node, kind);

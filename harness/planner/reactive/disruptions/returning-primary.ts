@@ -4,10 +4,10 @@
  */
 
 import type { NodeId } from "../../../protocol.ts";
+import { type Action, inapplicable, isExcluded, noLeader, takeoverOf, type Untested } from "./actions.ts";
+import type { DisruptionRun } from "./disruption-run.ts";
 import { restart } from "./restarts.ts";
-import type { Site } from "./site.ts";
 import { whyIndispensable } from "./staying-down.ts";
-import { inapplicable, isExcluded, noLeader, type Strike, takeoverOf, type Untested } from "./strikes.ts";
 
 /** The roles are looked at so often, in µs. */
 const pollUs = 50_000;
@@ -25,54 +25,54 @@ const noticeUs = 3_000_000;
  * Nothing shows a failover before its promotion, and clients may learn of that within milliseconds.
  * So the first kill ends at the promotion. If that was too late, a second one ends slightly earlier.
  */
-export function returnInFailover(site: Site): Strike | Untested {
-  const { leader, list, load, stage } = site;
+export function returnInFailover(run: DisruptionRun): Action | Untested {
+  const { leader, list, load, stage } = run;
   if (leader === undefined) return noLeader;
-  const obstacle = whySpared(site, leader);
+  const obstacle = whySpared(run, leader);
   if (obstacle !== undefined) return obstacle;
   const servers = [leader];
-  const promotionUs = killUntilPromotion(site, leader, list.takeoverUs);
+  const promotionUs = killUntilPromotion(run, leader, list.takeoverUs);
   const returnedUs = stage.nowUs;
   if (promotionUs === undefined) return { servers, outageEndUs: returnedUs, isUnreplaced: true };
 
   load.writeUntil(() => stage.isReady(leader), returnedUs + promotionUs, pollUs);
   const startUs = stage.nowUs - returnedUs;
   const downUs = promotionUs - startUs - leadUs;
-  if (downUs <= 0 || getsWritesAsPrimary(site, leader, returnedUs)) return { servers };
-  if (!site.awaitRecovery()) return { servers, isStuck: true };
+  if (downUs <= 0 || getsWritesAsPrimary(run, leader, returnedUs)) return { servers };
+  if (!run.awaitRecovery()) return { servers, isStuck: true };
 
-  const next = site.leader;
-  if (next === undefined || whySpared(site, next) !== undefined) return { servers };
-  const hasTakenOver = takeoverOf(site, next);
-  killUntilPromotion(site, next, downUs);
+  const next = run.leader;
+  if (next === undefined || whySpared(run, next) !== undefined) return { servers };
+  const hasTakenOver = takeoverOf(run, next);
+  killUntilPromotion(run, next, downUs);
   // The cluster looks whole until the failover that is under way shows.
   load.writeUntil(hasTakenOver, stage.nowUs + startUs + noticeUs);
   return { servers: [...new Set([leader, next])] };
 }
 
-function whySpared(site: Site, leader: NodeId): Untested | undefined {
-  if (!site.allows("kill", leader)) return isExcluded(leader);
-  const obstacle = whyIndispensable(site, leader);
+function whySpared(run: DisruptionRun, leader: NodeId): Untested | undefined {
+  if (!run.allows("kill", leader)) return isExcluded(leader);
+  const obstacle = whyIndispensable(run, leader);
   if (obstacle !== undefined) return inapplicable(obstacle.reason);
-  if (site.list.needsLeader === true) return inapplicable("no other server was seen to take over");
+  if (run.list.needsLeader === true) return inapplicable("no other server was seen to take over");
   return undefined;
 }
 
 /** Restarts the leader after `maxUs` at the latest. Returns the time until a promotion in µs, if there was one. */
-function killUntilPromotion(site: Site, leader: NodeId, maxUs: number): number | undefined {
-  const { load, stage } = site;
+function killUntilPromotion(run: DisruptionRun, leader: NodeId, maxUs: number): number | undefined {
+  const { load, stage } = run;
   const killedUs = stage.nowUs;
-  const untilUs = site.endOfOutage(maxUs + restartMarginUs) - restartMarginUs;
-  const hasTakenOver = takeoverOf(site, leader);
+  const untilUs = run.endOfOutage(maxUs + restartMarginUs) - restartMarginUs;
+  const hasTakenOver = takeoverOf(run, leader);
   let promotionUs: number | undefined;
-  restart(site, "kill", leader, () => {
+  restart(run, "kill", leader, () => {
     if (load.writeUntil(hasTakenOver, untilUs, pollUs)) promotionUs = stage.nowUs - killedUs;
   });
   return promotionUs;
 }
 
-function getsWritesAsPrimary(site: Site, node: NodeId, sinceUs: number): boolean {
-  const { load, requests, stage } = site;
+function getsWritesAsPrimary(run: DisruptionRun, node: NodeId, sinceUs: number): boolean {
+  const { load, requests, stage } = run;
   const hasWrite = (): boolean => {
     const { write } = requests.successes;
     const known = stage.roles?.of(node);

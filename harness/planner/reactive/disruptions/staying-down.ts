@@ -2,16 +2,16 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import { stopWordOf } from "../stops.ts";
+import { type Action, inapplicable, isExcluded, noLeader, replicaOf, type Untested } from "./actions.ts";
+import type { DisruptionRun } from "./disruption-run.ts";
 import { restart } from "./restarts.ts";
-import type { Site } from "./site.ts";
-import { inapplicable, isExcluded, noLeader, replicaOf, type Strike, type Untested } from "./strikes.ts";
 
 const alreadyGone = inapplicable("another server is already gone");
 
 /** Returns why a correct system need not survive the loss of this leader, if it need not. */
-export function whyIndispensable(site: Site, leader: NodeId): Untested | undefined {
-  const { list, plan } = site;
-  const hasReplica = site.replicasOf(leader).length > 0;
+export function whyIndispensable(run: DisruptionRun, leader: NodeId): Untested | undefined {
+  const { list, plan } = run;
+  const hasReplica = run.replicasOf(leader).length > 0;
   const problem = list.indispensable[leader];
   if (problem !== undefined) {
     const reason = `${leader} cannot be lost, because ${problem}`;
@@ -24,50 +24,50 @@ export function whyIndispensable(site: Site, leader: NodeId): Untested | undefin
   return { reason: `nothing shows that another server has a copy of the data of ${leader}` };
 }
 
-function isAnyGone({ plan, stage }: Site): boolean {
+function isAnyGone({ plan, stage }: DisruptionRun): boolean {
   return [...plan.servers, ...plan.proxies].some((node) => stage.standingOf(node) === "removed");
 }
 
-function keepDown(site: Site, node: NodeId): Strike | Untested {
+function keepDown(run: DisruptionRun, node: NodeId): Action | Untested {
   const params = { nodes: [node], how: "down" };
-  if (!site.permits("gone", params)) return isExcluded(node);
-  site.load.avoid(node);
-  site.begin("gone", params);
-  site.requests.traffic.ignored = [node];
-  site.keptDown = node;
+  if (!run.permits("gone", params)) return isExcluded(node);
+  run.load.avoid(node);
+  run.begin("gone", params);
+  run.requests.traffic.ignored = [node];
+  run.keptDown = node;
   return { servers: [node] };
 }
 
-export function loseLeader(site: Site): Strike | Untested {
-  const { leader } = site;
+export function loseLeader(run: DisruptionRun): Action | Untested {
+  const { leader } = run;
   if (leader === undefined) return noLeader;
-  if (isAnyGone(site)) return alreadyGone;
-  const result = whyIndispensable(site, leader) ?? keepDown(site, leader);
-  if ("servers" in result) site.stage.findings.hasLostLeader = true;
+  if (isAnyGone(run)) return alreadyGone;
+  const result = whyIndispensable(run, leader) ?? keepDown(run, leader);
+  if ("servers" in result) run.stage.findings.hasLostLeader = true;
   return result;
 }
 
 /** It takes only a replica that the dry run has found dispensable, since writes may need the others. */
-export function loseReplica(site: Site): Strike | Untested {
-  const { leader, list, members, plan } = site;
-  if (isAnyGone(site)) return alreadyGone;
+export function loseReplica(run: DisruptionRun): Action | Untested {
+  const { leader, list, members, plan } = run;
+  if (isAnyGone(run)) return alreadyGone;
   const dispensable = members.filter(
     (node) => node !== leader && plan.losses?.includes(node) && list.indispensable[node] === undefined,
   );
-  const replica = replicaOf(site, dispensable);
+  const replica = replicaOf(run, dispensable);
   if (replica === undefined) return inapplicable("nothing shows that the system can do without a replica");
-  return keepDown(site, replica);
+  return keepDown(run, replica);
 }
 
 /** Restarts a replica while the leader stays down, or the leader while a replica does. */
-export function restartAnother(site: Site): Strike | Untested {
-  if (site.keptDown === undefined) return inapplicable("no server stayed down");
-  const hasLostLeader = site.stage.findings.hasLostLeader === true;
-  const node = hasLostLeader ? (replicaOf(site) ?? site.leader) : site.leader;
+export function restartAnother(run: DisruptionRun): Action | Untested {
+  if (run.keptDown === undefined) return inapplicable("no server stayed down");
+  const hasLostLeader = run.stage.findings.hasLostLeader === true;
+  const node = hasLostLeader ? (replicaOf(run) ?? run.leader) : run.leader;
   if (node === undefined) return noLeader;
-  const word = stopWordOf(site.plan, node);
-  if (!site.allows(word, node)) return isExcluded(node);
-  restart(site, word, node);
-  const isPrimary = !hasLostLeader && site.list.leaders === "asked";
+  const word = stopWordOf(run.plan, node);
+  if (!run.allows(word, node)) return isExcluded(node);
+  restart(run, word, node);
+  const isPrimary = !hasLostLeader && run.list.leaders === "asked";
   return { servers: [node], ...(isPrimary && { subject: "primary" }) };
 }

@@ -4,7 +4,7 @@ import { slowRecoveryUs } from "../../../sim/model/health.ts";
 import type { DisruptionPlan, Takeover } from "../../../worlds/scenario.ts";
 import type { Replication } from "../../common/context.ts";
 import { maxFailoverUs, rounded } from "../measure.ts";
-import type { Strike } from "./strikes.ts";
+import type { Action } from "./actions.ts";
 
 /** How long the leader stays out if nothing took over when that was timed, and at least otherwise, in µs. */
 const takeoverUs = { unlikely: 10_000_000, min: 30_000_000 } as const;
@@ -28,8 +28,8 @@ export function waitsFor(
   };
 }
 
-/** What this strike shows of the takeover, if anything. `isLeaderReached`: some server could still reach the leader, and so had no cause to replace it. */
-export function takeoverIn({ servedAfterUs, isUnreplaced }: Strike, isLeaderReached: boolean): Takeover | undefined {
+/** Returns what this action shows of the takeover, if anything. With `isLeaderReached`, some server could still reach the leader, and so had no cause to replace it. */
+export function takeoverIn({ servedAfterUs, isUnreplaced }: Action, isLeaderReached: boolean): Takeover | undefined {
   if (servedAfterUs !== undefined) return { afterUs: rounded(servedAfterUs) };
   return isUnreplaced === true && !isLeaderReached ? {} : undefined;
 }

@@ -1,4 +1,4 @@
-/** The state of a run of the standard disruptions, and the steps from which they are made. */
+/** A `DisruptionRun` holds the state of one run of the standard disruptions, and the steps that they share. */
 
 import type { Resumption } from "../../../check/disruptions.ts";
 import type { Params } from "../../../faults/fault.ts";
@@ -19,13 +19,13 @@ const minInterruptionUs = 250_000;
 /** Without roles, nothing shows that a server has caught up. It gets at least this long, in µs. */
 const minCatchUpUs = 5_000_000;
 
-export class Site {
+export class DisruptionRun {
   readonly stage: Stage;
   readonly plan: ReactivePlan;
   readonly list: DisruptionPlan;
   readonly requests: Requests;
   readonly load: Load;
-  /** The servers that listened before the first disruption. Jobs that have finished are not among them. */
+  /** These servers listened before the first disruption. Jobs that have finished are not among them. */
   running: readonly NodeId[] = [];
   /** A disruption has taken this server away for good. */
   keptDown: NodeId | undefined;
@@ -46,22 +46,22 @@ export class Site {
     this.load = new Load(stage, this.requests, { entries, timeoutUs: list.timeoutUs, clients: facts.clients });
   }
 
-  /** The servers that faults may strike, with the proxies. */
+  /** Faults may strike these servers, which include the proxies. */
   get members(): NodeId[] {
     return [...this.plan.servers, ...this.plan.proxies].filter((node) => this.stage.standingOf(node) === "member");
   }
 
-  /** The servers with a copy of the test's data. Faults may have to spare some of them. */
+  /** These servers have a copy of the test's data. Faults may have to spare some of them. */
   get stores(): NodeId[] {
     return currentStores(this.stage.roles, this.plan.stores).filter((node) => this.stage.standingOf(node) === "member");
   }
 
-  /** The servers that say that they are a primary of the test's data. */
+  /** These servers report being a primary of the test's data. */
   get primaries(): NodeId[] {
     return primariesOf(this.stage.roles, this.plan.stores).filter((node) => this.stores.includes(node));
   }
 
-  /** The servers that say that they follow one, or the given one. */
+  /** Returns the servers that report following any primary, or the given one. */
   replicasOf(primary?: NodeId): NodeId[] {
     return this.stores.filter((node) => {
       const { role, follows = primary } = this.stage.roles?.of(node) ?? {};
@@ -77,19 +77,19 @@ export class Site {
     return [requests.leader, plan.leader, ...members].find((node) => node !== undefined && members.includes(node));
   }
 
-  /** Whether the server listens. A pod must also pass its probes, since its traffic depends on them. */
+  /** Returns whether the server listens. A pod must also pass its probes, since its traffic depends on them. */
   isReady(node: NodeId): boolean {
     const { orchestrator } = this.stage;
     return this.stage.isReady(node) && (orchestrator?.controllers === undefined || orchestrator.isReady(node));
   }
 
-  /** Whether the scenario tolerates this fault at this server, and no exclusion spares it. */
+  /** Returns whether the scenario tolerates this fault at this server, and no exclusion spares it. */
   allows(word: string, node: NodeId): boolean {
     const item = this.plan.items[word];
     return item?.nodes.includes(node) === true && this.stage.permits({ id: item.id, fault: word, params: { nodes: [node] } });
   }
 
-  /** Whether no exclusion keeps this fault from any of its servers. */
+  /** Returns whether no exclusion keeps this fault from any of its servers. */
   permits(word: string, params: Params): boolean {
     return this.stage.permits({ id: this.idOf(word), fault: word, params });
   }
@@ -104,7 +104,7 @@ export class Site {
     };
   }
 
-  /** The time until which an outage that begins now may last, if it is meant to last `forUs`. */
+  /** Returns the time until which an outage that begins now may last, if it is meant to last `forUs`. */
   endOfOutage(forUs: number): number {
     // Each action takes a microsecond or two.
     return this.stage.nowUs + Math.min(forUs, (this.plan.longestOutageUs ?? Number.POSITIVE_INFINITY) - 1_000);
@@ -156,14 +156,14 @@ export class Site {
     return true;
   }
 
-  /** After the wait for recovery has timed out: writes a little longer, since one late failure need not mean that writes have stopped. */
+  /** Writes a little longer after the wait for recovery has timed out, since one late failure need not mean that writes have stopped. */
   confirmFailure(): void {
     const { load, stage, list } = this;
     const latest = load.writesSince(0).slice(-2 * load.streak);
     if (latest.some(({ isOk }) => isOk)) load.writeUntil(() => load.worksSince(0), stage.nowUs + load.streak * list.timeoutUs);
   }
 
-  /** How the writes since this time have fared. `outageEndUs`: when seedquake stopped waiting for another server to take over. */
+  /** Returns how the writes since this time have fared. At `outageEndUs`, seedquake stopped waiting for another server to take over. */
   resumptionSince(fromUs: number, outageEndUs = Number.POSITIVE_INFINITY, isUnreplaced = false): Resumption {
     const { load, stage } = this;
     const writes = load.writesSince(fromUs);
@@ -180,7 +180,7 @@ export class Site {
     return { kind: "resumed", afterUs };
   }
 
-  /** The longest interruption since this time, counted from the end of its faults, in µs. One that has not ended counts until now. */
+  /** Returns the longest interruption since this time, counted from the end of its faults, in µs. One that has not ended counts until now. */
   afterFaultsSince(sinceUs: number): number {
     const { nowUs } = this.stage;
     const lengthOf = (one: Interruption): number => lengthAfterFaults(one, this.endedFaults);
