@@ -56,6 +56,6 @@ it("prints every measurement, also of a row that the simulation lacks", () => {
     "| pause | not tested | never | 0.0 |  | ? | not compared |",
     "| primary is killed | 1.0 to 2.0 | 1.5, 2.0 | 0.5 to 1.0 | 0 | 0, 7 | no: losses |",
     "",
-    "0 of 1 compared rows agree. During the real rows, the cores were 20% busy, and the load average was 0.5.",
+    "0 of 1 compared rows agree. Simulated samples per row: 2. During the real rows, the cores were 20% busy, and the load average was 0.5.",
   ]);
 });

@@ -29,11 +29,12 @@ function losesWrites(counts: readonly (number | null)[]): boolean | undefined {
   return counts.includes(null) ? undefined : false;
 }
 
+const isTested = ({ resumption }: Disruption): boolean => resumption.kind !== "untested";
 const lossesOf = (row: Disruption): (number | null)[] => samplesOf(row).map(({ writes }) => writes?.lost ?? null);
 
 /** Every simulated sample must be near the real range. An unknown loss agrees with nothing. */
 export function agreementOf(row: Disruption | undefined, real: readonly Measurement[]): Agreement {
-  if (row === undefined || row.resumption.kind === "untested" || real.length === 0) return "not compared";
+  if (row === undefined || !isTested(row) || real.length === 0) return "not compared";
   const timesAgree = samplesOf(row).every((sample) => isNear(interruptionUs(sample), real.map(netUs)));
   const loses = losesWrites(lossesOf(row));
   const lossesAgree = loses !== undefined && loses === losesWrites(real.map(({ lost }) => lost));
@@ -50,14 +51,13 @@ function rangeOf(values: readonly (number | null)[], format: (value: number) => 
 }
 
 function cellsOf(row: Disruption | undefined, real: readonly Measurement[]): string[] {
-  const isTested = row !== undefined && row.resumption.kind !== "untested";
   const starts = real.map(({ startUs }) => startUs);
   return [
     row?.label ?? real[0]!.name,
-    isTested ? rangeOf(samplesOf(row).map(interruptionUs), seconds) : "not tested",
+    row && isTested(row) ? rangeOf(samplesOf(row).map(interruptionUs), seconds) : "not tested",
     real.map((one) => seconds(netUs(one))).join(", "),
     rangeOf(starts, seconds),
-    isTested ? rangeOf(lossesOf(row)) : "",
+    row && isTested(row) ? rangeOf(lossesOf(row)) : "",
     real.map(({ lost }) => lost ?? "?").join(", "),
     agreementOf(row, real),
   ];
@@ -74,6 +74,8 @@ export function tableOf(title: string, simulated: readonly Disruption[], real: r
   const lineOf = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
   const count = (agreement: Agreement): number => rows.filter((cells) => cells.at(-1) === agreement).length;
   const summary = [`${count("yes")} of ${rows.length - count("not compared")} compared rows agree.`];
+  const counts = simulated.filter(isTested).map(({ samples }) => samples?.count ?? 1);
+  if (counts.length > 0) summary.push(`Simulated samples per row: ${rangeOf(counts)}.`);
   if (real.length > 0) {
     const busy = rangeOf(real.map((one) => Math.round(100 * one.busy)));
     const load = rangeOf(real.map((one) => one.loadAverage));

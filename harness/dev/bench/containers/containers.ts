@@ -53,7 +53,7 @@ export class Containers {
   }
 
   logs(): Promise<string> {
-    return this.compose("logs", "--timestamps", "--no-color");
+    return this.compose("--ansi", "never", "logs", "--timestamps");
   }
 
   isRunning(service: string): boolean {
