@@ -40,7 +40,7 @@ it("etcd: a member follows only while it knows a leader, and another cluster has
 });
 
 describe("MongoDB", () => {
-  function askerFor(hellos: Record<string, object>, options = {}) {
+  function askerFor(hellos: Record<string, object>, options = {}, version = "8.3.7") {
     network.greeting = "\0\0\0\0\0\0\0\0quak";
     const config: Record<string, object> = { databases: { primary: "s1" }, shards: { host: "rs/a:1,b:1" } };
     class MongoClient {
@@ -51,8 +51,7 @@ describe("MongoDB", () => {
       async connect(): Promise<void> {}
       async close(): Promise<void> {}
       db = () => ({
-        command: async (command: object) =>
-          "isMaster" in command ? this.hello : { you: `${clientAddress}:9`, version: "8.3.7" },
+        command: async (command: object) => ("isMaster" in command ? this.hello : { you: `${clientAddress}:9`, version }),
         collection: (name: string) => ({ findOne: async () => config[name] }),
       });
     }
@@ -76,6 +75,15 @@ describe("MongoDB", () => {
     expect((await askerFor({ a })("a", details))!.advice).toEqual({});
     const weak = await askerFor({ a }, { w: "1", journal: "false" })("a", details);
     expect([weak!.guarantee, Object.keys(weak!.advice!)]).toEqual(["a copy on 1 member", ["failover", "restart", "power-cut"]]);
+  });
+
+  it.each([
+    ["8.3.7", "majority", "a copy on the server", expect.stringContaining("w=1&journal=true")],
+    ["8.3.7", "1", "a copy in the journal of the server", undefined],
+    ["7.0.2", "majority", "a copy in the journal of the server", undefined],
+  ])("knows whether a standalone server %s waits for its journal with w=%s", async (version, w, guarantee, advice) => {
+    const status = await askerFor({ a: { ismaster: true } }, { w }, version)("a", details);
+    expect([status!.guarantee, status!.advice!["power-cut"]]).toEqual([guarantee, advice]);
   });
 });
 

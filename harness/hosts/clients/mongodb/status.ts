@@ -35,16 +35,25 @@ function roleOf({ ismaster, secondary, primary, me }: Hello): ServerStatus {
     : { role: "detached" };
 }
 
-function durabilityOf(hello: Hello, target: Target): Pick<ServerStatus, "guarantee" | "advice"> {
+const standaloneAdvice =
+  "Set w=1&journal=true in the connection string, or run a replica set. " +
+  "With w=majority, a standalone MongoDB 8 acknowledges a write before its journal is on disk.";
+
+function durabilityOf(hello: Hello, target: Target, version = ""): Pick<ServerStatus, "guarantee" | "advice"> {
   const w = writeConcernOf(target);
   const isSet = hello.setName !== undefined;
   const members = w === "majority" ? "a majority of the voting members" : counted(Number(w), "member");
   // A majority counts only copies in the journal, unless the set's configuration says otherwise.
   const lacksJournal = !isJournaled(target) && !(isSet && w === "majority");
-  const journal = lacksJournal && "Remove journal=false from the connection string, so that a write waits until it is on disk.";
+  const usualAdvice =
+    lacksJournal && "Remove journal=false from the connection string, so that a write waits until it is on disk.";
+  // For a majority, waitForWriteConcern only starts the flush, and leaves the wait to replication.
+  const skipsWait = !isSet && w === "majority" && Number.parseInt(version, 10) >= 8;
+  const journal = skipsWait ? standaloneAdvice : usualAdvice;
+  const copy = isJournaled(target) && !skipsWait ? "a copy in the journal of" : "a copy on";
   const where = isSet ? members : "the server";
   return {
-    ...(hello.ismaster && { guarantee: isJournaled(target) ? `a copy in the journal of ${where}` : `a copy on ${where}` }),
+    ...(hello.ismaster && { guarantee: `${copy} ${where}` }),
     advice: adviceOf({
       failover: isSet && w !== "majority" && "Set w=majority in the connection string, so that a write cannot be rolled back.",
       restart: journal,
@@ -94,7 +103,7 @@ export function mongodbStatus(drivers: Drivers, target: Target): StatusFunction 
     const isMember = !isFerret && !isRouter(hello) && !hello.arbiterOnly && (await hasData(host, hello, asked));
     if (!isMember) return isMember === undefined ? undefined : { role: "none", ...product };
     members.add(host);
-    return { ...roleOf(hello), ...product, ...(asked.needsDetails && durabilityOf(hello, target)) };
+    return { ...roleOf(hello), ...product, ...(asked.needsDetails && durabilityOf(hello, target, version)) };
   }
 
   const connect = ({ host, port }: Address, signal: AbortSignal) =>
