@@ -15,7 +15,7 @@ export function mayOverlapStart(setup: Setup, plan: Plan, seed: number, purpose:
   // The timeouts of a rollout follow the duration of the start, and test commands take part in it.
   if (old !== undefined || workload.runsCommands === true) return false;
   if (withStartFaults(plan, true).faults.length > 0) return false;
-  if (purpose.kind === "measure" && purpose.describes) return purpose.onSight === undefined;
+  if (purpose.kind === "measure" && purpose.describes) return purpose.onPortScan === undefined;
   return purpose.kind === "describe" || healthy?.savedStartUs !== undefined;
 }
 
