@@ -99,7 +99,8 @@ export class Load {
       const open = requests.openCount;
       if (open > 0) waitFor(options.timeoutUs / options.clients.length, () => requests.openCount < open);
       waitFor(paceUs);
-      if (!isDone()) this.sendExtras();
+      // After the wait, the caller may need a client for a request of its own.
+      if (!isDone() && stage.nowUs < untilUs) this.sendExtra();
     }
     return isDone();
   }
@@ -111,7 +112,7 @@ export class Load {
     while (!hasFailed() && stage.nowUs < untilUs && !this.isExhausted) {
       this.sendWrite();
       stage.wait(pace.minUs, hasFailed);
-      this.sendExtras();
+      this.sendExtra();
       stage.wait(restingPaceUs - pace.minUs, hasFailed);
     }
   }
@@ -154,11 +155,11 @@ export class Load {
     if (this.avoided.has(request.server)) this.misdirected.add(request.id);
   }
 
-  /** Sends the read and the marker that are due. They take no client from the writes of an outage. */
-  private sendExtras(): void {
+  /** Sends a read or a marker that is due. Both at once could leave no client to notice an outage. */
+  private sendExtra(): void {
     if (this.requests.openCount > 0) return;
     if (this.writesSinceRead >= writesPerRead) this.read();
-    if (this.writesSinceMarker >= writesPerMarker) this.sendMarker();
+    else if (this.writesSinceMarker >= writesPerMarker) this.sendMarker();
   }
 
   private sendMarker(): void {
