@@ -20,6 +20,8 @@ interface Client {
 export class Clients {
   /** The index of a write is the number that it adds. It is undefined until the write has ended. */
   readonly writes: (Write | undefined)[] = [];
+  /** By the IP address of a store: when its last successful write was sent, in µs. */
+  readonly lastSuccessUs = new Map<string, number>();
   private readonly entries: readonly string[];
   private readonly open: Open;
   private readonly all: readonly Client[];
@@ -67,7 +69,9 @@ export class Clients {
     const sent = { sentUs: nowUs(), isMisdirected: this.avoided.has(entry) };
     const value = this.writes.push(undefined) - 1;
     try {
-      await within(timeoutMs, async () => (await this.connectionOf(client)).add(value));
+      const connection = this.connectionOf(client);
+      await within(timeoutMs, async () => (await connection).add(value));
+      this.lastSuccessUs.set((await connection).host, sent.sentUs);
       this.writes[value] = { ...sent, endedUs: nowUs(), isOk: true };
     } catch {
       this.writes[value] = { ...sent, endedUs: nowUs(), isOk: false };

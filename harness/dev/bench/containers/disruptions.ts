@@ -22,6 +22,9 @@ type Ending = "kill" | "stop" | "recreate";
 const downUs = { one: 100_000, all: 1_000_000 } as const;
 const overlapMs = 1_000;
 const aloneMs = 5_000;
+const pollMs = 50;
+/** These are the times of planner/reactive/disruptions/returning-primary.ts. */
+const returningMs = { lead: 450, notice: 3_000 } as const;
 
 /** Returns whether the cluster is whole and takes writes within the time limit. */
 export function awaitRecovery({ cluster, clients }: Target): Promise<boolean> {
@@ -29,8 +32,8 @@ export function awaitRecovery({ cluster, clients }: Target): Promise<boolean> {
   return until(async () => clients.workSince(fromUs) && (await cluster.isWhole()));
 }
 
-function awaitTakeover({ cluster, primary }: Target, pollMs?: number): Promise<boolean> {
-  return until(async () => (await cluster.having("primary", primary)).length > 0, pollMs);
+function awaitTakeover({ cluster, primary }: Target, maxMs?: number): Promise<boolean> {
+  return until(async () => (await cluster.having("primary", primary)).length > 0, pollMs, maxMs);
 }
 
 async function awaitService(target: Target): Promise<void> {
@@ -78,6 +81,34 @@ async function restartAll({ containers }: Target, ending: "stop" | "recreate"): 
   await containers.start(containers.services, endedUs + downUs.all);
 }
 
+/** Restarts the primary after `maxMs` at the latest. Returns how long the wait and the start took. */
+async function killUntilPromotion(target: Target, maxMs = 90_000): Promise<{ waitMs: number; startMs: number }> {
+  const killedMs = Date.now();
+  let waitMs = 0;
+  await restartAvoided(target, "kill", target.primary, async () => {
+    await awaitTakeover(target, killedMs + maxMs - Date.now());
+    waitMs = Date.now() - killedMs;
+  });
+  const { fromUs, toUs } = target.containers.starts.at(-1)!;
+  return { waitMs, startMs: (toUs - fromUs) / 1_000 };
+}
+
+/** If the primary has returned too late to get writes, its successor is killed and returns slightly earlier. */
+async function returnInFailover(target: Target): Promise<void> {
+  const { cluster, containers, clients, primary } = target;
+  const { waitMs, startMs } = await killUntilPromotion(target);
+  const returnedUs = nowUs();
+  const getsWrites = async (): Promise<boolean> =>
+    (clients.lastSuccessUs.get(containers.addressOf(primary)) ?? 0) >= returnedUs &&
+    (await cluster.having("primary")).includes(primary);
+  const downMs = waitMs - startMs - returningMs.lead;
+  if (downMs <= 0 || (await until(getsWrites, pollMs, returningMs.notice))) return;
+  if (!(await awaitRecovery(target))) return;
+  const next = { ...target, primary: (await cluster.having("primary"))[0]! };
+  await killUntilPromotion(next, downMs);
+  await awaitTakeover(next, returningMs.notice);
+}
+
 /** A new row of the table needs an entry here. */
 export const realDisruptions: Readonly<Record<DisruptionName, ((target: Target) => Promise<unknown>) | undefined>> = {
   async "cut-off"(target) {
@@ -95,7 +126,7 @@ export const realDisruptions: Readonly<Record<DisruptionName, ((target: Target) 
     stopAvoiding();
   },
   kill: (target) => restartAvoided(target, "kill", target.primary),
-  "returns-in-failover": (target) => restartAvoided(target, "kill", target.primary, () => awaitTakeover(target, 50)),
+  "returns-in-failover": returnInFailover,
   "replica-restart": (target) => restartCutOff(target, "kill"),
   async "rolling-restart"(target) {
     const left = new Set(target.containers.services);

@@ -58,6 +58,7 @@ export const etcd: System = {
     const post = connect(host, signal);
     const put = (key: string, value: number): Promise<Response> => post("kv/put", { key: btoa(key), value: btoa(`${value}`) });
     return {
+      host,
       add: (value) => put(`numbers/${value}`, value),
       async read() {
         const { kvs = [] } = await post("kv/range", { key: btoa("numbers/"), range_end: btoa("numbers0") });

@@ -52,6 +52,7 @@ export const sentinel: System = {
     const [primary] = (await connect(host, 26379, signal).call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "main")) as string[];
     const redis = connect(primary!, 6379, signal);
     return {
+      host: primary!,
       add: (value) => redis.sadd("numbers", value),
       read: async () => (await redis.smembers("numbers")).map(Number),
       async recycleLog() {

@@ -8,6 +8,8 @@ import { installedFiles, shellFiles, writeArchive } from "../../../hosts/images/
 export type Role = "primary" | "replica" | "detached";
 
 export interface Connection {
+  /** This is the IP address of the store that gets the writes. */
+  readonly host: string;
   /** Adds a number to the set. */
   add(value: number): Promise<unknown>;
   read(): Promise<number[]>;

@@ -5,9 +5,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 /** Returns the time of the clock that Docker uses too, in µs. */
 export const nowUs = (): number => 1_000 * Date.now();
 
-/** Polls until `isDone` resolves to true, and returns false after 90 s. A rejection counts as false. */
-export async function until(isDone: () => Promise<boolean>, pollMs = 200): Promise<boolean> {
-  for (const endMs = Date.now() + 90_000; Date.now() < endMs; await sleep(pollMs)) {
+/** Polls until `isDone` resolves to true, and returns false after `maxMs`. A rejection counts as false. */
+export async function until(isDone: () => Promise<boolean>, pollMs = 200, maxMs = 90_000): Promise<boolean> {
+  for (const endMs = Date.now() + maxMs; Date.now() < endMs; await sleep(pollMs)) {
     if (await isDone().catch(() => false)) return true;
   }
   return false;
