@@ -28,6 +28,13 @@ it("names a second primary, unless polling can explain the overlap", () => {
   expect(describe({ a: [primary(-1_000), ready(5_400)], b })).toBe("b became primary at 5.0 s");
 });
 
+it("does not hide a second failover", () => {
+  const phases = { a: [primary(-1_000), down, primary(9_000)], b: [ready(-1_000), primary(5_000), ready(9_000)] };
+  expect(describe(phases, [[6_000, 8_000, 2]])).toBe(
+    "b became primary at 5.0 s; a was primary again at the end; lost writes were acknowledged from 6.0 s to 8.0 s",
+  );
+});
+
 it("says nothing of a failover where roles are unknown, or only a replica was struck", () => {
   expect(describe({ a: [ready(-1_000), down], b: [ready(-1_000)] })).toBe("");
   expect(describe({ a: [ready(-1_000), down], b: [primary(-1_000)], c: [primary(-1_000)] })).toBe("");

@@ -54,6 +54,9 @@ function describePrimaries(strip: Strip): string[] {
   promotions.sort((a, b) => a.atMs - b.atMs);
   const clauses = promotions.map(({ node, atMs }) => `${node} became primary at ${secondsOf(atMs)}`);
   if (before.length === 0 || others.length === 0) return clauses;
+  const last = strip.servers.filter(({ phases }) => phases.at(-1)!.isPrimary);
+  if (promotions.length > 0 && before.length === 1 && last.length === 1 && last[0] === before[0])
+    clauses.push(`${last[0]!.node} was primary again at the end`);
   const overlapMs = timeWhile(strip, (phases) => phases.filter(({ isPrimary }) => isPrimary).length > before.length);
   const surplus = before.length === 1 ? "more than one primary" : `more than ${before.length} primaries`;
   if (overlapMs >= minOverlapMs) clauses.push(`${surplus} for ${secondsOf(overlapMs)}`);
@@ -67,9 +70,9 @@ function describePrimaries(strip: Strip): string[] {
 function describeLoss({ lost }: Strip): string[] {
   if (lost.length === 0) return [];
   const [firstMs, lastMs] = [lost[0]![0], lost.at(-1)![1]];
-  const before = firstMs < 0 && `up to ${secondsOf(-firstMs)} before`;
-  const after = lastMs >= 0 && `up to ${secondsOf(lastMs)} after`;
-  return [`lost writes were acknowledged ${[before, after].filter(Boolean).join(" and ")} the fault`];
+  const when =
+    lastMs < 0 ? `up to ${secondsOf(-firstMs)} before the fault` : `from ${secondsOf(firstMs)} to ${secondsOf(lastMs)}`;
+  return [`lost writes were acknowledged ${when}`];
 }
 
 /** "db2 became primary at 5.2 s; more than one primary for 11.0 s". Empty if there is nothing to say. */

@@ -134,7 +134,7 @@ const legend = [
   ["is-ok", "write succeeded"],
   ["is-failed", "failed or timed out"],
   ["is-lost", "acknowledged, then lost"],
-  ["is-outage", "outage"],
+  ["is-outage", "the row's longest outage"],
   ["is-fault", "fault"],
   ["is-ready is-primary", "primary"],
   ["is-ready", "ready"],
