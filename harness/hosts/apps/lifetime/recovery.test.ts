@@ -29,31 +29,30 @@ function recover(healthy: Healthy, servers: FakeServer[], cluster = new FakeClus
 }
 
 describe("recovery", () => {
-  it("says when each server was back, and how long it has waited", () => {
+  it("waits until each server is back, and then watches them", () => {
     const [servers, cluster] = [three(), new FakeCluster()];
     servers[1]!.listen();
     cluster.at(7, () => servers[1]!.listen(7000));
     cluster.gone.add("n3");
     const result = recover(healthOf(three()), servers, cluster);
-    expect(result).toMatchObject({ stop: undefined, waitedUs: 7 * second, watchedUs: 10 * second, away: ["n3"], warnings: [] });
-    expect(Object.fromEntries(result.backAtUs)).toEqual({ n1: 0, n2: 7 * second });
+    expect(result).toMatchObject({ stop: undefined, watchedUs: 10 * second, away: ["n3"], warnings: [] });
+    expect(cluster.nowUs).toBe(17 * second);
   });
 
   it("violates `starts` if a server does not listen for clients again", () => {
     const servers = three();
     servers[1]!.listen();
-    const { stop, blamed, backAtUs } = recover(healthOf(three()), servers);
+    const { stop, blamed } = recover(healthOf(three()), servers);
     expect(stop?.sentence).toMatch(/^n2 does not serve again: 2m after .* does not listen on port 7000/);
     expect(blamed).toMatchObject({ id: "n2", isFailing: false, isDoubtful: false });
-    expect([...backAtUs.keys()]).toEqual(["n1", "n3"]);
   });
 
   it("counts a wait before the heal towards the limit", () => {
     const [servers, cluster] = [three(), Object.assign(new FakeCluster(), { earlierWaitUs: 70 * second })];
     servers[1]!.listen();
-    const { stop, waitedUs } = recover(healthOf(three()), servers, cluster);
+    const { stop } = recover(healthOf(three()), servers, cluster);
     expect(stop?.sentence).toMatch(/^n2 does not serve again: 2m after /);
-    expect(waitedUs).toBe(50 * second);
+    expect(cluster.nowUs).toBe(50 * second);
   });
 
   it.each([

@@ -33,8 +33,6 @@ export class Recovery {
   private readonly servers: () => readonly WatchedServer[];
   /** Servers that have not recovered, and are not waited for again. */
   private readonly abandoned = new Set<NodeId>();
-  private readonly backAtUs = new Map<NodeId, number>();
-  private waitedUs = 0;
   private watchedUs: number | undefined;
   private blamed: Blame | undefined;
 
@@ -46,9 +44,9 @@ export class Recovery {
 
   /** What has been seen so far. */
   get result(): RecoveryResult {
-    const { backAtUs, waitedUs, watchedUs, blamed } = this;
+    const { watchedUs, blamed } = this;
     const away = this.servers().flatMap(({ id }) => (staysAway(this.cluster, id) ? id : []));
-    return { backAtUs, waitedUs, watchedUs, away, blamed };
+    return { watchedUs, away, blamed };
   }
 
   /** Before the final requests: runs until the servers listen, so that a slow start does not count against `settle`. */
@@ -56,7 +54,6 @@ export class Recovery {
     const { cluster, setup } = this;
     let servingSinceUs: number | undefined;
     this.awaitMatch("port", (lacks) => {
-      this.noteReturns(lacks);
       if (lacks.some(({ server, ability }) => !server.hasProcess || isEssential(server, ability))) servingSinceUs = undefined;
       else servingSinceUs ??= cluster.nowUs;
     });
@@ -72,21 +69,18 @@ export class Recovery {
     this.awaitMatch("all");
   }
 
-  private noteReturns(lacks: readonly Lack[]): void {
-    for (const { id, hasProcess } of this.servers()) {
-      if (!hasProcess || !this.mustRecover(id) || lacks.some(({ server }) => server.id === id)) this.backAtUs.delete(id);
-      else if (!this.backAtUs.has(id)) this.backAtUs.set(id, this.cluster.nowUs);
-    }
-  }
-
   private awaitMatch(awaited: "port" | "all", onLook?: (lacks: readonly Lack[]) => void): void {
     const { cluster } = this;
     const fromUs = cluster.nowUs;
     // Servers that replace their processes need not all be up at the same moment.
     const seen = new Map<WatchedServer, Set<string>>();
     const lacks = (): Lack[] => this.findLacks(seen).filter(({ ability }) => isAwaited(ability, awaited));
+    let found: Lack[] = [];
+    let foundAtEvent = -1;
     const limitUs = this.awaitUntilLimit(() => {
-      const found = lacks();
+      // Ports and readiness change only through events. A process also becomes stable with time.
+      if (awaited === "all" || cluster.events !== foundAtEvent) found = lacks();
+      foundAtEvent = cluster.events;
       onLook?.(found);
       return found.length > 0;
     });
@@ -94,7 +88,6 @@ export class Recovery {
     const isOnProbation = ({ server, ability }: Lack): boolean =>
       ability.kind === "running" && server.hasProcess && (server.stability.failures.at(-1)?.atUs ?? 0) <= fromUs + limitUs;
     cluster.runWhile(cluster.nowUs + probationUs.max, () => lacks().length > 0 && lacks().every(isOnProbation));
-    this.waitedUs += cluster.nowUs - fromUs;
     while (cluster.stop === undefined) {
       const [first] = lacks().sort((a, b) => suspicionOf(b, fromUs) - suspicionOf(a, fromUs));
       if (first === undefined) return;

@@ -20,10 +20,6 @@ export interface Blame {
 
 /** Times are virtual, in µs. */
 export interface RecoveryResult {
-  /** By server: since when it has had all its ports after the heal. It lacks those that stay away or have not come back. */
-  readonly backAtUs: ReadonlyMap<NodeId, number>;
-  /** How long the run has waited for ports and processes, before and after the final requests. */
-  readonly waitedUs: number;
   /** How long the servers were watched after the final requests. Absent if they were not. */
   readonly watchedUs?: number | undefined;
   /** How long they had run undisturbed before that watch. */
@@ -36,4 +32,4 @@ export interface RecoveryResult {
 }
 
 /** For a run that has not waited for its servers. */
-export const noRecovery: RecoveryResult = { backAtUs: new Map(), waitedUs: 0, away: [] };
+export const noRecovery: RecoveryResult = { away: [] };

@@ -76,6 +76,7 @@ export class FakeCluster implements WatchedCluster {
     while (this.stop === undefined && condition() && this.nowUs < untilUs) {
       this.nowUs += stepUs;
       this.events += (this.eventsPerSecond * stepUs) / second;
+      if (this.actions.has(this.nowUs)) this.events++;
       this.actions.get(this.nowUs)?.();
     }
   }
