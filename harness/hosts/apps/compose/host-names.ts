@@ -5,10 +5,11 @@ import type { ServiceSpec } from "./spec.ts";
 
 export const isContainerId = (name: string): boolean => /^[0-9a-f]{12}$/.test(name);
 
-/** A role with `image` is not from a compose file, and has the name of its node. */
-function hasOwnName({ service, names, containerId }: ServiceSpec): boolean {
+function hasOwnName({ service, containerId }: ServiceSpec): boolean {
   if (containerId !== undefined) return false;
-  return service.hostname !== undefined || service.network_mode === "host" || names === undefined;
+  // This holds for a role with `image`, and for `network_mode: host`, which is removed when the file is read.
+  const hasNameOfMachine = service.network_mode === undefined && Object.keys(service.networks).length === 0;
+  return service.hostname !== undefined || hasNameOfMachine;
 }
 
 /**

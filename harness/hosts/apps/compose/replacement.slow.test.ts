@@ -93,3 +93,9 @@ it("exchanges addresses only under `recreation`, also in a replay, and says that
   const replayed = await seedquake(/replay \S+counterexample\.yaml/.exec(said)![0]);
   expect(replayed.said).toContain('"reached c"');
 });
+
+it("does not name a container on the host's network after its id", async () => {
+  const a = script(`sleep 1; ${report("named $(hostname)")}`, { network_mode: "host", volumes: ["/data"] });
+  describe({ services: { a } }, { supports: ["recreation"] });
+  expect((await seedquake()).said).toContain('"named a"');
+});
