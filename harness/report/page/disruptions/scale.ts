@@ -1,6 +1,6 @@
 /** The time axis that all strips of a table share, so that equal lengths are equal times. */
 
-import type { Strip } from "../../../check/strips.ts";
+import type { Phase, Strip } from "../../../check/strips.ts";
 import { shortNames } from "../short-names.ts";
 
 const minLengthMs = 4_000;
@@ -15,9 +15,14 @@ export interface Scale {
   readonly names: ReadonlyMap<string, string>;
 }
 
+/** The end of a partition does not count, since a harmless one may last for minutes. */
+function differs({ state, isPrimary }: Phase, previous: Phase | undefined): boolean {
+  return state !== previous?.state || isPrimary !== previous?.isPrimary;
+}
+
 /** After this time, a strip has only successful writes and unchanged servers. */
 function lastChangeMs({ failed, lost, outage, servers }: Strip): number {
-  const phases = servers.map(({ phases: own }) => own.at(-1)?.fromMs ?? 0);
+  const phases = servers.map(({ phases: own }) => own.findLast((phase, i) => differs(phase, own[i - 1]))?.fromMs ?? 0);
   return Math.max(failed.at(-1)?.[1] ?? 0, lost.at(-1)?.[1] ?? 0, outage?.[1] ?? 0, ...phases);
 }
 
