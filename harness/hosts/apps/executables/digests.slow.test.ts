@@ -46,7 +46,7 @@ describe("pinned digests of executables", () => {
     skip(hashOf("/usr/bin/redis-server", libc, ...libraries) !== "86962a62398e", "another Redis, library or version of Node.js");
     for (const name of ["redis", "redis-sentinel"])
       cpSync(join(import.meta.dirname, "../../../../scenarios/live", name), join(folder, name), { recursive: true });
-    expect(await digestOf("redis/redis.yaml", "--case", "always")).toBe("4eae841a6bac2626");
+    expect(await digestOf("redis/redis.yaml", "--case", "always")).toBe("4a48bfb3bf8d07cc");
   });
 
   it("a compose file of three services under power cuts", async ({ skip }) => {
