@@ -66,10 +66,13 @@ export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): 
     if (lastReads.length === 0 || cluster.stop !== undefined) return [];
     const leftUs = endUs - cluster.nowUs;
     const finalRequests = new FinalRequests(setup, cluster, options);
+    const beganUs = cluster.nowUs;
     const standbys = finalRequests.findStandbys(lastReads);
+    const waitedUs = legacyOf(format).repeatedWaits ? 0 : cluster.nowUs - beganUs;
     for (const server of standbys)
       remarks.push({ kind: "warning", text: `${server} failed the last reads as a standby would, so its data was not checked` });
-    const extraTimeUs = (): number => (finalRequestRulesOf(format).extendsLastReads ? finalRequests.extraTimeUs() : 0);
+    const extraTimeUs = (): number =>
+      finalRequestRulesOf(format).extendsLastReads ? Math.max(0, finalRequests.extraTimeUs() - waitedUs) : 0;
     const { isHosted } = options;
     return makeLastReads(setup, cluster, lastReads, { isHosted, endUs: cluster.nowUs + leftUs, standbys, extraTimeUs });
   };
