@@ -17,12 +17,13 @@ export function pageDisruptions(
   const [worst, longest] = [worstOf(disruptions), longestOf(disruptions)];
   const rows = disruptions.map((row, i): PageDisruption => {
     const { name, strip } = row;
-    const rank = row === worst ? "worst" : row === longest ? "longest outage" : undefined;
+    const rank = row === worst ? "worst" : longest.includes(row) ? "longest outage" : undefined;
     return {
       ...table.rows[i]!,
       name,
       ...(strip && { strip }),
       ...((lossLevel(row) ?? 0) > 0 && { hasLoss: true }),
+      ...(lossLevel(row) === 1 && { isOnlyMissed: true }),
       ...(row.resumption.kind === "never" && { neverResumed: true }),
       ...(rank && { rank }),
       ...(failed.includes(name) && { hasViolation: true }),

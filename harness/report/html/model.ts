@@ -74,6 +74,8 @@ export interface PageDisruption extends DisruptionRow {
   /** The longest outage is marked only if another row is the worst. */
   readonly rank?: "worst" | "longest outage";
   readonly hasLoss?: true;
+  /** Set beside `hasLoss` if the final reads have all writes, and only other reads lack some. */
+  readonly isOnlyMissed?: true;
   readonly neverResumed?: true;
   /** Set if a failure of the page is about this disruption. */
   readonly hasViolation?: true;

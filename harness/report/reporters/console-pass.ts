@@ -25,7 +25,7 @@ export function isBriefPass({ verdict, failures, metrics }: Campaign, { verbose 
 /** The line on the servers is left out if the gaps need its room. */
 export function passLines(campaign: Campaign, { width = maxWidth, out, paint }: Setting): string[] {
   const wrap = (text: string): string[] => wrapped(visible(text), "  ", "    ", Math.min(width, maxWidth));
-  const guarantee = campaign.guarantee === undefined ? [] : wrap(`guarantee: ${campaign.guarantee}`);
+  const guarantee = campaign.guarantee === undefined ? [] : wrap(`guarantee before the faults: ${campaign.guarantee}`);
   if (guarantee.length > maxGuaranteeLines) guarantee.splice(maxGuaranteeLines - 1, Infinity, "    ...");
   const room = maxLines - 1 - guarantee.length;
   const gaps = gapLines(campaign, room, wrap);

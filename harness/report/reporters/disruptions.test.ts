@@ -103,7 +103,9 @@ describe("the console", () => {
     expect(warning).toBe("  warning: a hook failed");
     expect([verdict, ...lines]).toHaveLength(8);
     expect(lines.slice(0, -1).filter(({ length }) => length > width)).toEqual([]);
-    expect(text).toMatch(/guarantee: a copy on 2 replicas\n {2}not tested: `failover`, the operation o0, the .*\d+\s+more\n/s);
+    expect(text).toMatch(
+      /guarantee before the faults: a copy on 2 replicas\n {2}not tested: `failover`, the operation o0, the .*\d+\s+more\n/s,
+    );
   });
 
   it("gives the share of successes only if it is low, and as the other reports do", () => {

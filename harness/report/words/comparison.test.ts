@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import type { Disruption, DisruptionName, Resumption } from "../../check/disruptions.ts";
 import { type ComparedCase, compareCases } from "./comparison.ts";
 import { longestOf, worstOf } from "./damage.ts";
+import { describeComparison } from "./overview.ts";
 
 const after = (seconds: number): Resumption => ({ kind: "resumed", afterUs: seconds * 1e6 });
 const returned = (seconds: number): Resumption => ({ kind: "returned", afterUs: seconds * 1e6, outageUs: 1 });
@@ -41,6 +42,23 @@ it("aligns rows by their names, and compares only the cases of one file", () => 
 
 it("ranks a loss above any outage, and names no row if none did damage", () => {
   const rows = [row(after(30), 0), row(after(1), 2), row({ kind: "never", waitedUs: 1 })];
-  expect([worstOf(rows), longestOf(rows)]).toEqual([rows[1], rows[2]]);
+  expect([worstOf(rows), longestOf(rows)]).toEqual([rows[1], [rows[2]]]);
   expect(worstOf([row({ kind: "uninterrupted" }, 0)])).toBeUndefined();
+});
+
+it("names all rows that show the longest time", () => {
+  const rows = [row(after(8.68)), row(after(8.71)), row(after(8.6))];
+  expect(longestOf(rows)).toEqual(rows.slice(0, 2));
+  expect(longestOf([row({ kind: "uninterrupted" })])).toEqual([]);
+});
+
+it.each([
+  [
+    row(after(9), 0),
+    '"a" is missing writes in 1 of 1 disruption, where "b" keeps them; "b" has a longer outage in 1 of 1 disruption.',
+  ],
+  [row(after(1), 3), "No case is marked as worse."],
+  [row({ kind: "untested", reason: "x" }), "No disruption was tested in more than one case."],
+])("sums up comparison %#", (second, sentence) => {
+  expect(compareCases([caseOf("a", [row(after(1), 3)]), caseOf("b", [second])]).map(describeComparison)).toEqual([sentence]);
 });

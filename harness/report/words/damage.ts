@@ -7,7 +7,7 @@ const minGap = { us: 2_000_000, factor: 1.25 } as const;
 
 /** Explains `losesMore` and `resumesLater` to the reader. */
 export const meaningOfWorse =
-  "another case keeps the writes that this one loses, resumes where this one does not, or is faster by over 2 s and a fifth";
+  "another case keeps the writes that this one loses, resumes where this one does not, or has an outage that is both over 2 s and over 20% shorter";
 
 /** An outage that ends only with its fault may last for any time. */
 const outageLevels: Readonly<Record<Resumption["kind"], number>> = {
@@ -59,9 +59,12 @@ export function worstOf(rows: readonly Disruption[]): Disruption | undefined {
   return highest(rows, (row) => [mostWrites(row, "lost"), mostWrites(row, "missed"), outageLevel(row), outageUs(row)]);
 }
 
-/** Undefined if no row interrupted the writes. */
-export function longestOf(rows: readonly Disruption[]): Disruption | undefined {
-  return highest(rows, (row) => [outageUs(row)]);
+/** Rows tie if the table shows the same time for them. Empty if no row interrupted the writes. */
+export function longestOf(rows: readonly Disruption[]): Disruption[] {
+  const tenths = (row: Disruption): number => Math.max(1, Math.round(outageUs(row) / 100_000));
+  const interrupted = rows.filter((row) => outageUs(row) > 0);
+  const most = Math.max(...interrupted.map(tenths));
+  return interrupted.filter((row) => tenths(row) === most);
 }
 
 function highest(rows: readonly Disruption[], rankOf: (row: Disruption) => number[]): Disruption | undefined {

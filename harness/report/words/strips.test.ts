@@ -39,3 +39,24 @@ it("says nothing of a failover where roles are unknown, or only a replica was st
   expect(describe({ a: [ready(-1_000), down], b: [ready(-1_000)] })).toBe("");
   expect(describe({ a: [ready(-1_000), down], b: [primary(-1_000)], c: [primary(-1_000)] })).toBe("");
 });
+
+it("names a second kill, and keeps two overlaps apart", () => {
+  const a = [primary(-1_000), down, primary(6_000), ready(8_000), primary(12_000)];
+  const b = [ready(-1_000), primary(5_000), { ...down, fromMs: 10_000 }, primary(12_000), primary(13_000), ready(15_000)];
+  const servers: Strip["servers"] = [
+    { node: "a", phases: a, faults: [[0, "kill"]] },
+    { node: "b", phases: b, faults: [[10_000, "kill"]] },
+  ];
+  expect(describeStrip({ span: [-1_000, 20_000], ok: [], failed: [], lost: [], servers }).split("; ")).toEqual([
+    "b became primary at 5.0 s",
+    "b was killed at 10.0 s",
+    "a was primary again at the end",
+    "more than one primary for 2.0 s and later for 3.0 s",
+  ]);
+});
+
+it("says from what a server was cut off, and until when", () => {
+  const cut: Phase = { ...ready(0), isCutOff: true };
+  expect(describe({ a: [cut, ready(9_000)] })).toBe("a was cut off from the other servers until 9.0 s");
+  expect(describe({ a: [cut] })).toBe("a was cut off from the other servers until the end");
+});

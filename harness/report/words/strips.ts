@@ -32,16 +32,45 @@ function phaseAt({ phases }: StripServer, atMs: number): Phase | undefined {
   return phases.findLast(({ fromMs }) => fromMs <= atMs);
 }
 
-/** The time in ms, from the start of the disruption on, for which the phases of the servers pass this test. */
-function timeWhile({ servers, span }: Strip, holds: (phases: Phase[]) => boolean): number {
+type Period = [fromMs: number, toMs: number];
+
+/** The periods, from the start of the disruption on, in which the phases of the servers pass this test. */
+function periodsWhile({ servers, span }: Strip, holds: (phases: Phase[]) => boolean): Period[] {
   const changes = servers.flatMap(({ phases }) => phases.map(({ fromMs }) => Math.max(0, fromMs)));
   const times = [...new Set(changes)].sort((a, b) => a - b);
-  let sumMs = 0;
+  const periods: Period[] = [];
   for (const [i, atMs] of times.entries()) {
-    const phases = servers.flatMap((server) => phaseAt(server, atMs) ?? []);
-    if (holds(phases)) sumMs += (times[i + 1] ?? span[1]) - atMs;
+    if (!holds(servers.flatMap((server) => phaseAt(server, atMs) ?? []))) continue;
+    const fromMs = periods.at(-1)?.[1] === atMs ? periods.pop()![0] : atMs;
+    periods.push([fromMs, times[i + 1] ?? span[1]]);
   }
-  return sumMs;
+  return periods;
+}
+
+function describePeriods(what: string, periods: readonly Period[]): string[] {
+  const totalMs = periods.reduce((sum, [fromMs, toMs]) => sum + toMs - fromMs, 0);
+  if (totalMs < minOverlapMs) return [];
+  if (periods.length > 2) return [`${what} ${periods.length} times, for ${secondsOf(totalMs)} in total`];
+  const lengths = periods.map(([fromMs, toMs]) => secondsOf(toMs - fromMs));
+  return [`${what} for ${lengths.join(" and later for ")}`];
+}
+
+/** The end of a partition may lie beyond the time axis. */
+function describePartitions({ servers }: Strip): string[] {
+  return servers.flatMap(({ node, phases }) => {
+    const last = phases.findLastIndex(({ isCutOff }) => isCutOff);
+    const endMs = phases[last + 1]?.fromMs;
+    if (last < 0 || (endMs !== undefined && endMs <= 0)) return [];
+    return `${node} was cut off from the other servers until ${endMs === undefined ? "the end" : secondsOf(endMs)}`;
+  });
+}
+
+/** The label of a row names only its first kill. */
+function laterKills({ servers }: Strip): { atMs: number; what: string }[] {
+  const kills = servers.flatMap(({ node, faults }) =>
+    faults.flatMap(([atMs, fault]) => (fault === "kill" ? { atMs, what: `${node} was killed` } : [])),
+  );
+  return kills.filter(({ atMs }) => kills.some((other) => other.atMs < atMs));
 }
 
 function describePrimaries(strip: Strip): string[] {
@@ -49,22 +78,22 @@ function describePrimaries(strip: Strip): string[] {
   const others = strip.servers.filter((server) => !before.includes(server));
   const promotions = others.flatMap(({ node, phases }) => {
     const first = phases.find(({ isPrimary, fromMs }) => isPrimary && fromMs >= 0);
-    return first === undefined ? [] : { node, atMs: first.fromMs };
+    return first === undefined ? [] : { atMs: first.fromMs, what: `${node} became primary` };
   });
-  promotions.sort((a, b) => a.atMs - b.atMs);
-  const clauses = promotions.map(({ node, atMs }) => `${node} became primary at ${secondsOf(atMs)}`);
+  const events = [...promotions, ...laterKills(strip)].sort((a, b) => a.atMs - b.atMs);
+  const clauses = events.map(({ what, atMs }) => `${what} at ${secondsOf(atMs)}`);
   if (before.length === 0 || others.length === 0) return clauses;
   const last = strip.servers.filter(({ phases }) => phases.at(-1)!.isPrimary);
   if (promotions.length > 0 && before.length === 1 && last.length === 1 && last[0] === before[0])
     clauses.push(`${last[0]!.node} was primary again at the end`);
-  const overlapMs = timeWhile(strip, (phases) => phases.filter(({ isPrimary }) => isPrimary).length > before.length);
+  const overlaps = periodsWhile(strip, (phases) => phases.filter(({ isPrimary }) => isPrimary).length > before.length);
   const surplus = before.length === 1 ? "more than one primary" : `more than ${before.length} primaries`;
-  if (overlapMs >= minOverlapMs) clauses.push(`${surplus} for ${secondsOf(overlapMs)}`);
+  clauses.push(...describePeriods(surplus, overlaps));
   if (promotions.length > 0) return clauses;
   const struck = before.filter(({ faults }) => faults.length > 0);
-  if (struck.length === 0) return [];
+  if (struck.length === 0) return clauses;
   const restarted = struck.filter(({ phases }) => phases.at(-1)!.isPrimary && phases.some(({ state }) => state === "down"));
-  return ["no failover", ...restarted.map(({ node }) => `${node} restarted as primary`)];
+  return ["no failover", ...clauses, ...restarted.map(({ node }) => `${node} restarted as primary`)];
 }
 
 function describeLoss({ lost }: Strip): string[] {
@@ -78,7 +107,7 @@ function describeLoss({ lost }: Strip): string[] {
 /** "db2 became primary at 5.2 s; more than one primary for 11.0 s". Empty if there is nothing to say. */
 export function describeStrip(strip: Strip): string {
   if (strip.servers.some(({ phases }) => phases.at(-1)?.state === "changing")) return describeLoss(strip).join("");
-  const unreadyMs = timeWhile(strip, (phases) => phases.length > 0 && phases.every(({ state }) => state !== "ready"));
-  const unready = unreadyMs < minOverlapMs ? [] : [`no server was ready for ${secondsOf(unreadyMs)}`];
-  return visible([...describePrimaries(strip), ...unready, ...describeLoss(strip)].join("; "));
+  const periods = periodsWhile(strip, (phases) => phases.length > 0 && phases.every(({ state }) => state !== "ready"));
+  const unready = describePeriods("no server was ready", periods);
+  return visible([...describePartitions(strip), ...describePrimaries(strip), ...unready, ...describeLoss(strip)].join("; "));
 }

@@ -28,6 +28,8 @@ describe.skipIf(missing !== undefined)("the table of disruptions", () => {
     const { page } = await open("suite-table");
     const summary = (await page.locator(".ranked").allTextContents()).join(" ");
     expect(summary).toMatch(/^worst primary is killed.*7 of 27.*longest outage primary is paused.*20\.0 s.*allow this loss/);
+    expect(summary).toContain("With limits: { lost-writes: 0 } it would fail.");
+    expect(await page.locator("header.unknown").textContent()).toContain("writes were lost in 1 disruption");
     const [label] = await boxesOf(page, "tr.marked > th");
     const marks = await boxesOf(page, "tr.marked .is-lost");
     expect(marks.filter(({ x, y }) => x > label!.x + label!.width && y < 800)).toHaveLength(7);

@@ -4,9 +4,10 @@ import type { JSX } from "preact";
 import type { SuiteRow } from "../../html/model.ts";
 import type { ComparedRow, Comparison } from "../../words/comparison.ts";
 import { meaningOfWorse } from "../../words/damage.ts";
+import { describeComparison } from "../../words/overview.ts";
 import { Course, Figures, lookOf, Replays, Summary } from "./parts.tsx";
 import { type Scale, scaleOf } from "./scale.ts";
-import { StripLegend, StripNote, StripView, TimeAxis } from "./strip.tsx";
+import { ReadingNotes, StripLegend, StripNote, StripView, TimeAxis } from "./strip.tsx";
 
 /** More columns leave no room for strips. Each case then has its own table too. */
 export const maxDrawnCases = 3;
@@ -26,7 +27,11 @@ export function ComparisonSection({ comparison, scenarios }: Props): JSX.Element
   return (
     <section class="disruptions compared" aria-label={file}>
       <h2>{file}</h2>
+      <p class="ranked">
+        <strong>{describeComparison(comparison)}</strong>
+      </p>
       {scale && <StripLegend />}
+      {scale && <ReadingNotes rows={all} />}
       <div class={scale ? undefined : "scroll"}>
         <table style={{ "--cases": cases.length }}>
           <Head cases={cases} scale={scale} />

@@ -2,8 +2,9 @@
 
 import type { JSX } from "preact";
 import type { PageDisruption, PageDisruptions, SuiteRow } from "../../html/model.ts";
+import { describeUntested, hasLostWrites, lacksSeeds } from "../../words/overview.ts";
 import { describeStrip } from "../../words/strips.ts";
-import { count, cut } from "../../words/text.ts";
+import { cut } from "../../words/text.ts";
 import { Copyable } from "../ui/copy.tsx";
 
 /** In characters. The list of scenarios has the whole sentence. */
@@ -21,6 +22,19 @@ export function lookOf({ result, hasViolation }: PageDisruption): string {
   return `result-${hasViolation ? "bad" : result}`;
 }
 
+/** Keeps each time on one line with its unit. */
+export function withWholeTimes(text: string): (JSX.Element | string)[] {
+  return text.split(/(\d[\d.]* m?s\b)/).map((part, i) =>
+    i % 2 === 0 ? (
+      part
+    ) : (
+      <span key={i} class="unbroken">
+        {part}
+      </span>
+    ),
+  );
+}
+
 export function Badges({ row: { rank, hasViolation } }: RowProps): JSX.Element {
   return (
     <>
@@ -33,7 +47,7 @@ export function Badges({ row: { rank, hasViolation } }: RowProps): JSX.Element {
 /** What the row's strip shows, in words. */
 export function Course({ row: { strip } }: RowProps): JSX.Element | null {
   const text = strip === undefined ? "" : describeStrip(strip);
-  return text === "" ? null : <p class="course">{text}</p>;
+  return text === "" ? null : <p class="course">{withWholeTimes(text)}</p>;
 }
 
 /** The cells of a row with their headings, for places without columns. */
@@ -43,11 +57,11 @@ export function Figures({ row, table: { head } }: RowProps & TableProps): JSX.El
     <>
       {row.lost !== "" && (
         <span class="figure">
-          {head.lost}: <strong class={row.hasLoss && "damage"}>{row.lost}</strong>,
+          {head.lost}: <strong class={row.hasLoss && "damage"}>{withWholeTimes(row.lost)}</strong>,
         </span>
       )}{" "}
       <span class="figure">
-        {head.resumption}: <strong class={row.neverResumed && "damage"}>{row.resumption}</strong>
+        {head.resumption}: <strong class={row.neverResumed && "damage"}>{withWholeTimes(row.resumption)}</strong>
       </span>
     </>
   );
@@ -56,8 +70,8 @@ export function Figures({ row, table: { head } }: RowProps & TableProps): JSX.El
 /** Names the worst rows, which may be far down in the table. The page of a suite also gives the result of the `scenario`. */
 export function Summary({ table, scenario }: TableProps & { readonly scenario: SuiteRow | undefined }): JSX.Element {
   const { rows } = table;
-  const ranked = ["worst", "longest outage"].flatMap((rank) => rows.filter((row) => row.rank === rank));
-  const untested = rows.filter(({ result }) => result === "untested").length;
+  const [longest, ...tied] = rows.filter(({ rank }) => rank === "longest outage");
+  const ranked = [rows.find(({ rank }) => rank === "worst"), longest].flatMap((row) => row ?? []);
   const hasPassed = scenario?.verdict === "as expected" && scenario.invalid === 0;
   return (
     <>
@@ -70,14 +84,29 @@ export function Summary({ table, scenario }: TableProps & { readonly scenario: S
         <div key={row.label} class={`ranked ${lookOf(row)}`}>
           <span class="tag">{row.rank}</span> <strong>{row.label}</strong> –{" "}
           <Figures row={row.hasLoss ? row : { ...row, lost: "" }} table={table} />
+          {row === longest && tied.length > 0 && ` (equally long: ${tied.map(({ label }) => label).join("; ")})`}
           <Course row={row} />
         </div>
       ))}
+      {hasPassed && rows.some(({ hasLoss }) => hasLoss) && (
+        <p class="ranked">
+          The scenario passes because its checks and limits allow this loss.
+          {rows.some(hasLostWrites) && (
+            <>
+              {" "}
+              With <code class="unbroken">{"limits: { lost-writes: 0 }"}</code> it would fail.
+            </>
+          )}
+        </p>
+      )}
       <p class="ranked faint">
-        {hasPassed &&
-          rows.some(({ hasLoss }) => hasLoss) &&
-          "The scenario passes because its checks and limits allow this loss. "}
-        {untested > 0 && `Not tested: ${untested} of ${count(rows.length, "disruption")}.`}
+        {describeUntested(rows)}
+        {lacksSeeds(rows) && (
+          <>
+            {" "}
+            To run all seeds up to N, pass <code class="unbroken">--seed 1 --runs N</code>.
+          </>
+        )}
       </p>
     </>
   );

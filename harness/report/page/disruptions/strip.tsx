@@ -2,6 +2,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import type { Strip, StripServer, Writes } from "../../../check/strips.ts";
+import type { PageDisruptions } from "../../html/model.ts";
 import { describePhase, describeStrip, secondsOf } from "../../words/strips.ts";
 import { count } from "../../words/text.ts";
 import { percentOf, type Scale } from "./scale.ts";
@@ -89,7 +90,8 @@ function ServerLane({ strip, scale, server }: Props & { readonly server: StripSe
         const look = `is-${state}${isPrimary ? " is-primary" : ""}${isCutOff ? " is-cut-off" : ""}`;
         const text = describePhase(phase);
         const toMs = phases[i + 1]?.fromMs ?? strip.span[1];
-        const label = look === "is-ready" ? undefined : text;
+        const end = isCutOff && toMs > scale.toMs && i + 1 < phases.length ? ` until ${secondsOf(toMs)} →` : "";
+        const label = look === "is-ready" ? undefined : text + end;
         return <Bar key={i} scale={scale} look={look} fromMs={fromMs} toMs={toMs} what={`${node}: ${text}`} label={label} />;
       })}
       {faults.map(([atMs, fault], i) => (
@@ -140,7 +142,7 @@ const legend = [
   ["is-ready", "ready"],
   ["is-unready", "not ready"],
   ["is-down", "down or paused"],
-  ["is-ready is-cut-off", "cut off"],
+  ["is-ready is-cut-off", "cut off from servers, not clients"],
 ] as const;
 
 export function StripLegend(): JSX.Element {
@@ -158,12 +160,25 @@ export function StripLegend(): JSX.Element {
   );
 }
 
+/** A reader needs these before the strips. */
+export function ReadingNotes({ rows }: Pick<PageDisruptions, "rows">): JSX.Element {
+  return (
+    <p class="faint small">
+      Rows are not independent: those of one seed follow each other in one run.
+      {rows.some(({ hasLoss }) => hasLoss) &&
+        " A row may lose writes that were acknowledged during an earlier row, which still shows 0."}
+      <br />
+      Marks thin out because clients write less often during a long wait. A server that is not ready by its probe or health check
+      may still accept writes.
+    </p>
+  );
+}
+
 export function StripNote(): JSX.Element {
   return (
     <p class="faint small">
-      Each strip shows the worst sample of its row, and all have one time scale. Clients write less often during a long wait, so a
-      gap between marks is no outage. A pod is ready when its probes say so, and any other server when it listens and has passed
-      its health check, if it has one.
+      Each strip shows the worst sample of its row, and all have one time scale. A pod is ready when its probes say so, and any
+      other server when it listens and has passed its health check, if it has one.
     </p>
   );
 }

@@ -2,9 +2,9 @@
 
 import type { JSX } from "preact";
 import type { PageDisruption, PageDisruptions, SuiteRow } from "../../html/model.ts";
-import { Badges, Course, lookOf, Replays, Summary } from "./parts.tsx";
+import { Badges, Course, lookOf, Replays, Summary, withWholeTimes } from "./parts.tsx";
 import { type Scale, scaleOf } from "./scale.ts";
-import { StripLegend, StripNote, StripView, TimeAxis } from "./strip.tsx";
+import { ReadingNotes, StripLegend, StripNote, StripView, TimeAxis } from "./strip.tsx";
 
 interface Props {
   readonly title: string;
@@ -25,6 +25,7 @@ export function DisruptionsSection({ title, table, scenario, hasSeeds = false }:
       <h2>{title}</h2>
       {table && <Summary table={table} scenario={scenario} />}
       {scale && <StripLegend />}
+      {table && scale && <ReadingNotes rows={table.rows} />}
       {table && <Table table={table} scale={scale} hasSeeds={hasSeeds} />}
       {table?.footnote !== undefined && <p class="faint small">{table.footnote}</p>}
       {scale && <StripNote />}
@@ -82,11 +83,11 @@ function Row({ row, table: { head }, scale, hasSeeds }: TableProps & { readonly 
       ) : (
         <>
           <td class={row.neverResumed && "damage"} data-name={head.resumption}>
-            {resumption}
+            {withWholeTimes(resumption)}
           </td>
           {hasLosses && (
             <td class={row.hasLoss && "damage"} data-name={head.lost}>
-              {lost}
+              {withWholeTimes(lost)}
             </td>
           )}
           {scale && <td class="picture">{strip && <StripView strip={strip} scale={scale} />}</td>}

@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { OtherReport, SuitePage, SuiteRow } from "../../html/model.ts";
+import { describeCaveats } from "../../words/overview.ts";
 import { count } from "../../words/text.ts";
 import { ComparisonSection, maxDrawnCases } from "../disruptions/comparison.tsx";
 import { DisruptionsSection } from "../disruptions/table.tsx";
@@ -43,8 +44,11 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
   const verdicts = [...Map.groupBy(scenarios, ({ verdict }) => verdict)]
     .sort(([a], [b]) => ranks.indexOf(a) - ranks.indexOf(b))
     .map(([verdict, all]) => `${all.length} ${verdict}`);
-  // Known failures and missed mutants do not fail the suite, but they are no success either.
-  const passClass = scenarios.length > 0 && scenarios.every(({ verdict }) => verdict === "as expected") ? "valid" : "unknown";
+  const disruptions = scenarios.flatMap((row) => row.disruptions?.rows ?? []);
+  const caveats = describeCaveats(disruptions);
+  // Known failures, missed mutants and allowed losses do not fail the suite, but they are no success either.
+  const isExpected = scenarios.length > 0 && scenarios.every(({ verdict }) => verdict === "as expected");
+  const passClass = isExpected && disruptions.every(({ result }) => result !== "bad") ? "valid" : "unknown";
   return (
     <main>
       <header class={scenarios.every(({ good }) => good) && skipped?.hasError !== true ? passClass : "invalid"}>
@@ -54,6 +58,7 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
           {skipped !== undefined && `; ${skipped.counts}`}
           {interrupted && " (interrupted)"}
         </h1>
+        {caveats !== "" && <p class="caveats">{caveats}</p>}
         <p class="faint">
           {count(
             scenarios.reduce((sum, { runs }) => sum + runs, 0),
