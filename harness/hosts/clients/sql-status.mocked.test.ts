@@ -71,10 +71,18 @@ describe("PostgreSQL", () => {
     ["on", "b, c", "off", "a copy on 1 synchronous standby (synchronous_commit = on)", ["power-cut"]],
     ["default", "*", "on", "no sync to the primary's disk, and no synchronous standby", ["failover", "restart", "power-cut"]],
   ])("describes synchronous_commit=%s with the standbys '%s' and fsync=%s", async (level, standbys, fsync, guarantee, causes) => {
-    const ask = askerFor({ a: server({}, { fsync: [{ level: "off", fsync, standbys }] }) }, level);
+    const ask = askerFor({ a: server({}, { fsync: [{ level: level === "default" ? "off" : "on", fsync, standbys }] }) }, level);
     const status = await ask("a", { needsDetails: true });
     expect(status).toMatchObject({ product: "PostgreSQL", version: "15.18", guarantee });
     expect(Object.keys(status!.advice!)).toEqual(causes);
+  });
+
+  it.each([
+    ["off", "on", /^a sync .* overrides the server's synchronous_commit = off/],
+    ["on", "off", /^no sync .* standby$/],
+  ])("names an overridden setting only if it is weaker: server %s, client %s", async (level, requested, guarantee) => {
+    const ask = askerFor({ a: server({}, { fsync: [{ level, fsync: "on", standbys: "" }] }) }, requested);
+    expect((await ask("a", { needsDetails: true }))!.guarantee).toMatch(guarantee);
   });
 });
 

@@ -76,6 +76,14 @@ async function roleOf(query: Query, state: Row): Promise<ServerStatus | undefine
   return { role: subscribed.some((row) => row["is_applying"]) ? "replica" : "detached" };
 }
 
+/** An app that leaves the server's weaker setting alone does not get the guarantee that was tested. */
+function describeOverride(own: string, level: string): string {
+  const weakestFirst = ["off", "local", "remote_write", "on", "remote_apply"];
+  const isWeaker = weakestFirst.slice(0, weakestFirst.indexOf(level)).includes(own);
+  if (!isWeaker) return "";
+  return `; the client overrides the server's synchronous_commit = ${own}, which ?synchronous_commit=default tests`;
+}
+
 /** `requested`: the synchronous_commit that the client sets, or "default". */
 function durabilityOf(settings: Row, requested: string, role: string): Pick<ServerStatus, "guarantee" | "advice"> {
   const level = requested === "default" ? String(settings["level"]) : requested;
@@ -89,9 +97,10 @@ function durabilityOf(settings: Row, requested: string, role: string): Pick<Serv
   const local = standbys > 0 ? "" : ", and no synchronous standby";
   const set = (purpose: string, ...missing: (string | false)[]) =>
     missing.some(Boolean) && `Set ${missing.filter(Boolean).join(" and ")}, so that a commit waits ${purpose}.`;
+  const override = describeOverride(String(settings["level"]), level);
   const commit = "synchronous_commit = on";
   return {
-    ...(role === "primary" && { guarantee: (parts.join(" and ") || "no sync to the primary's disk") + local }),
+    ...(role === "primary" && { guarantee: (parts.join(" and ") || "no sync to the primary's disk") + local + override }),
     advice: adviceOf({
       // A standby's own list says nothing about its primary's.
       failover: role === "primary" && set("for a standby", names === "" && "synchronous_standby_names", !waits && commit),
