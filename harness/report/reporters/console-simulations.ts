@@ -8,6 +8,7 @@ import { tableLines } from "../words/table.ts";
 import { visible } from "../words/text.ts";
 
 const head = ["reason", "count", "virtual", "CPU", "made to"];
+const footnote = "CPU times exclude start-up, reports, and the compiler and garbage collector threads";
 
 /** Empty if no worker has run the campaign. */
 export function simulationLines({ scenario, timing }: Campaign, paint: Paint): string[] {
@@ -20,6 +21,6 @@ export function simulationLines({ scenario, timing }: Campaign, paint: Paint): s
     reasons[reason as Reason],
   ]);
   if (rows.length === 0) return [];
-  const table = tableLines(head, rows, Number.POSITIVE_INFINITY, paint);
+  const table = [...tableLines(head, rows, Number.POSITIVE_INFINITY, paint), footnote];
   return [`simulations of ${visible(fullName(scenario))}`, ...table.map((line) => `  ${line}`), ""];
 }
