@@ -97,10 +97,13 @@ function unsentOperations({ asked, ok, fail, info }: Campaign["operations"]): st
   return [`${unsent} of ${asked} planned operations, because their clients were still waiting for earlier ones; ${advice}`];
 }
 
-function untestedStart({ faults, start }: Scenario, { firstStarts = 1, overlappedStarts = 0 }: SearchFigures): string[] {
-  if (firstStarts > 0 || start !== undefined) return [];
+function untestedStart(scenario: Scenario, { firstStarts = 1, overlappedStarts = 0 }: SearchFigures): string[] {
+  const { faults, start, explicit } = scenario;
+  // A counterexample states the start of its run.
+  if (firstStarts > 0 || (start !== undefined && explicit !== undefined)) return [];
   const missed: string[] = [];
   if (overlappedStarts > 0) missed.push("an installation in which each pod waits for the probe delays of the one before");
-  if (faults.some(({ fault }) => fault === "power-cut")) missed.push("a power cut after a first start");
-  return missed.length === 0 ? [] : [`${missed.join(", and ")} (make more runs, or set \`start: first\`)`];
+  if (start === undefined && faults.some(({ fault }) => fault === "power-cut")) missed.push("a power cut after a first start");
+  const advice = start === undefined ? "make more runs, or set `start: first`" : "set `start: first`";
+  return missed.length === 0 ? [] : [`${missed.join(", and ")} (${advice})`];
 }
