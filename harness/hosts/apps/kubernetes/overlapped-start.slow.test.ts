@@ -7,8 +7,8 @@ const { describe, read, seedquake } = delayedRedis();
 const timeout = 200_000;
 const hasOverlapped = (): boolean => read("reports/summary.json").includes('"overlappedStarts"');
 
-/** The primary finishes its set-up during its initial delay, and a replica needs that. */
-const slowPrimary = `(sleep 15; redis-cli set prepared yes) & ${primary}`;
+/** The primary finishes its set-up during its initial delay, and a replica needs that. No process ends to show it. */
+const slowPrimary = `(sleep 15; redis-cli set prepared yes; sleep 9999) & ${primary}`;
 const replicaOr = (otherwise: string): string =>
   `sleep 3; redis-cli -h db-0.db get prepared | grep -q yes || ${otherwise}; ${replica}`;
 
@@ -30,6 +30,7 @@ it("allows for the real delays after a fault, and repeats the run", { timeout },
   describe([primary, forgetful], { faults: [{ recreate: "db-1", at: "1s", "back-after": "1s" }] });
   const { status, said } = await seedquake();
   expect([status, hasOverlapped()], said).toEqual([1, true]);
+  expect(said).toMatch(/installation\s+relies\s+on\s+them/);
   // The limit is four times the real start, in which each pod takes 30 s.
   expect(Number(/([\d.]+)s\s+after\s+the\s+faults/.exec(said)![1]), said).toBeGreaterThan(240);
   const counterexample = /reports\/\S+counterexample.yaml/.exec(said)![0];

@@ -57,6 +57,7 @@ it.each([
 it.each<[string, Script]>([
   ["a container restarts", { exit: (nth) => (nth === 1 ? { afterMs: 5_000, code: 0 } : undefined) }],
   ["the probe fails when it is due", { run: (_command, nowMs) => ({ code: Number(nowMs > 9_000) }) }],
+  ["a script ends during the delay", { programs: (nowMs) => (nowMs < 12_000 ? ["sh", "db", "sh"] : ["sh", "db"]) }],
 ])("doubts the start if %s", (_name, script) => {
   const { node, overlap } = start({ readinessProbe }, script);
   node.runUntil(40_000);
@@ -68,6 +69,16 @@ it("doubts the start if the pod opens a port during its delay", () => {
   node.runUntil(5_000).tcp.listen(81, { accept() {} });
   node.runUntil(7_000);
   expect(overlap.isDoubtful).toBe(true);
+});
+
+it("accepts a loop in the background, and further processes", () => {
+  const programs = (nowMs: number): string[] => {
+    if (nowMs < 9_000) return ["db", "sleep"];
+    return ["db", "db", nowMs < 12_000 ? "check" : "sleep"];
+  };
+  const { node, overlap } = start({ readinessProbe }, { programs });
+  node.runUntil(40_000);
+  expect([overlap.hasBegun, overlap.isDoubtful]).toEqual([true, false]);
 });
 
 it("ignores what happens after the start", () => {

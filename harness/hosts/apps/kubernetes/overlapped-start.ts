@@ -32,6 +32,22 @@ function initialDelayMs({ containers }: PodSpec): number {
 
 const portsOf = ({ host }: Pod): string => [...host.tcp.ports].sort().join();
 
+const programsOf = (pod: Pod): string[] => pod.programs().flatMap((one) => (one.isIncidental ? [] : one.name));
+
+/** A pod at the moment at which it was published early. */
+interface Published {
+  readonly atUs: number;
+  readonly ports: string;
+  readonly programs: readonly string[];
+}
+
+/** Whether a process has ended without a successor, as a set-up script in the background does. */
+function hasFewerProcesses(pod: Pod, { programs }: Published): boolean {
+  const current = programsOf(pod);
+  const count = (names: readonly string[], name: string): number => names.filter((one) => one === name).length;
+  return programs.some((name) => count(current, name) < count(programs, name));
+}
+
 export class OverlappedStart implements StartOverlap {
   /** The pods that are published as ready, although the kubelet has yet to find that. */
   private readonly early = new Set<Slot>();
@@ -97,18 +113,19 @@ export class OverlappedStart implements StartOverlap {
     slot.publish(host.address(host.id), { isServing: true, isTerminating: false });
     const line = "counts as ready before the initial delay of its probes, to shorten the start";
     host.ctx.logEvent(line, { kind: "platform", change: "ready" });
-    this.awaitKubelet(slot, pod, pod.nowUs(), portsOf(pod));
+    this.awaitKubelet(slot, pod, { atUs: pod.nowUs(), ports: portsOf(pod), programs: programsOf(pod) });
   }
 
-  /** A pod that changes its ports meanwhile, or gets ready late, has needed its delay. */
-  private awaitKubelet(slot: Slot, pod: Pod, fromUs: number, ports: string): void {
-    const waitedUs = pod.nowUs() - fromUs;
+  /** A pod that changes its ports or ends a process meanwhile, or gets ready late, has needed its delay. */
+  private awaitKubelet(slot: Slot, pod: Pod, published: Published): void {
+    const waitedUs = pod.nowUs() - published.atUs;
     const limitUs = 1_000 * (readinessDelayMs(pod.spec.containers) + lookEveryMs);
-    if (portsOf(pod) !== ports || waitedUs > limitUs) this.hasUsedDelay = true;
+    if (portsOf(pod) !== published.ports || waitedUs > limitUs) this.hasUsedDelay = true;
     else if (pod.isReady) {
+      this.hasUsedDelay ||= hasFewerProcesses(pod, published);
       const { name } = slot.workload;
       this.savingsUs.set(name, (this.savingsUs.get(name) ?? 0) + waitedUs);
       this.early.delete(slot);
-    } else pod.loop.after(lookEveryMs, () => this.awaitKubelet(slot, pod, fromUs, ports));
+    } else pod.loop.after(lookEveryMs, () => this.awaitKubelet(slot, pod, published));
   }
 }
