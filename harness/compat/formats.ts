@@ -175,8 +175,6 @@ const lastFormatWith = {
   eagerClients: 8,
   /** A watch of the servers does not count the time for which they have already run undisturbed. */
   uncountedUptime: 8,
-  /** In a warm start too, each pod of a StatefulSet with OrderedReady waits for the initial delays of the one before. */
-  serialStarts: 8,
   /** The last reads wait anew for a server that has already been awaited as a possible standby. */
   repeatedWaits: 8,
   /** An upgrade replaces every pod, renders a chart as an installation, knows a claim by its volume's name, and may change any field. */

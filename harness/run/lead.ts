@@ -26,15 +26,15 @@ import { type RunOptions, record } from "./simulate.ts";
 const stepUs = 10_000;
 /** The start takes longer under some seeds than under the one that is measured. */
 const margin = 1.25;
-/** A start that takes even longer postpones the plan by itself. The probes of pods tick alike under all seeds. In µs. */
-const maxMarginUs = { usual: 10_000_000, afterDelays: 1_000_000 } as const;
+/** A start that takes even longer postpones the plan by itself. In µs. */
+const maxMarginUs = 10_000_000;
 
 export interface StartUp {
   /** In microseconds. 0 also for a system that never gets ready: its runs say why. */
   readonly leadUs: number;
-  /** How long a start may take with all its real delays, in µs. Default: `leadUs`. */
+  /** How long a start may take, in µs. Default: `leadUs`. */
   readonly allowedUs?: number;
-  /** When all its servers listen in a start with its real delays, which may be before it is ready. In µs. */
+  /** When all its servers listen, which may be before it is ready. In µs. */
   readonly listeningUs?: number | undefined;
   /** Whether the system is a program that ends. Its faults count from its start. */
   readonly ends: boolean;
@@ -116,8 +116,7 @@ export function makeSingleDryRun(prepared: Prepared, planOfSeed: (seed: number) 
       rememberHealthy(prepared, healthy);
       recording = count(false);
     }
-    const startUp =
-      prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(prepared, plan, recording, healthy);
+    const startUp = prepared.workload.runsToEnd === true ? measureStartUp(prepared) : startUpOf(prepared, plan, recording);
     return {
       startUp: { ...startUp, healthy, brokenSetUp: recording.brokenSetUp },
       counts: census.counts(),
@@ -149,27 +148,26 @@ function durationsOfCommands({ history, endUs }: Recording): Record<string, numb
   return Object.fromEntries(entries);
 }
 
-/** `savedUs`: see `savedStartUs` of Healthy. */
-export function startTimesOf(readyAtUs: number, savedUs = 0): Pick<StartUp, "leadUs" | "allowedUs"> {
+/** When plans begin, and what time limits allow for, after a start of this many µs. */
+export function startTimesOf(readyAtUs: number): Pick<StartUp, "leadUs" | "allowedUs"> {
   if (readyAtUs <= stepUs) return { leadUs: 0 };
   const roundUp = (us: number): number => Math.ceil(us / stepUs) * stepUs;
-  const latestUs = readyAtUs + maxMarginUs[savedUs > 0 ? "afterDelays" : "usual"];
+  const latestUs = readyAtUs + maxMarginUs;
   return {
     leadUs: roundUp(Math.min(readyAtUs * margin, latestUs)),
-    allowedUs: roundUp((readyAtUs + savedUs) * margin),
+    allowedUs: roundUp(readyAtUs * margin),
   };
 }
 
-function startUpOf(prepared: Prepared, plan: Plan, recording: Recording, described = recording.healthy): StartUp {
+function startUpOf(prepared: Prepared, plan: Plan, recording: Recording): StartUp {
   const { readyAtUs = 0, listeningAtUs, program, brokenSetUp, healthy } = recording;
-  const savedUs = (recording.hasOverlappedStart && described?.savedStartUs) ?? 0;
   const hasFailed = brokenSetUp !== undefined && recording.readyAtUs === undefined;
   const judge = (): Run =>
     judgeRun(prepared, measuredSeed, plan, recording, rerunsOf(prepared, record, { seed: measuredSeed, plan }));
   return {
     ...(hasFailed && { failedStart: judge() }),
-    ...startTimesOf(readyAtUs, savedUs),
-    listeningUs: listeningAtUs && listeningAtUs + savedUs,
+    ...startTimesOf(readyAtUs),
+    listeningUs: listeningAtUs,
     ends: program !== undefined,
     bootSharing: bootSharingOf(recording),
     brokenSetUp,

@@ -36,7 +36,6 @@ export function searchOf(
     ...(plan.bootSeed !== undefined && { sharedBoots: { [plan.bootSeed]: 1 } }),
     failovers: roles === undefined ? (recording.failovers ?? 0) : failoversIn(roles).length,
     firstStarts: Number((plan.start ?? startOf(prepared, rootSeed(scenario, seed))) === "first"),
-    ...(recording.hasOverlappedStart && { overlappedStarts: 1 }),
     losses: Number(losses.length > 0),
     lostLeaders: Number(hasLostLeader),
     ...(roles && { statuses: { seed, byServer: roles.initial } }),

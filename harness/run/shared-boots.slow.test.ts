@@ -47,7 +47,7 @@ it("gives the first three seeds three boots, and later blocks new ones", () => {
 
 it("gives ten seeds in a row the same boot if that is very long", () => {
   const sharingOf = (reusableBootUs: number) => bootSharingOf({ reusableBootUs } as Recording);
-  expect([1e5, 2e6, 1e7].map(sharingOf)).toEqual([undefined, "in turn", "in a row"]);
+  expect([1e5, 1.5e6, 1e7].map(sharingOf)).toEqual([undefined, "in turn", "in a row"]);
   expect([1, 10, 11, 21].map((seed) => bootSeedOf(seed, "in a row"))).toEqual([measuredSeed, measuredSeed, 2, 3]);
 });
 

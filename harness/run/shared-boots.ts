@@ -16,18 +16,16 @@ const seedsPerBlock = 60;
 export const minBoot = { workUs: 750_000, share: 0.25 } as const;
 
 /** From this much work on, in µs, further boots would take as long as all runs of a short campaign. So many seeds in a row then have the same. */
-const longBoot = { workUs: 5_000_000, seeds: 10 } as const;
+const longBoot = { workUs: 2_000_000, seeds: 10 } as const;
 
 /** Whether seeds take several boots in turn, or keep to one for a while. */
 export type BootSharing = "in turn" | "in a row";
 
 /** Judges by a dry run. Undefined if the boot is not worth sharing. */
-export function bootSharingOf({ reusableBootUs = 0, activity, costs, program, healthy }: Recording): BootSharing | undefined {
+export function bootSharingOf({ reusableBootUs = 0, activity, costs, program }: Recording): BootSharing | undefined {
   const runUs = costs?.runUs ?? activity?.workUs ?? 0;
   if (program !== undefined || reusableBootUs < Math.max(minBoot.workUs, minBoot.share * runUs)) return undefined;
-  // A boot that is cheap only because its pods have overlapped must not cause more boots.
-  const savedShare = healthy?.savedStartUs === undefined ? 0 : healthy.savedStartUs / healthy.startUs;
-  return reusableBootUs / (1 - savedShare) >= longBoot.workUs ? "in a row" : "in turn";
+  return reusableBootUs >= longBoot.workUs ? "in a row" : "in turn";
 }
 
 /** Consecutive seeds take the boots of their block in turn. Each round begins at a random one, so that no profile always gets the same. */

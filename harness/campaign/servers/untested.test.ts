@@ -54,16 +54,3 @@ it("says why maintenance was unavailable, unless it has succeeded in some run, a
     "not tested: a replica that needs a snapshot or a full copy, because the primary kept its WAL",
   ]);
 });
-
-it("says that `start: warm` has left out the real order of the pods", () => {
-  const scenario = { servers: [], faults: [], start: "warm" } as unknown as Scenario;
-  const notes = (overlappedStarts: number) =>
-    untestedNotes(scenario, [], {
-      effects: {},
-      operations: { asked: 0, ok: 0, fail: 0, info: 0 },
-      valid: 1,
-      metrics: { facts: {}, search: { firstStarts: 0, overlappedStarts } } as Campaign["metrics"],
-    }).join();
-  expect(notes(1)).toMatch(/an installation in which .* \(set `start: first`\)/);
-  expect(notes(0)).not.toContain("start: first");
-});

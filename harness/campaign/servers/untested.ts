@@ -97,13 +97,7 @@ function unsentOperations({ asked, ok, fail, info }: Campaign["operations"]): st
   return [`${unsent} of ${asked} planned operations, because their clients were still waiting for earlier ones; ${advice}`];
 }
 
-function untestedStart(scenario: Scenario, { firstStarts = 1, overlappedStarts = 0 }: SearchFigures): string[] {
-  const { faults, start, explicit } = scenario;
-  // A counterexample states the start of its run.
-  if (firstStarts > 0 || (start !== undefined && explicit !== undefined)) return [];
-  const missed: string[] = [];
-  if (overlappedStarts > 0) missed.push("an installation in which each pod waits for the probe delays of the one before");
-  if (start === undefined && faults.some(({ fault }) => fault === "power-cut")) missed.push("a power cut after a first start");
-  const advice = start === undefined ? "make more runs, or set `start: first`" : "set `start: first`";
-  return missed.length === 0 ? [] : [`${missed.join(", and ")} (${advice})`];
+function untestedStart({ faults, start }: Scenario, { firstStarts = 1 }: SearchFigures): string[] {
+  if (firstStarts > 0 || start !== undefined || !faults.some(({ fault }) => fault === "power-cut")) return [];
+  return ["a power cut after a first start (make more runs, or set `start: first`)"];
 }

@@ -203,8 +203,6 @@ export interface Recording {
   readonly inputs?: RunInputs;
   /** When the system was ready for clients, if the run waited for that. No operation or fault began earlier. */
   readonly readyAtUs?: number;
-  /** Set if a pod was created before the initial delays of the one before were over. */
-  readonly hasOverlappedStart?: true;
   /** The `workUs` of Linux servers until then, unless an executable has done what keeps its process from being reused. */
   readonly reusableBootUs?: number;
   /** The system was ready so late that everything in the plan happened this much later. */

@@ -9,7 +9,6 @@ import type { Cluster } from "../../sim/index.ts";
 import { defaultBudgets } from "../../sim/model/budgets.ts";
 import { deadlockIn } from "../../sim/model/goroutines.ts";
 import type { Healthy } from "../../sim/model/health.ts";
-import type { RoleLog } from "../../sim/model/roles.ts";
 import { firstEffects } from "../../worlds/outages.ts";
 import { type Experiment, endsWhenReady, type Purpose, purposeOf } from "../../worlds/purpose.ts";
 import type { Plan } from "../../worlds/scenario.ts";
@@ -32,7 +31,6 @@ import { directedStartsOf } from "../nodejs/directed-starts.ts";
 import { afterRun } from "../nodejs/leftovers.ts";
 import { followJobs, followRequests } from "../nodejs/request-context.ts";
 import { warnOfFailures } from "./containers/client-problems.ts";
-import type { StartOverlap } from "./containers/platform.ts";
 import { costsOf, type Marks } from "./costs.ts";
 import { withInputs } from "./executables/inputs.ts";
 import { endSharedBoot, listThreads } from "./executables/launch.ts";
@@ -44,7 +42,6 @@ import { RunRecovery } from "./lifetime/run-recovery.ts";
 import { runInspector } from "./open-run.ts";
 import { withServerWords } from "./server-faults.ts";
 import { StartBackoff } from "./startup/backoff.ts";
-import { isOneCluster, mayOverlapStart } from "./startup/overlap.ts";
 import { describeServersUp } from "./startup/progress.ts";
 import { StateWatch } from "./state-watch.ts";
 import { statusClientId } from "./status/machine.ts";
@@ -54,14 +51,12 @@ import { releaseOf } from "./upgrades/release.ts";
 
 /** In one turn of a process. An app that fills an SQLite database row by row has about ten for each. */
 const maxEffects = 500_000;
+/** How often a start in which nothing happens is examined, in µs. */
+const idleLookUs = 100_000;
 
 export class HostedRun {
   /** Whether it has stalled after a connection timed out sooner than on Linux. See `confirmStall`. */
   followsShortTimeout = false;
-  /** Set it before the run to keep the starts of pods from overlapping. */
-  keepsStartOrder = false;
-  private overlap: StartOverlap | undefined;
-  private isOverlapRejected = false;
   private readonly setup: Setup;
   private readonly plan: Plan;
   private readonly seed: number;
@@ -96,11 +91,6 @@ export class HostedRun {
     this.hasServers = (setup.protocol as System).world?.hasCompleteServers === true;
   }
 
-  /** Whether the run has thrown because of its overlapped start, and must be made again without that. */
-  get needsStartOrder(): boolean {
-    return this.isOverlapRejected || this.overlap?.isDoubtful === true;
-  }
-
   run(): Recording {
     const { setup } = this;
     if (setup.old !== undefined) releaseOf(setup.old).define();
@@ -131,7 +121,6 @@ export class HostedRun {
     const onPortScan = purpose.kind === "measure" ? purpose.onPortScan : undefined;
     if (onPortScan !== undefined && this.status?.watchStart(onPortScan) === false) return run.record();
     this.awaitReadiness(run.cluster);
-    if (this.readyAtUs === undefined) this.endOverlap(run.cluster, undefined);
     this.mark("ready", run.cluster);
     switch (purpose.kind) {
       case "start":
@@ -162,7 +151,6 @@ export class HostedRun {
   private runPlan(run: Simulation, afterHeal: () => void): void {
     const { cluster } = run;
     if (this.readyAtUs !== undefined || this.app?.waits === false) this.beginPolling(cluster);
-    if (this.healthy === undefined) this.endOverlap(cluster, this.status?.roles?.initial);
     this.app?.containers?.onReady?.();
     run.start();
     this.mark("begun", cluster);
@@ -281,9 +269,6 @@ export class HostedRun {
     this.app = this.hosting?.begin(setup, onBoot, this.instruments, cluster, this.seed);
     if (hasServers && this.app !== undefined) this.states = new StateWatch(cluster, this.app.readiness.machines);
     if (this.app !== undefined && hasServers && !this.legacy.eagerClients) this.app.readiness.backoff = new StartBackoff(cluster);
-    // Only the roles can show that the cluster has formed as it should.
-    if (this.asksRoles && !this.keepsStartOrder && mayOverlapStart(setup, this.plan, this.seed, this.purpose))
-      this.overlap = this.app?.containers?.overlapStart?.();
     this.recovery = new RunRecovery(setup, run, this.app, this.boots);
   }
 
@@ -307,7 +292,7 @@ export class HostedRun {
       runUntilReady(cluster, { readiness: app.readiness, waits: false }, () => app.readiness.backoff?.reset());
     } else if (app?.commands !== undefined) this.readyAtUs = app.commands.start(plan, this.seed);
     else if (app !== undefined && (app.waits || endsWhenReady(this.purpose)))
-      this.readyAtUs = runUntilReady(cluster, app, () => this.onListening(cluster), this.overlap);
+      this.readyAtUs = runUntilReady(cluster, app, () => this.onListening(cluster));
     if (this.readyAtUs !== undefined && activity?.fitsTape === true) this.reusableBootUs = activity.result(cluster.events).workUs;
     if (plan.bootSeed !== undefined) endSharedBoot();
     // A dry run cannot know yet whether seeds will share its boot.
@@ -326,21 +311,8 @@ export class HostedRun {
     this.isDescribing = true;
     const healthy = this.recovery!.describe(() => this.mark("idle", cluster));
     const statuses = cluster.stop === undefined ? this.status?.describe() : undefined;
-    this.endOverlap(cluster, statuses);
-    const savedStartUs = this.overlap?.savedUs ?? 0;
-    this.healthy = healthy && {
-      ...healthy,
-      ...(statuses && { statuses }),
-      ...(savedStartUs > 0 && { savedStartUs, startUs: healthy.startUs + savedStartUs }),
-    };
+    this.healthy = healthy && { ...healthy, ...(statuses && { statuses }) };
     this.isDescribing = false;
-  }
-
-  /** No verdict may rest on an overlapped start that has gone wrong. @throws Error, see `needsStartOrder` */
-  private endOverlap({ stop }: Cluster, statuses: RoleLog["initial"] | undefined): void {
-    this.isOverlapRejected = this.overlap?.hasBegun === true && (stop !== undefined || !isOneCluster(statuses));
-    if (this.needsStartOrder) throw new Error("the pods need the real order of their starts");
-    this.overlap?.end();
   }
 
   /** A script must not wait for a node that it has to start itself. */
@@ -399,7 +371,6 @@ export class HostedRun {
       ...(program && { program }),
       ...(this.healthy && { healthy: this.healthy }),
       ...(costs && { costs }),
-      ...(this.overlap?.hasBegun === true && { hasOverlappedStart: true }),
       ...(this.status?.roles && { roles: this.status.roles.log }),
       ...(this.states && { serverStates: this.states.log }),
       ...(this.listeningAtUs !== undefined && { listeningAtUs: this.listeningAtUs }),
@@ -438,7 +409,6 @@ function runUntilReady(
   cluster: Cluster,
   { readiness, waits }: Pick<StartedApp, "readiness" | "waits">,
   onListening?: () => void,
-  overlap?: StartOverlap,
 ): number | undefined {
   let shownUp = -1;
   let { deaf } = readiness;
@@ -447,8 +417,12 @@ function runUntilReady(
     const up = readiness.countUp(deaf);
     if (up > shownUp) printing.onStage(describeServersUp(up, readiness.awaitedCount));
     shownUp = Math.max(shownUp, up);
+    const { events } = cluster;
     cluster.runUntil(atUs);
-    if (cluster.stop !== undefined || overlap?.isDoubtful === true) break;
+    if (cluster.stop !== undefined) break;
+    // Clients that back off leave most milliseconds empty, and they get ready only in an event.
+    const isEmpty = waits && readiness.backoff !== undefined && cluster.events === events;
+    if (isEmpty && atUs % idleLookUs !== 0) continue;
     deaf = readiness.deaf;
     if (deaf.length === 0) onListening?.();
     if (waits ? readiness.areClientsReady : deaf.length === 0) {

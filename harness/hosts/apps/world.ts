@@ -54,21 +54,17 @@ export function worldOfApp(hosting?: Hosting): World {
       recovery = result;
     };
     const setup = { ...given, seed, onRecovery, shortWait: options.shortWait };
-    const attempt = (keepsStartOrder: boolean): Recording =>
+    const attempt = (): Recording =>
       reusingProcesses(world, options.reuses, () => {
         if (hosted !== undefined) options.onRestart?.();
         recovery = noRecovery;
         hosted = new HostedRun(setup, plan, seed, options, hosting);
-        hosted.keepsStartOrder = keepsStartOrder;
         return withRemarks(() => hosted!.run());
       });
     const earlierTrips = realRoundTrips();
     let recording: Recording;
     try {
-      recording = attempt(false);
-    } catch (error) {
-      if (hosted?.needsStartOrder !== true) throw error;
-      recording = attempt(true);
+      recording = attempt();
     } finally {
       countRoundTrips(realRoundTrips() - earlierTrips);
     }

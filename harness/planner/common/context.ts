@@ -106,7 +106,7 @@ export interface PlanContext {
   timedReplication?(hasDisruptions: boolean): Replication | undefined;
   /** Only for an app with `supports: [failover]`: the servers of which one may stay away. It replaces `survivesWithout`. */
   readonly losses?: (() => readonly NodeId[]) | undefined;
-  /** How long the system may take to get ready with all its real delays, in µs. A plan may begin earlier. */
+  /** How long the system may take to get ready, in µs. A plan may begin earlier. */
   startUpUs(): number;
   /** Whether a message may overtake an earlier one on the same link. */
   readonly allowsReordering?: boolean;

@@ -24,7 +24,6 @@ import { type ServerOptions, serverSteps } from "./servers/steps.ts";
 import { listAbridger } from "./servers/values.ts";
 import { sliceSteps } from "./slice/index.ts";
 import { stallOf } from "./stall/index.ts";
-import { startOrderSentence } from "./start-order.ts";
 import { missingStateSentence } from "./state-changes.ts";
 import type { CauseStep } from "./step.ts";
 import { versionsSentence, withVersionSteps } from "./versions.ts";
@@ -64,7 +63,6 @@ export function causeOf(
     needsOthers && "Removing any one of the faults makes this failure disappear.",
     diskModelSentence(run),
     addressSentence(run),
-    startOrderSentence(run),
     missingStateSentence(run.states),
   ];
   const nearest = remarks.filter(Boolean).join(" ") || undefined;

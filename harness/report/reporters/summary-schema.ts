@@ -248,7 +248,6 @@ const campaign = z.looseObject({
         longestOutageUs: us.describe("The longest time for which a fault kept a server down or cut off"),
         failovers: count.describe("As the servers reported them if there are `statuses`, and otherwise inferred").optional(),
         firstStarts: count.describe("The number of runs that were a first start").optional(),
-        overlappedStarts: count.describe("The number of runs in which the first starts of pods overlapped").optional(),
         losses: count.describe("The number of runs in which a server stayed down").optional(),
         lostLeaders: count.describe("The number of those in which that server had led").optional(),
         makeUpRuns: count.optional().describe("The runs that were added for skipped disruptions"),

@@ -24,8 +24,6 @@ export interface SearchFigures {
   readonly disruptions?: readonly Disruption[];
   /** The number of runs that have made up for skipped disruptions. Their seeds do not follow the others. Absent if there were none. */
   readonly makeUpRuns?: number;
-  /** The number of runs in which the first starts of pods overlapped. */
-  readonly overlappedStarts?: number;
   /** What the servers have said about themselves before the faults, in the run with the lowest seed. */
   readonly statuses?: { readonly seed: number; readonly byServer: Readonly<Record<string, ServerStatus>> };
   /** The number of runs of each shared boot, by its seed. */
@@ -48,10 +46,8 @@ export function addSearches(sum: SearchFigures | undefined, more: SearchFigures)
   const sharedBoots = { ...sum?.sharedBoots };
   for (const [seed, runs] of Object.entries(more.sharedBoots ?? {})) sharedBoots[seed] = (sharedBoots[seed] ?? 0) + runs;
   const [statuses] = [sum?.statuses ?? [], more.statuses ?? []].flat().sort((a, b) => a.seed - b.seed);
-  const overlappedStarts = (sum?.overlappedStarts ?? 0) + (more.overlappedStarts ?? 0);
   const makeUpRuns = (sum?.makeUpRuns ?? 0) + (more.makeUpRuns ?? 0);
   return {
-    ...(overlappedStarts > 0 && { overlappedStarts }),
     ...(makeUpRuns > 0 && { makeUpRuns }),
     ...(statuses && { statuses }),
     ...((sum?.disruptions ?? more.disruptions) && {

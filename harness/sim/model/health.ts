@@ -37,10 +37,8 @@ export interface Healthy {
   readonly programs?: Readonly<Record<string, readonly string[]>>;
   /** Only if the app can ask its servers for their roles. */
   readonly statuses?: HealthyStatuses | undefined;
-  /** How long it took from the boot until all of this held, in µs. It includes `savedStartUs`. */
+  /** How long it took from the boot until all of this held, in µs. */
   readonly startUs: number;
-  /** Only if the starts of pods have overlapped: how much longer the real start takes, in µs. */
-  readonly savedStartUs?: number;
 }
 
 /** How long a system may take to recover at least, in µs. */

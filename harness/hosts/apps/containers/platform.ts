@@ -53,18 +53,6 @@ export interface ForeignMount {
   readonly source?: { readonly disk: Disk; readonly image: Image; readonly path: string };
 }
 
-/** A start in which containers do not wait for each other as long as they really would. */
-export interface StartOverlap {
-  /** Whether any has been spared a wait. Until then, the start is an ordinary one. */
-  readonly hasBegun: boolean;
-  /** Whether something has gone wrong that the real order of the start might have prevented. */
-  readonly isDoubtful: boolean;
-  /** How much longer the real start takes, in µs. */
-  readonly savedUs: number;
-  /** Accepts the start. All later ones are real. */
-  end(): void;
-}
-
 /** The containers of one run. It outlives the power cuts of their nodes. */
 export interface ContainerRun extends Orchestrator {
   readonly addressing: Addressing;
@@ -74,8 +62,6 @@ export interface ContainerRun extends Orchestrator {
   isWaiting(node: NodeId): boolean;
   /** The nodes whose first start is not over, each with a sentence that says why. Those that wait for others come last. */
   pending(): [NodeId, string][];
-  /** Lets the first starts overlap. It must be called before the boot. */
-  overlapStart?(): StartOverlap;
   /** Called when the start is over, before the first fault. */
   onReady?(): void;
   /** After the heal: waits for the hooks that faults have delayed. */

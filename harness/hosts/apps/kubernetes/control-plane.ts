@@ -5,9 +5,8 @@ import { remark } from "../../machine/activity.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
 import type { ContainerRun, RunView } from "../containers/platform.ts";
 import { WorkloadControllers } from "./controllers/controllers.ts";
-import type { Manifests, Workload } from "./manifests/model.ts";
+import type { Manifests, Probe, Workload } from "./manifests/model.ts";
 import { ClusterNetwork } from "./network/cluster-network.ts";
-import { OverlappedStart, readinessDelayMs } from "./overlapped-start.ts";
 import { PodSlot } from "./pod-slot.ts";
 
 /** How long pods may take to start, besides the delays of their probes, in ms. */
@@ -15,9 +14,13 @@ const usualStartMs = 300_000;
 /** A pod that runs unready for so long, besides the delays of its probes, may be a standby. In ms. */
 const standbyMs = 120_000;
 
+const delayOf = (probe: Probe | undefined): number =>
+  probe ? probe.initialDelayMs + probe.successThreshold * probe.periodMs : 0;
+
 /** How long the probes of a workload keep its last pod from being ready at least, in ms. */
 function probeDelayOf({ pods, isOrdered, minReadyMs }: Workload): number {
-  return (readinessDelayMs(pods[0]?.containers ?? []) + minReadyMs) * (isOrdered ? pods.length : 1);
+  const delays = pods[0]?.containers.map((one) => delayOf(one.startupProbe) + delayOf(one.readinessProbe)) ?? [];
+  return (Math.max(0, ...delays) + minReadyMs) * (isOrdered ? pods.length : 1);
 }
 
 export class ControlPlane implements ContainerRun {
@@ -25,7 +28,6 @@ export class ControlPlane implements ContainerRun {
   readonly longestStartMs: number;
   readonly view: RunView;
   readonly controllers: WorkloadControllers;
-  overlap: OverlappedStart | undefined;
   private readonly slots = new Map<NodeId, PodSlot>();
   /** The pods that have been ready, have completed, or are standbys. */
   private readonly started = new Set<NodeId>();
@@ -41,11 +43,6 @@ export class ControlPlane implements ContainerRun {
     this.longestStartMs = usualStartMs + Math.max(0, ...manifests.workloads.map(probeDelayOf));
     for (const workload of manifests.workloads)
       for (const { node } of workload.pods) this.slots.set(node, new PodSlot(node, workload, this.addressing, view));
-  }
-
-  overlapStart(): OverlappedStart {
-    this.overlap = new OverlappedStart();
-    return this.overlap;
   }
 
   slotOf(node: NodeId): PodSlot {
@@ -98,7 +95,6 @@ export class ControlPlane implements ContainerRun {
 
   private isStartOver(slot: PodSlot): boolean {
     if (slot.hasCompleted || slot.workload.kind === "Job") return slot.hasCompleted;
-    if (this.overlap?.isEarly(slot) === true) return false;
     // A pod is of no use to clients before they can find it.
     return this.addressing.endpoints.of(slot.node)?.isServing === true || this.isStandby(slot);
   }

@@ -8,8 +8,8 @@ const { describe, read, seedquake } = delayedRedis();
 
 /** Each is about a tenth above its count, and a fifth for round trips, which follow the installed libraries. */
 const limits = {
-  "dry-run": { count: 1, virtualUs: 128_000_000, events: 17_200, roundTrips: 37_500 },
-  seed: { count: 1, virtualUs: 110_000_000, events: 15_100, roundTrips: 20_300 },
+  "dry-run": { count: 1, virtualUs: 196_000_000, events: 21_400, roundTrips: 45_000 },
+  seed: { count: 1, virtualUs: 188_000_000, events: 20_900, roundTrips: 20_300 },
 } as const;
 
 it("runs three pods with delayed probes within its counts", { timeout: 200_000, tags: "gate" }, async () => {
@@ -21,10 +21,7 @@ it("runs three pods with delayed probes within its counts", { timeout: 200_000, 
   const { status, said } = await seedquake();
   expect(status, said).toBe(0);
   const costs: SimulationCosts = JSON.parse(read("reports/summary.json")).campaigns[0].timing.simulations;
-  // Whether determinism is checked depends on the elapsed time.
-  const { determinism, ...others } = costs;
-  expect(determinism?.count ?? 0).toBeLessThanOrEqual(1);
-  const reasons = Object.entries(others).flatMap(([reason, { count }]) => (count > 0 ? reason : []));
+  const reasons = Object.entries(costs).flatMap(([reason, { count }]) => (count > 0 ? reason : []));
   expect(reasons).toEqual(Object.keys(limits));
   for (const reason of ["dry-run", "seed"] as const)
     for (const figure of ["count", "virtualUs", "events", "roundTrips"] as const)

@@ -70,7 +70,6 @@ function launchPod(host: ProcessHost, plane: ControlPlane, release: PodRelease):
     nowUs: plane.view.nowUs,
     obstacle: () => plane.obstacleOf(slot),
     create() {
-      plane.overlap?.onCreation(slot, pod);
       const createProcess = processCreatorOf(own, slot, release);
       address = host.address(host.id);
       return createProcess;

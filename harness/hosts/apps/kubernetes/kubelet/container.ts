@@ -121,13 +121,6 @@ export class RunningContainer {
     else this.runHook("postStart", spec.postStart, instance, undefined, (isOk) => this.afterPostStart(instance, isOk));
   }
 
-  /** Runs a probe outside its schedule. `then` is not called if the container ends meanwhile. */
-  tryProbe({ action, timeoutMs }: Probe, then: (isOk: boolean) => void): void {
-    const onOutcome = ({ problem }: Outcome): void => then(problem === undefined);
-    if (this.instance === undefined) then(false);
-    else this.perform(action, this.instance, { timeoutMs, isHook: false }, onOutcome);
-  }
-
   /** A fault ends it, and keeps it down until `release`. */
   kill(): void {
     const { instance } = this;

@@ -211,26 +211,6 @@ export class Pod implements Process, ContainerGroup, PodContext {
     this.site.predecessor!.onEnded();
   }
 
-  /** How often its containers have been restarted. */
-  get restarts(): number {
-    return this.all.reduce((sum, { starts }) => sum + Math.max(0, starts - 1), 0);
-  }
-
-  /** Runs each startup and readiness probe once, until one fails. Their results change nothing. */
-  tryProbes(then: (areOk: boolean) => void): void {
-    const lasting = this.all.filter(({ spec }) => spec.kind !== "init");
-    const left = lasting.flatMap((container) => {
-      const { startupProbe, readinessProbe } = container.spec;
-      return [startupProbe, readinessProbe].flatMap((probe) => (probe ? { container, probe } : []));
-    });
-    const tryNext = (isOk: boolean): void => {
-      const next = left.shift();
-      if (isOk && next !== undefined) next.container.tryProbe(next.probe, tryNext);
-      else then(isOk);
-    };
-    tryNext(lasting.every(({ instance }) => instance !== undefined && instance.phase !== "hook"));
-  }
-
   // For its containers
 
   get tls(): TlsEngine {

@@ -4,7 +4,7 @@ import type { ExecutableProcess } from "../../../../executables/process.ts";
 import type { SpawnedExit, SpawnOptions } from "../../../../executables/tasks/spawned.ts";
 import { EventLoop } from "../../../../machine/loop.ts";
 import { type Connection, TcpStack } from "../../../../machine/network/tcp.ts";
-import type { ContainerExit, Exit, ProcessHost, Program } from "../../../../machine/process.ts";
+import type { ContainerExit, Exit, ProcessHost } from "../../../../machine/process.ts";
 import { object, podsOf, read } from "../../manifests/testing/samples.ts";
 import { Pod } from "../pod.ts";
 
@@ -18,8 +18,6 @@ export interface Script {
   readonly stopMs?: number;
   /** The result of a command, which by default succeeds at once. */
   readonly run?: (command: string, nowMs: number) => Partial<SpawnedExit> & { readonly afterMs?: number };
-  /** The names of its processes. Default: none. */
-  readonly programs?: (nowMs: number) => readonly string[];
   /** The response to a request on port 80. */
   readonly respond?: (path: string) => string;
 }
@@ -72,11 +70,6 @@ class FakeProcess {
         task.cancel();
       },
     };
-  }
-
-  programs(): Program[] {
-    const names = this.script.programs?.(this.node.nowMs) ?? [];
-    return names.map((name) => ({ name, isForked: false, isIncidental: false }));
   }
 
   describeStop(): undefined {
