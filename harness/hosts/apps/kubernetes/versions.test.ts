@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { ListedImage } from "../../images/archive.ts";
 import { controller, job, object, podSpec, read, store } from "./manifests/testing/samples.ts";
 import { PodImages } from "./pod-images.ts";
-import { updates } from "./testing/updates.ts";
+import { ownClaim, updates } from "./testing/updates.ts";
 import { changesOf } from "./upgrade.ts";
 import { compareManifests, whyRefused } from "./versions.ts";
 
@@ -29,6 +29,11 @@ it("lists the new version of a Job as not tested", () => {
 it.each(updates)("refuses an update only for an immutable field: %s", (field, before, after) => {
   const refusal = whyRefused(read([before, job("other")]), read([after, job("other")]));
   expect(refusal).toEqual(field && expect.stringContaining(`m.yaml:1: the API server refuses to change ${field} of`));
+});
+
+it("lets a claim grow", () => {
+  const version = (storage: string) => read([ownClaim(storage), job("other")]);
+  expect(whyRefused(version("500Mi"), version("1Gi"))).toBeUndefined();
 });
 
 it("replaces only the pods whose template or image has changed, and says which settings they miss", () => {

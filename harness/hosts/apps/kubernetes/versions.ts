@@ -3,7 +3,7 @@
 import type { NodeId } from "../../../protocol.ts";
 import { notTested } from "../../../text/notes.ts";
 import { placeholderOf } from "./manifests/draft.ts";
-import type { Manifests, PodSpec, Service, Workload } from "./manifests/model.ts";
+import type { FixedFields, Manifests, PodSpec, Service, Workload } from "./manifests/model.ts";
 
 const nodesOf = ({ workloads }: Manifests): string[] => workloads.flatMap(({ pods }) => pods.map(({ node }) => node));
 
@@ -37,11 +37,22 @@ function claimsOf({ workloads }: Manifests): Map<string, NodeId> {
   return claims;
 }
 
+function refusedFields(before: FixedFields, after: FixedFields): string[] {
+  const refused: string[] = [];
+  for (const [field, value] of before.fingerprints) {
+    const next = after.fingerprints.get(field);
+    if (next === undefined ? field === "immutable" : next !== value) refused.push(field);
+  }
+  if ((after.storageBytes ?? 0) < (before.storageBytes ?? 0)) refused.push("resources.requests.storage");
+  return refused;
+}
+
 /** Why the new objects cannot be applied to the installed ones. */
 export function whyRefused(old: Manifests, current: Manifests): string | undefined {
-  for (const { title, namespace, place, fingerprints } of current.fixed) {
-    const before = old.fixed.find((one) => one.title === title && one.namespace === namespace)?.fingerprints;
-    const changed = [...fingerprints].flatMap(([field, value]) => ((before?.get(field) ?? value) === value ? [] : field));
+  for (const after of current.fixed) {
+    const { title, namespace, place } = after;
+    const before = old.fixed.find((one) => one.title === title && one.namespace === namespace);
+    const changed = before === undefined ? [] : refusedFields(before, after);
     if (changed.length > 0)
       return `${place}: the API server refuses to change ${changed.join(" and ")} of the ${title}; keep what the old version has`;
   }

@@ -8,8 +8,8 @@ import { type Container, type Downward, quantityPattern } from "./schema.ts";
 /** A container without a limit is told what its machine has. */
 const allocatable: Readonly<Record<string, string>> = { cpu: "2", memory: "4Gi", "ephemeral-storage": "64Gi" };
 
-/** In billionths, so that the arithmetic is exact. */
-function amountOf(quantity: string | number): bigint {
+/** Returns a quantity in billionths, so that the arithmetic is exact. */
+export function amountOf(quantity: string | number): bigint {
   const [, digits = "0", suffix = ""] = quantityPattern.exec(String(quantity)) ?? [];
   const [whole, fraction = ""] = digits.split(".");
   const isBinary = suffix.endsWith("i");

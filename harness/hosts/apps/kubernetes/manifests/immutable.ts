@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { type Fields, isFields } from "./documents.ts";
+import { amountOf } from "./downward.ts";
 import { storedDataOf } from "./lookups.ts";
 import type { FixedFields } from "./model.ts";
 import type { ObjectOf, Objects } from "./objects.ts";
@@ -24,6 +25,11 @@ export function fingerprintOf(value: unknown): string {
     .digest("hex");
 }
 
+/** Returns the bytes that a claim requests. The API server compares amounts, so 1Gi equals 1024Mi. */
+function storageOf(claimSpec: unknown): number {
+  return Number(amountOf(Object(claimSpec).resources?.requests?.storage ?? 0)) / 1e9;
+}
+
 function fixedValuesOf({ kind, fields, place }: ObjectOf<Kind>): Fields {
   const { spec, immutable, binaryData } = Object(fields);
   switch (kind) {
@@ -31,7 +37,8 @@ function fixedValuesOf({ kind, fields, place }: ObjectOf<Kind>): Fields {
       const { selector, serviceName, podManagementPolicy } = fields.spec;
       const volumeClaimTemplates = fields.spec.volumeClaimTemplates.map((claim, i) => [
         place.at("spec", "volumeClaimTemplates", i, "metadata").value,
-        { ...claim.spec, volumeMode: undefined },
+        { ...claim.spec, volumeMode: undefined, resources: Object(claim.spec).resources?.limits },
+        storageOf(claim.spec),
       ]);
       return { selector, serviceName, podManagementPolicy, volumeClaimTemplates };
     }
@@ -48,7 +55,10 @@ function fixedValuesOf({ kind, fields, place }: ObjectOf<Kind>): Fields {
       return { accessModes: spec.accessModes, ...(spec.storageClassName && { storageClassName: spec.storageClassName }) };
     case "Secret":
     case "ConfigMap":
-      return { type: Object(fields).type ?? "Opaque", ...(immutable === true && { data: [storedDataOf(fields), binaryData] }) };
+      return {
+        type: Object(fields).type ?? "Opaque",
+        ...(immutable === true && { immutable, data: [storedDataOf(fields), binaryData] }),
+      };
     default:
       return {};
   }
@@ -64,6 +74,7 @@ export function fixedFieldsOf(objects: Objects): FixedFields[] {
     title: `${object.kind} ${object.name}`,
     namespace: object.namespace,
     place: object.place.line,
+    ...(object.kind === "PersistentVolumeClaim" && { storageBytes: storageOf(object.fields.spec) }),
     fingerprints: new Map(Object.entries(fixedValuesOf(object)).map(([field, value]) => [field, fingerprintOf(value)])),
   }));
 }

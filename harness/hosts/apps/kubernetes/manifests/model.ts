@@ -177,6 +177,8 @@ export interface FixedFields {
   readonly namespace: string;
   /** "manifests.yaml:31". */
   readonly place: string;
+  /** A claim has this size, which may only grow. */
+  readonly storageBytes?: number;
   /** By the name of the field. */
   readonly fingerprints: ReadonlyMap<string, string>;
 }
