@@ -89,6 +89,8 @@ export interface Disruption {
   readonly copy?: { readonly isSeen: boolean; readonly reason?: string };
   /** Set if it has cut the power of a server whose shared volume lost nothing. */
   readonly sparesVolume?: true;
+  /** It is set if the workload ran out of writes during the rest, so that a late outage would not show. */
+  readonly hasShortRest?: true;
   /** Pages draw this beside the row. Summaries and baselines leave it out. */
   readonly strip?: Strip;
   /** In the last row of a run: the lost writes that no read assigns to one of its rows. */

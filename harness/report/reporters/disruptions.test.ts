@@ -76,6 +76,12 @@ describe("the console", () => {
     expect(text).toMatch(/† .* 0 of 44; some reads lack 3 .*\n +† not tested: the loss of unsynced writes/);
   });
 
+  it("says that a rest was cut short", () => {
+    const row = { ...rowWith(), hasShortRest: true } as const;
+    const text = consoleReporter.render(suiteOf(valid, searchWith({ disruptions: [row] })), setting);
+    expect(text).toContain("not tested: late outages");
+  });
+
   it("has no column of losses if they were not counted, and says so", () => {
     const text = consoleReporter.render(suiteOf(valid, searchWith({ disruptions: [rowWith()] })), setting);
     expect(text).toMatch(/resume after +seed\n +primary is cut off +3\.8 s +1\n +lost writes were not counted\n/);

@@ -165,6 +165,7 @@ const sampledDisruption = z.looseObject({
   omission: z.string().optional().describe("For untested: skipped (after an earlier disruption of its run) or inapplicable"),
   unnamed: z.array(z.string()).optional().describe("For untested: the servers that `connect` must also name"),
   afterFaultUs: us.optional().describe("The longest interruption from the fault's end, if `writes-resume` judges that"),
+  hasShortRest: z.literal(true).optional().describe("The workload ran out of writes, so a late outage would not show"),
   sparesVolume: z.literal(true).optional().describe("For power-cut: a shared volume has kept its unsynced writes"),
   copy: z
     .looseObject({ isSeen: z.boolean(), reason: z.string().optional() })

@@ -39,6 +39,7 @@ type Replayed = Pick<Scenario, "file" | "case" | "strategy"> & Partial<Pick<Scen
 const hasNoWrites = ({ workload }: Replayed): boolean => workload?.name === "requests";
 
 const startNote = "times exclude container start-up";
+const shortRestNote = "not tested: late outages, because the workload has too few writes";
 const marks = { inferred: "*", spared: "†" } as const;
 
 function hasStartedServer({ name, resumption }: Disruption): boolean {
@@ -58,6 +59,7 @@ export function disruptionTable(scenario: Replayed, disruptions: readonly Disrup
     ...(disruptions.some(({ sparesVolume }) => sparesVolume)
       ? [`${marks.spared} not tested: the loss of unsynced writes on the shared volume`]
       : []),
+    ...(disruptions.some(({ hasShortRest }) => hasShortRest) ? [shortRestNote] : []),
     ...(disruptions.some(hasStartedServer) ? [startNote] : []),
     ...(hasLosses || hasNoWrites(scenario) ? [] : ["lost writes were not counted"]),
   ];

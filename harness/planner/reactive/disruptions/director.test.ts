@@ -456,6 +456,11 @@ describe("an outage after a recovery", () => {
   it("is not made up when the workload has no writes left", () => {
     expect(play(["kill"], { writes: 30 }).results).toMatchObject([{ kind: "resumed" }]);
   });
+
+  it("is marked as not tested if the writes end before the rest does", () => {
+    const marks = [30, 1_500].map((writes) => play(["kill"], { writes }).rows[0]!.hasShortRest);
+    expect(marks).toEqual([true, undefined]);
+  });
 });
 
 describe("a primary that returns during the failover", () => {

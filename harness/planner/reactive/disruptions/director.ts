@@ -145,7 +145,9 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
   const { stage, load, list, requests } = run;
   const { name, fromUs, action } = played;
   const { subject } = standardDisruptions[name];
+  const restEndUs = stage.nowUs + restUs;
   const hasRecovered = played.hasRecovered && run.rest(restUs);
+  const hasShortRest = hasRecovered && stage.nowUs < restEndUs;
   if (!hasRecovered) run.confirmFailure();
   if (!hasRecovered && load.isExhausted) return { reason: tooFewWrites };
   load.finish([]);
@@ -166,6 +168,7 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
     resumption,
     ...(afterFaultUs !== undefined && { afterFaultUs }),
     ...(copy && { copy }),
+    ...(hasShortRest && { hasShortRest }),
   };
   const isInterrupted = resumption.kind !== "uninterrupted" && resumption.kind !== "untested";
   const interruptedUs = isInterrupted ? run.longestSince(fromUs)?.fromUs : undefined;
