@@ -27,6 +27,8 @@ export interface Controllers {
 export interface Orchestrator {
   /** Whether the node passes its probes or health check, as far as it did without faults. */
   isReady(node: NodeId): boolean;
+  /** Whether a container of the pod has yet to start, as during a back-off. */
+  awaitsContainer?(node: NodeId): boolean;
   /** Whether the old pod of a surge still takes traffic, beside the new one on this node. */
   hasServingPredecessor?(node: NodeId): boolean;
   /** Compose has none. */

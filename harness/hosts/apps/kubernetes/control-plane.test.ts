@@ -85,6 +85,7 @@ describe("the start", () => {
       return {} as Recording;
     });
     expect(remarks).toMatchObject([{ text: expect.stringContaining("db-1 stays unready even without faults") }]);
+    expect(remarks![0]!.text).toContain("a rolling update would stop");
   });
 
   it.each([

@@ -55,6 +55,10 @@ export class ControlPlane implements ContainerRun {
     return slot.readySinceUs !== undefined || this.standsBy(slot);
   }
 
+  awaitsContainer(node: NodeId): boolean {
+    return this.slots.get(node)?.isRunning() === false;
+  }
+
   hasServingPredecessor(node: NodeId): boolean {
     return this.slots.get(node)?.predecessor?.isServing === true;
   }
@@ -110,9 +114,10 @@ export class ControlPlane implements ContainerRun {
     if (!runningSinceUs.has(node)) runningSinceUs.set(node, view.nowUs());
     const limitMs = standbyMs + probeDelayOf({ ...workload, isOrdered: false });
     if (view.nowUs() < runningSinceUs.get(node)! + 1_000 * limitMs) return false;
+    const stall = workload.strategy.kind === "ordinal" ? "; on a cluster, a rolling update would stop at such a pod" : "";
     remark(
       "warning",
-      `${node} stays unready even without faults, so the test does not require all pods of ${workload.name} to be ready`,
+      `${node} stays unready even without faults, so the test does not require all pods of ${workload.name} to be ready${stall}`,
     );
     this.standbys.add(node);
     return true;

@@ -37,6 +37,8 @@ interface Model {
   longestOutageUs?: number;
   /** With this, the servers are pods that take so long to get ready, and are unready while they are cut off. */
   podStartUs?: number;
+  /** After a kill, "b" starts no sooner than this, in µs. */
+  backOffUs?: number;
   /** Responds to maintenance after a second. "moves": a switchover succeeds. */
   administer?: (op: Record<string, unknown>) => object | "moves";
 }
@@ -69,7 +71,10 @@ function createStage(model: Model) {
     if (!hasReplicas) return "none";
     return neverRejoins && returned.has(node) ? "detached" : "replica";
   };
+  const awaitsContainer = (node: string): boolean =>
+    node === "b" && faults.length > 0 && stage.nowUs < faults[0]!.fromUs + (model.backOffUs ?? 0);
   const stage = {
+    ...(model.backOffUs !== undefined && { orchestrator: { isReady: () => true, awaitsContainer } }),
     nowUs: 0,
     listener: undefined as StageListener | undefined,
     findings: {} as Findings,
@@ -85,7 +90,7 @@ function createStage(model: Model) {
     isUp: (node: string) => ["pause", "partition", undefined].includes(out.get(node)?.word),
     isReady: (node: string): boolean =>
       model.podStartUs === undefined
-        ? !isDown(node)
+        ? !isDown(node) && !awaitsContainer(node)
         : !out.has(node) && !cut.has(node) && stage.nowUs >= (readyAtUs.get(node) ?? 0),
     standingOf: (node: string) => (out.get(node)?.word === "gone" ? "removed" : "member"),
     permits: (fault) => !nodesOf(fault).some((node) => excluded.includes(node)),
@@ -474,6 +479,12 @@ describe("a primary that returns during the failover", () => {
     expect(earlyUs).toBeLessThan(400_000);
     expect(faults.flatMap(({ nodes }) => nodes)).toEqual(["b", "a"]);
     expect(results).toMatchObject([{ kind: "resumed" }]);
+  });
+
+  it("gets its second try if a back-off has delayed the first", () => {
+    const { faults } = play(["returns-in-failover"], { takeoverUs: 4e6, backOffUs: 10e6 });
+    expect(faults.flatMap(({ nodes }) => nodes)).toEqual(["b", "a"]);
+    expect(faults[1]!.toUs! - faults[1]!.fromUs).toBeGreaterThan(3.5e6);
   });
 
   it("is down no longer than longest-outage", () => {

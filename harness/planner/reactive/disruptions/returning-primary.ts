@@ -35,8 +35,12 @@ export function returnInFailover(run: DisruptionRun): Action | Untested {
   const returnedUs = stage.nowUs;
   if (promotionUs === undefined) return { servers, outageEndUs: returnedUs, isUnreplaced: true };
 
-  load.writeUntil(() => stage.isReady(leader), returnedUs + promotionUs, pollUs);
-  const startUs = stage.nowUs - returnedUs;
+  // The kubelet delays a container that was killed before. That is no part of the server's start.
+  const hasBegun = (): boolean => stage.orchestrator?.awaitsContainer?.(leader) !== true;
+  load.writeUntil(hasBegun, returnedUs + list.recoveryUs, pollUs);
+  const begunUs = stage.nowUs;
+  load.writeUntil(() => stage.isReady(leader), begunUs + promotionUs, pollUs);
+  const startUs = stage.nowUs - begunUs;
   const downUs = promotionUs - startUs - leadUs;
   if (downUs <= 0 || getsWritesAsPrimary(run, leader, returnedUs)) return { servers };
   if (!run.awaitRecovery()) return { servers, isStuck: true };
