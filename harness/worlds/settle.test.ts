@@ -1,6 +1,6 @@
 /** The end of a run: no check may pass only because the final requests have overwritten or repaired something. */
 
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { faults } from "../faults/index.ts";
 import type { Context, Invariant, Node, Protocol } from "../protocol.ts";
 import { prepare } from "../run/prepare.ts";
@@ -9,7 +9,9 @@ import { asExplicit } from "../scenario/explicit.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { writeExplicit } from "../scenario/text/write.ts";
 import { workloads } from "../workloads/index.ts";
+import { FinalRequests } from "./final-requests.ts";
 import { simulated } from "./simulated.ts";
+import { Simulation } from "./simulation.ts";
 
 interface Cell {
   readonly atMs: number;
@@ -203,6 +205,21 @@ describe("the failed last reads of Linux servers", () => {
 
   it("back off, except in earlier formats", () => {
     expect(run(8, 30_000).history.length).toBeGreaterThan(5 * run(9, 30_000).history.length);
+  });
+
+  it("do not wait again for servers that were awaited as standbys, but grant the whole limit", () => {
+    const original = Simulation.prototype.sendFinalRequests;
+    vi.spyOn(Simulation.prototype, "sendFinalRequests").mockImplementation(function (this: Simulation, settings) {
+      vi.spyOn(FinalRequests.prototype, "findStandbys").mockImplementation(() => {
+        this.cluster.runWhile(this.cluster.nowUs + 100_000_000, () => true);
+        return [];
+      });
+      return original.call(this, { ...settings, mayRecoverSlowly: true });
+    });
+    onTestFinished(() => void vi.restoreAllMocks());
+    expect(run(9, 155_000).verdict).toBe("valid");
+    expect(run(9, 220_000).violation?.check).toBe("liveness");
+    expect(run(8, 220_000).verdict).toBe("valid");
   });
 
   it("still see a recovery just before the deadline", () => {
