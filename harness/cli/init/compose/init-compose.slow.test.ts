@@ -12,8 +12,8 @@ const startScript = { name: "start", mode: 0o755, body: "#!/bin/sh\nexec redis-s
 /** Variables with which Docker and Podman have no image, whatever this computer has. */
 function withoutEngines({ folder, write }: ReturnType<typeof project>): Record<string, string> {
   const compose = spawnSync("sh", ["-c", "command -v docker"], { encoding: "utf8" }).stdout.trim() || "false";
-  write("engines/docker", "#!/bin/sh", `[ "$1" = compose ] && exec ${compose} "$@"`, "exit 1");
-  write("engines/podman", "#!/bin/sh", "exit 1");
+  write("engines/docker", "#!/bin/sh", `[ "$1" = compose ] && exec ${compose} "$@"`, "echo No such image >&2", "exit 1");
+  write("engines/podman", "#!/bin/sh", "echo image not known >&2", "exit 1");
   return { PATH: `${join(folder, "engines")}:${process.env["PATH"]}` };
 }
 
