@@ -175,7 +175,7 @@ const lastFormatWith = {
   eagerClients: 8,
   /** A watch of the servers does not count the time for which they have already run undisturbed. */
   uncountedUptime: 8,
-  /** The last reads wait anew for a server that has already been awaited as a possible standby. */
+  /** The last reads wait again for a server that has already been awaited as a possible standby. */
   repeatedWaits: 8,
   /** An upgrade replaces every pod, renders a chart as an installation, knows a claim by its volume's name, and may change any field. */
   reinstalledPods: 8,

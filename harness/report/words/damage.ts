@@ -27,14 +27,14 @@ function outageLevel(row: Disruption): number {
   return Math.max(...samplesOf(row).map(({ resumption }) => outageLevels[resumption.kind]));
 }
 
-function mostWrites(row: Disruption, kind: "lost" | "missed"): number {
+function maxWrites(row: Disruption, kind: "lost" | "missed"): number {
   return Math.max(...samplesOf(row).map(({ writes }) => writes?.[kind] ?? 0));
 }
 
 /** 2 if a sample lost writes, 1 if some reads lacked them, and otherwise 0. Undefined if losses were not counted. */
 export function lossLevel(row: Disruption): number | undefined {
   if (samplesOf(row).every(({ writes }) => writes === undefined)) return undefined;
-  return mostWrites(row, "lost") > 0 ? 2 : Math.sign(mostWrites(row, "missed"));
+  return maxWrites(row, "lost") > 0 ? 2 : Math.sign(maxWrites(row, "missed"));
 }
 
 /** Compares the worst samples. What was not counted is neither better nor worse. */
@@ -56,7 +56,7 @@ export function resumesLater(row: Disruption, other: Disruption): boolean {
 
 /** Lost writes count before any outage. Undefined if no row did damage. */
 export function worstOf(rows: readonly Disruption[]): Disruption | undefined {
-  return highest(rows, (row) => [mostWrites(row, "lost"), mostWrites(row, "missed"), outageLevel(row), outageUs(row)]);
+  return highest(rows, (row) => [maxWrites(row, "lost"), maxWrites(row, "missed"), outageLevel(row), outageUs(row)]);
 }
 
 /** Rows tie if the table shows the same time for them. Empty if no row interrupted the writes. */

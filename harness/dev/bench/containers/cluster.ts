@@ -27,8 +27,8 @@ export class Cluster {
     const { stores, entries, isReady } = this.system;
     if ((await this.having("replica")).length !== this.running(stores).length - 1) return false;
     if ((await this.having("primary")).length !== 1) return false;
-    const answers = await Promise.all(this.running(entries).map((entry) => this.ask(entry, isReady)));
-    return answers.every(Boolean);
+    const responses = await Promise.all(this.running(entries).map((entry) => this.ask(entry, isReady)));
+    return responses.every(Boolean);
   }
 
   readonly open = (entry: string, signal: AbortSignal): Promise<Connection> =>

@@ -31,10 +31,10 @@ export function scaleOf(strips: readonly Strip[]): Scale {
   const toMs = Math.max(minLengthMs, ...strips.map(lastChangeMs)) * 1.1;
   const earliestMs = Math.min(...strips.map(({ span, lost }) => Math.min(span[0], lost[0]?.[0] ?? 0)));
   const fromMs = Math.max(-1.5 * toMs, Math.min(earliestMs, 0) - toMs / 50);
-  const leastMs = (toMs - fromMs) / maxTicks;
+  const minStepMs = (toMs - fromMs) / maxTicks;
   let power = 1;
-  while (10 * power < leastMs) power *= 10;
-  const stepMs = [1, 2, 5, 10].map((factor) => factor * power).find((ms) => ms >= leastMs)!;
+  while (10 * power < minStepMs) power *= 10;
+  const stepMs = [1, 2, 5, 10].map((factor) => factor * power).find((ms) => ms >= minStepMs)!;
   const ticksMs: number[] = [];
   // A label at the very end would be cut.
   for (let nth = Math.ceil(fromMs / stepMs); (nth + 0.25) * stepMs <= toMs; nth++) ticksMs.push(nth * stepMs);

@@ -1,4 +1,4 @@
-/** What an upgrade makes of the values that a chart generates anew each time. */
+/** What an upgrade makes of the values that a chart generates at each rendering. */
 
 import { isDeepStrictEqual } from "node:util";
 import type { Fields } from "./documents.ts";
