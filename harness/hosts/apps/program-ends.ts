@@ -10,7 +10,8 @@ import type { Plan } from "../../worlds/scenario.ts";
 import type { Setup } from "../../worlds/world.ts";
 import { silentExit } from "../machine/crash.ts";
 import { judgeExit } from "../machine/exit-rule.ts";
-import type { Machine, MachineOptions } from "../machine/machine.ts";
+import type { Machine } from "../machine/machine.ts";
+import type { MachineOptions } from "../machine/options.ts";
 import { describeExit, endOf } from "../machine/process.ts";
 import { reportExit, type Supervisor, withoutCalls } from "../machine/supervisor.ts";
 

@@ -6,49 +6,39 @@
 import type { Context, NodeId } from "../../protocol.ts";
 import { leaveHandler } from "../../sim/contract/guards.ts";
 import type {
-  BreakOrder,
   ContainerKill,
   CrashWitness,
-  DamageOrder,
   MachineContext,
   MachineNode,
   MachineOrder,
   StopOrder,
 } from "../../sim/contract/machine.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
-import type { DiskModelName } from "../../sim/contract/write-order.ts";
 import { assertInvariant } from "../../sim/core/assert.ts";
 import type { ContainerOutput } from "../../sim/model/trace.ts";
-import type { ExpectedExit, Facts } from "../common/define.ts";
 import type { Mask } from "../common/env-files.ts";
 import { findFacts } from "../common/facts.ts";
-import { forwardedPorts } from "../common/hosts.ts";
 import { activity } from "./activity.ts";
 import { stackRecorder } from "./call-stacks.ts";
-import type { ContainerControl } from "./containers.ts";
-import { damageFile } from "./disk/damage.ts";
-import { Files } from "./disk/files.ts";
-import type { Image } from "./disk/image.ts";
+import { breakConnections, damageDisk } from "./device-faults.ts";
+import { createFiles, createTcp, createUdp } from "./devices.ts";
+import type { Files } from "./disk/files.ts";
+import { home } from "./disk/folders.ts";
 import { findLosses } from "./disk/losses.ts";
 import { createDiskModel } from "./disk/models.ts";
-import type { Overlay } from "./disk/overlay.ts";
 import { StepNames } from "./disk/steps.ts";
 import { EventLoop, running } from "./loop.ts";
 import type { Destination } from "./network/addressing.ts";
-import { type NameOptions, Resolver } from "./network/resolver.ts";
-import { StallWatcher } from "./network/stalls.ts";
-import { type Segment, TcpStack } from "./network/tcp.ts";
-import { UdpStack } from "./network/udp.ts";
+import { Resolver } from "./network/resolver.ts";
+import type { Segment, TcpStack } from "./network/tcp.ts";
+import type { UdpStack } from "./network/udp.ts";
+import type { MachineOptions } from "./options.ts";
 import { maskedCrash } from "./printed.ts";
 import { printing } from "./printing.ts";
-import type { Exit, Launcher, Process, ProcessHost } from "./process.ts";
+import type { Exit, Process, ProcessHost } from "./process.ts";
 import { type CallPosition, Progress } from "./progress.ts";
 import { appSupervisor, type Life, type Supervisor } from "./supervisor.ts";
 
-/** The working directory of a new process. */
-export const home = "/app";
-/** The folders of an empty disk. */
-export const usualFolders = [home, "/data", "/tmp"];
 /** A process that ends by itself is started again after this long. */
 const restartMs = { min: 500, max: 1_000 };
 /** The timer that wakes the process. It has no name that reports could show. */
@@ -56,59 +46,6 @@ const wakeTimer = "";
 /** How often a start that `startWhen` has put off is tried again. */
 const startPollMs = 10;
 const plainStop: StopOrder = { recreates: false, usesOwnGrace: false };
-
-export interface MachineOptions<P extends Process = Process> extends NameOptions {
-  readonly launch: Launcher<P>;
-  /** The initial contents of the disk. */
-  readonly image: Image;
-  /** In a scenario with `old`: the files of the version that starts. Called at each start. */
-  readonly overlay?: (() => Overlay | undefined) | undefined;
-  /** Unless the scenario has the key `disk`. Default: strict. */
-  readonly diskModel?: DiskModelName;
-  /** Set if the process is a real executable. `port`: the first that its role declares. */
-  readonly executable?: { readonly port: number | undefined; readonly expectedExits?: readonly ExpectedExit[] | undefined };
-  /** Set if the process is a container, or stands for several. */
-  readonly control?: ContainerControl;
-  /** A client's process is restarted even if it has never listened. */
-  readonly isClient?: boolean;
-  /** See `isExternal` of MachineNode. Every kind of process but Node.js needs it. */
-  readonly isExternal?: boolean;
-  /** Patterns that turn printed lines into facts: see `facts` of App. */
-  readonly facts?: Facts | undefined;
-  /** Hides the values of `envFile`. */
-  readonly mask?: Mask | undefined;
-  /** For a job that must run only once: whether it has done its work, perhaps before a power cut. */
-  readonly isDone?: () => boolean;
-  /** Whether a process that has done its work is started again all the same. */
-  readonly isRepeated?: boolean;
-  /** How long TCP retransmits before a connection fails. */
-  readonly timeoutMs?: number;
-  /** For a machine without a network: the message of the CannotHostError that a packet causes. */
-  readonly packetRefusal?: string;
-  /** The default is `appSupervisor`. */
-  readonly supervisor?: Supervisor;
-  /** See `appSupervisor`. */
-  readonly isAppStarting?: () => boolean;
-  /** Called for each packet that it sends. */
-  readonly onTransmit?: (to: NodeId, segment: Segment) => void;
-  /** Makes the wait for a restart a timer with this name, which reports show. */
-  readonly restartTimer?: string;
-  /** Puts off the first start. It is polled until it has called `boot` and returned true. */
-  readonly startWhen?: ((boot: () => void) => boolean) | undefined;
-  /** Work that instruments want done inside a handler of this node. Called at each timer. */
-  readonly takeWork?: (() => readonly (() => void)[]) | undefined;
-  readonly onFileAccess?: Files["onAccess"];
-  /** Called with each line that the process prints. */
-  readonly onPrint?: (masked: string, unmasked: string) => void;
-  /** Called before each process is created. */
-  readonly onBoot?: ((node: NodeId) => void) | undefined;
-  /** Called before each process starts to run. */
-  readonly onProcess?: ((node: NodeId, process: Process) => void) | undefined;
-  /** Called when a process has ended by itself, before the supervisor. `isTerminating`: it had got SIGTERM. */
-  readonly onExit?: ((exit: Exit, isTerminating: boolean, host: ProcessHost) => void) | undefined;
-  /** Called when a process has ended in any way, and at a kill that finds none. */
-  readonly onStop?: () => void;
-}
 
 /**
  * A machine lives from power-on to a power cut; the simulator then creates a new one on the same disk. At any time it is in one of
@@ -174,35 +111,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     this.writtenBack = model.writtenBack;
     this.remainsOf = legacy.plainFaults ? undefined : model.remainsOf;
     if (this.hasSteps) this.remainsOf = (...crash) => model.remainsOf(...crash, { prefersTears: true });
-    this.files = new Files(this.ctx.drive(), home, () => this.now(), options.image, {
-      model,
-      copiesOnWrite: legacy.plainFaults,
-      nextRandom: legacy.wholeTransfers ? undefined : () => this.draw(),
-      syncsMoves: legacy.syncingRenames,
-      isCoarse: legacy.coarseDisk,
-    });
-    if (!legacy.unaimedDisk && options.packetRefusal === undefined) this.files.onSyncBegin = () => this.ctx.beforeSync();
-    this.files.onAccess = options.onFileAccess;
-    this.tcp = new TcpStack(
-      { send: (to, segment) => this.transmit(to, segment), draw: () => (this.draw() % 2_147_483_646) + 1 },
-      this.kernel,
-      () => this.elapsed(),
-      this.ctx.streamTimeoutMs ?? options.timeoutMs,
-      this.progress,
-    );
-    if (!this.isClient && this.ctx.streamTimeoutMs === undefined) this.tcp.watcher = new StallWatcher(this.ctx);
-    this.udp = new UdpStack({
-      id: this.id,
-      resolve: (address) => this.resolve(address),
-      address: (id) => this.address(id),
-      freePort: () => this.tcp.freePort(),
-      draw: () => this.draw(),
-      send: (to, datagram) => this.transmit(to, datagram),
-      logEvent: (line, event) => this.ctx.logEvent(line, event),
-    });
-    options.discovery?.stacks.set(this.id, this.tcp);
-    this.tcp.reusesPorts = !this.ctx.legacy.simpleSockets;
-    this.tcp.forwarded = forwardedPorts(options.hosts ?? [], ctx.role);
+    this.files = createFiles(this, options, model);
+    const send = (to: NodeId, segment: Segment): void => this.transmit(to, segment);
+    this.tcp = createTcp(this, options, send, this.kernel, this.progress);
+    this.udp = createUdp(this, this.tcp, send);
   }
 
   // What a process may use
@@ -454,17 +366,8 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     else if ("recreates" in what) this.attend(() => this.terminate(what));
     else if ("container" in what) this.attend(() => this.current?.containers?.killContainer(what));
     else if ("killAfter" in what) this.kill(what.killAfter);
-    else if ("damage" in what) this.attend(() => what.perform(() => this.damage(what)));
-    else this.attend(() => this.deliver(() => this.breakConnections(what)));
-  }
-
-  /** The writes of a fault are no steps of the process. */
-  private damage({ damage, draw }: DamageOrder): string | undefined {
-    const { steps } = this.files;
-    this.files.steps = undefined;
-    const description = damageFile(this.files, damage, draw);
-    this.files.steps = steps;
-    return description;
+    else if ("damage" in what) this.attend(() => what.perform(() => damageDisk(this.files, what)));
+    else this.attend(() => this.deliver(() => breakConnections(this.ctx, this.tcp, what)));
   }
 
   /** A kill leaves the machine running. It may interrupt a handler, whose later writes, sends and timer then never happen. */
@@ -525,15 +428,6 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     if (this.current !== undefined || this.isKilled || this.staysDown) return;
     if (!this.progress.isStopped) this.boot();
     else this.kernel.after(restartMs.min, () => this.restart());
-  }
-
-  private breakConnections({ peer, heard, arriving }: BreakOrder): void {
-    const inTransit = this.ctx.legacy.wholeTransfers ? [] : (arriving as readonly Segment[]);
-    const log = (line: string): void => this.ctx.logEvent(line, { kind: "break", peer });
-    const count = this.tcp.breakWith(peer, heard, inTransit, (bytes, of) =>
-      log(`only ${bytes} of ${of} bytes from ${peer} arrive before the connection breaks`),
-    );
-    if (count > 0) log(count === 1 ? `the connection with ${peer} breaks` : `${count} connections with ${peer} break`);
   }
 
   inspect(): unknown {

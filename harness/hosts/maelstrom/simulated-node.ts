@@ -3,7 +3,8 @@
 import type { Context, MembershipChange, NodeId, Request } from "../../protocol.ts";
 import type { MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";
 import { judgeExit } from "../machine/exit-rule.ts";
-import { Machine, type MachineOptions } from "../machine/machine.ts";
+import { Machine } from "../machine/machine.ts";
+import type { MachineOptions } from "../machine/options.ts";
 import type { Exit, Process } from "../machine/process.ts";
 import { withoutCalls } from "../machine/supervisor.ts";
 import { type Shared, Wire } from "./wire.ts";

@@ -10,7 +10,7 @@ import type { ComposeRole, ImageRole } from "../../common/define.ts";
 import type { ExecutableOptions, ExecutableProcess } from "../../executables/process.ts";
 import type { FileTree } from "../../images/file-tree.ts";
 import type { Image } from "../../machine/disk/image.ts";
-import type { MachineOptions } from "../../machine/machine.ts";
+import type { MachineOptions } from "../../machine/options.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import type { BundledApp } from "../bundled-app.ts";
 import { containerOf, type Placement } from "../containers/launch.ts";

@@ -8,8 +8,8 @@ import { CannotHostError, describeOwnError } from "../../../sim/contract/violati
 import { configOf } from "../../common/native-roles.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
 import { contentsOf } from "../../linux/files/read-only-file.ts";
+import { usualFolders } from "../../machine/disk/folders.ts";
 import { encodeFiles, type Image, makeImage, type StartFiles } from "../../machine/disk/image.ts";
-import { usualFolders } from "../../machine/machine.ts";
 import { addressOf } from "../../machine/network/addressing.ts";
 import type { BuiltGoProgram } from "../go/prepare.ts";
 import { dataFolder, fromAppFile, type NodeHost, nativeNodeOf } from "../native/node.ts";

@@ -9,7 +9,7 @@ import { hashOfContents } from "../../executables/files/hashes.ts";
 import { realProcessorName } from "../../executables/limits.ts";
 import type { Contents } from "../../linux/files/read-only-file.ts";
 import type { RealVolume } from "../../linux/tree/real-volume.ts";
-import { home } from "../../machine/machine.ts";
+import { home } from "../../machine/disk/folders.ts";
 
 /** The hashes of files, by their paths on the simulated machine. */
 export type FileHashes = Readonly<Record<string, string>>;

@@ -10,7 +10,7 @@ import { hashOfContents } from "../../executables/files/hashes.ts";
 import { findExecutable, installationOf } from "../../executables/files/locate.ts";
 import { systemFolders } from "../../executables/files/system-folders.ts";
 import { RealVolume, type Visits } from "../../linux/tree/real-volume.ts";
-import { home } from "../../machine/machine.ts";
+import { home } from "../../machine/disk/folders.ts";
 import { systemPath } from "../native/node.ts";
 import { openWatcherOf } from "./inputs.ts";
 

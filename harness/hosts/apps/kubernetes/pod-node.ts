@@ -5,7 +5,7 @@ import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
 import { maskOf } from "../../common/env-files.ts";
 import type { ContainerControl } from "../../machine/containers.ts";
-import type { MachineOptions } from "../../machine/machine.ts";
+import type { MachineOptions } from "../../machine/options.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import type { BundledApp, Environment } from "../bundled-app.ts";
 import { describeResult } from "../containers/commands.ts";

@@ -4,7 +4,8 @@ import type { ClientContext, ClientPolicy, Context, Request } from "../../../pro
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Clients } from "../../common/maelstrom/client.ts";
 import { LineClient } from "../../common/maelstrom/line-client.ts";
-import { Machine, type MachineOptions } from "../../machine/machine.ts";
+import { Machine } from "../../machine/machine.ts";
+import type { MachineOptions } from "../../machine/options.ts";
 import type { Process, ProcessHost } from "../../machine/process.ts";
 import { Contacts } from "../contacts.ts";
 import type { Readiness } from "../startup/readiness.ts";

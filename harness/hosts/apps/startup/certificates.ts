@@ -4,8 +4,9 @@ import { X509Certificate } from "node:crypto";
 import { nothingSucceeded } from "../../../check/checkers/liveness.ts";
 import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { wallClockAtStartUs } from "../../../sim/index.ts";
+import { home } from "../../machine/disk/folders.ts";
 import type { Image } from "../../machine/disk/image.ts";
-import { home, type MachineOptions } from "../../machine/machine.ts";
+import type { MachineOptions } from "../../machine/options.ts";
 import { recordLimit } from "../../nodejs/diagnostics/limits.ts";
 import { noticeLater } from "../../nodejs/diagnostics/notices.ts";
 

@@ -3,7 +3,7 @@
 import type { MachineContext } from "../../../sim/contract/machine.ts";
 import type { NativeRole } from "../../common/define.ts";
 import type { Image } from "../../machine/disk/image.ts";
-import type { MachineOptions } from "../../machine/machine.ts";
+import type { MachineOptions } from "../../machine/options.ts";
 import { watchCertificates } from "./certificates.ts";
 
 /** The options of a machine that runs an executable with these fields and files. */

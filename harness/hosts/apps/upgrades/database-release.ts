@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import type { BuiltMigrations } from "../../databases/service.ts";
+import { usualFolders } from "../../machine/disk/folders.ts";
 import { decodeFiles, type Image, makeImage } from "../../machine/disk/image.ts";
-import { usualFolders } from "../../machine/machine.ts";
 import type { Program } from "../../nodejs/program.ts";
 import type { DatabaseRelease } from "./release.ts";
 

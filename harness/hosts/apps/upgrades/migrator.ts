@@ -5,8 +5,9 @@ import type { MachineOrder } from "../../../sim/contract/machine.ts";
 import type { MigrationOutcome } from "../../../worlds/upgrades/rollouts.ts";
 import type { PendingMigration } from "../../databases/upgrades/pending.ts";
 import { SqlSession } from "../../databases/upgrades/sql-session.ts";
+import { usualFolders } from "../../machine/disk/folders.ts";
 import { makeImage } from "../../machine/disk/image.ts";
-import { Machine, usualFolders } from "../../machine/machine.ts";
+import { Machine } from "../../machine/machine.ts";
 import { type AppProcess, currentProcess } from "../../nodejs/app-process.ts";
 import { type NodeMachineOptions, withNode } from "../../nodejs/node-process.ts";
 

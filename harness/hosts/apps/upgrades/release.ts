@@ -7,7 +7,7 @@ import type { System, VersionComparison, VersionContext } from "../../../worlds/
 import type { Server } from "../../databases/service.ts";
 import { comparisonOf, type PendingMigration, pendingMigration, type SchemaSource } from "../../databases/upgrades/pending.ts";
 import type { Image } from "../../machine/disk/image.ts";
-import type { MachineOptions } from "../../machine/machine.ts";
+import type { MachineOptions } from "../../machine/options.ts";
 import type { Launcher } from "../../machine/process.ts";
 import type { NodeMachineOptions } from "../../nodejs/node-process.ts";
 import type { ContainerRun, Platform } from "../containers/platform.ts";

@@ -3,7 +3,8 @@
 import type { Context } from "../../../protocol.ts";
 import type { MachineOrder } from "../../../sim/contract/machine.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
-import { Machine, type MachineOptions } from "../../machine/machine.ts";
+import { Machine } from "../../machine/machine.ts";
+import type { MachineOptions } from "../../machine/options.ts";
 import type { Exit, Launcher, Process } from "../../machine/process.ts";
 
 export interface MachineVersions {

@@ -3,8 +3,8 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { gunzipSync, gzipSync } from "node:zlib";
+import { usualFolders } from "../../machine/disk/folders.ts";
 import { type Image, imageOf } from "../../machine/disk/image.ts";
-import { usualFolders } from "../../machine/machine.ts";
 import { cached } from "./cache.ts";
 import { dataFolder } from "./engine/data-files.ts";
 import { withLateTierUp } from "./engine/tiering.ts";

@@ -1,8 +1,8 @@
 /** Records which modules and files a `setup` program reads, so that its result can stay cached until one of them changes. */
 
 import { createHash } from "node:crypto";
+import { usualFolders } from "../../machine/disk/folders.ts";
 import { decodeFiles, type Image, makeImage } from "../../machine/disk/image.ts";
-import { usualFolders } from "../../machine/machine.ts";
 import type { PackedProgram } from "../../nodejs/modules/bundle.ts";
 import { Code } from "../../nodejs/modules/code.ts";
 import type { LoadKind } from "../../nodejs/modules/resolve.ts";

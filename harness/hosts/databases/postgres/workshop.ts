@@ -2,9 +2,9 @@
 
 import { letterOf, type Problem, problemOf, query, split, startup, valuesAt } from "../../common/postgres-wire.ts";
 import { Files } from "../../machine/disk/files.ts";
+import { usualFolders } from "../../machine/disk/folders.ts";
 import { type Entry, type Image, imageOf } from "../../machine/disk/image.ts";
 import { memoryDisk } from "../../machine/disk/memory-disk.ts";
-import { usualFolders } from "../../machine/machine.ts";
 import { Database } from "./database.ts";
 import { DataFiles, dataFolder } from "./engine/data-files.ts";
 import { Engine } from "./engine/engine.ts";

@@ -2,7 +2,7 @@
 
 import { PROT_EXEC } from "../../linux/abi/memory.ts";
 import type { Contents } from "../../linux/files/read-only-file.ts";
-import { home } from "../../machine/machine.ts";
+import { home } from "../../machine/disk/folders.ts";
 import { Elf, type ElfSymbol, PF_X, SHT_DYNSYM, SHT_SYMTAB } from "../elf/elf.ts";
 import type { Region } from "../memory/regions.ts";
 import type { LinuxProcess } from "../tasks/tasks.ts";

@@ -4,7 +4,7 @@ import { closeSync, ftruncateSync, openSync, writeSync } from "node:fs";
 import { PAGE_SIZE } from "../../linux/abi/files.ts";
 import { PROT_EXEC, PROT_WRITE } from "../../linux/abi/memory.ts";
 import { integers, words } from "../../linux/abi/structures.ts";
-import { home } from "../../machine/machine.ts";
+import { home } from "../../machine/disk/folders.ts";
 import { EM_X86_64, headerBytes, PF_R, PF_W, PF_X, PT_LOAD, PT_PHDR, segmentHeaderBytes } from "../elf/elf.ts";
 import { layout, pageEnd } from "../memory/layout.ts";
 import type { Region } from "../memory/regions.ts";

@@ -8,8 +8,9 @@ import { roots } from "../../../sim/core/chance.ts";
 import { SIGTERM } from "../../linux/abi/signals.ts";
 import { type Container, credentialsFor } from "../../linux/container.ts";
 import { RealVolume } from "../../linux/tree/real-volume.ts";
+import { usualFolders } from "../../machine/disk/folders.ts";
 import { makeImage } from "../../machine/disk/image.ts";
-import { Machine, usualFolders } from "../../machine/machine.ts";
+import { Machine } from "../../machine/machine.ts";
 import { systemVolumes } from "../files/system-folders.ts";
 import { type ExecutableOptions, ExecutableProcess } from "../process.ts";
 

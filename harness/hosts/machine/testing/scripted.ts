@@ -3,8 +3,9 @@
 import { Cluster } from "../../../sim/cluster.ts";
 import { roots } from "../../../sim/core/chance.ts";
 import type { ClusterOptions } from "../../../sim/options.ts";
+import { usualFolders } from "../disk/folders.ts";
 import { type Image, makeImage } from "../disk/image.ts";
-import { Machine, usualFolders } from "../machine.ts";
+import { Machine } from "../machine.ts";
 import type { Exit, Process, ProcessHost } from "../process.ts";
 
 /** A generator yields how many ms it sleeps. If it returns an exit, the process ends, and otherwise it idles. `start` counts from 1. */

@@ -3,7 +3,7 @@
 import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { isEnvFile } from "../../common/env-files.ts";
-import { home } from "../../machine/machine.ts";
+import { home } from "../../machine/disk/folders.ts";
 import type { AppProcess } from "../app-process.ts";
 import { recordMissingFile } from "./limits.ts";
 import { noticeLater } from "./notices.ts";
