@@ -2,7 +2,7 @@
 
 import { constants } from "node:os";
 import { DiskError } from "../../protocol.ts";
-import { FileError } from "../machine/disk/files.ts";
+import { FileError } from "../machine/disk/file-error.ts";
 
 /** Node.js lacks some. */
 const errorNumbers = { ...constants.errno, ESOCKTNOSUPPORT: 94 };

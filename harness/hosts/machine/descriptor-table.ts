@@ -1,6 +1,6 @@
 /** The numbers by which a process refers to its open files. */
 
-import { FileError } from "./disk/files.ts";
+import { FileError } from "./disk/file-error.ts";
 
 export class DescriptorTable<T> {
   private readonly slots: (T | undefined)[] = [];

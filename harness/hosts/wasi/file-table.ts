@@ -1,6 +1,7 @@
 /** The open files of a WebAssembly process. The methods take and return plain data, because the process calls them from its own thread. */
 
 import { DescriptorTable } from "../machine/descriptor-table.ts";
+import { FileError } from "../machine/disk/file-error.ts";
 import { type Access, FileHandle, nullDevice } from "../machine/disk/file-handle.ts";
 import {
   type DirectoryEntry,
@@ -9,7 +10,7 @@ import {
   isNameTooLong,
   type OpenOptions,
 } from "../machine/disk/file-system.ts";
-import { FileError, type Files } from "../machine/disk/files.ts";
+import type { Files } from "../machine/disk/files.ts";
 import type { Entry } from "../machine/disk/image.ts";
 
 /** The descriptor of the root directory, which is open from the start. */

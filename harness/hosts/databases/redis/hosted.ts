@@ -3,7 +3,7 @@
 import { DiskError } from "../../../protocol.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { RedisOptions } from "../../common/define.ts";
-import { FileError } from "../../machine/disk/files.ts";
+import { FileError } from "../../machine/disk/file-error.ts";
 import type { Task } from "../../machine/loop.ts";
 import type { Connection } from "../../machine/network/tcp.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";

@@ -4,7 +4,7 @@
  */
 
 import { DiskError } from "../../../protocol.ts";
-import { FileError } from "../../machine/disk/files.ts";
+import { FileError } from "../../machine/disk/file-error.ts";
 import type { Entry } from "../../machine/disk/image.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { observe } from "../../nodejs/diagnostics/observations.ts";

@@ -1,9 +1,10 @@
 /** A file or a directory that a process has opened on the simulated disk, or on a volume in memory. */
 
 import type { Allocation } from "../../machine/disk/changes.ts";
+import { FileError } from "../../machine/disk/file-error.ts";
 import { FileHandle } from "../../machine/disk/file-handle.ts";
 import type { FileStatus, FileSystem } from "../../machine/disk/file-system.ts";
-import { FileError, type Files } from "../../machine/disk/files.ts";
+import type { Files } from "../../machine/disk/files.ts";
 import type { Entry } from "../../machine/disk/image.ts";
 import {
   O_ACCMODE,

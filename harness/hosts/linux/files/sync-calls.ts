@@ -2,8 +2,8 @@
 
 import type { Allocation } from "../../machine/disk/changes.ts";
 import type { SyncOptions } from "../../machine/disk/disk-model.ts";
-import type { SlowSync } from "../../machine/disk/files.ts";
 import { usualSyncUs } from "../../machine/disk/sync-time.ts";
+import type { SlowSync } from "../../machine/disk/syncs.ts";
 import {
   FALLOC_FL_COLLAPSE_RANGE,
   FALLOC_FL_INSERT_RANGE,

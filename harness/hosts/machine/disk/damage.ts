@@ -6,7 +6,8 @@
 import { DiskError } from "../../../protocol.ts";
 import type { FileDamage } from "../../../sim/model/fault-target.ts";
 import { blockBytes, blockStart, wholeFile } from "./extents.ts";
-import { FileError, type Files } from "./files.ts";
+import { FileError } from "./file-error.ts";
+import type { Files } from "./files.ts";
 import type { Entry } from "./image.ts";
 
 /** A number in 0..2^32-1 for each purpose. */

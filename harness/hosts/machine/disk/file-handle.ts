@@ -1,7 +1,8 @@
 /** A file or a directory that a process has opened on a simulated disk, with its position. */
 
 import type { Allocation } from "./changes.ts";
-import { FileError, type Files } from "./files.ts";
+import { FileError } from "./file-error.ts";
+import type { Files } from "./files.ts";
 import type { Entry } from "./image.ts";
 
 /** An empty file that discards what is written to it. */

@@ -1,7 +1,8 @@
 /** The file calls of POSIX that take a path, on a simulated disk. Paths are absolute. */
 
+import { FileError } from "./file-error.ts";
 import { type Access, FileHandle } from "./file-handle.ts";
-import { FileError, type Files } from "./files.ts";
+import type { Files } from "./files.ts";
 import type { Entry } from "./image.ts";
 
 const maxNameBytes = 255;

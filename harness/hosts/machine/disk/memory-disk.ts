@@ -1,6 +1,7 @@
 /** A disk that is only memory: no fault reaches it, and nothing records its writes. */
 
 import type { Disk, Log } from "../../../protocol.ts";
+import type { Drive } from "../../../sim/contract/machine.ts";
 
 export function memoryDisk(): Disk {
   const records = new Map<string, unknown>();
@@ -25,4 +26,22 @@ export function memoryDisk(): Disk {
       };
     },
   };
+}
+
+/** A disk that never loses power, so the ordering of its writes does not matter. */
+export function withoutFaults(disk: Disk): Drive {
+  const sound: Omit<Drive, keyof Disk> = {
+    put(write) {
+      if (write.kind === "append") disk.log(write.name).append(write.value);
+      else if (write.kind === "write") disk.write(write.name, write.value);
+      if (write.also !== undefined) disk.write(write.also.name, write.also.value);
+    },
+    lackOfSpace: () => undefined,
+    isTraced: false,
+    traceRefusal() {},
+    syncMs: () => 0,
+    finishSync() {},
+    failsSync: () => false,
+  };
+  return Object.assign(Object.create(disk) as Disk, sound);
 }

@@ -2,7 +2,7 @@
 
 import { constants, type Stats } from "node:fs";
 import { DiskError } from "../../../protocol.ts";
-import { FileError } from "../../machine/disk/files.ts";
+import { FileError } from "../../machine/disk/file-error.ts";
 import type { Entry } from "../../machine/disk/image.ts";
 import { isMutated } from "../acts.ts";
 import type { AppProcess } from "../app-process.ts";

@@ -1,6 +1,7 @@
 /** The files that PostgreSQL sees: its data folder on the simulated disk, and its own installation, which is only read. */
 
-import { FileError, type Files } from "../../../machine/disk/files.ts";
+import { FileError } from "../../../machine/disk/file-error.ts";
+import type { Files } from "../../../machine/disk/files.ts";
 import type { Entry, Image } from "../../../machine/disk/image.ts";
 import { ChangedFiles } from "./changed-files.ts";
 

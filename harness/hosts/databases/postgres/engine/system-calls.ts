@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { DiskError } from "../../../../protocol.ts";
-import { FileError } from "../../../machine/disk/files.ts";
+import { FileError } from "../../../machine/disk/file-error.ts";
 import type { Entry } from "../../../machine/disk/image.ts";
 import type { DataFiles } from "./data-files.ts";
 import type { Memory } from "./memory.ts";
