@@ -1,20 +1,19 @@
 /** Keeps the disk that a setup has left, for other threads and later commands. It is used while the real files that it read are the same. */
 
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { threadId } from "node:worker_threads";
 import { ourBuild, ourCacheFolder } from "../../common/cache.ts";
+import { CacheCipher } from "../../common/disk-cache/cipher.ts";
+import { CacheEntry } from "../../common/disk-cache/entry.ts";
 import { findChange } from "../../common/real-files.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
 import type { RealVolume, Visits } from "../../linux/tree/real-volume.ts";
 import { decodeFiles, decodeImage, encodeFiles, encodeImage, type Image } from "../../machine/disk/image.ts";
-import { CacheCipher } from "./cache-cipher.ts";
 import type { FileHashes } from "./inputs.ts";
 
-/** The oldest disks are removed when all together are larger. */
+/** The limit for all disks together. */
 const maxBytes = 2 * 2 ** 30;
-const hashBytes = 32;
 let buildHash: string | undefined;
 
 /** The disk that a setup has left, and plain data about it: by default the real files that it has opened. */
@@ -30,7 +29,7 @@ interface Origin {
   readonly details: unknown;
   /** For each volume. They include folders and missing files, since a setup that applies every file of a folder depends on a new one too. */
   readonly visits: readonly Visits[];
-  /** Of what these have shown. */
+  /** The hash of what the visits have found. */
   readonly hash: string;
 }
 
@@ -38,47 +37,18 @@ function hashOfVisits(visits: readonly Visits[], volumes: readonly SetupSource[]
   return hashOf(JSON.stringify(volumes.map((volume, i) => volume.revisit(visits[i]!, hashOfContents)))).toString("hex");
 }
 
-/** Undefined if there is no such file, or it is damaged or out of date. */
-function read(file: string, volumes: readonly SetupSource[], cipher: CacheCipher | undefined): SetupResult<unknown> | undefined {
-  try {
-    const stored = readFileSync(file);
-    const bytes = cipher?.decrypt(stored) ?? stored;
-    const body = bytes.subarray(hashBytes);
-    if (!hashOf(body).equals(bytes.subarray(0, hashBytes))) return undefined;
-    const [origin, image] = decodeFiles(body).map(([, part]) => part);
-    const { details, visits, hash }: Origin = JSON.parse(origin!.toString());
-    return hashOfVisits(visits, volumes) === hash ? [decodeImage(image!), details] : undefined;
-  } catch {
-    return undefined;
-  }
+/** Returns undefined if the entry is out of date. */
+function decode(bytes: Buffer, volumes: readonly SetupSource[]): SetupResult<unknown> | undefined {
+  const [origin, image] = decodeFiles(bytes).map(([, part]) => part);
+  const { details, visits, hash }: Origin = JSON.parse(origin!.toString());
+  return hashOfVisits(visits, volumes) === hash ? [decodeImage(image!), details] : undefined;
 }
 
-function makeRoom(folder: string): void {
-  const files = readdirSync(folder).map((name) => ({ path: join(folder, name), stats: statSync(join(folder, name)) }));
-  let total = 0;
-  for (const { path, stats } of files.sort((a, b) => b.stats.mtimeMs - a.stats.mtimeMs)) {
-    total += stats.size;
-    if (total > maxBytes) rmSync(path, { force: true });
-  }
-}
-
-function write(folder: string, file: string, origin: Origin, image: Buffer, cipher: CacheCipher | undefined): void {
-  const body = encodeFiles([
+function encode(origin: Origin, image: Buffer): Buffer {
+  return encodeFiles([
     ["origin", Buffer.from(JSON.stringify(origin))],
     ["image", image],
   ]);
-  const bytes = Buffer.concat([hashOf(body), body]);
-  try {
-    mkdirSync(folder, { recursive: true });
-    makeRoom(folder);
-    // Readers see a file whole or not at all.
-    const draft = `${file}.${process.pid}-${threadId}`;
-    // A disk may hold passwords and keys.
-    writeFileSync(draft, cipher?.encrypt(bytes) ?? bytes, { mode: 0o600 });
-    renameSync(draft, file);
-  } catch {
-    // Where nothing can be written, the setup runs each time.
-  }
 }
 
 /** `key` must stand for everything that the result of `run` depends on, apart from the files in `volumes`. With `secrets`, it is kept encrypted. */
@@ -94,13 +64,17 @@ export function cachedSetup<Details>(
   const mounts = volumes.map(({ at }) => at);
   const hash = hashOf(JSON.stringify([key, mounts, buildHash]));
   const cipher = secrets === undefined ? undefined : new CacheCipher(secrets, hash);
-  const file = join(folder, cipher?.name ?? hash.toString("hex"));
-  const known = read(file, volumes, cipher);
+  // A disk may hold passwords and keys.
+  const entry = new CacheEntry(folder, hash.toString("hex"), { maxBytes, isPrivate: true, cipher });
+  const known = entry.read((bytes) => decode(bytes, volumes));
   if (known !== undefined) return known as SetupResult<Details>;
   const [image, details] = run();
   const encoded = encodeImage(image);
   const visits = volumes.map((volume) => volume.visits());
-  if (findChange() === undefined) write(folder, file, { details, visits, hash: hashOfVisits(visits, volumes) }, encoded, cipher);
+  if (findChange() === undefined) {
+    const origin = { details, visits, hash: hashOfVisits(visits, volumes) };
+    entry.write(encode(origin, encoded));
+  }
   // A run must not differ by whether the disk came from the cache.
   return [decodeImage(encoded), details];
 }

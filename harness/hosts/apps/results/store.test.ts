@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { CacheCipher } from "../executables/cache-cipher.ts";
+import { CacheCipher } from "../../common/disk-cache/cipher.ts";
 import { resultCache } from "./store.ts";
 
 const root = mkdtempSync(join(tmpdir(), "seedquake-results-"));
