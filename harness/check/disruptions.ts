@@ -24,19 +24,38 @@ export const disruptionNames = [
 ] as const;
 export type DisruptionName = (typeof disruptionNames)[number];
 
+/** Where a scenario tests an HTTP service, each service of its stack gets these instead, in this order. */
+export const serviceDisruptionNames = ["restart", "kill", "recreate", "cut-off", "outage"] as const;
+export type ServiceDisruptionName = (typeof serviceDisruptionNames)[number];
+
+/** The name of a row: "power-cut", or "db:kill" for the service db. */
+export type RowName = DisruptionName | `${string}:${ServiceDisruptionName}`;
+
+export function isDisruptionName(name: string): name is DisruptionName {
+  return disruptionNames.includes(name as DisruptionName);
+}
+
+/** Returns each name once, in the order of the table. Every run lists the rows of all services in one order. */
+export function namesInOrder(rows: readonly Pick<Disruption, "name">[]): RowName[] {
+  const names = new Set(rows.map(({ name }) => name));
+  return [...new Set([...disruptionNames.filter((name) => names.has(name)), ...names])];
+}
+
 const firstMakeUpSeed = 1_000_001;
 /** Baselines record make-up seeds, so a disruption that a later release has added gets a later one. */
 const addedNames: readonly DisruptionName[] = ["returns-in-failover", "replica-stays-down"];
 const makeUpOrder = [...disruptionNames.filter((name) => !addedNames.includes(name)), ...addedNames];
 
-/** The seed whose run begins with this disruption. It is fixed, so that the seed alone still decides the run. */
-export function makeUpSeedOf(name: DisruptionName): number {
-  return firstMakeUpSeed + makeUpOrder.indexOf(name);
+const makeUpOrderOf = (table: readonly RowName[]): readonly RowName[] => (table.every(isDisruptionName) ? makeUpOrder : table);
+
+/** Returns the seed whose run begins with this row, so that the seed alone still decides the run. Rows of services need their `table`. */
+export function makeUpSeedOf(name: RowName, table: readonly RowName[] = []): number {
+  return firstMakeUpSeed + makeUpOrderOf(table).indexOf(name);
 }
 
 /** The inverse of `makeUpSeedOf`. Undefined for an ordinary seed. */
-export function madeUpBy(seed: number): DisruptionName | undefined {
-  return makeUpOrder[seed - firstMakeUpSeed];
+export function madeUpBy(seed: number, table: readonly RowName[] = []): RowName | undefined {
+  return makeUpOrderOf(table)[seed - firstMakeUpSeed];
 }
 
 /** How the clients' writes fared. `afterUs` is the longest time without successful writes. */
@@ -50,6 +69,14 @@ export type Resumption =
   /** `reason` continues "not tested: ". */
   | { readonly kind: "untested"; readonly reason: string };
 
+/** The requests that clients have sent to a service during a disruption and the rest after it. */
+export interface RequestCounts {
+  readonly sent: number;
+  readonly failed: number;
+  /** So many of the failed ones overlapped no fault. It is absent if another replica should have served meanwhile. */
+  readonly failedAfterFault?: number;
+}
+
 export interface WriteCounts {
   readonly acknowledged: number;
   readonly lost: number;
@@ -60,11 +87,13 @@ export interface WriteCounts {
 }
 
 /** The figures that one run has measured for a disruption. */
-export type Sample = Pick<Disruption, "seed" | "resumption" | "afterFaultUs" | "writes" | "uncountedLosses">;
+export type Sample = Pick<Disruption, "seed" | "resumption" | "afterFaultUs" | "writes" | "requests" | "uncountedLosses">;
 
 /** One row of the table. If several runs have measured it, all fields but `samples` are those of the worst. */
 export interface Disruption {
-  readonly name: DisruptionName;
+  readonly name: RowName;
+  /** In the table of an HTTP service, this is the service or workload that the row disrupts. */
+  readonly service?: string;
   /** "primary is cut off". */
   readonly label: string;
   /** The run that has it. Absent if that run was not made. */
@@ -85,6 +114,8 @@ export interface Disruption {
   readonly afterFaultUs?: number;
   /** The writes that were acknowledged during it, and any earlier ones that it lost. Absent if losses cannot be counted. */
   readonly writes?: WriteCounts;
+  /** A tested row with `service` has these counts. */
+  readonly requests?: RequestCounts;
   /** For a replica that falls behind: whether it has needed more than the log. `reason` continues "because". */
   readonly copy?: { readonly isSeen: boolean; readonly reason?: string };
   /** Set if it has cut the power of a server whose shared volume lost nothing. */
@@ -114,4 +145,9 @@ export function interruptionUs({ resumption }: Sample): number {
 export function worstBy<T>(samples: readonly T[], figure: (sample: T) => number | undefined): T | undefined {
   const max = Math.max(...samples.flatMap((sample) => figure(sample) ?? []));
   return samples.find((sample) => figure(sample) === max);
+}
+
+/** Returns the count that the limit `failed-requests` judges, or undefined in the table of a store. */
+export function judgedFailures({ requests }: Sample): number | undefined {
+  return requests?.failedAfterFault ?? requests?.failed;
 }

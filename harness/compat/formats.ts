@@ -181,6 +181,8 @@ const lastFormatWith = {
   reinstalledPods: 8,
   /** A PostgreSQL standby is not asked whether its replay is paused. */
   unaskedReplay: 8,
+  /** Containers without a volume are judged as a store, and never as a service. */
+  onlyStores: 8,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -9,6 +9,10 @@ import type { MomentWord } from "../sim/trace/moments.ts";
 
 /** What faults and the planner must know about a node that runs containers. */
 export interface ContainerTraits {
+  /** The service or workload of which it is a replica. */
+  readonly service?: string;
+  /** Whether a rollout starts its replacement before it stops. */
+  readonly hasSurge?: boolean;
   /** The names of the containers that keep running. */
   readonly names: readonly string[];
   /** How long an orderly stop with its own grace period takes at most, in µs. */
@@ -51,6 +55,8 @@ export interface Cluster {
   readonly hasSignals?: boolean;
   /** The servers that run containers. Absent if unknown. */
   readonly containers?: ReadonlyMap<NodeId, ContainerTraits> | undefined;
+  /** Whether the scenario has `services`. Containers without a volume are then recreated too. */
+  readonly hasServices?: boolean;
   /** Whether a stop without `grace` ignores the grace period of a container, as in earlier formats. */
   readonly hasFixedGrace?: boolean;
   /** Whether some of its servers are Go programs whose goroutines can be delayed. */

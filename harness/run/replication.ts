@@ -4,6 +4,7 @@ import { finalRequestId } from "../check/final-requests.ts";
 import type { Replication } from "../planner/common/context.ts";
 import type { DryRunCounts } from "../planner/common/dry-run-counts.ts";
 import { measureReplication } from "../planner/reactive/measure.ts";
+import { measureService } from "../planner/reactive/measure-service.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Healthy } from "../sim/model/health.ts";
 import type { Plan } from "../worlds/scenario.ts";
@@ -51,7 +52,8 @@ export function measureFailover(
   const isolates = scenario.faults.some(({ fault, isOptional }) => fault === "partition" && isOptional === true);
   const toleratesFailover = scenario.toleratesFailover === true;
   const mayIsolate = isolates || toleratesFailover;
-  if ((!mayIsolate && stage.roles === undefined) || groups.flat().length < 2) return undefined;
+  const hasFailover = (mayIsolate || stage.roles !== undefined) && groups.flat().length > 1;
+  if (!hasFailover && scenario.services === undefined) return undefined;
   // A test command may do many things, and mostly succeeds although its requests have failed.
   if (workload.runsCommands === true) return undefined;
   const operations = Array.from({ length: rounds.count }, (_, i) =>
@@ -62,10 +64,15 @@ export function measureFailover(
     }),
   ).flat();
   const role = scenario.policy.role ?? scenario.servers[0]!.role;
+  const asked = scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : []));
+  if (scenario.services !== undefined) {
+    const nodes = scenario.services.flatMap((service) => service.nodes);
+    return measureService(stage, clientFactsOf(prepared), operations, { nodes, asked });
+  }
   return measureReplication(stage, clientFactsOf(prepared), operations, {
     groups,
     roles: new Map(scenario.servers.map(({ id, role }) => [id, role])),
-    asked: scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : [])),
+    asked,
     routing: (prepared.protocol as System).routing,
     stores: storesAmong(groups.flat(), counts),
     longestOutageUs: scenario.longestOutageUs,

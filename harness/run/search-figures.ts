@@ -1,7 +1,7 @@
 /** What one run of an app adds to the figures of its search: its profile, its outages, its failovers and its disruptions. */
 
 import type { RecordedOperation, Recording } from "../check/checkers/recording.ts";
-import { madeUpBy } from "../check/disruptions.ts";
+import { madeUpBy, namesInOrder } from "../check/disruptions.ts";
 import { failoversIn } from "../check/failovers.ts";
 import type { NodeId } from "../protocol.ts";
 import { startOf } from "../worlds/first-start.ts";
@@ -40,7 +40,8 @@ export function searchOf(
     lostLeaders: Number(hasLostLeader),
     ...(roles && { statuses: { seed, byServer: roles.initial } }),
     ...disruptionsOf(prepared, recording, missed),
-    ...(findings?.disruptions !== undefined && madeUpBy(seed) !== undefined && { makeUpRuns: 1 }),
+    ...(findings?.disruptions !== undefined &&
+      madeUpBy(seed, namesInOrder(findings.disruptions)) !== undefined && { makeUpRuns: 1 }),
     profiles: plan.profile === undefined ? {} : { [plan.profile]: 1 },
     longestOutageUs: longestOutageOf(prepared, { ...plan, healAtUs }, firstEffectsUs),
     steps,

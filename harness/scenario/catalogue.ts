@@ -66,6 +66,7 @@ export function clusterOf(
     | "membership"
     | "toleratesDamage"
     | "toleratesFailover"
+    | "services"
     | "format"
   >,
   catalogue: Catalogue,
@@ -92,6 +93,7 @@ export function clusterOf(
     usesTcp: hasMachines,
     hasSignals: hasMachines,
     containers,
+    ...(scenario.services && { hasServices: true }),
     ...(relays.length > 0 && { relays }),
     hasFixedGrace: legacyOf(scenario.format ?? latestFormat).fixedGrace,
     hasThreads: (worldOf(protocol).executableRoles ?? []).length > 0,

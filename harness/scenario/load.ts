@@ -7,6 +7,7 @@ import type { Mutant } from "../protocol.ts";
 import { operators, parseMutation } from "../sim/index.ts";
 import { closest } from "../text/suggest.ts";
 import { parseDuration, parseShare } from "../text/units.ts";
+import type { Workload } from "../workloads/workload.ts";
 import { fullName, type Scenario, type ScenarioHead, type ScenarioName } from "../worlds/scenario.ts";
 import type { System } from "../worlds/world.ts";
 import { type Variant, variants } from "./cases.ts";
@@ -57,6 +58,7 @@ import { longestOutage } from "./values/outage.ts";
 import { withPlatformApp } from "./values/platform-app.ts";
 import { compileArguments, readProgramKeys } from "./values/program.ts";
 import { checkRecreation, untestedAddresses } from "./values/recreation.ts";
+import { compileServices } from "./values/services.ts";
 import { compileOld, readImpliedUpgrade } from "./values/versions.ts";
 
 /** For a text that is not the id of a mutation. */
@@ -286,32 +288,7 @@ function compile(
     );
   const lineOf = (at: Path): number => yaml.position(variant.origin(at), "key").line;
 
-  const { builtInClient } = protocol as System;
-  if (builtInClient !== undefined && !builtInClient.workloads.includes(serving)) {
-    const message = `the ${builtInClient.name} client does not perform the workload ${serving}; write one of ${builtInClient.workloads.join(", ")}, or an app file with its own \`operate\``;
-    report(["workload", serving], "workload-not-served", message, "key");
-  } else if (!protocol.workloads.includes(serving)) {
-    report(
-      ["workload", serving],
-      "workload-not-served",
-      world.nodeKind === "machines"
-        ? `${protocol.name} has no function \`operate\`, which the workload ${serving} needs; write how a client performs one operation, as in async operate(op, { servers }) { ... }, or use the workload api`
-        : `${protocol.name} does not support the workload ${serving}; expected one of ${protocol.workloads.join(", ")}`,
-      "key",
-    );
-  }
-  refuseUnsupportedOperations(protocol, serving, settings, report);
-  if (workload.runsToEnd === true && (runs !== "app" || world.isLive === true || old !== undefined)) {
-    const message = `the workload ${serving} needs an app in the simulation, without "old"`;
-    report(["workload", serving], "workload-not-served", message, "key");
-  }
-  if (workload.runsCommands === true && (world.hasCompleteServers !== true || world.isLive === true)) {
-    const message = `the workload ${serving} needs Linux servers in the simulation; name a compose file, or add a role such as tester: { commands: "./tests" }, and do not use --live`;
-    report(["workload", serving], "workload-not-served", message, "key");
-  }
-  const whyNoScripts = workload.script && world.whyNoScripts?.();
-  if (whyNoScripts !== undefined)
-    report(["workload", serving], "workload-not-served", `the workload ${serving} ${whyNoScripts}`, "key");
+  refuseUnservedWorkload(protocol, workload, { name: serving, settings }, old, report);
   for (const problem of workload.check(settings))
     report(["workload", serving, ...problem.path], problem.code ?? "wrong-value", problem.message);
   const members = compileServers(file, protocol, report);
@@ -320,6 +297,7 @@ function compile(
     protocol: protocol.name,
     servers: [...members, ...compileSpares(file, protocol, members, changing, report)],
     ...claimsOf(file),
+    ...compileServices(file, protocol, members),
     ...(changing && { membership: changing.name }),
     clients: compileClients(file, report),
     policy: compilePolicy(file, protocol, members, report),
@@ -358,7 +336,8 @@ function compile(
   const implied = hasTargets ? readImpliedUpgrade(file, items, catalogue, targets, withinUs, report) : [];
   const tolerated = hasTargets ? readTolerated(file, items, catalogue, targets, withinUs, report) : undefined;
   checkRecreation(file, protocol, targets, report);
-  checkDisruptionLimits(file, world, workload, builtInClient !== undefined, report);
+  const hasBuiltInClient = (protocol as System).builtInClient !== undefined;
+  checkDisruptionLimits(file, world, workload, { hasBuiltInClient, hasServices: "services" in cluster }, report);
   const aimed = tolerated === undefined ? [] : [...items, ...implied, ...tolerated.items];
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
   if (observe !== undefined && !explicit) checkNamedFaults(observe, faults, report);
@@ -416,6 +395,43 @@ function compile(
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),
     line: variant.name === undefined ? lineOf(["protocol"]) : lineOfCase(variant.name, yaml),
   };
+}
+
+function refuseUnservedWorkload(
+  protocol: System,
+  workload: Workload,
+  { name: serving, settings }: Scenario["workload"],
+  old: Scenario["old"],
+  report: Report,
+): void {
+  const world = worldOf(protocol);
+  const { runs } = world;
+  const { builtInClient } = protocol;
+  if (builtInClient !== undefined && !builtInClient.workloads.includes(serving)) {
+    const message = `the ${builtInClient.name} client does not perform the workload ${serving}; write one of ${builtInClient.workloads.join(", ")}, or an app file with its own \`operate\``;
+    report(["workload", serving], "workload-not-served", message, "key");
+  } else if (!protocol.workloads.includes(serving)) {
+    report(
+      ["workload", serving],
+      "workload-not-served",
+      world.nodeKind === "machines"
+        ? `${protocol.name} has no function \`operate\`, which the workload ${serving} needs; write how a client performs one operation, as in async operate(op, { servers }) { ... }, or use the workload api`
+        : `${protocol.name} does not support the workload ${serving}; expected one of ${protocol.workloads.join(", ")}`,
+      "key",
+    );
+  }
+  refuseUnsupportedOperations(protocol, serving, settings, report);
+  if (workload.runsToEnd === true && (runs !== "app" || world.isLive === true || old !== undefined)) {
+    const message = `the workload ${serving} needs an app in the simulation, without "old"`;
+    report(["workload", serving], "workload-not-served", message, "key");
+  }
+  if (workload.runsCommands === true && (world.hasCompleteServers !== true || world.isLive === true)) {
+    const message = `the workload ${serving} needs Linux servers in the simulation; name a compose file, or add a role such as tester: { commands: "./tests" }, and do not use --live`;
+    report(["workload", serving], "workload-not-served", message, "key");
+  }
+  const whyNoScripts = workload.script && world.whyNoScripts?.();
+  if (whyNoScripts !== undefined)
+    report(["workload", serving], "workload-not-served", `the workload ${serving} ${whyNoScripts}`, "key");
 }
 
 function notesOf(file: ScenarioFile, system: System): string[] {

@@ -1,7 +1,7 @@
 /** A loaded scenario: checked against the catalogue, with durations in microseconds and all defaults filled in. Plain JSON. */
 
 import type { Observation } from "../alerts/monitoring/settings.ts";
-import type { Disruption, DisruptionName } from "../check/disruptions.ts";
+import type { Disruption, RowName } from "../check/disruptions.ts";
 import type { PromiseShape } from "../check/invariants/promise.ts";
 import type { ContainerTraits, Params, PlannedFault, PlannedMoment } from "../faults/fault.ts";
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
@@ -9,6 +9,7 @@ import type { DiskModelName } from "../sim/contract/write-order.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
 import type { RunInputs } from "../sim/model/inputs.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
+import type { Service } from "./services.ts";
 
 /** A range of microseconds, both ends included; min = max for a single value. */
 export interface RangeUs {
@@ -53,7 +54,9 @@ export type FigureName =
   | "staleness"
   | "blocked"
   | "writes-resume"
-  | "lost-writes";
+  | "lost-writes"
+  | "requests-resume"
+  | "failed-requests";
 
 /** An upper limit for one figure of a campaign. */
 export interface Limit {
@@ -176,6 +179,8 @@ export interface Scenario {
   readonly supports?: readonly string[];
   /** Set by `supports: [damaged-files]`. */
   readonly toleratesDamage?: true;
+  /** It is set if the scenario tests a service by its responses, instead of a store by its data. */
+  readonly services?: readonly Service[];
   /** Set by `supports: [failover]`. */
   readonly toleratesFailover?: true;
   /** Set by `supports: [recreation]`. */
@@ -350,10 +355,12 @@ export interface ReactivePlan {
 /** Times are in µs. */
 export interface DisruptionPlan {
   /** The disruptions of each run, and which of those runs this is, from 0. */
-  readonly runs: readonly (readonly DisruptionName[])[];
+  readonly runs: readonly (readonly RowName[])[];
   readonly index: number;
+  /** See `Scenario`. The rows then disrupt these by name. */
+  readonly services?: readonly Service[];
   /** Set if this run makes up for skipped disruptions. It leaves out those before this one. */
-  readonly first?: DisruptionName;
+  readonly first?: RowName;
   /** Whether the scenario claims that the others take over from a server that is out. */
   readonly claimsFailover?: boolean;
   /** The stores that clients cannot turn to, because `connect` does not name them. */
@@ -407,7 +414,7 @@ export interface Findings {
   /** All rows of the table, with those of the other runs as not tested. */
   disruptions?: readonly Disruption[];
   /** Each disruption that was played has its period here. */
-  periods?: Readonly<Partial<Record<DisruptionName, DisruptionPeriod>>>;
+  periods?: Readonly<Record<string, DisruptionPeriod>>;
   /** With `supports: [failover]`: the servers that may not stay down, each with the reason, which continues "because". */
   indispensable?: Readonly<Record<NodeId, string>>;
   /** Set if a server that led, or one of a store without a leader, has stayed down. */

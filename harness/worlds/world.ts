@@ -167,6 +167,8 @@ export interface System extends Protocol {
     readonly unsupportedOperations: Readonly<Record<string, string>>;
     readonly guarantee: { readonly summary: string; readonly settings: readonly string[] };
   };
+  /** Whether `connect` is the URL of an HTTP service. */
+  readonly isHttpService?: boolean;
   /** With `connect`: how clients find a new primary. */
   readonly routing?: Routing | undefined;
   /** The `date` of a scenario that has none, if its certificates are not valid on the usual one. */

@@ -18,6 +18,8 @@ const rowSchema = z.strictObject({
   seeds: z.record(z.string(), whole).optional(),
   "lost-writes": whole.optional(),
   "writes-resume": z.number().min(0).optional(),
+  "failed-requests": whole.optional(),
+  "requests-resume": z.number().min(0).optional(),
 });
 
 /** The values are counts, or times in µs. */
@@ -42,7 +44,7 @@ export interface FigureChange {
   readonly isNew: boolean;
 }
 
-const columns = ["lost-writes", "writes-resume"] as const;
+const columns = ["lost-writes", "writes-resume", "failed-requests", "requests-resume"] as const;
 type Column = (typeof columns)[number];
 
 /** A value is clearly worse if it exceeds the known one times this factor, plus its margin. */
@@ -51,6 +53,8 @@ const factor = 2;
 const margins: Partial<Record<FigureName, number>> = {
   "lost-writes": 5,
   "writes-resume": 2_000_000,
+  "failed-requests": 5,
+  "requests-resume": 2_000_000,
 };
 
 /** Whether a value is above `allowed`, and either was not before or is clearly worse. */
@@ -75,7 +79,7 @@ function limitOn(column: Column, { limits }: Scenario): number | undefined {
   return limits.find(({ figure }) => figure === column)?.most;
 }
 
-/** Without a limit, no write may be lost, and writes must resume at some time. */
+/** Without a limit, no write may be lost, and writes or requests must resume at some time. */
 function allowedIn(column: Column, scenario: Scenario): number {
   return limitOn(column, scenario) ?? (column === "lost-writes" ? 0 : neverUs - 1);
 }
@@ -137,7 +141,9 @@ export function knownFiguresOf(campaign: Campaign): KnownFigures | undefined {
     const known: Row = { seed: row.seed };
     for (const column of columns) {
       const worst = worstIn(campaign, row.name, column)!;
-      known[column] = valueIn(worst, column);
+      const value = valueIn(worst, column);
+      if (value === undefined) continue;
+      known[column] = value;
       if (worst.seed !== row.seed) known.seeds = { ...known.seeds, [column]: worst.seed! };
     }
     rows[row.name] = known;

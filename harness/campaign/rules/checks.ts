@@ -2,7 +2,7 @@
 
 import { unprovenSentence } from "../../alerts/monitoring/scores.ts";
 import { exitStatus as exitStatusChecker } from "../../check/checkers/exit-status.ts";
-import { type Disruption, samplesOf } from "../../check/disruptions.ts";
+import { type Disruption, isDisruptionName, samplesOf } from "../../check/disruptions.ts";
 import { describeNeeds } from "../../planner/profiles/index.ts";
 import { standardDisruptions } from "../../planner/reactive/disruptions/list.ts";
 import { disruptionFigures } from "../../run/metrics/figures.ts";
@@ -74,7 +74,7 @@ function isRequired(row: Disruption, { metrics }: CampaignTotals): boolean {
     const isCounted = row.writes !== undefined || ofRun.some(({ uncountedLosses }) => uncountedLosses !== undefined);
     return !isCounted;
   }
-  const { operation } = standardDisruptions[row.name];
+  const operation = isDisruptionName(row.name) ? standardDisruptions[row.name].operation : undefined;
   const isUnavailable = operation !== undefined && metrics.metrics().unavailableMaintenance?.[operation] !== undefined;
   return row.omission !== "inapplicable" && !isUnavailable;
 }

@@ -1,6 +1,6 @@
 /** Adds runs for the standard disruptions that were skipped, because an earlier one of their run had failed or taken too long. */
 
-import { makeUpSeedOf } from "../../check/disruptions.ts";
+import { makeUpSeedOf, namesInOrder } from "../../check/disruptions.ts";
 import { isOfDisruptions } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { type Dispatch, type Steps, wait } from "../dispatch.ts";
@@ -21,11 +21,12 @@ export function* makeUpSkippedRows(
   { bail, interrupted, onRun }: Pick<CampaignOptions, "bail" | "interrupted" | "onRun">,
 ): Steps<void> {
   if (!needsAllRows(scenario, totals)) return;
-  for (const { name } of totals.metrics.search?.disruptions ?? []) {
+  const table = namesInOrder(totals.metrics.search?.disruptions ?? []);
+  for (const name of table) {
     if (interrupted?.() === true || (bail === true && totals.counts.invalid > 0)) return;
     const latest = totals.metrics.search?.disruptions?.find((row) => row.name === name);
     if (latest?.omission !== "skipped") continue;
-    const task = { kind: "batch", scenario, firstSeed: makeUpSeedOf(name), count: 1, once: true } as const;
+    const task = { kind: "batch", scenario, firstSeed: makeUpSeedOf(name, table), count: 1, once: true } as const;
     for (const run of (yield* wait(dispatch.batch(task))) ?? []) {
       totals.add(run);
       onRun?.(run);

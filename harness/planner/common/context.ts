@@ -59,6 +59,10 @@ export interface Replication {
   readonly stores: readonly NodeId[];
   readonly indispensable: Readonly<Record<NodeId, string>>;
   readonly unnamed?: readonly NodeId[];
+  /** With `services`: the servers that get the requests of clients, directly or through a Service. */
+  readonly fronts?: readonly NodeId[];
+  /** With `services`: the jobs, whose containers have ended without any fault. */
+  readonly finished?: readonly NodeId[];
 }
 
 /** What the single dry run of Linux servers has shown. */

@@ -1,12 +1,13 @@
 /** The standard disruptions, which the first seeds and a few later ones go through. The plan only lists them; planner/reactive/disruptions/ directs the run. */
 
-import { type DisruptionName, disruptionNames, madeUpBy } from "../../check/disruptions.ts";
+import { type DisruptionName, disruptionNames, isDisruptionName, madeUpBy, type RowName } from "../../check/disruptions.ts";
 import { linuxTimeoutUs } from "../../sim/model/health.ts";
 import { routineNames } from "../../workloads/servers/maintenance.ts";
-import type { DisruptionPlan } from "../../worlds/scenario.ts";
+import type { DisruptionPlan, Limit } from "../../worlds/scenario.ts";
 import type { PlanContext } from "../common/context.ts";
 import { multiplyOperations } from "../common/operations.ts";
 import { standardDisruptions } from "../reactive/disruptions/list.ts";
+import { serviceRuns } from "../reactive/disruptions/services.ts";
 import { type Waits, waitsFor } from "../reactive/disruptions/takeover.ts";
 import type { AppFacts } from "./app-facts.ts";
 import type { Draft } from "./draft.ts";
@@ -25,11 +26,22 @@ const restUs = { short: 2_000_000, long: 15_000_000 } as const;
 /** A repeated run shifts its disruptions by up to this time, which covers the usual periods of timers, in µs. */
 const maxShiftUs = 10_000_000;
 
-/** The disruptions that apply, by run. A single server has all of them in one. */
-export function disruptionRuns(
-  { scenario, containers, builtInMaintenance = {} }: PlanContext,
-  app: AppFacts,
-): DisruptionName[][] {
+/** Returns the disruptions that apply, by run. */
+export function disruptionRuns(context: PlanContext, app: AppFacts): RowName[][] {
+  const services = struckServices(context, app);
+  if (services === undefined) return storeRuns(context, app);
+  const containers = Object.fromEntries(context.containers ?? []);
+  return serviceRuns({ services, containers, items: app.targets, fronts: app.replication?.fronts ?? [] });
+}
+
+/** It leaves out jobs, and the services that faults must spare. */
+function struckServices({ scenario }: PlanContext, app: AppFacts): DisruptionPlan["services"] {
+  const members = app.roles.flat().filter((node) => !app.replication?.finished?.includes(node));
+  return scenario.services?.filter(({ nodes }) => nodes.every((node) => members.includes(node)));
+}
+
+/** A single server has all disruptions in one run. */
+function storeRuns({ scenario, containers, builtInMaintenance = {} }: PlanContext, app: AppFacts): DisruptionName[][] {
   const isSingle = app.roles.flat().length === 1;
   const { stores = [], isReplicated = false, leader, leaders, indispensable = {} } = app.replication ?? {};
   const copies = stores.length > 0 ? stores.length > 1 : isReplicated;
@@ -57,23 +69,25 @@ export function disruptionRuns(
 
 /** Where the run of this seed begins, if it makes up for a skipped disruption. */
 export function makeUpOf(runs: DisruptionPlan["runs"], seed: number): Pick<DisruptionPlan, "index" | "first"> | undefined {
-  const first = madeUpBy(seed);
+  const first = madeUpBy(seed, runs.flat());
   if (first === undefined) return undefined;
   const index = runs.findIndex((names) => names.includes(first));
   return index < 0 ? undefined : { index, first };
 }
 
 /** The run that has the disruptions of an administrator first performs each of the other operations once. */
-function routineOf({ builtInMaintenance = {} }: PlanContext, run: readonly DisruptionName[]): Pick<DisruptionPlan, "routine"> {
-  const own = run.flatMap((name) => standardDisruptions[name].operation ?? []);
+function routineOf({ builtInMaintenance = {} }: PlanContext, run: readonly RowName[]): Pick<DisruptionPlan, "routine"> {
+  const own = run.filter(isDisruptionName).flatMap((name) => standardDisruptions[name].operation ?? []);
   if (own.length === 0) return {};
   return { routine: routineNames(builtInMaintenance).filter((name) => !own.includes(name)) };
 }
 
-/** A wait that ends before the limit `writes-resume` would say nothing about it. */
+const limitsResumption = ({ figure }: Limit): boolean => figure === "writes-resume" || figure === "requests-resume";
+
+/** A wait that ends before such a limit would say nothing about it. */
 function shortestWaits(context: PlanContext): Waits {
   const { limits, toleratesFailover, settleUs } = context.scenario;
-  const limitUs = (limits.find(({ figure }) => figure === "writes-resume")?.most ?? 0) + 1_000_000;
+  const limitUs = (limits.find(limitsResumption)?.most ?? 0) + 1_000_000;
   return {
     takeoverUs: toleratesFailover === true ? limitUs : 0,
     recoveryUs: Math.max(minRecoveryUs, settleUs, 4 * context.startUpUs(), Math.min(limitUs, maxAwaitedLimitUs)),
@@ -86,7 +100,7 @@ function shortestWaits(context: PlanContext): Waits {
  */
 function restsOf({ context, chance }: Draft, isRepeat: boolean): Pick<DisruptionPlan, "restUs" | "lastRestUs"> {
   const longUs = restUs.long + (isRepeat ? chance.between(0, maxShiftUs) : 0);
-  const isLimited = context.scenario.limits.some(({ figure }) => figure === "writes-resume");
+  const isLimited = context.scenario.limits.some(limitsResumption);
   return { restUs: isRepeat || isLimited ? longUs : restUs.short, lastRestUs: longUs };
 }
 
@@ -106,8 +120,10 @@ export function disruptions(draft: Draft): void {
   // A Service is unharmed, but has a node only if clients connect to it.
   const unharmed = scenario.servers.flatMap(({ id }) => (context.unharmed?.includes(id) ? id : []));
   const bystanders = [...(replication?.proxies ?? []), ...unharmed];
+  const services = struckServices(context, app);
   const list: DisruptionPlan = {
     runs,
+    ...(services && { services }),
     index,
     ...makeUp,
     claimsFailover: scenario.toleratesFailover === true,

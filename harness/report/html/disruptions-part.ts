@@ -1,6 +1,6 @@
 /** The table of disruptions for a page: the cells that the console has, with the strips and the marks of the worst rows. */
 
-import type { Disruption, DisruptionName } from "../../check/disruptions.ts";
+import type { Disruption, RowName } from "../../check/disruptions.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { longestOf, lossLevel, worstOf } from "../words/damage.ts";
 import { disruptionTable } from "../words/disruptions.ts";
@@ -10,7 +10,7 @@ import type { PageDisruption, PageDisruptions } from "./model.ts";
 export function pageDisruptions(
   scenario: Scenario,
   disruptions: readonly Disruption[] = [],
-  failed: readonly DisruptionName[] = [],
+  failed: readonly RowName[] = [],
 ): PageDisruptions | undefined {
   const table = disruptionTable(scenario, disruptions);
   if (table === undefined) return undefined;

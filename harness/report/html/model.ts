@@ -2,7 +2,7 @@
 
 import type { Anomaly } from "../../check/anomaly.ts";
 import type { Coverage } from "../../check/coverage.ts";
-import type { DisruptionName } from "../../check/disruptions.ts";
+import type { RowName } from "../../check/disruptions.ts";
 import type { Strip } from "../../check/strips.ts";
 import type { HolderPeriod } from "../../run/metrics/holders.ts";
 import type { CampaignMetrics, RunMetrics } from "../../run/metrics/metrics.ts";
@@ -69,7 +69,7 @@ export interface RunPage {
 
 /** The page of an earlier release has none of these fields. */
 export interface PageDisruption extends DisruptionRow {
-  readonly name?: DisruptionName;
+  readonly name?: RowName;
   readonly strip?: Strip;
   /** The longest outage is marked only if another row is the worst. */
   readonly rank?: "worst" | "longest outage";

@@ -1,6 +1,6 @@
 /** Puts the tables of disruptions of one file's cases into adjacent columns, for all reports. */
 
-import { type Disruption, type DisruptionName, disruptionNames } from "../../check/disruptions.ts";
+import { type Disruption, namesInOrder, type RowName } from "../../check/disruptions.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { losesMore, resumesLater } from "./damage.ts";
 import { type DisruptionRow, type DisruptionTable, disruptionTable } from "./disruptions.ts";
@@ -20,7 +20,7 @@ export interface ComparedCell extends DisruptionRow {
 }
 
 export interface ComparedRow {
-  readonly name: DisruptionName;
+  readonly name: RowName;
   /** The labels of its cells, each once. */
   readonly label: string;
   /** One for each case. It is null if that case has no such row. */
@@ -62,12 +62,12 @@ function compare(file: string, columns: readonly Column[]): Comparison {
   return {
     file: visible(file),
     cases: columns.map(({ name, index }) => ({ name, index })),
-    rows: disruptionNames.flatMap((name) => compareRow(name, columns) ?? []),
+    rows: namesInOrder(columns.flatMap(({ disruptions }) => disruptions)).flatMap((name) => compareRow(name, columns) ?? []),
     ...(footnotes.size > 0 && { footnote: [...footnotes].join("; ") }),
   };
 }
 
-function compareRow(name: DisruptionName, columns: readonly Column[]): ComparedRow | undefined {
+function compareRow(name: RowName, columns: readonly Column[]): ComparedRow | undefined {
   const all = columns.flatMap(({ disruptions }) => disruptions.filter((row) => row.name === name));
   if (all.length === 0) return undefined;
   const cells = columns.map(({ disruptions, table }) => {

@@ -1,7 +1,7 @@
 /** Measures runs in virtual time, and checks the results against a scenario's limits. */
 
 import { type Checker, valid } from "../../check/checkers/checker.ts";
-import type { Disruption, Sample } from "../../check/disruptions.ts";
+import { type Disruption, judgedFailures, type Sample } from "../../check/disruptions.ts";
 import { isBound, isCount, limitName } from "../../scenario/index.ts";
 import { formatUs } from "../../text/units.ts";
 import type { FigureName, Limit } from "../../worlds/scenario.ts";
@@ -94,17 +94,22 @@ interface Measurement {
 }
 
 /**
- * One run's values of `writes-resume` and `lost-writes`. A row that was not tested has none, and losses count only if there was something to
+ * One run's values for the limits on its table. A row that was not tested has none, and losses count only if there was something to
  * lose. `lostInRun`: all writes that the run has lost. Those that belong to no row are a value of their own.
  */
 export function disruptionFigures(rows: readonly Disruption[], lostInRun = 0): Measurement[] {
   const measurements: Measurement[] = [];
   let elsewhere = lostInRun;
   for (const disruption of rows) {
-    const { label: row, resumption, writes, afterFaultUs } = disruption;
+    const { label: row, resumption, writes, requests, afterFaultUs } = disruption;
     if (resumption.kind === "untested") continue;
     const isAfterFault = afterFaultUs !== undefined && resumption.kind !== "never";
-    measurements.push({ figure: "writes-resume", value: downtimeUs(disruption), row, ...(isAfterFault && { isAfterFault }) });
+    const figure = requests === undefined ? "writes-resume" : "requests-resume";
+    measurements.push({ figure, value: downtimeUs(disruption), row, ...(isAfterFault && { isAfterFault }) });
+    if (requests !== undefined) {
+      const value = judgedFailures(disruption)!;
+      measurements.push({ figure: "failed-requests", value, row, ...(value < requests.failed && { isAfterFault: true }) });
+    }
     if (writes === undefined || writes.acknowledged === 0) continue;
     measurements.push({ figure: "lost-writes", value: writes.lost, row });
     elsewhere -= writes.lost;
@@ -113,7 +118,7 @@ export function disruptionFigures(rows: readonly Disruption[], lostInRun = 0): M
   return measurements;
 }
 
-/** The time of a row that `writes-resume` judges, in µs. */
+/** The time of a row that `writes-resume` or `requests-resume` judges, in µs. */
 export function downtimeUs({ resumption, afterFaultUs }: Sample): number {
   if (resumption.kind === "uninterrupted" || resumption.kind === "untested") return 0;
   return resumption.kind === "never" ? neverUs : (afterFaultUs ?? resumption.afterUs);

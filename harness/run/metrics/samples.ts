@@ -1,6 +1,14 @@
 /** Merges the samples that several runs have taken of the standard disruptions. */
 
-import { type Disruption, disruptionNames, interruptionUs, type Sample, samplesOf, worstBy } from "../../check/disruptions.ts";
+import {
+  type Disruption,
+  interruptionUs,
+  judgedFailures,
+  namesInOrder,
+  type Sample,
+  samplesOf,
+  worstBy,
+} from "../../check/disruptions.ts";
 import { downtimeUs } from "./figures.ts";
 
 /** A row keeps the sample with the largest value of each of these. A negated one gives a minimum. */
@@ -8,6 +16,9 @@ const keptFigures: readonly ((sample: Sample) => number | undefined)[] = [
   interruptionUs,
   (sample) => -interruptionUs(sample),
   downtimeUs,
+  judgedFailures,
+  ({ requests }) => requests?.failed,
+  ({ requests }) => requests && -requests.failed,
   ({ writes }) => writes?.lost,
   ({ writes }) => writes && -writes.lost,
   ({ writes }) => writes?.lostUs,
@@ -37,12 +48,13 @@ function worstFirst(a: Disruption, b: Disruption): number {
   return gaps.find((gap) => gap !== 0) ?? 0;
 }
 
-function figuresOf({ seed, resumption, afterFaultUs, writes, uncountedLosses }: Sample): Sample {
+function figuresOf({ seed, resumption, afterFaultUs, writes, requests, uncountedLosses }: Sample): Sample {
   return {
     ...(seed !== undefined && { seed }),
     resumption,
     ...(afterFaultUs !== undefined && { afterFaultUs }),
     ...(writes && { writes }),
+    ...(requests && { requests }),
     ...(uncountedLosses !== undefined && { uncountedLosses }),
   };
 }
@@ -60,5 +72,5 @@ function mergeSamples(rows: readonly Disruption[]): Disruption | undefined {
 
 /** Returns one row for each disruption. The result does not depend on the order of the runs. */
 export function mergeRows(rows: readonly Disruption[]): Disruption[] {
-  return disruptionNames.flatMap((name) => mergeSamples(rows.filter((row) => row.name === name)) ?? []);
+  return namesInOrder(rows).flatMap((name) => mergeSamples(rows.filter((row) => row.name === name)) ?? []);
 }

@@ -9,7 +9,13 @@ function problemsOf(hasBuiltInClient: boolean, check?: string): string {
   const file = { faults: ["tolerated"], limits: { "lost-writes": 0 }, check } as unknown as ScenarioFile;
   const world = { policy: { planner: "profiles" } } as World;
   const problems: string[] = [];
-  checkDisruptionLimits(file, world, keyValue as Workload, hasBuiltInClient, (_path, _code, text) => void problems.push(text));
+  checkDisruptionLimits(
+    file,
+    world,
+    keyValue as Workload,
+    { hasBuiltInClient: hasBuiltInClient, hasServices: false },
+    (_path, _code, text) => void problems.push(text),
+  );
   return problems.join();
 }
 

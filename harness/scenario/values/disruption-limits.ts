@@ -8,7 +8,7 @@ import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
 import { usualStrategy } from "../strategies.ts";
 import { toleratedWord } from "../tolerated.ts";
-import { isOfDisruptions } from "./limits.ts";
+import { isOfDisruptions, isOfServices } from "./limits.ts";
 
 /** Whether the file has limits that are about its own load and faults, which the search then must not change. */
 export function limitsOwnLoad({ limits = {} }: ScenarioFile): boolean {
@@ -20,15 +20,21 @@ export function checkDisruptionLimits(
   file: ScenarioFile,
   world: World,
   workload: Workload,
-  hasBuiltInClient: boolean,
+  { hasBuiltInClient, hasServices }: { readonly hasBuiltInClient: boolean; readonly hasServices: boolean },
   report: Report,
 ): void {
   const figures = Object.keys(file.limits ?? {}).filter((figure) => isOfDisruptions({ figure }));
   for (const figure of figures) {
-    let problem = whyUnmeasurable(figure, file, world);
+    let problem = whyNoColumn(figure, hasServices) ?? whyUnmeasurable(figure, file, world);
     if (figure === "lost-writes") problem ??= whyUncounted(file, workload, hasBuiltInClient);
     if (problem !== undefined) report(["limits", figure], "check-does-not-apply", problem, "key");
   }
+}
+
+function whyNoColumn(figure: string, hasServices: boolean): string | undefined {
+  if (isOfServices(figure) === hasServices) return undefined;
+  if (hasServices) return "it is for a store, and this scenario tests a service; limit requests-resume or failed-requests";
+  return "it is for an HTTP service, which needs a URL in `connect` and the workload requests; for a store, limit writes-resume or lost-writes";
 }
 
 function whyUnmeasurable(figure: string, file: ScenarioFile, world: World): string | undefined {

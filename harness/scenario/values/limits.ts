@@ -19,6 +19,10 @@ const figureDocs: Readonly<Record<FigureName, string>> = {
   "writes-resume":
     "The longest time without successful writes during a standard disruption of Linux servers, counted from the fault's end unless another server should take over",
   "lost-writes": "The number of acknowledged writes that Linux servers lose in a standard disruption, or in any other run",
+  "requests-resume":
+    "The longest time in which requests to an HTTP service fail during a standard disruption, counted from the fault's end unless another replica should serve",
+  "failed-requests":
+    "The number of requests to an HTTP service that fail in a standard disruption, counted from the fault's end unless another replica should serve",
 };
 
 const quantiles = { p50: "half of the values", p95: "95% of the values", p99: "99% of the values", max: "every value" } as const;
@@ -27,7 +31,7 @@ const whole = z.int({ error: "expected a whole number such as 0" }).nonnegative(
 
 const shape = Object.fromEntries(
   (Object.keys(figureDocs) as FigureName[]).flatMap((figure) => {
-    const max = figure === "messages" ? many : figure === "lost-writes" ? whole : duration;
+    const max = figure === "messages" ? many : isCount(figure) ? whole : duration;
     const one = (key: string, share: string) => [key, doc(max, `${figureDocs[figure]}: the limit for ${share}.`).optional()];
     // A few rows have no quantiles.
     if (isOfDisruptions({ figure })) return [one(figure, quantiles.max)];
@@ -38,7 +42,7 @@ const shape = Object.fromEntries(
 
 export const limits = doc(
   z.strictObject(shape),
-  "Upper limits on latency, failover time, unavailability, messages and staleness, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value. For Linux servers, writes-resume and lost-writes bound each row of the table of standard disruptions, and lost-writes also every other run.",
+  "Upper limits on latency, failover time, unavailability, messages and staleness, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value. For Linux servers, writes-resume and lost-writes bound each row of the table of standard disruptions, and lost-writes also every other run. For an HTTP service, requests-resume and failed-requests bound the rows.",
   { "failover.p95": "2s", unavailable: "3s", messages: 40 },
 );
 
@@ -66,12 +70,17 @@ export function isBound({ figure, quantile }: Limit): boolean {
 
 /** Whether it bounds a column of the table of standard disruptions. */
 export function isOfDisruptions({ figure }: { readonly figure: string }): boolean {
-  return figure === "writes-resume" || figure === "lost-writes";
+  return figure === "writes-resume" || figure === "lost-writes" || isOfServices(figure);
+}
+
+/** Whether it is a column of the table of an HTTP service. */
+export function isOfServices(figure: string): boolean {
+  return figure === "requests-resume" || figure === "failed-requests";
 }
 
 /** Whether its values are counts. Those of the other figures are durations in µs. */
 export function isCount(figure: FigureName): boolean {
-  return figure === "messages" || figure === "lost-writes";
+  return figure === "messages" || figure === "lost-writes" || figure === "failed-requests";
 }
 
 /** "failover.p95", or "messages" where no value may exceed it. */

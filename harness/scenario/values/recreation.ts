@@ -19,12 +19,17 @@ export function containersWhere(
   });
 }
 
+/** Returns the containers that `supports: [recreation]` is about. */
+export function recreatable(cluster: Cluster): NodeId[] {
+  return containersWhere(cluster, ({ hasVolume }) => hasVolume || cluster.hasServices === true);
+}
+
 /** Reports a claim of recreation that no fault could test. */
 export function checkRecreation({ supports = [], format }: ScenarioFile, system: System, cluster: Cluster, report: Report): void {
   // A counterexample may have lost the servers with volumes.
   if (format !== undefined) return;
   const at = supports.indexOf("recreation");
-  if (at < 0 || system.unavailable !== undefined || containersWhere(cluster, ({ hasVolume }) => hasVolume).length > 0) return;
+  if (at < 0 || system.unavailable !== undefined || recreatable(cluster).length > 0) return;
   report(
     ["supports", at],
     "does-not-go-together",
@@ -45,7 +50,6 @@ export function untestedAddresses(
   const movable = containersWhere(cluster, ({ addressPool }) => addressPool !== undefined);
   const pools = new Set(movable.map((node) => cluster.containers!.get(node)!.addressPool));
   if (pools.size === movable.length) return [];
-  const hasVolumes = containersWhere(cluster, ({ hasVolume }) => hasVolume).length > 0;
-  const declaration = hasVolumes ? " (`supports: [recreation]`)" : "";
+  const declaration = recreatable(cluster).length > 0 ? " (`supports: [recreation]`)" : "";
   return [notTested(`containers that exchange addresses when they restart together${declaration}`)];
 }

@@ -7,7 +7,7 @@ import { formatUs } from "../../text/units.ts";
 import type { System } from "../../worlds/world.ts";
 import { worldOf } from "../catalogue.ts";
 import type { ScenarioFile } from "../schema.ts";
-import { containersWhere } from "./recreation.ts";
+import { containersWhere, recreatable } from "./recreation.ts";
 
 /** A fault item as a scenario would write it. The first key after `name` is the fault's word. */
 export type Item = Readonly<Record<string, unknown>> & { readonly name: string };
@@ -280,16 +280,13 @@ function containerItems(
   const withSeveral = containersWhere(cluster, ({ names }) => names.length > 1);
   // Pods belong to `persistence`, unless the scenario claims only recreation.
   const leavesPods = supports.includes("persistence") || !supports.includes("recreation");
-  const withVolume = containersWhere(
-    cluster,
-    ({ hasVolume, isReplacedAtStop }) => hasVolume && !(isReplacedAtStop && leavesPods),
-  );
+  const others = recreatable(cluster).filter((node) => !(leavesPods && pods.includes(node)));
   return {
     persistence: [
       ...recreating("recreate-pod", pods),
       ...onOneOf(cluster, withSeveral, "kill-container", "kill", { container: "any", ...ofOne }),
     ],
-    recreation: recreating("recreate", withVolume),
+    recreation: recreating("recreate", others),
   };
 }
 

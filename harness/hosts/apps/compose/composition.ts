@@ -88,6 +88,7 @@ export class Composition implements Platform {
 
   get traits(): ReadonlyMap<NodeId, ContainerTraits> {
     const traitsOf = (spec: ServiceSpec): ContainerTraits => ({
+      service: spec.name,
       names: [spec.name],
       longestStopUs: longestStopUsOf(spec),
       hasVolume: spec.mounts.some(

@@ -56,9 +56,12 @@ function hangMsOf(probe: Probe | undefined, podGraceMs: number): number {
   return initialDelayMs + (failureThreshold + 1) * Math.max(periodMs, timeoutMs) + graceMs;
 }
 
-function traitsOf({ containers, graceMs, volumes }: PodSpec, { minReadyMs }: Workload, place: number): ContainerTraits {
+function traitsOf({ containers, graceMs, volumes }: PodSpec, workload: Workload, place: number): ContainerTraits {
+  const { minReadyMs, strategy } = workload;
   const probes = containers.flatMap(({ startupProbe, livenessProbe }) => [startupProbe, livenessProbe]);
   return {
+    service: workload.name,
+    hasSurge: strategy.kind === "rolling" && strategy.maxSurge > 0,
     names: containers.flatMap(({ kind, name }) => (kind === "init" ? [] : name)),
     longestStopUs: 1_000 * (graceMs + stopMarginMs),
     hasVolume: [...volumes.values()].some(({ kind }) => kind === "claim"),

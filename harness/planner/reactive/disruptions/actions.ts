@@ -29,6 +29,16 @@ export interface Untested extends Pick<Disruption, "omission" | "unnamed"> {
   readonly reason: string;
 }
 
+/** The director plays and names a row by this. */
+export interface RowDefinition extends Pick<Disruption, "service" | "isInferred"> {
+  /** If it is true, limits also count the time of the fault. */
+  readonly othersShouldServe: boolean;
+  /** See `StandardDisruption`. */
+  readonly overlapsPrevious?: boolean;
+  label(action?: Action): string;
+  play(run: DisruptionRun): Action | Untested;
+}
+
 /** The system or the scenario rules the disruption out, so no limit needs its row. */
 export function inapplicable(reason: string): Untested {
   return { reason, omission: "inapplicable" };

@@ -1,35 +1,22 @@
 /** Directs one run of the standard disruptions. Each begins when the cluster has recovered from the last, and has rested. */
 
-import type { Disruption, DisruptionName, Resumption } from "../../../check/disruptions.ts";
+import type { Disruption, Resumption, RowName } from "../../../check/disruptions.ts";
 import { formatUs } from "../../../text/units.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
-import type { DisruptionPlan, ReactivePlan } from "../../../worlds/scenario.ts";
+import type { ReactivePlan } from "../../../worlds/scenario.ts";
 import type { Director } from "../../../worlds/stage.ts";
 import type { ClientFacts } from "../requests.ts";
 import type { Action, Untested } from "./actions.ts";
 import { performRoutine } from "./administration.ts";
 import { DisruptionRun } from "./disruption-run.ts";
-import { standardDisruptions } from "./list.ts";
+import { definitionOf } from "./rows.ts";
 import { takeoverIn, waitsFor } from "./takeover.ts";
-
-const subjects = {
-  asked: { leader: "primary", replica: "replica" },
-  inferred: { leader: "leader", replica: "follower" },
-  none: { leader: "a server", replica: "a server" },
-} as const;
 
 const tooFewWrites = "the workload has too few writes";
 
-function labelOf({ leaders, serverCount }: DisruptionPlan, name: DisruptionName, action?: Action): string {
-  const { subject, predicate, singular = predicate } = standardDisruptions[name];
-  if (subject === "none") return predicate;
-  if (serverCount === 1) return `server ${singular}`;
-  const words = { all: "all servers", another: "another", ...subjects[leaders] };
-  return `${action?.subject ?? words[subject]} ${predicate}`;
-}
-
-function untestedRow(list: DisruptionPlan, name: DisruptionName, { reason, ...why }: Untested): Disruption {
-  return { name, label: labelOf(list, name), servers: [], resumption: { kind: "untested", reason }, ...why };
+function untestedRow(plan: ReactivePlan, name: RowName, { reason, ...why }: Untested): Disruption {
+  const { service, label } = definitionOf(plan, name);
+  return { name, ...(service && { service }), label: label(), servers: [], resumption: { kind: "untested", reason }, ...why };
 }
 
 export function disruptionDirector(plan: ReactivePlan, facts: ClientFacts): Director {
@@ -38,7 +25,7 @@ export function disruptionDirector(plan: ReactivePlan, facts: ClientFacts): Dire
     const run = new DisruptionRun(stage, { ...plan, disruptions: { ...plan.disruptions! } }, facts, operations);
     stage.findings.indispensable = run.list.indispensable;
     stage.findings.disruptions = run.list.runs.flatMap((names, i) =>
-      names.map((name) => untestedRow(run.list, name, { reason: `seed ${i + 1} was not run` })),
+      names.map((name) => untestedRow(run.plan, name, { reason: `seed ${i + 1} was not run` })),
     );
     playAll(run);
     return { failovers: 0 };
@@ -49,14 +36,14 @@ function setRow({ stage: { findings }, plan }: DisruptionRun, row: Disruption): 
   findings.disruptions = findings.disruptions!.map((old) => (old.name === row.name ? { ...row, seed: plan.seed } : old));
 }
 
-function setUntested(run: DisruptionRun, names: readonly DisruptionName[], why: Untested): void {
-  for (const name of names) setRow(run, untestedRow(run.list, name, why));
+function setUntested(run: DisruptionRun, names: readonly RowName[], why: Untested): void {
+  for (const name of names) setRow(run, untestedRow(run.plan, name, why));
 }
 
 /** A run that begins with one of these disruptions can make up for them. */
-function setSkipped(run: DisruptionRun, names: readonly DisruptionName[], reason: string): void {
+function setSkipped(run: DisruptionRun, names: readonly RowName[], reason: string): void {
   for (const name of names)
-    setUntested(run, [name], standardDisruptions[name].overlapsPrevious ? { reason } : { reason, omission: "skipped" });
+    setUntested(run, [name], definitionOf(run.plan, name).overlapsPrevious ? { reason } : { reason, omission: "skipped" });
 }
 
 /** The run may end at any step, so the rows always say what holds if it does. */
@@ -66,7 +53,8 @@ function playAll(run: DisruptionRun): void {
   const own = list.first === undefined ? names : names.slice(names.indexOf(list.first));
   const failedEarlier = "the run had failed before it";
   setUntested(run, own, { reason: failedEarlier });
-  let obstacle = run.warmUp() ? undefined : "writes failed, or a replica was not attached, without any disruption";
+  const unwell = list.services ? "requests failed" : "writes failed, or a replica was not attached,";
+  let obstacle = run.warmUp() ? undefined : `${unwell} without any disruption`;
   if (obstacle === undefined && !performRoutine(run)) obstacle = "the cluster did not recover from routine maintenance";
   if (load.isExhausted) obstacle = tooFewWrites;
   if (obstacle !== undefined) {
@@ -104,16 +92,15 @@ function extendRest(run: DisruptionRun, played: Played): void {
 }
 
 /** See `afterFaultUs` of Disruption. */
-function afterFaultOf(run: DisruptionRun, name: DisruptionName, fromUs: number, resumption: Resumption): number | undefined {
-  const { subject, overlapsPrevious } = standardDisruptions[name];
-  const othersShouldServe = run.list.claimsFailover === true && subject !== "all" && overlapsPrevious !== true;
+function afterFaultOf(run: DisruptionRun, name: RowName, fromUs: number, resumption: Resumption): number | undefined {
+  const { othersShouldServe } = definitionOf(run.plan, name);
   if (othersShouldServe || resumption.kind === "untested" || resumption.kind === "uninterrupted") return undefined;
   const afterFaultUs = run.afterFaultsSince(fromUs);
   return resumption.kind !== "never" && afterFaultUs === resumption.afterUs ? undefined : afterFaultUs;
 }
 
 /** The first outage of the leader that shows whether another server takes over decides how long the later steps wait. */
-function timeTakeover({ stage, list }: DisruptionRun, name: DisruptionName, action: Action): void {
+function timeTakeover({ stage, list }: DisruptionRun, name: RowName, action: Action): void {
   const { timing } = list;
   if (timing === undefined || stage.findings.takeover !== undefined) return;
   const takeover = takeoverIn(action, name === "cut-off" && timing.bystanders.some((node) => stage.isReady(node)));
@@ -125,15 +112,15 @@ function timeTakeover({ stage, list }: DisruptionRun, name: DisruptionName, acti
 
 /** A disruption whose faults and first recovery are over. */
 interface Played {
-  readonly name: DisruptionName;
+  readonly name: RowName;
   readonly fromUs: number;
   readonly action: Action;
   readonly hasRecovered: boolean;
 }
 
-function play(run: DisruptionRun, name: DisruptionName): Played | Untested {
+function play(run: DisruptionRun, name: RowName): Played | Untested {
   const fromUs = run.stage.nowUs;
-  const action = standardDisruptions[name].play(run);
+  const action = definitionOf(run.plan, name).play(run);
   if ("reason" in action) return action;
   timeTakeover(run, name, action);
   const hasRecovered = action.isStuck !== true && run.awaitRecovery();
@@ -144,7 +131,8 @@ function play(run: DisruptionRun, name: DisruptionName): Played | Untested {
 function measure(run: DisruptionRun, played: Played, restUs: number): { row: Disruption; obstacle?: string } | Untested {
   const { stage, load, list, requests } = run;
   const { name, fromUs, action } = played;
-  const { subject } = standardDisruptions[name];
+  const definition = definitionOf(run.plan, name);
+  const { service, isInferred, othersShouldServe } = definition;
   const restEndUs = stage.nowUs + restUs;
   const hasRecovered = played.hasRecovered && run.rest(restUs);
   const hasShortRest = hasRecovered && stage.nowUs < restEndUs;
@@ -157,8 +145,7 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
       : run.resumptionSince(fromUs, action.outageEndUs, action.isUnreplaced);
   const afterFaultUs = afterFaultOf(run, name, fromUs, resumption);
   if (resumption.kind !== "never") load.finish(requests.facts.readsOfAll(requests.offered.filter((op) => !isMaintenance(op))));
-  const label = labelOf(list, name, action);
-  const isInferred = list.leaders === "inferred" && list.serverCount > 1 && (subject === "leader" || subject === "replica");
+  const label = definition.label(action);
   const copy = hasRecovered ? action.findCopy?.() : undefined;
   const row = {
     name,
@@ -167,6 +154,7 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
     ...(isInferred && { isInferred }),
     resumption,
     ...(afterFaultUs !== undefined && { afterFaultUs }),
+    ...(service && { service, requests: run.countRequests(fromUs, othersShouldServe) }),
     ...(copy && { copy }),
     ...(hasShortRest && { hasShortRest }),
   };
@@ -175,5 +163,5 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
   stage.findings.periods = { ...stage.findings.periods, [name]: { fromUs, toUs: stage.nowUs, interruptedUs, hasRecovered } };
   if (hasRecovered) return { row };
   const slowness = `the cluster did not recover within ${formatUs(list.recoveryUs)} after "${label}"`;
-  return { row, obstacle: resumption.kind === "never" ? "writes never resumed" : slowness };
+  return { row, obstacle: resumption.kind === "never" ? `${service ? "requests" : "writes"} never resumed` : slowness };
 }

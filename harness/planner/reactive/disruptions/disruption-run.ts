@@ -1,15 +1,17 @@
 /** A `DisruptionRun` holds the state of one run of the standard disruptions, and the steps that they share. */
 
-import type { Resumption } from "../../../check/disruptions.ts";
+import type { RequestCounts, Resumption } from "../../../check/disruptions.ts";
 import type { Params } from "../../../faults/fault.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { isReplicating } from "../../../sim/model/roles.ts";
+import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
 import type { PlannedOperation } from "../../../workloads/workload.ts";
 import type { DisruptionPlan, ReactivePlan } from "../../../worlds/scenario.ts";
+import { successStreakOf } from "../../../worlds/services.ts";
 import type { Stage } from "../../../worlds/stage.ts";
 import { currentStores, primariesOf } from "../primaries.ts";
 import { type ClientFacts, Requests } from "../requests.ts";
-import { type Interruption, lengthAfterFaults, longestInterruption } from "./interruptions.ts";
+import { type Interruption, lengthAfterFaults, longestInterruption, type Write } from "./interruptions.ts";
 import { Load } from "./load.ts";
 
 /** With a shard that fails a third of the writes, so many seldom succeed in a row. */
@@ -43,7 +45,9 @@ export class DisruptionRun {
     const { leader, list } = this;
     // One client uses the leader itself, and so still reaches it when it is cut off.
     const entries = list.entries.toSorted((a, b) => Number(b === leader) - Number(a === leader));
-    this.load = new Load(stage, this.requests, { entries, timeoutUs: list.timeoutUs, clients: facts.clients });
+    const serviceRequests = list.services && operations.flatMap(({ op }) => (isMaintenance(op) ? [] : op));
+    this.load = new Load(stage, this.requests, { entries, timeoutUs: list.timeoutUs, clients: facts.clients, serviceRequests });
+    if (list.services) this.load.streak = successStreakOf(list.services);
   }
 
   /** Faults may strike these servers, which include the proxies. */
@@ -120,7 +124,7 @@ export class DisruptionRun {
     load.writeUntil(() => load.writesSince(fromUs).length >= usualStreak, untilUs);
     const writes = load.writesSince(fromUs);
     // Where some writes fail without any fault, a single success has to do.
-    if (writes.every(({ isOk }) => isOk)) load.streak = usualStreak;
+    if (writes.every(({ isOk }) => isOk)) load.streak = Math.max(load.streak, usualStreak);
     this.slowestWriteUs = Math.max(0, ...writes.map(({ sentUs, endedUs }) => endedUs - sentUs));
     this.running = this.members.filter((node) => stage.isReady(node));
     return this.isWhole(fromUs) || this.awaitRecovery();
@@ -133,7 +137,7 @@ export class DisruptionRun {
     const untilUs = fromUs + list.recoveryUs;
     if (!load.writeUntil(() => this.isWhole(fromUs), untilUs)) return false;
     const wholeUs = stage.nowUs;
-    const hasCopies = list.leaders !== "asked" && this.running.length > 1;
+    const hasCopies = list.services === undefined && list.leaders !== "asked" && this.running.length > 1;
     const caughtUpUs = wholeUs + (hasCopies ? Math.max(minCatchUpUs, plan.failoverUs) : 0);
     return load.writeUntil(() => stage.nowUs >= caughtUpUs && load.worksSince(wholeUs) && this.isWhole(fromUs), untilUs);
   }
@@ -160,7 +164,8 @@ export class DisruptionRun {
   confirmFailure(): void {
     const { load, stage, list } = this;
     const latest = load.writesSince(0).slice(-2 * load.streak);
-    if (latest.some(({ isOk }) => isOk)) load.writeUntil(() => load.worksSince(0), stage.nowUs + load.streak * list.timeoutUs);
+    if (latest.some(({ isOk }) => isOk))
+      load.writeUntil(() => load.worksSince(0), stage.nowUs + Math.min(load.streak, usualStreak) * list.timeoutUs);
   }
 
   /** Returns how the writes since this time have fared. At `outageEndUs`, seedquake stopped waiting for another server to take over. */
@@ -186,6 +191,17 @@ export class DisruptionRun {
     const lengthOf = (one: Interruption): number => lengthAfterFaults(one, this.endedFaults);
     const { fromUs = sinceUs, toUs = nowUs } = this.longestSince(sinceUs, lengthOf) ?? {};
     return lengthOf({ fromUs, toUs: Math.min(toUs, nowUs) });
+  }
+
+  /** Counts the requests since this time, in µs. */
+  countRequests(sinceUs: number, othersShouldServe: boolean): RequestCounts {
+    const sent = this.load.writesSince(sinceUs);
+    const failed = sent.filter(({ isOk }) => !isOk);
+    const counts = { sent: sent.length, failed: failed.length };
+    if (othersShouldServe) return counts;
+    const overlapsFault = ({ sentUs, endedUs }: Write): boolean =>
+      this.endedFaults.some(({ fromUs, toUs }) => sentUs < toUs && endedUs > fromUs);
+    return { ...counts, failedAfterFault: failed.filter((one) => !overlapsFault(one)).length };
   }
 
   private get usualUs(): number {

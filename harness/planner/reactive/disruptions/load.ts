@@ -1,6 +1,7 @@
 /** Keeps clients writing during the standard disruptions, and notes how each write fares. */
 
 import type { NodeId } from "../../../protocol.ts";
+import type { Op } from "../../../workloads/workload.ts";
 import type { Stage } from "../../../worlds/stage.ts";
 import type { Request, Requests } from "../requests.ts";
 import type { Write } from "./interruptions.ts";
@@ -25,6 +26,8 @@ export interface LoadOptions {
   readonly clients: readonly NodeId[];
   /** How long a client waits for a response, in µs. */
   readonly timeoutUs: number;
+  /** The clients of a service repeat these in place of writes. They use all entries in turn, and slow down only in an outage. */
+  readonly serviceRequests?: readonly Op[] | undefined;
 }
 
 export class Load {
@@ -42,6 +45,7 @@ export class Load {
   private writesSinceMarker = 0;
   private markers = 0;
   private failures = 0;
+  private isInOutage = false;
   private readonly avoided = new Set<NodeId>();
   private readonly misdirected = new Set<string>();
 
@@ -54,7 +58,7 @@ export class Load {
   }
 
   get isExhausted(): boolean {
-    return !this.requests.has("write");
+    return this.options.serviceRequests === undefined && !this.requests.has("write");
   }
 
   /**
@@ -88,7 +92,9 @@ export class Load {
       this.sendWrite();
       stage.wait(Math.min(pace.minUs, untilUs - sentUs));
       const successes = this.successesSince(fromUs);
-      const isConfirming = successes > 0 && successes < this.streak;
+      // A rollout may drop requests for only a moment.
+      const isSteady = options.serviceRequests !== undefined && !this.isInOutage;
+      const isConfirming = successes > 0 && (successes < this.streak || isSteady);
       const paceUs = isConfirming ? 0 : (sentUs - fromUs) * pace.share;
       const waitFor = (us: number, isOver?: () => boolean): void => {
         const endUs = Math.min(sentUs + us, untilUs);
@@ -103,6 +109,13 @@ export class Load {
       if (!isDone() && stage.nowUs < untilUs) this.sendExtra();
     }
     return isDone();
+  }
+
+  /** Writes less and less often until `untilUs`, also while the writes succeed. */
+  writeDuringOutage(untilUs: number): void {
+    this.isInOutage = true;
+    this.writeUntil(() => false, untilUs);
+    this.isInOutage = false;
   }
 
   /** Writes at a slow pace until `untilUs`, or until a write fails. */
@@ -148,7 +161,23 @@ export class Load {
 
   readonly serverOf = (client: NodeId): NodeId => this.servers.get(client)!;
 
+  /** A client changes its entry after two requests, so that each entry gets both a new and a kept connection. */
+  private sendToService(ops: readonly Op[]): void {
+    const { entries, clients } = this.options;
+    const { size } = this.sent;
+    const usable = entries.filter((entry) => !this.avoided.has(entry));
+    const round = Math.floor(size / (2 * clients.length));
+    const entryOf = (client: NodeId): NodeId => usable[(round + clients.indexOf(client)) % usable.length]!;
+    const id = this.requests.perform(entryOf, ops[size % ops.length]!);
+    if (id !== undefined) this.sent.set(id, undefined);
+  }
+
   private sendWrite(): void {
+    const { serviceRequests } = this.options;
+    if (serviceRequests !== undefined) {
+      this.sendToService(serviceRequests);
+      return;
+    }
     const request = this.requests.sendFromIdle(this.serverOf, "write");
     if (request === undefined) return;
     this.sent.set(request.id, undefined);

@@ -66,7 +66,7 @@ export function restartInTurn(run: DisruptionRun, targets: readonly NodeId[] = r
 }
 
 /** An operator takes the leader last, and lets the cluster recover before the next server stops. */
-function restartByHand(run: DisruptionRun, nodes: readonly NodeId[]): Action {
+export function restartByHand(run: DisruptionRun, nodes: readonly NodeId[], word?: string): Action {
   const { load, stage, list, plan } = run;
   const servers: NodeId[] = [];
   const isHealthy = (): boolean => stage.orchestrator?.isReady(servers.at(-1)!) !== false;
@@ -78,7 +78,7 @@ function restartByHand(run: DisruptionRun, nodes: readonly NodeId[]): Action {
     const left = nodes.filter((node) => !servers.includes(node));
     const next = left.find((node) => node !== run.leader) ?? left[0]!;
     servers.push(next);
-    restart(run, stopWordOf(plan, next), next);
+    restart(run, word ?? stopWordOf(plan, next), next);
   }
   return { servers };
 }
