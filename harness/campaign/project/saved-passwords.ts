@@ -7,6 +7,7 @@ import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { CodedError } from "../../codes.ts";
 import { findPasswords } from "../../hosts/clients/connection-string.ts";
+import { hasSecretParameter } from "../../hosts/clients/http/url.ts";
 import { variants } from "../../scenario/cases.ts";
 import { readYaml } from "../../scenario/text/yaml.ts";
 import type { WrittenConnect } from "../../scenario/values/platform.ts";
@@ -27,7 +28,9 @@ function cutPassword(written: string): Cut | undefined {
   const all = findPasswords(text);
   // The default of a variable may be a whole connection string.
   if (all === undefined)
-    return /@|password|pwd/i.test(text.replace(/\$\{?\w+/g, "")) ? { before: "", password: written, after: "" } : undefined;
+    return hasSecretParameter(text) || /@|password|pwd/i.test(text.replace(/\$\{?\w+/g, ""))
+      ? { before: "", password: written, after: "" }
+      : undefined;
   const literal = all.filter((piece) => !/^(?:\$\w+|\$\{\w+\})?$/.test(piece.text));
   if (literal.length === 0) return undefined;
   const [start, end] = [literal[0]!.start, literal.at(-1)!.end];

@@ -64,7 +64,8 @@ export class BundledApp {
     const { target, tlsId } = hosted.connect ?? {};
     const { tls, secrets: keys = [] } = tlsId === undefined ? {} : tlsWithId(tlsId);
     const options = { ...connection?.options, ...connection?.secretOptions };
-    this.target = target && { ...target, password: connection!.password, options, tls };
+    const { user, password, requestTarget } = connection ?? {};
+    this.target = target && { ...target, user, password, requestTarget, options, tls };
     this.secrets = [
       ...secretFiles.map((file) => readEnvFile(resolve(this.root, file))),
       ...(this.platform?.secrets ?? []),

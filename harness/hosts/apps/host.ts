@@ -53,7 +53,7 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
     mask: app.machineOptions.mask,
     hasContainers: app.hasContainers,
     // A simulated service has one address, and fails over by itself.
-    hasStatus: app.hosted.hasStatus === true || (app.hosted.connect !== undefined && !("service" in app.hosted.roles[0]!)),
+    hasStatus: app.hosted.hasStatus === true || (app.hosted.connect?.hasStatus === true && !("service" in app.hosted.roles[0]!)),
     hasNativePrograms: app.nativePrograms.length > 0,
     createMonitor: (ctx, monitored) => app.discovery.createMonitor(ctx, monitored),
     begin,

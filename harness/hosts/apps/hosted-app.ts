@@ -35,6 +35,8 @@ export interface HostedApp {
     readonly tlsId?: string | undefined;
     /** Whether the app adds no function of its own, such as `operate`, to the built-in client. */
     readonly isWholeClient?: boolean;
+    /** Whether the client can ask the servers for their roles. */
+    readonly hasStatus: boolean;
   };
   readonly roles: readonly (HostedRole | HostedNativeRole | HostedService)[];
   /** The names of its facts. */

@@ -29,11 +29,18 @@ export function targetOf({ ports, port, earlyReading, ...rest }: PlainTarget): T
   };
 }
 
+/** The session of a client that has `learn`. `own` is the result of the app's `setup`. */
+interface Session {
+  readonly own: unknown;
+  readonly learned: unknown;
+}
+
 /** The client is created at its first use, so none of its code runs while the app is only described. */
-export function attachClient(app: App, drivers: Readonly<Record<string, unknown>>): App {
+export function attachClient(app: App, drivers: Readonly<Record<string, unknown>>, learns = false): App {
   let target: Target | undefined;
   let created: ClientFunctions | undefined;
-  const ownTarget = (): Target => (target ??= targetOf(JSON.parse(process.env[targetVariable]!)));
+  const ownTarget = (): Target =>
+    (target ??= targetOf({ ...JSON.parse(process.env[targetVariable]!), hasOwnOperate: app.operate !== undefined }));
   function functions(): ClientFunctions {
     if (created !== undefined) return created;
     const client = clientOf(ownTarget().scheme)!;
@@ -46,10 +53,17 @@ export function attachClient(app: App, drivers: Readonly<Record<string, unknown>
     const isOwn = app.operate !== undefined && app.maintenance?.includes(op.f) === true;
     const builtIn = op["maintenance"] === true && !isOwn ? clientOf(ownTarget().scheme)!.maintenance?.[op.f] : undefined;
     if (builtIn !== undefined) return builtIn.perform({ ...asked, drivers: drivers as never, target: ownTarget() }, op);
-    return app.operate === undefined ? functions().operate(op, asked) : app.operate(op, asked);
+    if (app.operate !== undefined) return app.operate(op, asked);
+    return functions().operate(op, learns ? { ...asked, learned: (asked.session as Session | undefined)?.learned } : asked);
   }
+  const setup: NonNullable<App["setup"]> = async (asked): Promise<Session> => {
+    const first = asked.first as Session | undefined;
+    const own = await app.setup?.({ ...asked, first: first?.own });
+    return { own, learned: first?.learned ?? (await functions().learn?.(asked)) };
+  };
   return {
     ...app,
+    ...(learns && app.operate === undefined && { setup }),
     ready: app.ready ?? ((asked) => functions().ready(asked)),
     connect: (server, asked) => functions().connect(server, asked),
     operate,

@@ -15,6 +15,14 @@ export type { Target };
 export interface ClientContext<Connection> extends OperationContext<unknown, Connection> {
   /** Set for the last reads and the final requests, which are no part of the plan. */
   readonly isFinal?: boolean;
+  /** This is the result of `learn`. */
+  readonly learned?: unknown;
+}
+
+/** What `ready` gets. */
+export interface ReadyContext extends Omit<Asked, "session"> {
+  /** A client waits so many ms for a response. It is given only during the first start. */
+  readonly timeoutMs?: number;
 }
 
 export type StatusFunction = (server: string, asked: StatusContext) => Promise<ServerStatus | undefined>;
@@ -26,7 +34,9 @@ export interface ClientFunctions<Connection = unknown> {
    * It is also called after each restart, with that server first. Another server may then be down for good, so it must not wait for all.
    * An error that waiting cannot cure has the property `isPermanent`.
    */
-  ready(asked: Omit<Asked, "session">): Promise<unknown>;
+  ready(asked: ReadyContext): Promise<unknown>;
+  /** The first client calls it once, after `ready`. All clients get its result, which must be plain data. */
+  learn?(asked: Omit<Asked, "session">): Promise<unknown>;
   connect(server: string, asked: Asked): Promise<Connection>;
   /** Never retries a write whose outcome is unknown. */
   operate(op: Operation, asked: ClientContext<Connection>): Promise<unknown>;
@@ -65,6 +75,8 @@ export interface Suggestion extends Partial<Pick<Target, "user" | "password" | "
 export interface BuiltInClient<Drivers = never, Connection = unknown> {
   /** "PostgreSQL". */
   readonly name: string;
+  /** It is set if the servers are no store. They are then not asked for their `status`. */
+  readonly isHttpService?: boolean;
   /** Its schemes, each with its default port. */
   readonly schemes: Readonly<Record<string, number>>;
   /** Other schemes, each with the one that it stands for and any options: "redis?tls=true". A final "+*" matches any driver's name. */

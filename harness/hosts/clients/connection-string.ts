@@ -4,32 +4,22 @@ import type { Variables } from "../../text/secrets.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { BuiltInClient, Target } from "./client.ts";
 import { ConnectError } from "./connect-error.ts";
+import { findHttpSecrets, isHttpUrl, readHttpUrl } from "./http/url.ts";
 import { builtInClients, clientOf, resolveScheme } from "./index.ts";
 import { type Option, sortOptions } from "./options.ts";
+import { decode, fill, type Host, parseHost } from "./string-parts.ts";
 import type { TlsRequest } from "./tls-options.ts";
-import {
-  cutKeywords,
-  cutUrls,
-  isSecretOption,
-  type Piece,
-  reference,
-  type WrittenOption,
-  type WrittenUrl,
-} from "./written-string.ts";
+import { cutKeywords, cutUrls, isSecretOption, type Piece, type WrittenOption, type WrittenUrl } from "./written-string.ts";
 
-export { ConnectError };
+export { ConnectError, type Host };
 
-export interface Host {
-  readonly name: string;
-  /** Undefined if the string gives none. */
-  readonly port: number | undefined;
-}
-
-export interface ConnectionString extends Pick<Target, "scheme" | "user" | "password" | "path" | "options"> {
+export interface ConnectionString extends Pick<Target, "scheme" | "user" | "password" | "path" | "options" | "requestTarget"> {
   readonly client: BuiltInClient;
   readonly hosts: readonly Host[];
   /** The client's options that hold a password. `options` lacks them. */
   readonly secretOptions: Readonly<Record<string, string>>;
+  /** These parts of an HTTP request are masked, as the password is. */
+  readonly requestSecrets?: readonly Variables[];
   /** The names of the options that have no effect. */
   readonly ignoredOptions: readonly string[];
   readonly tls: TlsRequest | undefined;
@@ -47,53 +37,6 @@ interface Url {
 
 const example = "postgres://app:$PASSWORD@db:5432/shop";
 const maxLength = 2_000;
-
-function decode(text: string, what: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    throw new ConnectError(`the ${what} has an invalid percent-encoding; write a percent sign as %25`);
-  }
-}
-
-/** An empty variable counts as not set, since no part of a connection string is meant to be empty. */
-function valueOfReference(written: string, variables: Variables): string {
-  const [, name, operator, operand = ""] = /^\$\{?([A-Za-z_]\w*)(?::?([-?])(.*))?(?:\}$|(?<!\{.*)$)/s.exec(written) ?? [];
-  if (name === undefined) throw new ConnectError(`expected a variable as \${NAME} or \${NAME:-default}, found another form`);
-  if (Object.hasOwn(variables, name) && variables[name] !== "") return variables[name]!;
-  if (operator === "-") return fill(operand, variables);
-  // Without braces, the name may be the rest of a password that has a dollar sign.
-  if (!written.startsWith("${"))
-    throw new ConnectError(
-      'a "$" begins a variable that has no value; set it in the environment or the .env file, or write "$$" or %24 for a dollar sign',
-    );
-  throw new ConnectError(
-    `the variable ${name} has no value; set it in the environment, or in the .env file beside a compose file`,
-  );
-}
-
-/** `convert` gets the text between the references. The value of a variable is taken as it is. */
-function fill(written: string, variables: Variables, convert = (text: string) => text): string {
-  const parts = written.split(reference).map((part, i) => {
-    if (i % 2 === 1) return part === "$$" ? "$" : valueOfReference(part, variables);
-    if (part.includes("${")) throw new ConnectError('a variable has no closing brace; add one, or write "$$" for a dollar sign');
-    return convert(part);
-  });
-  return parts.join("");
-}
-
-function parseHost(text: string): Host {
-  const [, name, port] = /^([\w.-]+)(?::(.*))?$/s.exec(text) ?? [];
-  if (name === undefined)
-    throw new ConnectError(
-      `expected the name of a service or a role as the host, found ${text === "" ? "none" : "other characters"}`,
-    );
-  if (port === undefined) return { name, port };
-  // Nothing is quoted, because these are the credentials if the "@" was forgotten.
-  if (!/^\d{1,5}$/.test(port) || Number(port) < 1 || Number(port) > 65_535)
-    throw new ConnectError('expected a port from 1 to 65535 after the host; a password is followed by "@" and the host');
-  return { name, port: Number(port) };
-}
 
 /** A word without a colon is the password where the protocol needs no user. */
 function credentialsOf({ scheme, user, password }: WrittenUrl): { user?: Piece | undefined; password?: Piece | undefined } {
@@ -147,8 +90,6 @@ function unknownScheme(scheme: string): ConnectError {
     return new ConnectError(
       "mongodb+srv needs records in DNS, which the simulation lacks; write mongodb:// and name the servers",
     );
-  if (/^https?$/.test(scheme))
-    return new ConnectError(`${scheme}:// does not say which client to use; write etcd+${scheme}:// or s3+${scheme}://`);
   const schemes = builtInClients.flatMap((one) => Object.keys(one.schemes));
   return new ConnectError(`no built-in client has the scheme "${scheme}"; ${didYouMean(scheme, schemes)}`);
 }
@@ -164,6 +105,7 @@ function readUrls(text: string, variables: Variables): { readonly scheme: string
   if (written.some(({ scheme }) => scheme !== first))
     throw new ConnectError("the hosts have different schemes; write one for all");
   const resolved = resolveScheme(first);
+  if (resolved?.client.isHttpService) throw new ConnectError(`expected ${first}:// at the start of the URL; remove "jdbc:"`);
   if (resolved === undefined) throw unknownScheme(first);
   const implied = [...new URLSearchParams(resolved.query)];
   const urls = written.map((url) => readUrl(url, variables));
@@ -183,6 +125,7 @@ export function parseConnectionString(written: string, variables: Variables): Co
   let text = written.trim();
   // A variable may hold the whole string. Its value has no further variables.
   if ((cutUrls(text) ?? cutKeywords(text)) === undefined) text = fill(text, variables).trim().replaceAll("$", "$$$$");
+  if (isHttpUrl(text)) return { ...readHttpUrl(text, variables), secretOptions: {}, earlyReading: {} };
   const { scheme, urls } = readUrls(text, variables) ?? {};
   if (scheme === undefined || urls === undefined)
     throw new ConnectError(`expected a connection string that begins with a scheme, such as ${example}`);
@@ -217,6 +160,7 @@ export function parseConnectionString(written: string, variables: Variables): Co
 
 /** Returns the places of a string that hold a password or the variable for one, in their order. Undefined if that is not certain. */
 export function findPasswords(written: string): Piece[] | undefined {
+  if (isHttpUrl(written)) return findHttpSecrets(written);
   const valuesOf = (options: readonly WrittenOption[]): Piece[] =>
     options.flatMap(([key, value]) => (isSecretOption(key.text) && value) || []);
   const urls = cutUrls(written);

@@ -1,15 +1,14 @@
 /** Explains why `ready` fails before it has ever succeeded, and marks the errors that waiting cannot cure. */
 
-import { connect } from "node:net";
 import type { Asked } from "../common/define.ts";
 import type { BuiltInClient, ClientFunctions, Target } from "./client.ts";
 import { chainOf, describeError, PermanentError } from "./errors.ts";
-import { type Address, type Greeting, greet, tlsGreeting } from "./greetings.ts";
+import { type Address, type Greeting, greet, listens, tlsGreeting } from "./greetings.ts";
 import { findNeed, lacking } from "./needs.ts";
-import { scoped, sleep } from "./primaries.ts";
+import { sleep } from "./primaries.ts";
 import { mayBeOfTls } from "./tls.ts";
 
-type Client = Pick<BuiltInClient, "needs" | "greeting">;
+type Client = Pick<BuiltInClient, "needs" | "greeting" | "isHttpService">;
 
 /** A server that is only starting gets few extra connections. */
 const diagnoseEveryMs = 5_000;
@@ -55,27 +54,25 @@ export function explainError({ needs }: Client, target: Target, error: unknown):
 const responds = (greeting: Greeting, address: Address): Promise<boolean> =>
   greet(greeting, address, AbortSignal.timeout(diagnosisTimeoutMs)).catch(() => false);
 
-function listens({ host, port }: Address): Promise<boolean> {
-  const open = (signal: AbortSignal): Promise<boolean> =>
-    new Promise((resolve, reject) => {
-      const socket = connect(port, host, () => resolve(true)).on("error", reject);
-      signal.addEventListener("abort", () => socket.destroy());
-    });
-  return scoped(AbortSignal.timeout(diagnosisTimeoutMs), open).catch(() => false);
-}
+const isOpen = (address: Address): Promise<boolean> => listens(address, AbortSignal.timeout(diagnosisTimeoutMs));
 
 /** Looks for what no error of a driver shows: a wrong port, and TLS on only one side. */
-async function findMismatch({ greeting }: Client, target: Target, host: string, checksTls: boolean): Promise<string | undefined> {
+async function findMismatch(
+  { greeting, isHttpService }: Client,
+  target: Target,
+  host: string,
+  checksTls: boolean,
+): Promise<string | undefined> {
   const address = { host, port: target.portOf(host) };
   const inner = target.innerPorts?.[host];
-  if (inner !== undefined && !(await listens(address)) && (await listens({ host, port: inner })))
+  if (inner !== undefined && !(await isOpen(address)) && (await isOpen({ host, port: inner })))
     return `${host} listens on the port ${inner}, which the compose file publishes as ${address.port}; write ${host}:${inner} in \`connect\``;
   if (!checksTls || greeting.precedesTls || (target.tls?.mode ?? "require") !== "require") return undefined;
   const isPlain = await responds(greeting, address);
   if (isPlain === (target.tls === undefined) || isPlain === (await responds(tlsGreeting, address))) return undefined;
   return isPlain
     ? `${host}:${address.port} does not speak TLS; remove TLS from \`connect\`, or write the port that has it`
-    : `${host}:${address.port} speaks only TLS; add the option tls=true to \`connect\``;
+    : `${host}:${address.port} speaks only TLS; ${isHttpService ? "write https:// in" : "add the option tls=true to"} \`connect\``;
 }
 
 /** Errors after the first success stay as they are, since they may be part of a violation. */

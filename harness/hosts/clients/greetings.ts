@@ -44,6 +44,16 @@ export function greet(
   });
 }
 
+/** Returns whether the address accepts a connection. It sends nothing. */
+export function listens({ host, port }: Address, until: AbortSignal): Promise<boolean> {
+  const open = (signal: AbortSignal): Promise<boolean> =>
+    new Promise((resolve, reject) => {
+      const socket = connect(port, host, () => resolve(true)).on("error", reject);
+      signal.addEventListener("abort", () => socket.destroy());
+    });
+  return scoped(until, open).catch(() => false);
+}
+
 /** Returns a greeting that gets this path, and expects the pattern in the response. HTTP/1.0 makes the server close the connection. */
 export function httpGreeting(path: string, pattern: RegExp): Greeting {
   const matches = (response: string) => (response.startsWith("HTTP/") ? pattern.test(response) || undefined : false);

@@ -2,6 +2,7 @@
 
 import type { BuiltInClient } from "./client.ts";
 import { etcd } from "./etcd/client.ts";
+import { http } from "./http/client.ts";
 import { kafka } from "./kafka/client.ts";
 import { mongodb } from "./mongodb/client.ts";
 import { mysql } from "./mysql/client.ts";
@@ -20,7 +21,10 @@ export const builtInClients: readonly BuiltInClient[] = [
   nats,
   etcd,
   s3,
+  http,
 ];
+
+export const storeClients = builtInClients.filter(({ isHttpService }) => isHttpService !== true);
 
 export function clientOf(scheme: string): BuiltInClient | undefined {
   return builtInClients.find(({ schemes }) => Object.hasOwn(schemes, scheme));

@@ -15,6 +15,10 @@ export interface Target {
   readonly path: string | undefined;
   /** The query. It has only keys of the client's `options`. */
   readonly options: Readonly<Record<string, string>>;
+  /** This is the path and query of an HTTP request. It may have secrets, so it is in no bundle. */
+  readonly requestTarget?: string | undefined;
+  /** It is set if the app's file has `operate`. */
+  readonly hasOwnOperate?: boolean;
   /** Undefined if the string asks for none. */
   readonly tls?: Tls | undefined;
   /** By server: the port in the container, where the string has the one under which the compose file publishes that. */

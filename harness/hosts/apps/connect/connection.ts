@@ -30,7 +30,7 @@ export function connectionOf(written: string, settings: PlatformSettings | undef
   const key = `seedquake connect ${JSON.stringify([names, settings])}`;
   if (isFresh || !threadData.has(key)) threadData.set(key, readVariables(names, settings));
   const parsed = parseConnectionString(written, threadData.get(key) as Variables);
-  return { ...parsed, secrets: secretsOf(parsed, written) };
+  return { ...parsed, secrets: [...secretsOf(parsed, written), ...(parsed.requestSecrets ?? [])] };
 }
 
 function secretsOf({ password, user, scheme, path, hosts, secretOptions, tls }: ConnectionString, written: string): Variables[] {

@@ -38,7 +38,10 @@ export interface PreparedClient {
   /** Undefined if a driver is missing or too old. */
   readonly bundle: ProgramBundle | undefined;
   readonly hosted: Pick<HostedApp, "roles" | "connect" | "operates">;
-  readonly system: Pick<System, "builtInClient" | "builtInMaintenance" | "defaultDate" | "routing" | "unavailable">;
+  readonly system: Pick<
+    System,
+    "builtInClient" | "builtInMaintenance" | "defaultDate" | "isHttpService" | "routing" | "unavailable"
+  >;
   readonly notes: readonly string[];
 }
 
@@ -54,7 +57,7 @@ function projectFoldersOf({ path, settings }: AppSite): string[] {
 /** The entry names its imports by aliases, so that its text is the same on every machine. */
 function bundleClient(
   { path, root }: ConnectRequest,
-  modules: readonly string[],
+  { modules, isHttpService = false }: BuiltInClient,
   files: readonly string[],
 ): Promise<ProgramBundle> {
   const aliases = modules.map((name) => `seedquake/driver/${name}`);
@@ -62,7 +65,7 @@ function bundleClient(
     'import { attachClient } from "seedquake/client";',
     ...aliases.map((alias, i) => `import * as driver${i} from ${JSON.stringify(alias)};`),
     `import app from ${JSON.stringify(`./${basename(path)}`)};`,
-    `export default attachClient(app, { ${modules.map((name, i) => `${JSON.stringify(name)}: driver${i}`).join(", ")} });`,
+    `export default attachClient(app, { ${modules.map((name, i) => `${JSON.stringify(name)}: driver${i}`).join(", ")} }, ${isHttpService});`,
   ].join("\n");
   const replace = { "seedquake/client": attachFile, ...Object.fromEntries(aliases.map((alias, i) => [alias, files[i]!])) };
   return bundleProgram(path, { root, from: dirname(path), replace, entryText });
@@ -112,11 +115,21 @@ export async function prepareClient(request: ConnectRequest): Promise<PreparedCl
   const [connection, servers] = atPlace(request, () => readRequest(request));
   const { client, scheme, user, password, path, options, earlyReading, ignoredOptions, secrets } = connection;
   const { ports, innerPorts, port = client.schemes[scheme]! } = servers;
-  const plain = { scheme, user, path, options, earlyReading, ports, innerPorts, port };
+  // The user of an HTTP service may be an API key, which no bundle may have.
+  const plain = {
+    scheme,
+    user: client.isHttpService && password === undefined ? undefined : user,
+    path,
+    options,
+    earlyReading,
+    ports,
+    innerPorts,
+    port,
+  };
   const nodes = findFiles(request, servers);
   const tls = connection.tls && atPlace(request, () => prepareTls(connection, nodes, projectFoldersOf(request)));
   const ignored = ignoredOptions.length > 0 && `these options of \`connect\` have no effect: ${ignoredOptions.join(", ")}`;
-  const target = targetOf({ ...plain, password });
+  const target = targetOf({ ...plain, user, password });
   const problem = client.findProblem?.(target);
   if (problem !== undefined) throw new BundleError(`${request.place}: connect: ${problem}`);
   const { files, problem: reason, notes: ofDrivers } = findDrivers(client, projectFoldersOf(request), connection);
@@ -132,14 +145,22 @@ export async function prepareClient(request: ConnectRequest): Promise<PreparedCl
   };
   const isWholeClient = Object.values(request.app).every((field) => typeof field !== "function");
   return {
-    bundle: reason !== undefined ? undefined : await bundleClient(request, client.modules, files),
+    bundle: reason !== undefined ? undefined : await bundleClient(request, client, files),
     hosted: {
       roles: servers.roles,
       operates: true,
-      connect: { written: request.written, settings: request.settings, target: plain, tlsId: tls?.id, isWholeClient },
+      connect: {
+        written: request.written,
+        settings: request.settings,
+        target: plain,
+        tlsId: tls?.id,
+        isWholeClient,
+        hasStatus: client.isHttpService !== true,
+      },
     },
     system: {
       ...(request.app.operate === undefined && { builtInClient }),
+      ...(client.isHttpService && { isHttpService: true }),
       routing: (client.discoversPrimary ?? client.isSelfRouting)?.(target) === true ? "discovered" : "named",
       defaultDate: dateForCertificates(nodes),
       builtInMaintenance: atPlace(request, () => offeredMaintenance(request.app, client, target)),

@@ -36,7 +36,7 @@ export function filesOfNodes(site: TlsSite): NodeFiles[] {
 
 /** Returns the ID for `tlsWithId`, which changes with the certificates. From `folders`, a relative path counts. @throws ConnectError */
 export function prepareTls(
-  { tls: request, user, hosts }: ConnectionString,
+  { tls: request, user, hosts, client, options }: ConnectionString,
   nodes: readonly NodeFiles[],
   folders: readonly string[],
 ): { id: string; note: string } {
@@ -44,7 +44,7 @@ export function prepareTls(
     nodes: nodes.toSorted((a, b) => Number(b.isServer) - Number(a.isServer)),
     readProjectFile: (path) => folders.map((folder) => readSmallFile(resolve(folder, path))).find((text) => text !== undefined),
     user,
-    names: hosts.map(({ name }) => name),
+    names: client.isHttpService ? [options["host"]!.split(":")[0]!] : hosts.map(({ name }) => name),
   });
   const withoutKeys = JSON.stringify({ ...tls, pairs: tls.pairs.map((pair) => pair?.cert) });
   const id = `seedquake tls ${createHash("sha256").update(withoutKeys).digest("hex")}`;

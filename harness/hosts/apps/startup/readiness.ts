@@ -228,7 +228,8 @@ export async function getReady(
     try {
       const response = await withTimeout(proc, timeoutMs, (signal) => {
         timeout = signal;
-        return app.ready!({ ...asked, signal, sqlIdleMs });
+        const context = { ...asked, signal, sqlIdleMs, timeoutMs };
+        return app.ready!(context);
       });
       return response === false ? { why: "`ready` last returned false" } : undefined;
     } catch (error) {
