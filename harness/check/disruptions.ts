@@ -75,6 +75,14 @@ export interface RequestCounts {
   readonly failed: number;
   /** So many of the failed ones overlapped no fault. It is absent if another replica should have served meanwhile. */
   readonly failedAfterFault?: number;
+  /** These are the most frequent errors of all failed ones. */
+  readonly errors?: readonly RequestError[];
+}
+
+/** `reason` is the client's text for the first of `count` similar errors. */
+export interface RequestError {
+  readonly reason: string;
+  readonly count: number;
 }
 
 export interface WriteCounts {

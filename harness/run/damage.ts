@@ -37,6 +37,16 @@ export function occasionOf(label: string, conjunction: "when" | "after"): string
   return [conjunction, subjects.get(first) ?? first, ...predicate].join(" ");
 }
 
+/** Returns "after db was cut off" or "after the rolling restart of web". */
+function occasionOfService(label: string, service: string): string {
+  const words = label.slice(`${service}: `.length).split(" ");
+  const verb = words.findIndex((word) => pastTenses.has(word));
+  if (verb < 0) return `after the ${words.join(" ")} of ${service}`;
+  const subject = verb === 0 ? service : `${words[0]} replica of ${service}`;
+  const predicate = words.slice(verb).map((word) => pastTenses.get(word) ?? word);
+  return ["after", subject, ...predicate].join(" ");
+}
+
 /** "79 of 124 acknowledged writes were lost" */
 export function describeLoss({ lost, acknowledged }: WriteCounts): string {
   return `${lost} of ${countOf(acknowledged, "acknowledged write")} ${lost === 1 ? "was" : "were"} lost`;
@@ -44,6 +54,10 @@ export function describeLoss({ lost, acknowledged }: WriteCounts): string {
 
 /** A sentence without a capital and a full stop. */
 export function describeDamage({ row, damage }: FailedDisruption): string {
+  if (row.service !== undefined) {
+    const what = row.resumption.kind === "never" ? "requests kept failing" : "the system did not recover";
+    return `${what} ${occasionOfService(row.label, row.service)}`;
+  }
   if (damage === "outage") return `the system did not recover ${occasionOf(row.label, "after")}`;
   return `${describeLoss(row.writes!)} ${occasionOf(row.label, "when")}`;
 }

@@ -57,7 +57,13 @@ export function completeDisruptions(
       return { ...withLateResumption(row, lateUs), ...(writes && { writes }), ...(uncountedLosses > 0 && { uncountedLosses }) };
     }
     if (lateUs !== undefined && row.seed === last!.row.seed && position > disruptions.indexOf(last!.row))
-      return { ...row, resumption: { kind: "untested", reason: `writes resumed too late after "${last!.row.label}"` } };
+      return {
+        ...row,
+        resumption: {
+          kind: "untested",
+          reason: `${row.service ? "requests" : "writes"} resumed too late after "${last!.row.label}"`,
+        },
+      };
     return { ...row, ...(writes && { writes }) };
   });
   return rows.map((row) => {

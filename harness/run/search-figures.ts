@@ -12,6 +12,7 @@ import { clientFactsOf } from "./client-facts.ts";
 import { completeDisruptions, withSparedVolumes } from "./disruptions.ts";
 import type { SearchFigures } from "./metrics/search.ts";
 import type { Prepared } from "./prepared.ts";
+import { withRequestErrors } from "./request-errors.ts";
 import type { Run, Violation } from "./run.ts";
 import { rootSeed } from "./seeds.ts";
 import { withStrip } from "./strips.ts";
@@ -57,7 +58,7 @@ function disruptionsOf(prepared: Prepared, recording: PlayedRecording, missed: r
   const isWrite = ({ input }: RecordedOperation): boolean => !isRead(input);
   const source = { ...recording, writes: history.filter(isWrite), faults: playedPlan?.faults ?? [] };
   const rows = completeDisruptions(findings, history, prepared.workload.findLostWrites, isWrite, missed, (row, lost) =>
-    withStrip(row, findings.periods?.[row.name], lost, source),
+    withStrip(withRequestErrors(row, findings.periods?.[row.name], history), findings.periods?.[row.name], lost, source),
   );
   const disruptions = withSparedVolumes(rows, remarks);
   const { indispensable = {} } = findings;

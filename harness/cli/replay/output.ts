@@ -5,7 +5,7 @@ import { inspectionHint } from "../../report/failure/inspection.ts";
 import { storyLines } from "../../report/failure/story.ts";
 import type { ReportedRun } from "../../report/reported-run.ts";
 import type { Setting } from "../../report/reporter.ts";
-import { rowLines } from "../../report/reporters/console-disruptions.ts";
+import { excessLines, rowLines } from "../../report/reporters/console-disruptions.ts";
 import { disruptionsOfRun } from "../../report/words/disruptions.ts";
 import { visible } from "../../report/words/text.ts";
 import { usualWidth, wrapped } from "../../report/words/wrap.ts";
@@ -15,7 +15,10 @@ import { paint } from "../terminal.ts";
 /** The table of the run's standard disruptions and an empty line, if it has any. */
 export function disruptionLines({ origin, run }: ReportedRun, setting: Setting): string[] {
   const table = disruptionsOfRun(origin, run);
-  return table === undefined ? [] : [...rowLines(table, setting, false), ""];
+  if (table === undefined) return [];
+  const excesses = excessLines(table, setting, false);
+  if (excesses.length > 0) excesses.push("`run` fails on these limits; the verdict of a replay leaves them out");
+  return [...rowLines(table, setting, false), ...excesses, ""];
 }
 
 /** The check, the headline and the story. `violation` is passed separately, because a nondeterministic run may lack it when it is traced. */

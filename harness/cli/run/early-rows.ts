@@ -41,8 +41,8 @@ export class EarlyRows {
     const name = visible(fullName(scenario));
     const { paint, width = Infinity } = this.look;
     // The footnotes are left to the result.
-    const { head, rows } = table;
-    const lines = rowLines({ head, rows }, { paint, width: width - indent.length }, true);
+    const { footnote: _footnote, ...bare } = table;
+    const lines = rowLines(bare, { paint, width: width - indent.length }, true);
     const text = lines.map((line) => `${indent}${line}`).join("\n");
     if (this.printed.has(name + text)) return;
     this.printed.add(name + text);

@@ -4,7 +4,7 @@ import type { Campaign } from "../../campaign/campaign.ts";
 import type { Setting } from "../reporter.ts";
 import { cellLines, fitColumns, columnGap as gap } from "../words/columns.ts";
 import { compareCases } from "../words/comparison.ts";
-import { comparisonCells } from "../words/comparison-cells.ts";
+import { comparisonCells, countedIn } from "../words/comparison-cells.ts";
 import { type DisruptionRow, type DisruptionTable, describeServers, disruptionTable } from "../words/disruptions.ts";
 import { wrapped } from "../words/wrap.ts";
 import { isBriefPass } from "./console-pass.ts";
@@ -21,16 +21,18 @@ export function disruptionLines(campaign: Campaign, setting: Look & Pick<Setting
   const servers = isBrief ? undefined : describeServers(metrics.search);
   // A failure has its own command.
   const hasReplay = verbose || (!isBrief && failures.length === 0);
+  const excesses = table === undefined ? [] : excessLines(table, { paint, width: inner });
   const lines = [
     ...(table === undefined ? [] : rowLines(table, { paint, width: inner }, true)),
-    ...(table !== undefined && hasReplay ? replayLines(table, paint) : []),
+    ...(hasReplay ? excesses : []),
+    ...(table !== undefined && hasReplay && excesses.length === 0 ? replayLines(table, paint) : []),
     ...(servers === undefined ? [] : wrapped(servers, "servers   ", " ".repeat(10), inner)),
   ].map((line) => `${gap}${line}`);
   return table === undefined ? lines : ["", ...lines, ""];
 }
 
 /** The heading, the rows and the footnote. A reason why a row was not tested runs over the columns to its right. */
-export function rowLines({ head, rows, footnote }: DisruptionTable, look: Look, hasSeeds: boolean): string[] {
+export function rowLines({ head, rows, footnote, isOfService }: DisruptionTable, look: Look, hasSeeds: boolean): string[] {
   const { paint, width = Infinity } = look;
   const seedOf = ({ seed }: DisruptionRow): string => (hasSeeds ? String(seed ?? "") : "");
   const cellsOf = (row: typeof head, seed: string): string[] => [
@@ -43,7 +45,7 @@ export function rowLines({ head, rows, footnote }: DisruptionTable, look: Look, 
   const cells = rows.map((row) => (row.result === "untested" ? [row.label] : cellsOf(row, seedOf(row))));
   const whole = cellsOf(head, seedHead);
   const fits = cellLines(whole, fitColumns([whole, ...cells], Infinity))[0]!.length <= width;
-  const heading = fits ? whole : cellsOf({ ...head, resumption: "outage", lost: "writes lost" }, seedHead);
+  const heading = fits || isOfService ? whole : cellsOf({ ...head, resumption: "outage", lost: "writes lost" }, seedHead);
   const widths = fitColumns([heading, ...cells], width);
   const body = rows.flatMap((row, i) => {
     if (row.result !== "untested")
@@ -52,6 +54,17 @@ export function rowLines({ head, rows, footnote }: DisruptionTable, look: Look, 
     return cellLines([row.label, text], [widths[0]!, Math.min(text.length, width - widths[0]! - gap.length)]);
   });
   return [...cellLines(heading, widths).map((line) => paint("dim", line)), ...body, ...footnoteLines(footnote, look)];
+}
+
+/** Says how the requests failed in the rows that exceed a limit. Rows of one seed share a command. */
+export function excessLines({ rows }: DisruptionTable, { paint, width = Infinity }: Look, hasCommands = true): string[] {
+  const excesses = rows.flatMap(({ excess }) => excess ?? []);
+  const lines = excesses.flatMap(({ title, errors, replay }, i) => [
+    ...wrapped(title, "", gap, width),
+    ...errors.flatMap((error) => wrapped(error, gap, gap + gap, width)),
+    ...(hasCommands && replay !== excesses[i + 1]?.replay ? [`replay    ${paint("cyan", replay)}`] : []),
+  ]);
+  return lines.length === 0 ? [] : ["", ...lines];
 }
 
 function footnoteLines(footnote: string | undefined, { paint, width = Infinity }: Look): string[] {
@@ -65,7 +78,11 @@ export function comparisonLines(campaigns: readonly Campaign[], { paint, width =
     const { rows, footnote } = comparisonCells(comparison);
     const widths = fitColumns(rows, inner);
     const lines = [...rows.flatMap((cells) => cellLines(cells, widths)), ...footnoteLines(footnote, { paint, width: inner })];
-    return [`outages and losses in the cases of ${comparison.file}:`, ...lines.map((line) => `${gap}${line}`), ""];
+    return [
+      `outages and ${countedIn(comparison)} in the cases of ${comparison.file}:`,
+      ...lines.map((line) => `${gap}${line}`),
+      "",
+    ];
   });
 }
 

@@ -8,7 +8,7 @@ import { missingLines } from "../missing.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { type Comparison, compareCases } from "../words/comparison.ts";
-import { comparisonCells } from "../words/comparison-cells.ts";
+import { comparisonCells, countedIn } from "../words/comparison-cells.ts";
 import { describeServers, disruptionTable } from "../words/disruptions.ts";
 import { operationsCell } from "../words/figures.ts";
 import { inFolder } from "../words/names.ts";
@@ -97,12 +97,14 @@ function disruptionSection({ scenario, metrics: { search } }: Campaign): string[
     const cellsOf = (row: typeof head, seed: string): string[] =>
       [row.label, row.resumption, ...(head.lost === undefined ? [] : [row.lost ?? ""]), seed].map(escapeMarkdown);
     const heading = cellsOf(head, "seed");
-    const commands = [...new Set(rows.flatMap(({ replay }) => replay ?? []))];
+    const commands = [...new Set(rows.flatMap(({ replay, excess }) => excess?.replay ?? replay ?? []))];
     lines.push(
       ...[heading, heading.map(() => "---"), ...rows.map((row) => cellsOf(row, String(row.seed ?? "")))].map(tableRow),
       "",
     );
     if (footnote !== undefined) lines.push(escapeMarkdown(footnote), "");
+    for (const { title, errors } of rows.flatMap(({ excess }) => excess ?? []))
+      lines.push(`- ${escapeMarkdown(title)}`, ...nestedList(errors), "");
     if (commands.length > 0) lines.push(...codeBlock(commands, "sh"), "");
   }
   if (servers !== undefined) lines.push(`Servers: ${escapeMarkdown(servers)}`, "");
@@ -113,7 +115,7 @@ function comparisonSection(comparison: Comparison): string[] {
   const { rows, footnote } = comparisonCells(comparison);
   const [heading = [], ...body] = rows.map((cells) => cells.map(escapeMarkdown));
   return [
-    `### Outages and losses in the cases of ${escapeMarkdown(comparison.file)}`,
+    `### Outages and ${countedIn(comparison)} in the cases of ${escapeMarkdown(comparison.file)}`,
     "",
     ...[heading, heading.map(() => "---"), ...body].map(tableRow),
     "",

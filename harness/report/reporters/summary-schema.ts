@@ -1,7 +1,7 @@
 /** The schema of summary.json: checks the file when it is read, and is published as a JSON Schema. */
 
 import { z } from "zod";
-import { disruptionNames } from "../../check/disruptions.ts";
+import { disruptionNames, serviceDisruptionNames } from "../../check/disruptions.ts";
 import { CodedError } from "../../codes.ts";
 import type { FailureAnalysis } from "../../run/failure/failure.ts";
 import { schemaVersion } from "./summary.ts";
@@ -135,8 +135,21 @@ export function readAnalysis(json: unknown): FailureAnalysis | undefined {
   );
 }
 
+const rowNames = [...disruptionNames, ...serviceDisruptionNames.map((name) => `<service>:${name}`)];
+
+const requestCounts = z.looseObject({
+  sent: count,
+  failed: count,
+  failedAfterFault: count.optional().describe("Those that overlapped no fault, if `failed-requests` judges only these"),
+  errors: z
+    .array(z.looseObject({ reason: z.string(), count }))
+    .optional()
+    .describe("The most frequent errors"),
+});
+
 const sampledDisruption = z.looseObject({
-  name: z.string().describe(`${disruptionNames.join(", ")}; later versions may have further ones`),
+  name: z.string().describe(`${rowNames.join(", ")}; later versions may have further ones`),
+  service: z.string().optional().describe("In the table of an HTTP service: the service or workload that it disrupts"),
   label: z.string(),
   seed: count.optional().describe("The run that has it; absent if that run was not made"),
   servers: z.array(z.string()).describe("The servers that it struck"),
@@ -145,10 +158,8 @@ const sampledDisruption = z.looseObject({
     .optional()
     .describe("They were chosen by their traffic, because they cannot be asked for their roles"),
   resumption: z.looseObject({
-    kind: z
-      .string()
-      .describe("uninterrupted, resumed, returned (writes resumed only after the outage had ended), never or untested"),
-    afterUs: us.optional().describe("For resumed and returned: the longest time without successful writes"),
+    kind: z.string().describe("uninterrupted, resumed, returned (resumed only after the outage had ended), never or untested"),
+    afterUs: us.optional().describe("For resumed and returned: the longest time without successful writes or requests"),
     outageUs: us.optional().describe("For returned: how long the outage lasted"),
     waitedUs: us.optional().describe("For never: how long seedquake waited"),
     reason: z.string().optional().describe("For untested: why"),
@@ -162,9 +173,12 @@ const sampledDisruption = z.looseObject({
     })
     .optional()
     .describe("Absent if losses cannot be counted"),
+  requests: requestCounts.optional().describe("For a tested row with `service`"),
   omission: z.string().optional().describe("For untested: skipped (after an earlier disruption of its run) or inapplicable"),
   unnamed: z.array(z.string()).optional().describe("For untested: the servers that `connect` must also name"),
-  afterFaultUs: us.optional().describe("The longest interruption from the fault's end, if `writes-resume` judges that"),
+  afterFaultUs: us
+    .optional()
+    .describe("The longest interruption from the fault's end, if `writes-resume` or `requests-resume` judges that"),
   hasShortRest: z.literal(true).optional().describe("The workload ran out of writes, so a late outage would not show"),
   sparesVolume: z.literal(true).optional().describe("For power-cut: a shared volume has kept its unsynced writes"),
   copy: z
@@ -178,7 +192,7 @@ const disruption = sampledDisruption.extend({
     .looseObject({
       count,
       extremes: z
-        .array(sampledDisruption.pick({ seed: true, resumption: true, afterFaultUs: true, writes: true }))
+        .array(sampledDisruption.pick({ seed: true, resumption: true, afterFaultUs: true, writes: true, requests: true }))
         .describe("The samples at the ends of each figure's range"),
     })
     .optional()
@@ -216,7 +230,7 @@ const campaign = z.looseObject({
   effects: record(z.looseObject({ planned: count, effective: count, effects: count })).describe("By fault item"),
   goals: record(count).describe("In how many runs each was reached"),
   figures: record(z.number()).describe(
-    "The value of each figure that has a limit: virtual microseconds, or a count. `writes-resume` is 2^53 - 1 if they never did",
+    "The value of each figure that has a limit: virtual microseconds, or a count. `writes-resume` or `requests-resume` is 2^53 - 1 if they never did",
   ),
   metrics: z.looseObject({
     messages: z.looseObject({ sent: count, delivered: count, lost: count, cut: count }),

@@ -8,8 +8,13 @@ const worseMark = "(!)";
 function cellText(cell: ComparedCell | null): string {
   if (cell === null) return "-";
   if (cell.result === "untested") return "not tested";
-  const lost = cell.lost === "" ? "" : `; lost: ${cell.lost}`;
+  const lost = cell.lost === "" ? "" : `; ${cell.isOfService ? "failed" : "lost"}: ${cell.lost}`;
   return `${cell.isWorse ? `${worseMark} ` : ""}${cell.resumption}${lost}`;
+}
+
+/** Returns what a comparison counts beside outages, for its title. */
+export function countedIn({ rows }: Comparison): string {
+  return rows.every(({ cells }) => cells.some((cell) => cell?.isOfService)) ? "failed requests" : "losses";
 }
 
 /** The first row is the heading. */

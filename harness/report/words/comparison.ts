@@ -2,7 +2,7 @@
 
 import { type Disruption, namesInOrder, type RowName } from "../../check/disruptions.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { losesMore, resumesLater } from "./damage.ts";
+import { failsMore, losesMore, resumesLater } from "./damage.ts";
 import { type DisruptionRow, type DisruptionTable, disruptionTable } from "./disruptions.ts";
 import { visible } from "./text.ts";
 
@@ -16,7 +16,8 @@ export interface ComparedCell extends DisruptionRow {
   /** Whether another case does clearly better. One may lose writes, and the other be slower. */
   readonly isWorse: boolean;
   /** In what it is worse. */
-  readonly drawbacks: readonly ("missing writes" | "longer outage")[];
+  readonly drawbacks: readonly ("missing writes" | "failed requests" | "longer outage")[];
+  readonly isOfService?: true;
 }
 
 export interface ComparedRow {
@@ -76,8 +77,10 @@ function compareRow(name: RowName, columns: readonly Column[]): ComparedRow | un
     const row = disruptions[place]!;
     const drawbacks: ComparedCell["drawbacks"][number][] = [];
     if (all.some((other) => losesMore(row, other))) drawbacks.push("missing writes");
+    if (all.some((other) => failsMore(row, other))) drawbacks.push("failed requests");
     if (all.some((other) => resumesLater(row, other))) drawbacks.push("longer outage");
-    return { ...table.rows[place]!, isWorse: drawbacks.length > 0, drawbacks };
+    const { isOfService } = table;
+    return { ...table.rows[place]!, isWorse: drawbacks.length > 0, drawbacks, ...(isOfService && { isOfService }) };
   });
   const labels = new Set(cells.flatMap((cell) => cell?.label ?? []));
   return { name, label: [...labels].join(" / "), cells };

@@ -1,6 +1,6 @@
 /** Orders disruptions by the damage that they did. */
 
-import { type Disruption, interruptionUs, type Resumption, samplesOf } from "../../check/disruptions.ts";
+import { type Disruption, interruptionUs, judgedFailures, type Resumption, samplesOf } from "../../check/disruptions.ts";
 
 /** Two outages differ only if both limits are exceeded, since timers alone cause smaller gaps. */
 const minGap = { us: 2_000_000, factor: 1.25 } as const;
@@ -8,6 +8,10 @@ const minGap = { us: 2_000_000, factor: 1.25 } as const;
 /** Explains `losesMore` and `resumesLater` to the reader. */
 export const meaningOfWorse =
   "another case keeps the writes that this one loses, resumes where this one does not, or has an outage that is both over 2 s and over 20% shorter";
+
+/** Explains `failsMore` and `resumesLater` for the table of a service. */
+export const meaningOfWorseService =
+  "another case fails no request where this one does, resumes where this one does not, or has an outage that is both over 2 s and over 20% shorter";
 
 /** An outage that ends only with its fault may last for any time. */
 const outageLevels: Readonly<Record<Resumption["kind"], number>> = {
@@ -20,7 +24,11 @@ const outageLevels: Readonly<Record<Resumption["kind"], number>> = {
 
 /** The longest outage of all samples. It is finite, so that two can be subtracted. */
 function outageUs(row: Disruption): number {
-  return Math.min(Number.MAX_SAFE_INTEGER, Math.max(...samplesOf(row).map(interruptionUs)));
+  const shownUs = samplesOf(row).map((sample) => {
+    const isFromFaultEnd = row.service !== undefined && sample.resumption.kind !== "never";
+    return (isFromFaultEnd ? sample.afterFaultUs : undefined) ?? interruptionUs(sample);
+  });
+  return Math.min(Number.MAX_SAFE_INTEGER, Math.max(...shownUs));
 }
 
 function outageLevel(row: Disruption): number {
@@ -42,6 +50,12 @@ export function losesMore(row: Disruption, other: Disruption): boolean {
   return areTested(row, other) && (lossLevel(row) ?? 0) > (lossLevel(other) ?? Number.POSITIVE_INFINITY);
 }
 
+/** Counts depend on timing, so only the difference between some failed requests and none is clear. */
+export function failsMore(row: Disruption, other: Disruption): boolean {
+  const hasFailures = samplesOf(row).some((sample) => (judgedFailures(sample) ?? 0) > 0);
+  return areTested(row, other) && hasFailures && samplesOf(other).every(({ requests }) => requests?.failed === 0);
+}
+
 function areTested(...rows: Disruption[]): boolean {
   return rows.every(({ resumption }) => resumption.kind !== "untested");
 }
@@ -49,13 +63,16 @@ function areTested(...rows: Disruption[]): boolean {
 /** Compares the worst samples. */
 export function resumesLater(row: Disruption, other: Disruption): boolean {
   if (!areTested(row, other)) return false;
-  if (outageLevel(row) + outageLevel(other) > 0) return outageLevel(row) > outageLevel(other);
+  // The time of a service leaves out the fault, so two that have both waited for its end can be compared.
+  const areTimed = outageLevel(row) === outageLevel(other) && (row.service !== undefined || outageLevel(row) === 0);
+  if (!areTimed) return outageLevel(row) > outageLevel(other);
   const otherUs = outageUs(other);
   return outageUs(row) > Math.max(otherUs + minGap.us, otherUs * minGap.factor);
 }
 
 /** Lost writes count before any outage. Undefined if no row did damage. */
 export function worstOf(rows: readonly Disruption[]): Disruption | undefined {
+  if (rows[0]?.service !== undefined) return highest(rows, (row) => [outageUs(row)]);
   return highest(rows, (row) => [maxWrites(row, "lost"), maxWrites(row, "missed"), outageLevel(row), outageUs(row)]);
 }
 

@@ -4,11 +4,11 @@ import { type Disruption, interruptionUs, type Sample, samplesOf, worstBy } from
 import { visible } from "./text.ts";
 
 /** A time above zero is never shown as 0.0. */
-function seconds(us: number): string {
+export function seconds(us: number): string {
   return us === 0 ? "0" : (Math.max(1, Math.round(us / 100_000)) / 10).toFixed(1);
 }
 
-function range<T>(min: T, max: T): string {
+export function range<T>(min: T, max: T): string {
   return min === max ? `${max}` : `${min} to ${max}`;
 }
 

@@ -7,21 +7,32 @@ import type { ServerRole } from "../../sim/model/roles.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { describeLosses, describeResumption } from "./disruption-cells.ts";
 import { replayCommand } from "./names.ts";
-import { visible } from "./text.ts";
+import { errorLines, failuresCell, resumptionCell } from "./service-cells.ts";
+import { count, visible } from "./text.ts";
 
 export interface DisruptionRow {
   readonly label: string;
   /** "3.8 s", "3.8 to 7.1 s in 3 runs", "never", "not tested: writes never resumed". */
   readonly resumption: string;
-  /** "16 of 27 (1.6 s of writes)", "0 of 44; some reads lack 3". Empty if they were not counted. */
+  /** "16 of 27 (1.6 s of writes)", "0 of 44; some reads lack 3". Empty if they were not counted. A service has its failed requests here. */
   readonly lost: string;
-  /** "bad": writes were lost or missed, or never resumed. */
+  /** "bad": writes were lost or missed, or never resumed, or a row of a service exceeds a limit. */
   readonly result: "good" | "bad" | "untested";
   readonly seed?: number;
   /** The command that replays its run. */
   readonly replay?: string;
   /** In the page of a suite: the relative link to the report of its run, if that has failed. */
   readonly link?: string;
+  readonly excess?: Excess;
+}
+
+/** It describes the sample of a service's row that exceeds a limit. */
+export interface Excess {
+  readonly cells: { readonly resumption: boolean; readonly lost: boolean };
+  /** It introduces `errors`. */
+  readonly title: string;
+  readonly errors: readonly string[];
+  readonly replay: string;
 }
 
 /** Plain data, which pages embed. */
@@ -31,9 +42,11 @@ export interface DisruptionTable {
   readonly rows: readonly DisruptionRow[];
   /** It says what the times leave out, and explains the marks of some labels. */
   readonly footnote?: string;
+  /** It is set if the rows count the requests to an HTTP service. */
+  readonly isOfService?: true;
 }
 
-type Replayed = Pick<Scenario, "file" | "case" | "strategy"> & Partial<Pick<Scenario, "workload">>;
+type Replayed = Pick<Scenario, "file" | "case" | "strategy"> & Partial<Pick<Scenario, "workload" | "limits">>;
 
 /** This workload is for a service that stores nothing, such as a web app. */
 const hasNoWrites = ({ workload }: Replayed): boolean => workload?.name === "requests";
@@ -44,12 +57,13 @@ const marks = { inferred: "*", spared: "†" } as const;
 
 function hasStartedServer({ name, resumption }: Disruption): boolean {
   const startsNone = ["cut-off", "pause", "stays-down", "replica-stays-down", "switchover"];
-  return resumption.kind !== "untested" && !startsNone.includes(name);
+  return resumption.kind !== "untested" && !startsNone.includes(name.split(":").at(-1)!);
 }
 
 /** Undefined if there are no rows. */
 export function disruptionTable(scenario: Replayed, disruptions: readonly Disruption[] = []): DisruptionTable | undefined {
   if (disruptions.length === 0) return undefined;
+  if (disruptions[0]!.service !== undefined) return serviceTable(scenario, disruptions);
   const hasLosses = disruptions.some((row) => describeLosses(row) !== undefined);
   const rows = disruptions.map((disruption) => rowOf(scenario, disruption, hasLosses));
   const footnotes = [
@@ -72,6 +86,32 @@ export function disruptionTable(scenario: Replayed, disruptions: readonly Disrup
     rows,
     ...(footnotes.length > 0 && { footnote: footnotes.join("; ") }),
   };
+}
+
+function serviceTable(scenario: Replayed, disruptions: readonly Disruption[]): DisruptionTable {
+  return {
+    head: { label: "disruption", resumption: "requests resume after", lost: "failed requests" },
+    rows: disruptions.map((row) => serviceRowOf(scenario, row)),
+    ...(disruptions.some(hasStartedServer) && { footnote: startNote }),
+    isOfService: true,
+  };
+}
+
+function serviceRowOf(scenario: Replayed, disruption: Disruption): DisruptionRow {
+  const { file, strategy, limits = [] } = scenario;
+  const time = resumptionCell(disruption, limits);
+  const failures = failuresCell(disruption, limits);
+  const row = { ...rowOf(scenario, disruption, false), resumption: time.text, lost: failures.text };
+  const { seed, requests } = time.excess ?? failures.excess ?? {};
+  if (requests === undefined) return row;
+  const fate = requests.failed === 0 ? "requests were slow, but none failed" : `${count(requests.failed, "request")} failed`;
+  const excess = {
+    cells: { resumption: time.excess !== undefined, lost: failures.excess !== undefined },
+    title: `in "${row.label}" (seed ${seed}), ${fate}`,
+    errors: errorLines(requests),
+    replay: replayCommand(file, seed, scenario.case, strategy),
+  };
+  return { ...row, result: "bad", excess };
 }
 
 /** The table of the disruptions that this run has gone through. */

@@ -50,9 +50,11 @@ export function describeComparison({ cases, rows }: Comparison): string {
     const other = cases.length === 2 ? `"${cases[1 - i]!.name}"` : "another case";
     const drawbacks = compared.flatMap(({ cells }) => cells[i]?.drawbacks ?? []);
     const losses = drawbacks.filter((one) => one === "missing writes").length;
-    const outages = drawbacks.length - losses;
+    const failures = drawbacks.filter((one) => one === "failed requests").length;
+    const outages = drawbacks.length - losses - failures;
     const parts = [
       losses > 0 && `is missing writes in ${losses} ${ofAll}, where ${other} keeps them`,
+      failures > 0 && `fails requests in ${failures} ${ofAll}, where ${other} fails none`,
       outages > 0 && `has a longer outage in ${outages} ${ofAll}`,
     ];
     return drawbacks.length === 0 ? [] : `"${name}" ${parts.filter(Boolean).join(", and ")}`;

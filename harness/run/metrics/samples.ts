@@ -16,6 +16,7 @@ const keptFigures: readonly ((sample: Sample) => number | undefined)[] = [
   interruptionUs,
   (sample) => -interruptionUs(sample),
   downtimeUs,
+  (sample) => sample.requests && -downtimeUs(sample),
   judgedFailures,
   ({ requests }) => requests?.failed,
   ({ requests }) => requests && -requests.failed,

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import type { SuiteRow } from "../../html/model.ts";
 import type { ComparedRow, Comparison } from "../../words/comparison.ts";
-import { meaningOfWorse } from "../../words/damage.ts";
+import { meaningOfWorse, meaningOfWorseService } from "../../words/damage.ts";
 import { describeComparison } from "../../words/overview.ts";
 import { Course, Figures, lookOf, Replays, Summary } from "./parts.tsx";
 import { type Scale, scaleOf } from "./scale.ts";
@@ -24,14 +24,15 @@ export function ComparisonSection({ comparison, scenarios }: Props): JSX.Element
   const all = cases.flatMap(({ disruptions }) => disruptions!.rows);
   const strips = cases.length > maxDrawnCases ? [] : all.flatMap(({ strip }) => strip ?? []);
   const scale = strips.length === 0 ? undefined : scaleOf(strips);
+  const isOfService = cases.every(({ disruptions }) => disruptions!.isOfService);
   return (
     <section class="disruptions compared" aria-label={file}>
       <h2>{file}</h2>
       <p class="ranked">
         <strong>{describeComparison(comparison)}</strong>
       </p>
-      {scale && <StripLegend />}
-      {scale && <ReadingNotes rows={all} />}
+      {scale && <StripLegend isOfService={isOfService} />}
+      {scale && <ReadingNotes isOfService={isOfService} rows={all} />}
       <div class={scale ? undefined : "scroll"}>
         <table style={{ "--cases": cases.length }}>
           <Head cases={cases} scale={scale} />
@@ -50,7 +51,7 @@ export function ComparisonSection({ comparison, scenarios }: Props): JSX.Element
           </tbody>
         </table>
       </div>
-      <p class="faint small">▲ worse: {meaningOfWorse}.</p>
+      <p class="faint small">▲ worse: {isOfService ? meaningOfWorseService : meaningOfWorse}.</p>
       {footnote !== undefined && <p class="faint small">{footnote}</p>}
       {scale && <StripNote />}
       {cases.map(({ name, servers }) => servers !== undefined && <p key={name}>{`Servers of ${name}: ${servers}`}</p>)}
@@ -98,7 +99,7 @@ function Row({ row, cases, scale }: Columns & { readonly row: ComparedRow }): JS
         return (
           <td key={name} class={`${lookOf(own)}${isWorse ? " marked" : ""}`} data-name={name}>
             <Figures row={own} table={disruptions!} />
-            {scale && own.strip && <StripView strip={own.strip} scale={scale} />}
+            {scale && own.strip && <StripView isOfService={disruptions!.isOfService === true} strip={own.strip} scale={scale} />}
             {isWorse && <span class="tag">▲ worse: {drawbacks.join(", ")}</span>}
             {own.hasViolation && <span class="tag">✗ violation</span>}
             <Course row={own} />

@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import type { PageDisruption, PageDisruptions, SuiteRow } from "../../html/model.ts";
+import type { Excess } from "../../words/disruptions.ts";
 import { describeUntested, hasLostWrites, lacksSeeds } from "../../words/overview.ts";
 import { describeStrip } from "../../words/strips.ts";
 import { cut } from "../../words/text.ts";
@@ -20,6 +21,27 @@ interface TableProps {
 
 export function lookOf({ result, hasViolation }: PageDisruption): string {
   return `result-${hasViolation ? "bad" : result}`;
+}
+
+export function cellLooksOf(row: PageDisruption): Record<"resumption" | "lost", string | undefined> {
+  return {
+    resumption: row.neverResumed || row.excess?.cells.resumption ? "damage" : undefined,
+    lost: row.hasLoss || row.excess?.cells.lost ? "damage" : undefined,
+  };
+}
+
+function ExcessNote({ excess: { title, errors, replay } }: { readonly excess: Excess }): JSX.Element {
+  return (
+    <div class="ranked result-bad">
+      <span class="tag">over limit</span> {title}
+      {errors.map((error) => (
+        <p key={error} class="course">
+          {error}
+        </p>
+      ))}
+      <Copyable what="replay this row" text={replay} />
+    </div>
+  );
 }
 
 /** Keeps each time on one line with its unit. */
@@ -57,11 +79,11 @@ export function Figures({ row, table: { head } }: RowProps & TableProps): JSX.El
     <>
       {row.lost !== "" && (
         <span class="figure">
-          {head.lost}: <strong class={row.hasLoss && "damage"}>{withWholeTimes(row.lost)}</strong>,
+          {head.lost}: <strong class={cellLooksOf(row).lost}>{withWholeTimes(row.lost)}</strong>,
         </span>
       )}{" "}
       <span class="figure">
-        {head.resumption}: <strong class={row.neverResumed && "damage"}>{withWholeTimes(row.resumption)}</strong>
+        {head.resumption}: <strong class={cellLooksOf(row).resumption}>{withWholeTimes(row.resumption)}</strong>
       </span>
     </>
   );
@@ -80,10 +102,11 @@ export function Summary({ table, scenario }: TableProps & { readonly scenario: S
           <span class="tag">✗ violation</span> <a href={`./${folder}/report.html`}>{cut(sentence, maxSentence)}</a>
         </div>
       ))}
+      {rows.map(({ name, excess }) => excess && <ExcessNote key={name} excess={excess} />)}
       {ranked.map((row) => (
         <div key={row.label} class={`ranked ${lookOf(row)}`}>
           <span class="tag">{row.rank}</span> <strong>{row.label}</strong> –{" "}
-          <Figures row={row.hasLoss ? row : { ...row, lost: "" }} table={table} />
+          <Figures row={row.hasLoss || table.isOfService ? row : { ...row, lost: "" }} table={table} />
           {row === longest && tied.length > 0 && ` (equally long: ${tied.map(({ label }) => label).join("; ")})`}
           <Course row={row} />
         </div>

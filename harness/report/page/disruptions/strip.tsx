@@ -12,6 +12,13 @@ interface Props {
   readonly scale: Scale;
 }
 
+/** The clients of an HTTP service send requests, and those of a store send writes. */
+interface Kind {
+  readonly isOfService: boolean;
+}
+
+const nounOf = (isOfService: boolean): string => (isOfService ? "request" : "write");
+
 interface BarProps {
   readonly scale: Scale;
   readonly look: string;
@@ -69,14 +76,15 @@ function LostLane({ strip: { lost }, scale }: Props): JSX.Element {
   );
 }
 
-function WritesLane({ strip: { ok, failed, outage }, scale }: Props): JSX.Element {
-  const marks = (writes: readonly Writes[], look: string, noun: string): JSX.Element[] =>
-    writes.map(([from, to, own], i) => <Bar key={i} scale={scale} look={look} fromMs={from} toMs={to} what={count(own, noun)} />);
+function WritesLane({ strip: { ok, failed, outage }, scale, isOfService }: Props & Kind): JSX.Element {
+  const noun = nounOf(isOfService);
+  const marks = (writes: readonly Writes[], look: string, what: string): JSX.Element[] =>
+    writes.map(([from, to, own], i) => <Bar key={i} scale={scale} look={look} fromMs={from} toMs={to} what={count(own, what)} />);
   return (
-    <Lane scale={scale} name="writes" look="writes">
+    <Lane scale={scale} name={`${noun}s`} look="writes">
       {outage && <Bar scale={scale} look="is-outage" fromMs={outage[0]} toMs={outage[1]} what="outage" label="outage" />}
-      {marks(ok, "is-ok", "successful write")}
-      {marks(failed, "is-failed", "failed write")}
+      {marks(ok, "is-ok", `successful ${noun}`)}
+      {marks(failed, "is-failed", `failed ${noun}`)}
     </Lane>
   );
 }
@@ -101,9 +109,9 @@ function ServerLane({ strip, scale, server }: Props & { readonly server: StripSe
   );
 }
 
-export function StripView({ strip, scale }: Props): JSX.Element {
+export function StripView({ strip, scale, isOfService }: Props & Kind): JSX.Element {
   const { ok, failed, lost, servers } = strip;
-  const counts = `writes: ${total(ok)} successful, ${total(failed)} failed${lost.length > 0 ? `, ${total(lost)} lost` : ""}`;
+  const counts = `${nounOf(isOfService)}s: ${total(ok)} successful, ${total(failed)} failed${lost.length > 0 ? `, ${total(lost)} lost` : ""}`;
   return (
     <div class="strip" role="img" aria-label={`${counts}. ${describeStrip(strip)}`}>
       <Lane scale={scale} name="" look="rules">
@@ -111,7 +119,7 @@ export function StripView({ strip, scale }: Props): JSX.Element {
           <i key={ms} class={ms === 0 ? "zero" : undefined} style={{ left: `${percentOf(scale, ms)}%` }} />
         ))}
       </Lane>
-      <WritesLane strip={strip} scale={scale} />
+      <WritesLane isOfService={isOfService} strip={strip} scale={scale} />
       {lost.length > 0 && <LostLane strip={strip} scale={scale} />}
       {servers.map((server) => (
         <ServerLane key={server.node} strip={strip} scale={scale} server={server} />
@@ -133,7 +141,6 @@ export function TimeAxis({ scale }: Pick<Props, "scale">): JSX.Element {
 }
 
 const legend = [
-  ["is-ok", "write succeeded"],
   ["is-failed", "failed or timed out"],
   ["is-lost", "acknowledged, then lost"],
   ["is-outage", "the row's longest outage"],
@@ -145,10 +152,14 @@ const legend = [
   ["is-ready is-cut-off", "cut off from servers, not clients"],
 ] as const;
 
-export function StripLegend(): JSX.Element {
+const looksOfStores = ["is-lost", "is-ready is-primary"];
+
+export function StripLegend({ isOfService }: Kind): JSX.Element {
+  const others = legend.filter(([look]) => !isOfService || !looksOfStores.includes(look));
+  const entries = [["is-ok", `${nounOf(isOfService)} succeeded`], ...others];
   return (
     <ul class="strip-legend" aria-label="legend">
-      {legend.map(([look, text]) => (
+      {entries.map(([look, text]) => (
         <li key={look}>
           <span class="track">
             <i class={`bar ${look}`} />
@@ -161,15 +172,15 @@ export function StripLegend(): JSX.Element {
 }
 
 /** A reader needs these before the strips. */
-export function ReadingNotes({ rows }: Pick<PageDisruptions, "rows">): JSX.Element {
+export function ReadingNotes({ rows, isOfService }: Pick<PageDisruptions, "rows"> & Kind): JSX.Element {
   return (
     <p class="faint small">
       Rows are not independent: those of one seed follow each other in one run.
       {rows.some(({ hasLoss }) => hasLoss) &&
         " A row may lose writes that were acknowledged during an earlier row, which still shows 0."}
       <br />
-      Marks thin out because clients write less often during a long wait. A server that is not ready by its probe or health check
-      may still accept writes.
+      Marks thin out because clients {isOfService ? "send" : "write"} less often during a long wait. A server that is not ready by
+      its probe or health check may still accept {nounOf(isOfService)}s.
     </p>
   );
 }

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import type { PageDisruption, PageDisruptions, SuiteRow } from "../../html/model.ts";
-import { Badges, Course, lookOf, Replays, Summary, withWholeTimes } from "./parts.tsx";
+import { Badges, Course, cellLooksOf, lookOf, Replays, Summary, withWholeTimes } from "./parts.tsx";
 import { type Scale, scaleOf } from "./scale.ts";
 import { ReadingNotes, StripLegend, StripNote, StripView, TimeAxis } from "./strip.tsx";
 
@@ -20,12 +20,13 @@ export function DisruptionsSection({ title, table, scenario, hasSeeds = false }:
   if (table === undefined && servers === undefined) return null;
   const strips = table?.rows.flatMap(({ strip }) => strip ?? []) ?? [];
   const scale = strips.length === 0 ? undefined : scaleOf(strips);
+  const isOfService = table?.isOfService === true;
   return (
     <section class="disruptions" aria-label={title}>
       <h2>{title}</h2>
       {table && <Summary table={table} scenario={scenario} />}
-      {scale && <StripLegend />}
-      {table && scale && <ReadingNotes rows={table.rows} />}
+      {scale && <StripLegend isOfService={isOfService} />}
+      {table && scale && <ReadingNotes isOfService={isOfService} rows={table.rows} />}
       {table && <Table table={table} scale={scale} hasSeeds={hasSeeds} />}
       {table?.footnote !== undefined && <p class="faint small">{table.footnote}</p>}
       {scale && <StripNote />}
@@ -69,7 +70,7 @@ function Table(props: TableProps): JSX.Element {
   );
 }
 
-function Row({ row, table: { head }, scale, hasSeeds }: TableProps & { readonly row: PageDisruption }): JSX.Element {
+function Row({ row, table: { head, isOfService }, scale, hasSeeds }: TableProps & { readonly row: PageDisruption }): JSX.Element {
   const { label, resumption, lost, result, seed, link, strip, rank } = row;
   const hasLosses = head.lost !== undefined;
   return (
@@ -82,15 +83,17 @@ function Row({ row, table: { head }, scale, hasSeeds }: TableProps & { readonly 
         <td colSpan={1 + Number(hasLosses) + Number(scale !== undefined)}>{resumption}</td>
       ) : (
         <>
-          <td class={row.neverResumed && "damage"} data-name={head.resumption}>
+          <td class={cellLooksOf(row).resumption} data-name={head.resumption}>
             {withWholeTimes(resumption)}
           </td>
           {hasLosses && (
-            <td class={row.hasLoss && "damage"} data-name={head.lost}>
+            <td class={cellLooksOf(row).lost} data-name={head.lost}>
               {withWholeTimes(lost)}
             </td>
           )}
-          {scale && <td class="picture">{strip && <StripView strip={strip} scale={scale} />}</td>}
+          {scale && (
+            <td class="picture">{strip && <StripView isOfService={isOfService === true} strip={strip} scale={scale} />}</td>
+          )}
         </>
       )}
       {hasSeeds && (
