@@ -175,8 +175,8 @@ function withProtocol(variant: Variant, report: Report): Variant {
 /** Without a workload, the keys that the app's built-in client suggests apply. With one, the client may weaken its default check. */
 function withClientDefaults(variant: Variant, catalogue: Catalogue): Variant {
   const system: System | undefined = catalogue.protocols.find(({ name }) => name === variant.data["protocol"]);
-  if (system?.builtInClient === undefined) return variant;
-  const { defaults, checks } = system.builtInClient;
+  const { defaults = system?.defaults, checks = {} } = system?.builtInClient ?? {};
+  if (defaults === undefined) return variant;
   const { workload } = variant.data;
   if (workload === undefined) return { ...variant, data: { ...defaults, ...variant.data } };
   const check = Object.entries(checks).find(([name]) => Object.hasOwn(Object(workload), name))?.[1];

@@ -169,6 +169,8 @@ export interface System extends Protocol {
   };
   /** Whether `connect` is the URL of an HTTP service. */
   readonly isHttpService?: boolean;
+  /** A scenario that has no workload gets these keys, even if the app has its own `operate`. */
+  readonly defaults?: Readonly<Record<string, unknown>>;
   /** With `connect`: how clients find a new primary. */
   readonly routing?: Routing | undefined;
   /** The `date` of a scenario that has none, if its certificates are not valid on the usual one. */

@@ -1,7 +1,7 @@
 /** Every feature of the CI gate works for every kind of system. Each test is one cell of that table. */
 
 import { spawnSync } from "node:child_process";
-import { appendFileSync, cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { command, environment } from "../../dev/testing/command.ts";
@@ -31,6 +31,7 @@ for (const [name, kind] of Object.entries(kinds)) {
     beforeEach(() => project.reset());
     afterAll(() => project.remove());
 
+    const { check = "linearizable" } = kind;
     const quick = "--workers 1 --shrink none";
     const run = (options: string): Promise<Result> => project.seedquake(`run ${scenarioFile} ${quick} ${options}`);
     const whole = `--runs ${kind.shardedRuns}`;
@@ -63,7 +64,7 @@ for (const [name, kind] of Object.entries(kinds)) {
       project.edit("forgets");
       expectStatus(await failed(), 1);
       expect(outcomeIn("out/broken")).toMatchObject([{ verdict: "violation" }]);
-      expect(project.read("out/broken/junit.xml")).toMatch(/<failure[^>]*linearizable/);
+      expect(project.read("out/broken/junit.xml")).toMatch(new RegExp(`<failure[^>]*${check}`));
     });
 
     it("vitest: the broken system fails, and the correct one passes with its regression", async () => {
@@ -85,7 +86,7 @@ for (const [name, kind] of Object.entries(kinds)) {
       expect(assertionResults, message).toMatchObject([
         { status: "passed", title: expect.stringContaining("regressions/") },
         { status: "passed", title: expect.stringContaining(".around") },
-        { status: "failed", failureMessages: [expect.stringContaining("linearizable")] },
+        { status: "failed", failureMessages: [expect.stringContaining(check)] },
         { status: "passed" },
       ]);
     });
@@ -98,7 +99,7 @@ for (const [name, kind] of Object.entries(kinds)) {
       project.edit();
       for (const result of [here, await project.seedquake(printed!, copy)]) {
         expectStatus(result, 1);
-        expect(result.text).toContain("linearizable");
+        expect(result.text).toContain(check);
       }
     });
 
@@ -127,6 +128,32 @@ for (const [name, kind] of Object.entries(kinds)) {
         expect.soft(outcomeIn("out/gate"), `${edits}`).toMatchObject([{ verdict: "violation" }]);
       }
     });
+
+    if (name === "http-service") {
+      it("--baseline: a known slow row of a service passes, and fails when it is much slower", async () => {
+        const gate = "--baseline out/rows.json --out out/rows";
+        project.edit("slow");
+        expectStatus(await run(`${gate} --update-baseline`), 0);
+        expect(project.read("out/rows.json")).toMatch(/"db:kill": *\{[^}]*"requests-resume"/);
+        project.edit("slow", "harmless");
+        expectStatus(await run(gate), 0);
+        project.edit("slower");
+        const worse = await run(gate);
+        expectStatus(worse, 1);
+        expect(worse.text).toMatch(/requests-resume was .* in the row "db: is killed/);
+      });
+
+      it("reports: no file has the URL's secrets", async () => {
+        project.edit("forgets");
+        const { text } = await failed();
+        const entries = readdirSync(join(project.folder, "out/broken"), { recursive: true, withFileTypes: true });
+        const files = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
+        const secret = new RegExp(`made-up-|${btoa("ann:made-up-password")}`);
+        expect(text).toContain("token=$QUERY_SECRET");
+        expect(text).not.toMatch(secret);
+        expect(files.filter((file) => secret.test(readFileSync(file, "utf8")))).toEqual([]);
+      });
+    }
 
     it("--changed: an edit of each input selects the scenario, and an unrelated one does not", async () => {
       /** The last of many shards has no seed, so the command only selects. */

@@ -56,7 +56,7 @@ describe("a connection string", () => {
     ["redis://a,rediss://b", "different schemes"],
     ["rediss://db?tls=false", "contradicts"],
     ["mongodb+srv://db", "records in DNS"],
-    ["https://db:2379", "etcd+https:// or s3+https://"],
+    ["http://a:2379,b:2379", "etcd+http:// or s3+http://"],
     ["mongodb://db?readPreference=secondary", "one of primary"],
     ["host=a,b,c port=1,2", "one for each host"],
     ["redis://[::1]", "name of a service"],

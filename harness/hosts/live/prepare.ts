@@ -32,7 +32,7 @@ import { isStub } from "./stubs.ts";
 import { shapeOf } from "./upgrades/compare.ts";
 
 const clientsAreNotLive =
-  "a built-in client writes to its servers, and as a real process it could be redirected to one that seedquake did not start; run the app in the simulation, without --live and without roles that have `command`, or write `connect` as a function";
+  "a built-in client sends requests that may change data, and as a real process it could be redirected to a server that seedquake did not start; run the app in the simulation, without --live and without roles that have `command`, or write `connect` as a function";
 
 const withRequire =
   'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url);';

@@ -43,7 +43,7 @@ export const imagesSchema = doc(
 
 export const connectSchema = doc(
   z.string({ error: "expected a connection string, such as redis://cache:6379" }),
-  "With compose or kubernetes: a connection string that selects a built-in client. Its host is a service, a pod, a list of them, or a role. See docs/reference/clients.md.",
+  "With compose or kubernetes: a connection string that selects a built-in client, or the URL of an HTTP service. Its host is a service, a pod, a list of them, or a role. See docs/reference/clients.md.",
   "postgres://app:$PASSWORD@db:5432/shop",
 );
 

@@ -12,14 +12,20 @@ import { goServer, httpClient, maelstromNode, nodeServer, protocol } from "./pro
  * - drops: a second bug of the same check. A process ignores all writes after its second.
  * - crashes: a second bug of another check. A process dies at its third write.
  * - harmless: a write logs a line, and takes 10% longer.
+ *
+ * service.c has its own meaning for each, and two more.
  */
-export type Edit = "forgets" | "drops" | "crashes" | "harmless";
+export type Edit = "forgets" | "drops" | "crashes" | "harmless" | "slow" | "slower";
 
 export interface Kind {
   /** Whether `.ci/run` tests it, and not only the full run. */
   readonly isInGate?: true;
   /** The keys of scenarios/store.yaml that name the system. */
   readonly system: object;
+  /** These keys replace the workload and the faults. */
+  readonly plan?: object;
+  /** The known bug violates this check. Default: linearizable. */
+  readonly check?: string;
   /** Default: key-value. */
   readonly workload?: string;
   /** Default: kill. */
@@ -39,9 +45,9 @@ export interface Kind {
   readonly unknownSources?: string;
 }
 
-function compile(edits: string, folder: string): Buffer {
+function compile(edits: string, folder: string, source = "store.c"): Buffer {
   const output = join(folder, "a.out");
-  execFileSync("gcc", ["-static", `-DEDITS="${edits}"`, "-o", output, join(import.meta.dirname, "store.c")]);
+  execFileSync("gcc", ["-static", `-DEDITS="${edits}"`, "-o", output, join(import.meta.dirname, source)]);
   const bytes = readFileSync(output);
   rmSync(output);
   return bytes;
@@ -49,7 +55,7 @@ function compile(edits: string, folder: string): Buffer {
 
 /** Writes images.tar, with the image "store". */
 export function writeImage(folder: string): Promise<void> {
-  const layer = [{ name: "store", mode: 0o755, body: compile("", folder) }];
+  const layer = ["store", "service"].map((name) => ({ name, mode: 0o755, body: compile("", folder, `${name}.c`) }));
   return writeArchive(join(folder, "images.tar"), [{ name: "store", layers: [layer] }]);
 }
 
@@ -80,7 +86,7 @@ spec:
 const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name} }\n`;
 const images = ["../images.tar"];
 
-export const kinds: Readonly<Record<SystemKind, Kind>> = {
+export const kinds: Readonly<Record<SystemKind | "http-service", Kind>> = {
   protocol: {
     isInGate: true,
     system: { protocol: "../src/store.js" },
@@ -163,6 +169,24 @@ export const kinds: Readonly<Record<SystemKind, Kind>> = {
     added: { ".env": "A=1\n", "context/src/main.c": "" },
     deleted: ["conf/a.conf"],
     edited: ["deploy/base.yaml", (edits) => json({ services: { base: { image: "store", command: ["/store", edits] } } })],
+  },
+  "http-service": {
+    system: { compose: "../compose.yaml", images, connect: "http://ann:made-up-password@web/items?token=made-up-token" },
+    plan: { supports: ["persistence"], faults: ["tolerated"], limits: { "requests-resume": "1s" } },
+    check: "liveness",
+    shardedRuns: 2,
+    needsImage: true,
+    files: {},
+    added: { ".env": "A=1\n" },
+    edited: [
+      "compose.yaml",
+      (edits) => {
+        const db = { image: "store", command: ["/service"], networks: { default: { ipv4_address: "10.5.0.9" } } };
+        const web = { image: "store", command: ["/service", "10.5.0.9", edits], depends_on: ["db"] };
+        const networks = { default: { ipam: { config: [{ subnet: "10.5.0.0/24" }] } } };
+        return json({ name: "test", services: { db, web }, networks });
+      },
+    ],
   },
   manifests: {
     isInGate: true,

@@ -15,7 +15,8 @@ export interface Result {
 
 export const scenarioFile = "scenarios/store.yaml";
 
-function scenarioOf({ system, workload = "key-value", fault = "kill" }: Kind): string {
+function scenarioOf({ system, plan, workload = "key-value", fault = "kill" }: Kind): string {
+  if (plan !== undefined) return JSON.stringify({ ...system, ...plan, runs: 2 });
   return JSON.stringify({
     ...system,
     clients: 1,

@@ -40,7 +40,7 @@ export interface PreparedClient {
   readonly hosted: Pick<HostedApp, "roles" | "connect" | "operates">;
   readonly system: Pick<
     System,
-    "builtInClient" | "builtInMaintenance" | "defaultDate" | "isHttpService" | "routing" | "unavailable"
+    "builtInClient" | "builtInMaintenance" | "defaultDate" | "defaults" | "isHttpService" | "routing" | "unavailable"
   >;
   readonly notes: readonly string[];
 }
@@ -160,7 +160,7 @@ export async function prepareClient(request: ConnectRequest): Promise<PreparedCl
     },
     system: {
       ...(request.app.operate === undefined && { builtInClient }),
-      ...(client.isHttpService && { isHttpService: true }),
+      ...(client.isHttpService && { isHttpService: true, defaults: builtInClient.defaults }),
       routing: (client.discoversPrimary ?? client.isSelfRouting)?.(target) === true ? "discovered" : "named",
       defaultDate: dateForCertificates(nodes),
       builtInMaintenance: atPlace(request, () => offeredMaintenance(request.app, client, target)),

@@ -9,6 +9,7 @@ import { isStartOverdue } from "../../../run/watchers.ts";
 import { causes, explain } from "../../common/client-errors.ts";
 import type { App, Asked } from "../../common/define.ts";
 import { watchSql } from "../../databases/sql-activity.ts";
+import { remark } from "../../machine/activity.ts";
 import type { Machine } from "../../machine/machine.ts";
 import { printing } from "../../machine/printing.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
@@ -216,6 +217,8 @@ export async function getReady(
   { machine, timeoutMs, countRequests, ...asked }: Omit<Asked, "signal" | "session"> & ClientFacts,
 ): Promise<void> {
   const { clients, sessions } = readiness;
+  // Only built-in clients use the added fields.
+  const context = { ...asked, timeoutMs, warn: (text: string) => remark("warning", readiness.mask(text)) };
   let activeAtMs = proc.host.elapsed();
   const findObstacle = async (): Promise<Obstacle | undefined> => {
     const { containerProblem } = readiness;
@@ -228,8 +231,7 @@ export async function getReady(
     try {
       const response = await withTimeout(proc, timeoutMs, (signal) => {
         timeout = signal;
-        const context = { ...asked, signal, sqlIdleMs, timeoutMs };
-        return app.ready!(context);
+        return app.ready!({ ...context, signal, sqlIdleMs });
       });
       return response === false ? { why: "`ready` last returned false" } : undefined;
     } catch (error) {
@@ -261,7 +263,7 @@ export async function getReady(
     printing.onWait("");
   }
   const session = await withTimeout(proc, longestStartMs, (signal) =>
-    app.setup?.({ ...asked, signal, first: sessions.get(first) }),
+    app.setup?.({ ...context, signal, first: sessions.get(first) }),
   ).catch((error: unknown) => {
     throw new Error(`the \`setup\` of the client ${asked.client} failed before any fault: ${explain(error)}`, { cause: error });
   });

@@ -3,32 +3,14 @@
 import type { Target } from "../target.ts";
 import { isUnreachable, withTls } from "../tls.ts";
 import { Connection } from "./connection.ts";
+import { type Request, requestOf } from "./request.ts";
 import { describeResponse, type Response, ResponseReader } from "./response.ts";
 
-/** The text of an error page may follow its styles. */
-const keptBodyBytes = 4_096;
-
-/** Returns what follows "Basic" in the Authorization header. */
-export function basicCredentials(target: Pick<Target, "user" | "password">): string | undefined {
-  const { user = "", password = "" } = target;
-  return user + password === "" ? undefined : Buffer.from(`${user}:${password}`).toString("base64");
-}
-
-function requestOf(target: Target): string {
-  const credentials = basicCredentials(target);
-  const lines = [
-    `GET ${target.requestTarget} HTTP/1.1`,
-    `Host: ${target.options["host"]}`,
-    "User-Agent: seedquake",
-    "Accept: */*",
-    ...(credentials === undefined ? [] : [`Authorization: Basic ${credentials}`]),
-  ];
-  return `${lines.join("\r\n")}\r\n\r\n`;
-}
+const readerFor = ({ keptBytes, method }: Request): ResponseReader => new ResponseReader(keptBytes, method === "HEAD");
 
 export class Agent {
   private readonly target: Target;
-  private readonly request: string;
+  private readonly request: Request;
   /** Each server has at most one idle connection. */
   private readonly idle = new Map<string, Connection>();
   /** The next request for these servers takes a new connection. */
@@ -43,15 +25,16 @@ export class Agent {
    * Sends a request to `server`, or to the next of `servers` that accepts a connection.
    * @throws if no whole response arrives
    */
-  async send(server: string, servers: readonly string[], signal: AbortSignal): Promise<Response> {
-    const isNew = this.dueForNew.delete(server);
+  async send(server: string, servers: readonly string[], signal: AbortSignal, request = this.request): Promise<Response> {
+    // Only GET may be sent again, so any other method could fail when an idle connection closes.
+    const isNew = request.method !== "GET" || this.dueForNew.delete(server);
     if (!isNew) this.dueForNew.add(server);
     const errors: unknown[] = [];
     for (const host of new Set([server, ...servers])) {
       try {
-        return await (isNew ? this.sendOnNew(host, signal) : this.sendOnKept(host, signal));
+        return await (isNew ? this.sendOnNew(host, signal, request) : this.sendOnKept(host, signal, request));
       } catch (error) {
-        if (signal.aborted || !isUnreachable(error)) throw error;
+        if (signal.aborted || !isUnreachable({ code: Object(error).code })) throw error;
         errors.push(error);
       }
     }
@@ -59,34 +42,42 @@ export class Agent {
   }
 
   /** @throws if no whole response arrives */
-  async sendOnNew(host: string, signal: AbortSignal): Promise<Response> {
-    const [connection, response] = await this.open(host, signal);
+  async sendOnNew(host: string, signal: AbortSignal, request = this.request): Promise<Response> {
+    const [connection, response] = await this.open(host, signal, request);
     connection.close();
     return response;
   }
 
-  private async sendOnKept(host: string, signal: AbortSignal): Promise<Response> {
+  private async sendOnKept(host: string, signal: AbortSignal, request: Request): Promise<Response> {
     const kept = this.idle.get(host);
+    this.idle.delete(host);
     if (kept?.isReusable) {
-      const reader = new ResponseReader(keptBodyBytes);
+      const reader = readerFor(request);
       try {
-        return await kept.send(this.request, reader, signal);
+        const response = await kept.send(request.text, reader, signal);
+        this.keep(host, kept);
+        return response;
       } catch (error) {
         if (signal.aborted || reader.hasBytes) throw error;
       }
     }
     kept?.close();
-    const [connection, response] = await this.open(host, signal);
-    this.idle.set(host, connection);
+    const [connection, response] = await this.open(host, signal, request);
+    this.keep(host, connection);
     return response;
   }
 
-  private open(host: string, signal: AbortSignal): Promise<[Connection, Response]> {
-    const { target, request } = this;
+  private keep(host: string, connection: Connection): void {
+    this.idle.get(host)?.close();
+    this.idle.set(host, connection);
+  }
+
+  private open(host: string, signal: AbortSignal, request: Request): Promise<[Connection, Response]> {
+    const { target } = this;
     const address = { host, port: target.portOf(host) };
     return withTls(target, address, signal, async (tls) => {
       const connection = new Connection(address, tls && { ...tls, servername: target.tls!.names[0]! });
-      const response = await connection.send(request, new ResponseReader(keptBodyBytes), signal);
+      const response = await connection.send(request.text, readerFor(request), signal);
       // nginx refuses a missing certificate in this way, and the next attempt may have one.
       if (tls !== undefined && response.status === 400 && /SSL certificate/.test(response.body)) {
         connection.close();

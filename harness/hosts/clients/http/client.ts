@@ -3,13 +3,26 @@
 import type { BuiltInClient, ClientFunctions, Target } from "../client.ts";
 import { httpGreeting, listens } from "../greetings.ts";
 import { Agent } from "./agent.ts";
-import { describeResponse } from "./response.ts";
+import { type RequestOptions, requestOf } from "./request.ts";
+import { describeResponse, excerpt, type Response } from "./response.ts";
 import { classOf, Start } from "./start.ts";
 
 /** The reason of a failed request has so many characters of the body. */
 const shownLength = 80;
 
-function create(_drivers: unknown, target: Target): ClientFunctions {
+/** An app's own `operate` gets this as `connection`. */
+interface HttpConnection {
+  /** @throws unless a whole response with 2xx or 3xx arrives */
+  request(options?: RequestOptions): Promise<Response>;
+}
+
+/** The query is left out, since that of a login page differs in each run. */
+function redirectWarning({ status, headers }: Response): string {
+  const location = excerpt(headers["location"]?.split("?")[0] ?? "no location", shownLength);
+  return `the URL of \`connect\` only redirects (HTTP ${status} to ${location}), and the client does not follow; to test more than the redirect, write a URL that responds with 2xx`;
+}
+
+function create(_drivers: unknown, target: Target): ClientFunctions<HttpConnection> {
   const agent = new Agent(target);
   const start = new Start(agent, target);
   let hasStarted = false;
@@ -22,11 +35,19 @@ function create(_drivers: unknown, target: Target): ClientFunctions {
       hasStarted = true;
       return true;
     },
-    async learn({ servers, signal }) {
-      const { status } = start.usual ?? (await agent.sendOnNew(servers[0]!, signal));
-      return classOf(status) === 3 ? 3 : 2;
+    async learn({ servers, signal, warn }) {
+      const response = start.usual ?? (await agent.sendOnNew(servers[0]!, signal));
+      if (classOf(response.status) !== 3) return 2;
+      warn?.(redirectWarning(response));
+      return 3;
     },
-    connect: async () => undefined,
+    connect: async (server, { servers, signal }) => ({
+      async request(options = {}) {
+        const response = await agent.send(server, servers, signal, requestOf(target, options));
+        if (classOf(response.status) > 3) throw new Error(describeResponse(response, shownLength));
+        return response;
+      },
+    }),
     async operate(_op, { server, servers, signal, learned: usualClass = 2 }) {
       const response = await agent.send(server, servers, signal);
       if (classOf(response.status) !== usualClass) throw new Error(describeResponse(response, shownLength));
@@ -36,7 +57,7 @@ function create(_drivers: unknown, target: Target): ClientFunctions {
   };
 }
 
-export const http: BuiltInClient = {
+export const http: BuiltInClient<unknown, HttpConnection> = {
   name: "HTTP",
   isHttpService: true,
   schemes: { http: 80, https: 443 },
@@ -54,7 +75,7 @@ export const http: BuiltInClient = {
   greeting: httpGreeting("/", /^HTTP/),
   workloads: ["requests"],
   defaults: () => ({ workload: { requests: { operations: 60, within: "10s" } } }),
-  guarantee: () => ({ summary: "responses to GET requests", settings: [] }),
+  guarantee: ({ path = "", options }) => ({ summary: `/${path.split("?")[0]} with GET`, settings: [`Host: ${options["host"]}`] }),
   suggest: () => undefined,
   create,
 };

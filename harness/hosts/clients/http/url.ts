@@ -6,8 +6,8 @@ import { ConnectError } from "../connect-error.ts";
 import { type Option, type SortedOptions, sortOptions } from "../options.ts";
 import { decode, fill, type Host, parseHost } from "../string-parts.ts";
 import { isSecretOption, Piece } from "../written-string.ts";
-import { basicCredentials } from "./agent.ts";
 import { http } from "./client.ts";
+import { basicCredentials } from "./request.ts";
 
 interface HttpUrl extends Pick<Target, "scheme" | "user" | "password" | "path" | "options"> {
   readonly client: BuiltInClient;
@@ -71,6 +71,8 @@ function readLocation(location: string): [authority: string, requestTarget: stri
       'the URL has a space or a control character, or one of its variables has a "#"; remove it, or percent-encode it',
     );
   const [, authority = "", rest = ""] = /^([^/?]*)\/?(.*)$/.exec(location)!;
+  if (!/^[\w.,-]+(?::\d+)?$/.test(authority) && rest.includes("@"))
+    throw new ConnectError('expected a host before the first "/" or "?"; in a password, write these as %2F and %3F');
   if (authority.includes(","))
     throw new ConnectError("expected one host in the URL of a service; for a store, write etcd+http:// or s3+http://");
   return [authority, `/${rest.replace(/[^!-~]+/g, encodeURIComponent)}`];
@@ -92,6 +94,30 @@ function readOptions({ scheme, fragment }: WrittenParts, variables: Variables): 
   return sorted;
 }
 
+/** A secret is known by the name of its parameter or of its variable. */
+function withoutSecrets(
+  requestTarget: string,
+  written: Piece,
+  variables: Variables,
+): { path: string; requestSecrets: Variables[] } {
+  const requestSecrets: Variables[] = [];
+  let path = requestTarget.slice(1);
+  for (const [, name = ""] of written.text.matchAll(/\$\{?(\w+)/g)) {
+    const value = variables[name];
+    if (!value || !(secretName.test(name) || /_key$/i.test(name))) continue;
+    requestSecrets.push({ [name]: value });
+    path = path.replaceAll(value, () => `$${name}`);
+  }
+  for (const [, name = "", value = ""] of requestTarget.matchAll(parameter)) {
+    if (!secretName.test(name)) continue;
+    // A short "key" is more often that of a record, and this label masks only long values.
+    const label = name === "key" ? "QUERY_VALUE" : "QUERY_SECRET";
+    requestSecrets.push({ [label]: value }, { [label]: new URLSearchParams(`v=${value}`).get("v")! });
+  }
+  path = path.replace(parameter, (pair, name: string) => (secretName.test(name) ? `${name}=` : pair));
+  return { path, requestSecrets };
+}
+
 /** Fills in the variables. `path` lacks the secrets of the query. @throws ConnectError */
 export function readHttpUrl(written: string, variables: Variables): HttpUrl {
   const parts = cutUrl(written);
@@ -101,15 +127,10 @@ export function readHttpUrl(written: string, variables: Variables): HttpUrl {
   const [authority, requestTarget] = readLocation(fill(parts.location.text, variables));
   const hosts = [parseHost(authority)];
   const { own, ignored, tls } = readOptions(parts, variables);
-  const requestSecrets: Variables[] = [];
+  const { path, requestSecrets } = withoutSecrets(requestTarget, parts.location, variables);
   const credentials = basicCredentials({ user, password });
   if (credentials !== undefined) requestSecrets.push({ CREDENTIALS: credentials });
   if (user !== undefined && password === undefined) requestSecrets.push({ USER: user });
-  const path = requestTarget.slice(1).replace(parameter, (pair, name: string, value: string) => {
-    if (!secretName.test(name)) return pair;
-    requestSecrets.push({ QUERY_SECRET: value }, { QUERY_SECRET: new URLSearchParams(`v=${value}`).get("v")! });
-    return `${name}=`;
-  });
   return {
     client: http,
     scheme: parts.scheme,

@@ -1,0 +1,34 @@
+import { expect, it } from "vitest";
+import { describeResponse, ResponseReader } from "./response.ts";
+
+const bytesOf = (text: string): Buffer => Buffer.from(text.replaceAll("|", "\r\n"));
+
+it.each([
+  ["HTTP/1.1 200 OK|Content-Length: 6||abcdef", "abcd", Infinity],
+  ["HTTP/1.1 200|Transfer-Encoding: chunked||2;x=y|ab|A|cdefghijkl|0|Sum: 1||", "abcd", Infinity],
+  ["HTTP/1.1 103 Hints|Connection: close||HTTP/1.1 204 None||", "", Infinity],
+  ["HTTP/1.1 304 Same|Content-Length: 6|Keep-Alive: timeout=5, max=9||", "", 4_000],
+  ["HTTP/1.1 204 None|Keep-Alive: max=0||", "", 0],
+  ["HTTP/1.1 204 None|CONNECTION: Close||", "", 0],
+  ["HTTP/1.0 200 OK\nContent-Length: 1\n\na", "a", 0],
+  ["HTTP/1.0 204 None|Connection: keep-alive||", "", Infinity],
+])("reads %j, wherever it is split", (text, body, reusableForMs) => {
+  const bytes = bytesOf(text);
+  for (let at = 0; at < bytes.length; at++) {
+    const reader = new ResponseReader(4);
+    expect([reader.add(bytes.subarray(0, at)), reader.add(bytes.subarray(at))]).toEqual([false, true]);
+    expect([reader.response.body, reader.reusableForMs]).toEqual([body, reusableForMs]);
+  }
+});
+
+it.each([
+  ["-ERR", "a status line"],
+  ["HTTP/1.1 200 OK|Content-Length: 1|Content-Length: 2||", "Content-Length"],
+  ["HTTP/1.1 200 OK|Transfer-Encoding: chunked||x|", "the size of a chunk"],
+  ["HTTP/1.1 200 OK|Transfer-Encoding: chunked||1|ab|", "the end of a chunk"],
+])("refuses %j", (text, expected) => expect(() => new ResponseReader(4).add(bytesOf(text))).toThrow(expected));
+
+it("shows a page as one line of safe text", () => {
+  const body = "<html><style>a { b: c }</style><h1>No\x1b\n\u202edatabase</h1> today";
+  expect(describeResponse({ status: 500, headers: {}, body }, 11)).toBe("HTTP 500: No database...");
+});
