@@ -1,6 +1,7 @@
 /** The lemmas and the theorem of Ben-Or's protocol, as proved by Aguilera and Toueg (Distributed Computing 2012). */
 
 import type { FactSource, Invariant, NodeId } from "../../harness/protocol.ts";
+import { agreementOf, validityOf } from "../deciding/index.ts";
 import type { Decided, Proposal, Report, Value } from "./messages.ts";
 
 /** The facts "report" and "proposal": the message is on its sender's disk and will be sent. */
@@ -11,52 +12,13 @@ type Decision = Omit<Decided, "type">;
 
 const formatRound = (key: string, round: number): string => `round ${round} of ${key}`;
 
-const agreement: Invariant = {
-  name: "agreement",
-  states: "No two servers decide differently, and no server decides twice.",
-  monitor(_cluster, fail) {
-    const first = new Map<string, { readonly value: Value; readonly node: NodeId }>();
-    return {
-      facts: {
-        decided({ key, value }: Decision, { node }: FactSource) {
-          const known = first.get(key);
-          if (known === undefined) first.set(key, { value, node });
-          else if (known.value !== value)
-            fail(`${node} has decided ${value} for ${key}, but ${known.node} has decided ${known.value}.`, "two-decisions", {
-              node,
-              value,
-              key,
-              otherNode: known.node,
-              otherValue: known.value,
-            });
-        },
-      },
-    };
-  },
-};
+const agreement = agreementOf("No two servers decide differently, and no server decides twice.");
 
-const validity: Invariant = {
-  name: "validity",
-  states: "The decided value was the input of some server, that is, its report in round 1.",
-  monitor(_cluster, fail) {
-    const inputs = new Map<string, Set<Value>>();
-    return {
-      facts: {
-        report({ key, round, value }: Reported) {
-          if (round === 1) inputs.set(key, (inputs.get(key) ?? new Set()).add(value));
-        },
-        decided({ key, value }: Decision, { node }: FactSource) {
-          if (!inputs.get(key)?.has(value))
-            fail(`${node} has decided ${value} for ${key}, which was no server's input.`, "decided-no-input", {
-              node,
-              value,
-              key,
-            });
-        },
-      },
-    };
-  },
-};
+const validity = validityOf(
+  "The decided value was the input of some server, that is, its report in round 1.",
+  "report",
+  ({ round }: Reported) => round === 1,
+);
 
 const oneWordAStep: Invariant = {
   name: "one word a step",

@@ -1,7 +1,7 @@
 /** The messages between the clients and the server of a Redis lock, and the server's facts. */
 
 import type { Ms, NodeId } from "../../harness/protocol.ts";
-import type { Owner } from "../locking/index.ts";
+import type { Extended, NotYours, Owner } from "../locking/index.ts";
 
 /** `SET lock owner NX PX lease`. */
 export interface Acquire {
@@ -40,19 +40,6 @@ export interface Taken {
 /** The key does not contain this owner, because it was deleted now or earlier. */
 export interface Released {
   readonly type: "released";
-  readonly owner: Owner;
-}
-
-/** The key contains this owner for another full lease. */
-export interface Extended {
-  readonly type: "extended";
-  readonly owner: Owner;
-  readonly nth: number;
-}
-
-/** The key does not contain this owner. */
-export interface NotYours {
-  readonly type: "not-yours";
   readonly owner: Owner;
 }
 

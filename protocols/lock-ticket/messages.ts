@@ -1,7 +1,7 @@
 /** The messages between the ticket server and its clients, the entries of the server's log, and its facts. */
 
 import type { Ms, NodeId } from "../../harness/protocol.ts";
-import type { Owner } from "../locking/index.ts";
+import type { Extended, NotYours, Owner, Return, Returned } from "../locking/index.ts";
 
 /** Takes a ticket, or asks whether the existing one has been called. `nth`: the index of this owner's request. */
 export interface Take {
@@ -9,12 +9,6 @@ export interface Take {
   readonly owner: Owner;
   readonly nth: number;
   readonly leaseMs: Ms;
-}
-
-/** Returns the lock, or leaves the queue. */
-export interface Return {
-  readonly type: "return";
-  readonly owner: Owner;
 }
 
 /**
@@ -42,22 +36,6 @@ export interface Called {
   readonly ticket: number;
   readonly nth: number;
   readonly leaseMs: Ms;
-}
-
-export interface Returned {
-  readonly type: "returned";
-  readonly owner: Owner;
-}
-
-export interface Extended {
-  readonly type: "extended";
-  readonly owner: Owner;
-  readonly nth: number;
-}
-
-export interface NotYours {
-  readonly type: "not-yours";
-  readonly owner: Owner;
 }
 
 export type ToServer = Take | Return | Extend;

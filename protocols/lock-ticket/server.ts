@@ -13,8 +13,8 @@
  */
 
 import { type Context, type Ms, type Node, type NodeId, never, type Options } from "../../harness/protocol.ts";
-import type { Owner } from "../locking/index.ts";
-import type { Extend, RecoveredFact, Return, Take, Ticket, TicketFact, ToClient, ToServer } from "./messages.ts";
+import type { Owner, Return } from "../locking/index.ts";
+import type { Extend, RecoveredFact, Take, Ticket, TicketFact, ToClient, ToServer } from "./messages.ts";
 import { TicketLog } from "./ticket-log.ts";
 
 /** When an owner last asked, and the index of that request. */

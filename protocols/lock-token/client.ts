@@ -4,11 +4,11 @@
  * names the latest request known to the coordinator.
  */
 
-import { type NodeId, never } from "../../harness/protocol.ts";
-import { type CurrentOperation, LockClient, notAvailable, type Owner } from "../locking/index.ts";
+import type { NodeId } from "../../harness/protocol.ts";
+import { type CurrentOperation, type Owner, QueueingClient } from "../locking/index.ts";
 import type { Elsewhere, FromClient, ToClient } from "./messages.ts";
 
-export class TokenClient extends LockClient<FromClient, ToClient> {
+export class TokenClient extends QueueingClient<FromClient, ToClient> {
   private coordinator: NodeId | undefined;
   /** Whether the supposed coordinator has answered since the last request. */
   private answered = false;
@@ -18,16 +18,9 @@ export class TokenClient extends LockClient<FromClient, ToClient> {
     this.sendTo({ type: "want", owner, leaseMs, nth: current.asked.length - 1 });
   }
 
-  /** A waiting client keeps its place in the queue only while it keeps asking. */
-  protected override onSilence(current: CurrentOperation): void {
-    if (this.isOutOfTime(current)) {
-      this.release(current, { kind: "fail", reason: notAvailable });
-      return;
-    }
+  protected override retryAcquire(current: CurrentOperation): void {
     if (!this.answered) this.coordinator = undefined;
-    current.sinceMs = current.asked[this.numberRequest(current)]!;
-    this.sendAcquire(current);
-    this.ctx.setTimer("next", this.tryMs);
+    super.retryAcquire(current);
   }
 
   protected override sendExtend(current: CurrentOperation): void {
@@ -61,17 +54,8 @@ export class TokenClient extends LockClient<FromClient, ToClient> {
       case "elsewhere":
         this.onElsewhere(from, message);
         break;
-      case "returned":
-        this.handleReleased(current);
-        break;
-      case "extended":
-        this.handleExtended(current, message.nth);
-        break;
-      case "not-yours":
-        this.handleLost(current);
-        break;
       default:
-        never(message);
+        this.onLeaseMessage(current, message);
     }
   }
 

@@ -1,7 +1,7 @@
 /** The messages between the servers of a token lock and with its clients, and the servers' facts. */
 
 import type { Ms, NodeId } from "../../harness/protocol.ts";
-import type { Owner } from "../locking/index.ts";
+import type { Extended, NotYours, Owner, Return, Returned } from "../locking/index.ts";
 
 // Between servers
 
@@ -51,12 +51,6 @@ export interface Want {
   readonly leaseMs: Ms;
 }
 
-/** Returns the token, or leaves the queue. */
-export interface Return {
-  readonly type: "return";
-  readonly owner: Owner;
-}
-
 export interface Extend {
   readonly type: "extend";
   readonly owner: Owner;
@@ -74,22 +68,6 @@ export interface Granted {
 
 export interface Queued {
   readonly type: "queued";
-  readonly owner: Owner;
-}
-
-export interface Returned {
-  readonly type: "returned";
-  readonly owner: Owner;
-}
-
-export interface Extended {
-  readonly type: "extended";
-  readonly owner: Owner;
-  readonly nth: number;
-}
-
-export interface NotYours {
-  readonly type: "not-yours";
   readonly owner: Owner;
 }
 

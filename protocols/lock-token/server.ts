@@ -14,9 +14,10 @@
  */
 
 import type { Context, Ms, Node, NodeId, Options } from "../../harness/protocol.ts";
+import type { Return } from "../locking/index.ts";
 import { driftShare, type Owner } from "../locking/index.ts";
 import { type Candidacy, Election } from "./election.ts";
-import type { AmongServers, Extend, FromClient, QueueFact, Return, ToClient, Want } from "./messages.ts";
+import type { AmongServers, Extend, FromClient, QueueFact, ToClient, Want } from "./messages.ts";
 
 /** Decimal, so that 3000012 reads as the 12th token of epoch 3. */
 const tokensAnEpoch = 1_000_000;

@@ -2,7 +2,19 @@
 
 export { type CurrentOperation, driftShare, LockClient, notAvailable, type Terms } from "./client.ts";
 export { doubt, holder, mutualExclusion, noLostWrite, tokensGrow } from "./invariants.ts";
-export type { AcceptedFact, AcquiredFact, FromResource, LeftFact, Owner, Write } from "./messages.ts";
+export type {
+  AcceptedFact,
+  AcquiredFact,
+  Extended,
+  FromResource,
+  LeftFact,
+  NotYours,
+  Owner,
+  Return,
+  Returned,
+  Write,
+} from "./messages.ts";
 export { ForgetsItsToken } from "./mutants.ts";
 export { mutantOf, nodesOf } from "./parts.ts";
+export { QueueingClient } from "./queueing-client.ts";
 export { Resource, type Stored } from "./resource.ts";

@@ -51,3 +51,27 @@ export interface AcceptedFact {
   readonly owner: Owner;
   readonly value: number;
 }
+
+/** The owner has the lock for another full lease, from its request with the index `nth`. */
+export interface Extended {
+  readonly type: "extended";
+  readonly owner: Owner;
+  readonly nth: number;
+}
+
+/** The owner does not have the lock. */
+export interface NotYours {
+  readonly type: "not-yours";
+  readonly owner: Owner;
+}
+
+/** For a lock with a queue: returns the lock, or leaves the queue. */
+export interface Return {
+  readonly type: "return";
+  readonly owner: Owner;
+}
+
+export interface Returned {
+  readonly type: "returned";
+  readonly owner: Owner;
+}

@@ -1,8 +1,9 @@
 /** What replication and fail-over promise. */
 
 import type { FactSource, Invariant, NodeId, Receiving, Sending } from "../../../harness/protocol.ts";
+import type { Extended } from "../../locking/index.ts";
 import { Table } from "../../monitoring/index.ts";
-import type { Acquire, Extend, Extended, Granted } from "../messages.ts";
+import type { Acquire, Extend, Granted } from "../messages.ts";
 import type { Ping, Pong, PrimaryFact, Replicate, Replicated } from "./messages.ts";
 
 /** The same for a request and its answer. */

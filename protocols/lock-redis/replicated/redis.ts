@@ -11,7 +11,8 @@
  */
 
 import type { Context, NodeId, Options } from "../../../harness/protocol.ts";
-import type { Extended, FromRedis, Granted, ToRedis } from "../messages.ts";
+import type { Extended } from "../../locking/index.ts";
+import type { FromRedis, Granted, ToRedis } from "../messages.ts";
 import { type Grant, Redis } from "../redis.ts";
 import type { Config, Ping, Pong, PrimaryFact, ReadOnly, Replicate, Replicated, ToReplicated } from "./messages.ts";
 

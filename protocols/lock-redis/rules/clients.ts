@@ -1,9 +1,10 @@
 /** The duties of a client of a Redis lock. A client that neglects one does harm only if a rival asks at the right moment. */
 
 import type { ClusterView, FactSource, Invariant, Ms, NodeId, Receiving, Returned, Sending } from "../../../harness/protocol.ts";
+import type { Extended } from "../../locking/index.ts";
 import { type AcquiredFact, doubt, type Owner } from "../../locking/index.ts";
 import { Table } from "../../monitoring/index.ts";
-import type { Acquire, Extend, Extended, FromRedis, Granted, Release } from "../messages.ts";
+import type { Acquire, Extend, FromRedis, Granted, Release } from "../messages.ts";
 
 /** Whose word counts: that of the one primary, or that of a majority of independent servers. */
 export type Authority = "primary" | "majority";
