@@ -50,12 +50,19 @@ function findLosing(
   const named = evidence?.().core.map((index) => history[index]!);
   const write = named?.find(({ id }) => lost.has(id));
   if (write === undefined) return undefined;
-  return lossy.find((one) => {
-    if (write.invokedAtUs > one.toUs) return false;
-    if (one === played.at(-1)) return true;
-    const soFar = history.filter(({ invokedAtUs }) => invokedAtUs <= one.toUs);
-    return findLostWrites(soFar)?.lost.includes(write.id);
-  });
+  const later = lossy.filter(({ toUs }) => toUs >= write.invokedAtUs);
+  return later.find((one) => one === played.at(-1) || isLostBy(one.toUs, write.id, history, findLostWrites));
+}
+
+/** Whether the operations that were invoked up to `endUs` show that the write with this id is lost. */
+export function isLostBy(
+  endUs: number,
+  write: string,
+  history: readonly RecordedOperation[],
+  findLostWrites: FindLostWrites,
+): boolean {
+  const soFar = history.filter(({ invokedAtUs }) => invokedAtUs <= endUs);
+  return findLostWrites?.(soFar)?.lost.includes(write) === true;
 }
 
 /** Keeps the disruption of a failure if the shrunk run still has one of its faults. */

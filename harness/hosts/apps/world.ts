@@ -54,17 +54,15 @@ export function worldOfApp(hosting?: Hosting): World {
       recovery = result;
     };
     const setup = { ...given, seed, onRecovery, shortWait: options.shortWait };
-    const attempt = (): Recording =>
-      reusingProcesses(world, options.reuses, () => {
+    const earlierTrips = realRoundTrips();
+    let recording: Recording;
+    try {
+      recording = reusingProcesses(world, options.reuses, () => {
         if (hosted !== undefined) options.onRestart?.();
         recovery = noRecovery;
         hosted = new HostedRun(setup, plan, seed, options, hosting);
         return withRemarks(() => hosted!.run());
       });
-    const earlierTrips = realRoundTrips();
-    let recording: Recording;
-    try {
-      recording = attempt();
     } finally {
       countRoundTrips(realRoundTrips() - earlierTrips);
     }

@@ -1,5 +1,6 @@
 /** Finds the first step at which a mutant's run differs from the run of the correct code with the same plan. */
 
+import { inputs as handlerKinds } from "../../../report/cause/slice/events.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import { runTraced } from "../../../run/simulate.ts";
@@ -18,17 +19,6 @@ export interface ObservedRun {
   readonly run: TracedRun;
   readonly calls: readonly Call[];
 }
-
-const handled: ReadonlySet<string> = new Set([
-  "start",
-  "restart",
-  "deliver",
-  "timer",
-  "invoke",
-  "order",
-  "connect",
-  "disconnect",
-]);
 
 /** Runs a seed with a trace. A trace does not show where a timer is set or cancelled, so the effects of each handler are kept too. */
 export function observe(prepared: Prepared, seed: number): ObservedRun {
@@ -59,14 +49,14 @@ function byEffects(wrong: ObservedRun, right: ObservedRun): number | undefined {
   if (call === undefined) return undefined;
   const isSameMoment = ({ node, atUs }: Pick<Call, "node" | "atUs">): boolean => node === call.node && atUs === call.atUs;
   const nth = right.calls.slice(0, place).filter(isSameMoment).length;
-  return wrong.run.trace.filter((record) => handled.has(record.kind) && isSameMoment(record))[nth]?.n;
+  return wrong.run.trace.filter((record) => handlerKinds.has(record.kind) && isSameMoment(record))[nth]?.n;
 }
 
 /** Records are matched by their place among the handlers, since log lines shift their numbers. */
 function byState(wrong: TracedRun, right: TracedRun): number | undefined {
   const changesOf = ({ trace, states }: TracedRun) => {
     const byRecord = new Map(states.map((state) => [state.n, state]));
-    return trace.filter(({ kind }) => handled.has(kind)).map(({ n }) => ({ n, state: byRecord.get(n) }));
+    return trace.filter(({ kind }) => handlerKinds.has(kind)).map(({ n }) => ({ n, state: byRecord.get(n) }));
   };
   // A mutant may be built with other fields or settings. That is not a step.
   const atStart = ({ states, trace }: TracedRun) =>

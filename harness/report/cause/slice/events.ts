@@ -50,7 +50,7 @@ export interface Events {
 }
 
 /** Records for which a handler is called. */
-const inputs: ReadonlySet<TraceRecord["kind"]> = new Set([
+export const inputs: ReadonlySet<TraceRecord["kind"]> = new Set([
   "start",
   "restart",
   "deliver",

@@ -3,12 +3,12 @@
  * them. One such cut often does what dozens of blind ones would.
  */
 
-import type { RecordedOperation } from "../../../check/checkers/recording.ts";
 import type { PlannedFault } from "../../../faults/fault.ts";
 import type { PlannedOperation, Workload } from "../../../workloads/workload.ts";
 import { hasLongWatch } from "../../../worlds/long-watch.ts";
 import { beginningOf, plannedUs, postponed } from "../../../worlds/postponed.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
+import { isLostBy } from "../../failed-disruption.ts";
 import type { Prepared } from "../../prepared.ts";
 import type { TracedRun } from "../../run.ts";
 import { type Candidate, partsOf } from "./search.ts";
@@ -130,8 +130,7 @@ function ofDisruption(
 ): Outage[] | undefined {
   const { invokedAtUs } = history.find(({ id }) => id === write)!;
   const periods = Object.values(played).filter(({ toUs }) => toUs >= invokedAtUs);
-  const until = (endUs: number): RecordedOperation[] => history.filter((one) => one.invokedAtUs <= endUs);
-  const period = periods.find(({ toUs }) => findLostWrites?.(until(toUs))?.lost.includes(write)) ?? periods[0];
+  const period = periods.find(({ toUs }) => isLostBy(toUs, write, history, findLostWrites)) ?? periods[0];
   return period && outages.filter(({ fromUs }) => fromUs >= period.fromUs && fromUs <= period.toUs);
 }
 
