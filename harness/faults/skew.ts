@@ -30,10 +30,10 @@ const betweenOf = ({ between }: { readonly between?: string | undefined }): Betw
   between === "readings" ? { between } : {};
 
 /** A target, or amounts written out by node. */
-export type SkewTarget = Target | { readonly [node: string]: string };
+type SkewTarget = Target | { readonly [node: string]: string };
 
 /** How one of these faults reads, checks, generates and writes its amounts. */
-export interface Amounts {
+interface Amounts {
   readonly word: string;
   /** The default for `by`: a range, or a description of what `generateUsual` generates. */
   readonly usual: string;

@@ -24,7 +24,7 @@ import type { BaselineEntry } from "./baseline-file.ts";
 export { type BaselineEntry, BaselineError, baselineText, readBaseline } from "./baseline-file.ts";
 
 /** A known check that fails much more often than the baseline says. */
-export interface WorseFailure {
+interface WorseFailure {
   readonly scenario: string;
   readonly check: string;
   readonly before: FailureRate;

@@ -70,7 +70,6 @@ export {
   type Reporter,
   type Setting,
 } from "./reporter.ts";
-export { failureLines, lookAt, nameWidth, whyLines } from "./reporters/console.ts";
+export { failureLines, lookAt, whyLines } from "./reporters/console.ts";
 export { markdown } from "./reporters/markdown.ts";
 export { folderName, inFolder, replayCommand } from "./words/names.ts";
-export { tableLines } from "./words/table.ts";

@@ -4,7 +4,7 @@ import { closeSync, existsSync, lstatSync, openSync, readFileSync, readSync, sta
 import { basename, dirname, join } from "node:path";
 
 /** The subfolder that takes the reports when a file of the user is in their way. */
-export const subfolderName = "seedquake";
+const subfolderName = "seedquake";
 /** The first line of the logs of `seedquake race`. */
 export const logHeader = "seedquake race: the output of the set-up command and the tests\n";
 

@@ -257,7 +257,7 @@ function isGeneratedId(id: string, { faults }: Prepared): boolean {
 }
 
 /** The most characters of a log line that a trace keeps. Digests and facts come from the whole line. */
-export const longestLogLine = 2_000;
+const longestLogLine = 2_000;
 
 /** More of a write than any report shows. The rest would only be copied from thread to thread. */
 const maxWriteBytes = 16_384;

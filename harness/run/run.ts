@@ -32,7 +32,7 @@ import type { KindCounts } from "./metrics/operation-kinds.ts";
 import type { SearchFigures } from "./metrics/search.ts";
 import type { UsualLogs } from "./metrics/servers.ts";
 
-export type { MessageFates, RecordedOperation, Violation };
+export type { RecordedOperation, Violation };
 
 export interface Run {
   readonly seed: number;

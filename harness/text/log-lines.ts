@@ -1,6 +1,6 @@
 /** Reads the lines that servers log: their level, their message without the header, and the pattern that one statement's lines share. */
 
-export type Severity = "debug" | "info" | "warning" | "error";
+type Severity = "debug" | "info" | "warning" | "error";
 
 export interface LogLine {
   /** Undefined if the line has no level. */

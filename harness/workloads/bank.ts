@@ -22,7 +22,7 @@ export type Transfer = {
 };
 
 /** Of all accounts at one moment. Returns their balances; one that was aborted is a `fail`. */
-export type Read = { readonly f: "read"; readonly accounts: readonly string[] };
+type Read = { readonly f: "read"; readonly accounts: readonly string[] };
 
 export type BankOp = Transfer | Read;
 

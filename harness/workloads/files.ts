@@ -27,7 +27,7 @@ export type FileOp =
   | { readonly f: "use"; readonly file: string; readonly hold: number; readonly write?: string; readonly value: number };
 
 /** The result of a use: the generation of the lock, as in its sequencer. */
-export interface FileUsed {
+interface FileUsed {
   readonly generation: number;
 }
 

@@ -17,7 +17,7 @@ export type LeaseOp =
   | { readonly f: "holder" };
 
 /** Acquire: the new fencing token, or the holder's. Extend and release: the token, and whether the command succeeded. */
-export type LeaseResult =
+type LeaseResult =
   | { readonly granted: number }
   | { readonly taken: number }
   | { readonly token: number; readonly done: boolean }

@@ -64,7 +64,7 @@ export const wordCount: Workload<Settings> = {
 };
 
 /** "map 3, reduce 2", in the order of the alphabet. */
-export function formatCounts(counts: Counts): string {
+function formatCounts(counts: Counts): string {
   const words = Object.keys(counts).sort();
   return words.length === 0 ? "nothing" : words.map((word) => `${word} ${counts[word]}`).join(", ");
 }

@@ -6,7 +6,7 @@
 import { type Reason, reasons } from "../text/run-reasons.ts";
 
 /** What the simulations of one reason have taken, including those that were given up. */
-export interface SimulationCost {
+interface SimulationCost {
   count: number;
   virtualUs: number;
   events: number;

@@ -3,7 +3,7 @@
 import type { Observation } from "../alerts/monitoring/settings.ts";
 import type { Disruption, RowName } from "../check/disruptions.ts";
 import type { PromiseShape } from "../check/invariants/promise.ts";
-import type { ContainerTraits, Params, PlannedFault, PlannedMoment } from "../faults/fault.ts";
+import type { ContainerTraits, PlannedFault, PlannedMoment } from "../faults/fault.ts";
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
 import type { DiskModelName } from "../sim/contract/write-order.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
@@ -400,7 +400,7 @@ export interface Takeover {
 }
 
 /** The time from the beginning of a disruption to the end of the rest after it, in µs. */
-export interface DisruptionPeriod {
+interface DisruptionPeriod {
   readonly fromUs: number;
   readonly toUs: number;
   /** The interruption that the row shows began at this time. It is absent if there was none. */
@@ -422,5 +422,3 @@ export interface Findings {
   /** Only in a run with `timing`. */
   takeover?: Takeover;
 }
-
-export type { Params };

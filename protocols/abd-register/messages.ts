@@ -7,7 +7,7 @@ import type { RegisterOp } from "../../harness/workloads/read-write-cas.ts";
 export type Op = RegisterOp;
 
 /** The content of a register; null before the first write. */
-export type Value = number | null;
+type Value = number | null;
 
 /** The result of a read; null for a write. */
 export type Result = Value;

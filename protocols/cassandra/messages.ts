@@ -39,7 +39,7 @@ export interface MutationResponse {
   readonly id: string;
 }
 
-export interface Read {
+interface Read {
   readonly type: "Read";
   readonly id: string;
   readonly key: string;

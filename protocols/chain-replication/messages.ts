@@ -52,7 +52,7 @@ export interface Ack {
 }
 
 /** CRAQ: a server with a dirty version asks the tail what is committed. */
-export interface VersionQuery {
+interface VersionQuery {
   readonly type: "VersionQuery";
   readonly epoch: number;
   readonly read: Update;
@@ -66,4 +66,3 @@ export interface Version {
 }
 
 export type ChainMessage = Updates | Ack | VersionQuery | Version;
-export type Message = Heartbeat | Lease | ChainMessage;

@@ -86,18 +86,18 @@ export interface Kept {
 }
 
 /** The session has ended: its lease had expired. */
-export interface SessionOver {
+interface SessionOver {
   readonly type: "session-over";
   readonly session: SessionId;
 }
 
 /** The answer to a call or keep-alive with an older epoch than the master's (§2.9, 1). */
-export interface NewEpoch {
+interface NewEpoch {
   readonly type: "new-epoch";
   readonly epoch: number;
 }
 
-export interface NotMaster {
+interface NotMaster {
   readonly type: "not-master";
   readonly master?: NodeId;
 }
@@ -108,7 +108,7 @@ export type FromCell = Answer | Kept | SessionOver | NewEpoch | NotMaster;
 // ---- The resource -------------------------------------------------------------------------------------------------------
 
 /** "A sequencer: the name of the lock, the mode (here: exclusive), and the lock generation number" (§2.4). */
-export interface Sequencer {
+interface Sequencer {
   readonly file: string;
   readonly generation: number;
 }

@@ -77,7 +77,7 @@ export interface Read extends Call {
 }
 
 /** The master's answer to a heartbeat grants and extends leases, counted from when that was sent. */
-export interface Leases {
+interface Leases {
   readonly type: "Leases";
   readonly sinceMs: Ms;
   readonly leases: readonly Lease[];

@@ -17,7 +17,7 @@ export interface Leads {
 }
 
 /** The fact "committed": all records before `end` are, says the leader of this epoch. */
-export interface Committed extends Leads {
+interface Committed extends Leads {
   readonly end: number;
 }
 

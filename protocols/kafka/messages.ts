@@ -115,20 +115,20 @@ export interface FetchFollowerResponse {
 
 // Clients
 
-export interface Metadata {
+interface Metadata {
   readonly type: "Metadata";
 }
 
-export interface MetadataResponse {
+interface MetadataResponse {
   readonly type: "MetadataResponse";
   readonly partitions: Partitions;
 }
 
-export interface InitProducerId {
+interface InitProducerId {
   readonly type: "InitProducerId";
 }
 
-export interface InitProducerIdResponse {
+interface InitProducerIdResponse {
   readonly type: "InitProducerIdResponse";
   readonly producerId: string;
 }
@@ -220,8 +220,8 @@ export interface OffsetCommitResponse {
   readonly result: "ok" | "ILLEGAL_GENERATION";
 }
 
-export type ToController = BrokerHeartbeat | AlterPartition;
-export type ToBroker =
+type ToController = BrokerHeartbeat | AlterPartition;
+type ToBroker =
   | LeaderAndIsr
   | FetchFollower
   | FetchFollowerResponse

@@ -12,12 +12,12 @@ export interface Acquire {
 }
 
 /** Restarts the lease if this owner still has the lock. */
-export interface Extend {
+interface Extend {
   readonly f: "extend";
   readonly owner: Owner;
 }
 
-export interface Release {
+interface Release {
   readonly f: "release";
   readonly owner: Owner;
 }
@@ -33,7 +33,7 @@ export interface Expire {
 }
 
 /** Asks for the current holder. */
-export interface Holder {
+interface Holder {
   readonly f: "holder";
 }
 
@@ -52,13 +52,13 @@ export interface Ask {
 }
 
 /** The command has been executed with this result. */
-export interface Answer {
+interface Answer {
   readonly type: "answer";
   readonly id: string;
   readonly result: unknown;
 }
 
-export interface Redirect {
+interface Redirect {
   readonly type: "redirect";
   readonly id: string;
   readonly to?: NodeId;

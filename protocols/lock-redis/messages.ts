@@ -32,13 +32,13 @@ export interface Granted {
 }
 
 /** The key exists. */
-export interface Taken {
+interface Taken {
   readonly type: "taken";
   readonly owner: Owner;
 }
 
 /** The key does not contain this owner, because it was deleted now or earlier. */
-export interface Released {
+interface Released {
   readonly type: "released";
   readonly owner: Owner;
 }

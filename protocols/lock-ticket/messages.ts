@@ -23,14 +23,14 @@ export interface Extend {
 }
 
 /** The owner has this ticket and must wait. */
-export interface Wait {
+interface Wait {
   readonly type: "wait";
   readonly owner: Owner;
   readonly ticket: number;
 }
 
 /** The ticket has been called. `nth`: the owner's latest request known to the server, from which it may count its lease. */
-export interface Called {
+interface Called {
   readonly type: "called";
   readonly owner: Owner;
   readonly ticket: number;

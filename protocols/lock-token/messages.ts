@@ -58,7 +58,7 @@ export interface Extend {
 }
 
 /** The owner has the token. `nth`: the owner's latest request known to the coordinator, from which it may count its lease. */
-export interface Granted {
+interface Granted {
   readonly type: "granted";
   readonly owner: Owner;
   readonly token: number;
@@ -66,7 +66,7 @@ export interface Granted {
   readonly leaseMs: Ms;
 }
 
-export interface Queued {
+interface Queued {
   readonly type: "queued";
   readonly owner: Owner;
 }

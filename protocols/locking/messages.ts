@@ -15,7 +15,7 @@ export interface Write {
   readonly token?: number;
 }
 
-export interface Accepted {
+interface Accepted {
   readonly type: "accepted";
   readonly owner: Owner;
 }

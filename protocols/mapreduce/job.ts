@@ -4,7 +4,7 @@ import type { Ms, NodeId, Request } from "../../harness/protocol.ts";
 import type { Counts, CountWords } from "../../harness/workloads/word-count.ts";
 import type { Attempt, Input, SavedJob, Task } from "./messages.ts";
 
-export interface Execution {
+interface Execution {
   readonly worker: NodeId;
   readonly sinceMs: Ms;
 }

@@ -45,7 +45,7 @@ export interface Assign {
   readonly task: Task;
 }
 
-export interface Ping {
+interface Ping {
   readonly type: "ping";
   readonly epoch: number;
   readonly number: number;
@@ -86,7 +86,7 @@ export interface WriteFile {
   readonly counts: Counts;
 }
 
-export interface Written {
+interface Written {
   readonly type: "written";
   readonly file: string;
   readonly part: string;
@@ -99,12 +99,12 @@ export interface Rename {
   readonly to: string;
 }
 
-export interface Renamed {
+interface Renamed {
   readonly type: "renamed";
   readonly to: string;
 }
 
-export interface ReadFile {
+interface ReadFile {
   readonly type: "read-file";
   readonly file: string;
 }
@@ -127,7 +127,7 @@ export interface Elected {
   readonly checkpoint: readonly SavedJob[];
 }
 
-export interface Checkpoint {
+interface Checkpoint {
   readonly type: "checkpoint";
   readonly epoch: number;
   readonly jobs: readonly SavedJob[];
@@ -142,9 +142,9 @@ export interface SavedJob {
   readonly reduces: readonly boolean[];
 }
 
-export type ToMaster = Pong | Elected | FileRead;
-export type ToWorker = Assign | Ping | ReadRegion | Region | Written | Renamed;
-export type ToStorage = WriteFile | Rename | ReadFile | BecomeMaster | Checkpoint;
+type ToMaster = Pong | Elected | FileRead;
+type ToWorker = Assign | Ping | ReadRegion | Region | Written | Renamed;
+type ToStorage = WriteFile | Rename | ReadFile | BecomeMaster | Checkpoint;
 export type Message = ToMaster | ToWorker | ToStorage;
 
 /** The output file of a reduce task. */

@@ -14,7 +14,7 @@ const PROMISED = "promised";
 const ACCEPTED = "accepted";
 const CHECKPOINT = "checkpoint";
 
-export interface Checkpoint {
+interface Checkpoint {
   readonly state: State;
   /** The pvalues accepted for later slots. */
   readonly accepted: readonly PValue[];

@@ -53,13 +53,13 @@ export interface P2b {
 }
 
 /** The receiver's ballot is too low; this is the one that the sender has promised. */
-export interface Preempted {
+interface Preempted {
   readonly type: "preempted";
   readonly ballot: Ballot;
 }
 
 /** Reports a decided command. */
-export interface Decision extends Decided {
+interface Decision extends Decided {
   readonly type: "decision";
 }
 

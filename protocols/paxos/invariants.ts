@@ -254,7 +254,7 @@ export const chosenBinds: Invariant = {
 };
 
 /** Counts promises as they are sent, so it also knows those that the proposer has not received: then another majority may allow the value. */
-export const followsPromises: Invariant = {
+const followsPromises: Invariant = {
   name: "proposals follow promises",
   lemma: true,
   states:
@@ -305,7 +305,7 @@ export const followsPromises: Invariant = {
   },
 };
 
-export const numbersGrow: Invariant = {
+const numbersGrow: Invariant = {
   name: "numbers grow",
   lemma: true,
   states: "A proposer never uses a proposal number again, also after a crash: it remembers the highest that it has tried (§2.5).",

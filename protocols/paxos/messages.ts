@@ -69,7 +69,7 @@ export interface Learned extends Proposal {
 }
 
 /** Presence message between proposers, to elect the distinguished one. */
-export interface Present {
+interface Present {
   readonly type: "present";
 }
 

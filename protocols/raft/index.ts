@@ -15,7 +15,7 @@ import type { StateMachine } from "./state-machine.ts";
 
 export type { Host, HostedRaft } from "./hosted.ts";
 export { invariants as raftInvariants, leader as raftLeader } from "./invariants.ts";
-export { type KeyValueOp, keyValue, type Store, type Value } from "./key-value.ts";
+export { type KeyValueOp, keyValue, type Value } from "./key-value.ts";
 export { invariantOf, Part, selectorOf } from "./part.ts";
 export { orders as raftOrders, Raft } from "./raft.ts";
 export { Sessions } from "./sessions.ts";

@@ -33,7 +33,7 @@ export interface SavedState {
   readonly sessions: readonly SavedSession[];
 }
 
-export interface SavedSession {
+interface SavedSession {
   readonly client: NodeId;
   readonly serial: number;
   readonly result: unknown;

@@ -20,7 +20,7 @@ import type {
 import { InnerContext } from "./inner-context.ts";
 
 /** A component's message on the network. */
-export interface WrappedMessage {
+interface WrappedMessage {
   /** The component's name and the message's own type. */
   readonly type: string;
   readonly content: unknown;

@@ -1,7 +1,7 @@
 /** What the groups of a sharded store say to each other. A message goes to all members of a group, and only its leader acts on it. */
 
 export type Key = string;
-export type List = readonly number[];
+type List = readonly number[];
 export type Lists = Readonly<Record<Key, List>>;
 
 /** A read has null until it is done. */
@@ -13,7 +13,7 @@ export interface Transaction {
 }
 
 /** Where a shard is. The version counts its moves, so the greater one is the newer. */
-export interface Placement {
+interface Placement {
   readonly group: number;
   readonly version: number;
 }

@@ -10,7 +10,7 @@ export interface Event {
 export type Row = readonly [key: string, value: number, sum: number];
 
 /** Divides a stream into what belongs to a checkpoint and what comes after it. */
-export interface Barrier {
+interface Barrier {
   readonly checkpoint: number;
 }
 

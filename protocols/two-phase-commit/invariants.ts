@@ -5,14 +5,14 @@ import type { Balances } from "../../harness/workloads/bank.ts";
 import type { Decision, Outcome, Prepare, Txn, Vote, Work } from "./messages.ts";
 
 /** The fact "decided" of the coordinator: a commit is in its log. */
-export interface Decided {
+interface Decided {
   readonly txn: Txn;
   readonly outcome: Outcome;
   readonly participants: readonly NodeId[];
 }
 
 /** The fact "prepared" of a participant: the record is in its log, and it may vote yes. */
-export interface Prepared {
+interface Prepared {
   readonly txn: Txn;
   readonly changes: Balances;
   /** The option in-doubt-limit, if set. */
@@ -20,7 +20,7 @@ export interface Prepared {
 }
 
 /** The facts "committed" and "aborted" of a participant: it knows the outcome and has executed it. */
-export interface Concluded {
+interface Concluded {
   readonly txn: Txn;
 }
 

@@ -9,7 +9,7 @@ import { resourceFigure } from "./provable.ts";
 import { type Detector, type Observation, scrapeMs } from "./settings.ts";
 import type { Watched } from "./watch.ts";
 
-export interface Range {
+interface Range {
   readonly least: number;
   readonly most: number;
 }

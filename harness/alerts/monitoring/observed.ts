@@ -8,7 +8,7 @@ import { firstViolation } from "./checker.ts";
 import { type Interval, mergeIntervals } from "./demands.ts";
 import { type AlertStep, storyOf } from "./story.ts";
 
-export interface AlertBand extends Interval {
+interface AlertBand extends Interval {
   readonly name: string;
   readonly state: "pending" | "firing" | "paged";
   /** The labels of its alerts. */

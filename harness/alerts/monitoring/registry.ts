@@ -5,7 +5,7 @@ import { formatSeries, plainName } from "../promql/exposition.ts";
 import { formatFloat } from "../promql/numbers.ts";
 
 /** The bounds of every histogram. They serve seconds and milliseconds alike. */
-export const bounds = [0.001, 0.01, 0.1, 1, 10, 100, 1_000, 10_000].flatMap((decade) =>
+const bounds = [0.001, 0.01, 0.1, 1, 10, 100, 1_000, 10_000].flatMap((decade) =>
   [1, 2.5, 5].map((step) => Number((decade * step).toPrecision(2))),
 );
 

@@ -24,7 +24,7 @@ export interface AlertScore {
 }
 
 /** A time in which clients suffered and nothing fired. */
-export interface BlindSpot {
+interface BlindSpot {
   readonly seed: number;
   readonly fromMs: number;
   readonly toMs: number;

@@ -17,7 +17,7 @@ export interface Route {
   readonly routes: readonly Route[];
 }
 
-export interface Inhibition {
+interface Inhibition {
   readonly source: readonly Matcher[];
   readonly target: readonly Matcher[];
   readonly equal: readonly string[];

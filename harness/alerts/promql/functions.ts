@@ -7,7 +7,7 @@ import { anchored, expandGroups, type Labels, labelOf, noLabels, withLabels } fr
 import { quantile } from "./numbers.ts";
 import { type RangeFunction, rangeFunctions, regression } from "./range-functions.ts";
 
-export interface Call {
+interface Call {
   readonly atMs: number;
   readonly written: readonly Expression[];
 }

@@ -6,7 +6,7 @@ export type Labels = Readonly<Record<string, string>>;
 export const noLabels: Labels = {};
 
 /** What says which metric a series is, and is dropped by arithmetic. */
-export const metadata = ["__name__", "__type__", "__unit__"];
+const metadata = ["__name__", "__type__", "__unit__"];
 
 export function labelOf(labels: Labels, name: string): string {
   return Object.hasOwn(labels, name) ? labels[name]! : "";

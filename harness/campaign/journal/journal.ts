@@ -50,7 +50,7 @@ export interface Asked {
 export type JournalOutput = (key: string) => Required<Omit<CampaignJournal, "entries">>;
 
 /** Who writes a journal, as long as it lives. */
-export interface Writer {
+interface Writer {
   readonly pid: number;
   readonly host: string;
 }

@@ -3,7 +3,7 @@
 import type { BlockCounts } from "../../run/metrics/code.ts";
 import type { CodeFile, CodeFunction, CodeMap } from "../../sim/model/servers.ts";
 
-export interface CoveredFunction extends CodeFunction {
+interface CoveredFunction extends CodeFunction {
   /** For each block: in how many runs it ran. */
   readonly runs: readonly number[];
 }

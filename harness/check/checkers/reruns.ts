@@ -80,7 +80,7 @@ export interface UpgradeReruns {
 }
 
 /** Further runs. Their results depend only on their arguments and the scenario, so a checker that makes them is still pure. */
-export interface FurtherRuns {
+interface FurtherRuns {
   readonly upgrade?: UpgradeReruns | undefined;
   /** Runs a script on the same cluster without faults, on a network with constant delays. Nodes that `operations` start wait for the script. */
   calm(

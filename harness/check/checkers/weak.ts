@@ -14,7 +14,7 @@ type LastReads = NonNullable<Checker["lastReads"]>;
 const oneRead: LastReads = () => [{ f: "read" }];
 
 /** `lastReads` is by default one read. */
-export function converges(kind: ReplicatedType, describe: Describe, lastReads = oneRead): Checker {
+function converges(kind: ReplicatedType, describe: Describe, lastReads = oneRead): Checker {
   const demands = "After the settle time, all replicas return the same value, which includes every acknowledged update.";
   const checker = anomalyChecker({ name: "converges", demands, lastReads }, describe, (recording) => {
     const result = checkConvergence(

@@ -47,7 +47,7 @@ export type ClosedFormResult =
     };
 
 /** What a search says of some of the operations. */
-export type SearchResult =
+type SearchResult =
   | { readonly verdict: "valid"; readonly order: readonly number[] }
   | { readonly verdict: "invalid"; finding(): Invalid }
   | { readonly verdict: "unknown" };

@@ -20,7 +20,7 @@ type Pair = readonly [take: number, item: number];
 const EFFORT = 40_000;
 
 /** Assigns items to the lost takes so that nothing blocks a response; "nothing does" if that is impossible, "undecided" if it takes too long. */
-export function assignLostTakes(columns: Columns, obstructed: ObstacleFinder): readonly Pair[] | "nothing does" | "undecided" {
+function assignLostTakes(columns: Columns, obstructed: ObstacleFinder): readonly Pair[] | "nothing does" | "undecided" {
   const { size, kind, inv } = columns;
   const lost: number[] = [];
   for (let i = 0; i < size; i++) if (kind[i] === LOST) lost.push(i);

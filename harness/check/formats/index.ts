@@ -64,7 +64,7 @@ export interface Reading {
 }
 
 /** For histories too large to keep as they are. Elle's short forms are read too: completions alone, and events without a process. */
-export interface Packing {
+interface Packing {
   /** What is kept of an event's value. @throws FormatError */
   pack(event: FileEvent): unknown;
   /** @throws FormatError */

@@ -24,7 +24,7 @@ const inJson: Readonly<Record<string, string>> = {
 };
 
 /** The same for objects and lists as Python and JavaScript print them, and for JSON with a comma too many. @throws SyntaxError */
-export function parseLooseJson(text: string): unknown {
+function parseLooseJson(text: string): unknown {
   const json = text.replace(LOOSE, (token, quoted: string | undefined, name: string | undefined) => {
     if (quoted !== undefined) return JSON.stringify(quoted.replace(/\\(['\\])/g, "$1"));
     return name === undefined ? (inJson[token] ?? token) : JSON.stringify(name);

@@ -1,7 +1,7 @@
 /** Invariants as written in a scenario: nine forms over facts and the state of nodes. Plain JSON. */
 
 /** Names of fields. `node` is the node itself, unless there is a field of that name. */
-export type Per = string | readonly string[];
+type Per = string | readonly string[];
 
 interface Named {
   /** Its name in reports and under `expect`; default: its words, such as "at-most-one leader per term". */
@@ -42,7 +42,7 @@ export interface SurvivesRestart extends Named {
 }
 
 /** No node states this fact. */
-export interface Never extends Named {
+interface Never extends Named {
   readonly never: string;
 }
 

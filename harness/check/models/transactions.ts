@@ -6,7 +6,7 @@ import { fingerprint } from "../search/fingerprint.ts";
 import { isSameData, type Value } from "./shared.ts";
 
 /** ["read", key, the value read, null before that] or ["write", key, value] */
-export type MultiRegisterStep = readonly [f: "read" | "write", key: string, value: Value];
+type MultiRegisterStep = readonly [f: "read" | "write", key: string, value: Value];
 export type MultiRegisterInput = { readonly f: "txn"; readonly value: readonly MultiRegisterStep[] };
 
 /** ["read", key, the list read, null before that] or ["append", key, value] */

@@ -54,7 +54,7 @@ const forbiddenFrom: Readonly<Record<string, readonly IsolationLevel[]>> = {
 export const anomalyNames: readonly string[] = Object.keys(forbiddenFrom);
 
 /** True when every history that keeps `level` also keeps `other`. */
-export function implies(level: IsolationLevel, other: IsolationLevel): boolean {
+function implies(level: IsolationLevel, other: IsolationLevel): boolean {
   return level === other || below[level].some((lower) => implies(lower, other));
 }
 

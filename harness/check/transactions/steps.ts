@@ -12,7 +12,7 @@ export type TransactionModel = "list-append" | "rw-register";
 /** ["r", key, what was read], ["append", key, value] or ["w", key, value]. The first may also be spelt "read" and "write". */
 export type TransactionStep = readonly [f: string, key: unknown, value?: unknown];
 
-export const READ = 0;
+const READ = 0;
 export const WRITE = 1;
 /** A read whose response nobody knows. */
 export const ASKED = 2;

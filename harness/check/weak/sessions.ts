@@ -18,17 +18,17 @@ export const sessionGuarantees = [
 export type SessionGuarantee = (typeof sessionGuarantees)[number];
 
 /** An operation as a read, a write, or both. A value is its key and its contents, as text. */
-export interface Access {
+interface Access {
   readonly operation: Placed;
   readonly key: unknown;
   readonly reads: string | undefined;
   readonly writes: string | undefined;
 }
 
-export const valueName = (key: unknown, value: unknown): string => fingerprint([key ?? null, value])!;
+const valueName = (key: unknown, value: unknown): string => fingerprint([key ?? null, value])!;
 
 /** The reads that got a response, and the writes that may have happened. A cas that found another value is left out. */
-export function accessesOf(history: History): readonly Access[] {
+function accessesOf(history: History): readonly Access[] {
   return placed(history).flatMap((operation): Access[] => {
     const { input, output, outcome } = operation;
     const { f, key } = input;

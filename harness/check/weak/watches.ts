@@ -8,7 +8,7 @@ import type { History } from "../history.ts";
 import { expectNames, grouped, type Placed, placed, refuse, resultOf } from "./shared.ts";
 
 /** A change. The value of a deletion is null. */
-export interface WatchEvent {
+interface WatchEvent {
   readonly revision: number;
   readonly key: unknown;
   readonly value: unknown;

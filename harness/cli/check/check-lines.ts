@@ -21,7 +21,7 @@ export interface Judged {
 }
 
 /** How the user says what a hint asks for: on the command line, or in code. */
-export interface Switches {
+interface Switches {
   /** Says what the object holds at first; the value is JSON. */
   initial(value: string): string;
   /** Says that a read of nil found no value. */

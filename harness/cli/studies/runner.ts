@@ -33,7 +33,7 @@ export interface Study {
   each<V, R extends object>(variants: readonly V[], how: Measuring<V, R>): Promise<R[]>;
 }
 
-export interface Measuring<V, R> {
+interface Measuring<V, R> {
   measure(variant: V): Promise<R>;
   /** What stands behind "3/20" in the progress bar. */
   progress(results: readonly R[]): string;

@@ -3,7 +3,7 @@
 import type { Costs } from "../../sim/model/servers.ts";
 
 /** The virtual time and the work so far, in µs, and the number of operations. */
-export interface Mark {
+interface Mark {
   readonly atUs: number;
   readonly workUs: number;
   readonly operations: number;

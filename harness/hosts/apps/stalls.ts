@@ -10,7 +10,7 @@ import type { PlayedRecording, Setup, WorldOptions } from "../../worlds/world.ts
 import type { RecoveryResult } from "./lifetime/result.ts";
 import type { RecoveryOptions } from "./lifetime/run-recovery.ts";
 
-export interface Trial {
+interface Trial {
   readonly recording: PlayedRecording;
   readonly recovery: RecoveryResult;
   /** Whether it has stalled after a TCP connection had timed out sooner than on Linux. */

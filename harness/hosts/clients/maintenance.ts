@@ -11,7 +11,7 @@ export interface MaintenanceContext<Drivers, Connection> extends OperationContex
 }
 
 /** One operation. By the server's own documentation, it changes nothing that the workload sees. */
-export interface MaintenanceOperation<Drivers, Connection, Result = unknown> extends MaintenanceKind {
+interface MaintenanceOperation<Drivers, Connection, Result = unknown> extends MaintenanceKind {
   /** Default: with every connection string. */
   appliesTo?(target: Target): boolean;
   /**

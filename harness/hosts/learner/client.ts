@@ -257,7 +257,7 @@ const shapeOf = (statement: Statement): string =>
     : `${statement.verb} ${storesOf(statement)}`;
 
 /** The statements that changed something, and were not rolled back. */
-export function committedWrites(statements: readonly Statement[]): Statement[] {
+function committedWrites(statements: readonly Statement[]): Statement[] {
   let writes: Statement[] = [];
   const begun = new Map<number, number>();
   for (const [i, statement] of statements.entries()) {

@@ -59,7 +59,7 @@ const date = generated({ type: "string", format: "date" });
 const boolean = generated({ type: "boolean" });
 export const hostName = generated({ type: "string", pattern: "^[a-z]{8}\\.example\\.com$" });
 /** For rules that the usual test password does not meet. */
-export const otherPasswords = ["Secret@Pass123!", "Secret123"];
+const otherPasswords = ["Secret@Pass123!", "Secret123"];
 
 const phrase = (name: string): string => wordsOf(name).join(" ");
 export const slotOf = ({ name, isRequired }: Pick<Field, "name" | "isRequired">, schema: Schema): Slot => ({

@@ -20,7 +20,7 @@ import { type Blocked, giveOptional, type Task } from "./task.ts";
 export const fixedDeadline = "A jump of the wall clock does not move a deadline that is already set.";
 const cpuTime = "It runs like CLOCK_MONOTONIC, because computing takes no virtual time.";
 
-export const clocks = new Choices(
+const clocks = new Choices(
   "a clock",
   {
     CLOCK_REALTIME,

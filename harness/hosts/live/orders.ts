@@ -81,7 +81,7 @@ export interface RunSpec {
 }
 
 /** Something that makes a link slower. `by`: the fault, unless it is the ordinary network. */
-export interface Delay {
+interface Delay {
   readonly by?: string;
   readonly latency?: Latency | undefined;
   readonly lossPpm?: number | undefined;

@@ -148,7 +148,7 @@ function runPhases(setup: Setup, run: Simulation, remote: Remote, instruments: L
   return run.record();
 }
 
-export function overloadOf({ lateMs }: Pick<LiveCluster, "lateMs">): string | undefined {
+function overloadOf({ lateMs }: Pick<LiveCluster, "lateMs">): string | undefined {
   const [load, cores] = [loadavg()[0]!, availableParallelism()];
   if (lateMs > overload.lateMs) return `the machine stalled for ${Math.round(lateMs)} ms`;
   return load > overload.load * cores ? `the machine was overloaded (a load of ${load.toFixed(1)} on ${cores} cores)` : undefined;

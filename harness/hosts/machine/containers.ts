@@ -20,9 +20,3 @@ export interface ContainerControl {
   afterStop(host: ProcessHost): void;
   onPowerCut?(): void;
 }
-
-/** The processes that run the programs of a machine: its own, or else its containers with the main one first. */
-export function containersOf(process: Process | undefined): Process[] {
-  if (process === undefined) return [];
-  return process.containers === undefined ? [process] : [...process.containers.running.values()];
-}

@@ -45,7 +45,7 @@ const escapes: Readonly<Record<string, readonly [what: string, instead: string]>
 };
 
 /** Thrown for a process that has left the simulation. */
-export class EscapeError extends CannotHostError {
+class EscapeError extends CannotHostError {
   constructor(type: string, line: string | undefined) {
     const [what, instead] = escapes[type]!;
     super(`${line ?? "a package"} reaches ${what} (${type}), which makes the run nondeterministic; ${instead}`);

@@ -88,7 +88,7 @@ export type Ending =
   | { readonly kind: "unsupported"; readonly reason: string };
 
 /** The process waits for input, or until its monotonic clock shows `untilUs`. Without a timeout, that is the largest safe integer. */
-export interface Wait {
+interface Wait {
   readonly kind: "wait";
   readonly untilUs: number;
   /** False if the process still has work, and only lets the simulator's time catch up. */

@@ -12,7 +12,7 @@ export interface Share {
 /** About how many seeds one rotation has. */
 const rotationLength = 100;
 /** A step that was tried may still fail in another state, so a profile never stops altogether. */
-export const keptShare = 0.25;
+const keptShare = 0.25;
 
 /** The seeds during which the same profiles have had enough runs. */
 interface Phase<Name> {

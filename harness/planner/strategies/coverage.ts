@@ -18,7 +18,7 @@ import { groupFaults, withFaults } from "../common/groups.ts";
  * The number of seeds that share a corpus. Several batches' worth would leave workers idle; with fewer, the search
  * learns nothing.
  */
-export const sliceOfCoverage = 250;
+const sliceOfCoverage = 250;
 /** The number of runs at the start of a slice that always use a fresh plan. */
 const fresh = 20;
 /** The maximum size of a corpus. The oldest plan is evicted first. */

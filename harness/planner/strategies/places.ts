@@ -15,7 +15,7 @@ import { type Group, groupFaults, withFaults } from "../common/groups.ts";
 
 export const places: Strategy = (context) => (plan, chance) => placeFaults(context, plan, chance);
 
-export function placeFaults(context: PlanContext, plan: Plan, chance: Chance, percent = chance.pick([30, 50])): Plan {
+function placeFaults(context: PlanContext, plan: Plan, chance: Chance, percent = chance.pick([30, 50])): Plan {
   const counts = context.counts();
   const { groups, rest } = groupFaults(context, plan);
   // Only these may begin at any event. Clock faults may not: how far clocks differ at one time is part of what a protocol tolerates.

@@ -26,7 +26,7 @@ export interface ObservedRequest extends Event {
   readonly isSkipped?: true;
 }
 
-export interface Restart extends Event {
+interface Restart extends Event {
   readonly node: NodeId;
 }
 

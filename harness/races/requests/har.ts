@@ -14,7 +14,7 @@ export interface Exchange {
   readonly isRelative?: true;
 }
 
-export interface OmittedRequest {
+interface OmittedRequest {
   /** The method and path, such as "POST /avatars". */
   readonly name: string;
   readonly reason: string;

@@ -13,9 +13,7 @@ export interface Input {
 }
 
 /** What a runtime expression selects. `place` is as in a reference: ".items.0.id" or ":etag". */
-export type Selection =
-  | { readonly from: "response"; readonly place: string }
-  | { readonly from: "request"; readonly input: Input };
+type Selection = { readonly from: "response"; readonly place: string } | { readonly from: "request"; readonly input: Input };
 
 /** The value that a link gives to one input. `affixes`: the text before and after an embedded expression. */
 export type LinkedValue =

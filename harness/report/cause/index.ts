@@ -9,11 +9,9 @@ import { visible } from "../words/text.ts";
 import { causeOf } from "./cause.ts";
 import type { Cause } from "./model.ts";
 
-export { type Excerpt, excerptLines, excerptsOf } from "./excerpts.ts";
-export { causeLines, departureSentence } from "./lines.ts";
+export { excerptLines, excerptsOf } from "./excerpts.ts";
+export { causeLines } from "./lines.ts";
 export type { Cause } from "./model.ts";
-export type { Departure } from "./right-code.ts";
-export type { CauseStep } from "./step.ts";
 
 const known = new WeakMap<TracedRun, Cause | undefined>();
 

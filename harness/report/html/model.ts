@@ -141,7 +141,7 @@ export interface PageLogs {
 }
 
 /** Relative addresses. */
-export interface Links {
+interface Links {
   readonly index: string;
   readonly previous?: string;
   readonly next?: string;
@@ -169,7 +169,7 @@ export interface SourceFile {
   readonly lines: readonly (readonly [number, string])[];
 }
 
-export interface Story {
+interface Story {
   readonly steps: readonly StoryStep[];
   /** Events that it leaves out. */
   readonly left: number;
@@ -198,7 +198,7 @@ export interface StoryStep {
 }
 
 /** What becomes of the violation without one part of the counterexample. */
-export interface Necessity {
+interface Necessity {
   /** "fault nap", "operation o3". */
   readonly part: string;
   readonly what: string;

@@ -4,7 +4,7 @@ import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
 import type { Diagram } from "../html/model.ts";
 import { unpackState } from "../html/pack.ts";
 
-export interface Field {
+interface Field {
   readonly name: string;
   readonly value: unknown;
   /** What it was before this very event; only where that differs. */

@@ -9,7 +9,7 @@ import { isBookkeeping, messageName } from "../words/messages.ts";
 /** The fate of a message. Late: it took far longer than most. Dropped: it reached the receiver, but was not delivered. */
 export type MessageFate = "delivered" | "late" | "held" | "doubled" | "lost" | "cut" | "dropped" | "flying";
 
-export type Send = Extract<TraceRecord, { kind: "send" }>;
+type Send = Extract<TraceRecord, { kind: "send" }>;
 
 export interface Arrival {
   readonly n: number;

@@ -325,7 +325,7 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
 }
 
 /** The totals line: verdict counts, the base seed, and the reports folder. */
-export function suiteLine({ campaigns, baseSeed, interrupted, wallMs, cpuMs, skipped }: Suite, setting: Setting): string {
+function suiteLine({ campaigns, baseSeed, interrupted, wallMs, cpuMs, skipped }: Suite, setting: Setting): string {
   const { out, paint } = setting;
   const stand = campaigns.map((campaign) => standing(campaign, setting));
   const counted = looks

@@ -27,7 +27,7 @@ const maxReasons = 8;
 
 export const scoreColumns = ["alert", "due", "missed", "late", "mean delay", "longest", "fired", "false alarms"];
 
-export function scoreRow(name: string, score: AlertScore): readonly string[] {
+function scoreRow(name: string, score: AlertScore): readonly string[] {
   const { kind, due, missed, late, delayMs, longestDelayMs, fired, falseAlarms } = score;
   const delays = due > missed ? [delayMs / (due - missed), longestDelayMs].map(formatTime) : ["-", "-"];
   return [kind === "rule" ? name : `${name} (${kind})`, due, missed, late, ...delays, fired, falseAlarms].map(String);

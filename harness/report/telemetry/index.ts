@@ -15,6 +15,6 @@ export const telemetryFiles: readonly RunFile[] = [
   },
 ];
 
-export { alertCause, scoreLines } from "./alerts.ts";
-export { correlationLines, traceIdsOf } from "./correlation.ts";
+export { scoreLines } from "./alerts.ts";
+export { correlationLines } from "./correlation.ts";
 export { dashboardPart } from "./panels.ts";

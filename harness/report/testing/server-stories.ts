@@ -84,7 +84,7 @@ export function runOf(records: readonly Fields[], usual: readonly string[] = [],
 }
 
 const describe = ({ f }: Op, result: unknown): string => (result === undefined ? f : `${f} -> ${result}`);
-export const serverSetting: Setting = { ...setting, words: () => ({ ...words, describe }) };
+const serverSetting: Setting = { ...setting, words: () => ({ ...words, describe }) };
 
 /** The story.txt of such a run. */
 export function storyText(

@@ -13,7 +13,7 @@ export function range<T>(min: T, max: T): string {
 }
 
 /** Returns "17 s of writes" for the `lostUs` of a row. */
-export function describeLostPeriod(us: number): string {
+function describeLostPeriod(us: number): string {
   return `${us < 9_950_000 ? seconds(us) : Math.round(us / 1_000_000)} s of writes`;
 }
 

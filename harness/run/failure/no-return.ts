@@ -19,7 +19,7 @@ export interface Share {
 }
 
 /** A prefix: everything that had happened by then. */
-export interface Prefix extends Share {
+interface Prefix extends Share {
   /** How many handlers had run. */
   readonly handlers: number;
   readonly atUs: number;

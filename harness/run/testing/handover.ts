@@ -12,7 +12,7 @@ type Op =
 /** The last serial of each client, and its result. */
 type Done = Readonly<Record<NodeId, { readonly serial: number; readonly result: number | boolean | null }>>;
 
-export interface How {
+interface How {
   /** Goes on answering after it has moved. */
   readonly lingers?: boolean;
   /** Applies a request again that comes twice. */

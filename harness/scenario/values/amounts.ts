@@ -14,7 +14,7 @@ import { whenWords } from "../words.ts";
 import { optionKind } from "./options.ts";
 
 /** Durations count in microseconds, rates in parts per million. */
-export type AmountKind = "duration" | "rate" | "number";
+type AmountKind = "duration" | "rate" | "number";
 
 export interface Amount {
   /** Its name on the command line: "nap.for", "workload.lease", "options.heartbeat", "settle". */

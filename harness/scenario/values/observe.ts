@@ -120,7 +120,7 @@ export const alerts = doc(
 );
 
 /** A file that a scenario names: its path from the working directory and its text, or why it cannot be read. */
-export type ReadFile = (written: string) => { readonly name: string; readonly text: string } | string;
+type ReadFile = (written: string) => { readonly name: string; readonly text: string } | string;
 
 export interface ObserveContext {
   readonly cluster: Pick<Scenario, "servers" | "clients">;

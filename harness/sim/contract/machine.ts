@@ -24,7 +24,7 @@ export type MachineOrder =
   | DamageOrder;
 
 /** Kills the machine's process after this many effects of its last handler. */
-export interface KillOrder {
+interface KillOrder {
   readonly killAfter: number;
 }
 

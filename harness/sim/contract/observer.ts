@@ -4,7 +4,7 @@ import type { NodeId } from "../../protocol.ts";
 import type { Effects } from "./effects.ts";
 
 /** A handler that has returned. */
-export interface Handled {
+interface Handled {
   readonly atUs: number;
   /** One of `handlerKind`. */
   readonly kind: number;

@@ -6,7 +6,7 @@ import type { NameChange } from "../model/servers.ts";
 export type DiskModelName = "strict" | "ext4";
 
 /** Without these fields, writes under different names become durable independently. */
-export interface WriteOrder {
+interface WriteOrder {
   /** A second record that changes atomically with the first. */
   readonly also?: { readonly name: string; readonly value: unknown; readonly summary?: unknown };
   /** Further names. If this write is durable, so is every earlier write under or ordered with one of them, and under its own name. */
@@ -14,7 +14,7 @@ export interface WriteOrder {
 }
 
 /** When a file system made a write. */
-export interface Stamp {
+interface Stamp {
   /** Counts its writes since the machine was switched on. */
   readonly sequence: number;
   /** When the write took effect, in µs. A pause may come between that and the call. */

@@ -11,7 +11,7 @@ export const commandKinds = [
   "finally",
 ] as const;
 
-export type CommandKind = (typeof commandKinds)[number];
+type CommandKind = (typeof commandKinds)[number];
 
 export interface TestCommand {
   /** Its template and its file: "bank/parallel_driver_transfer.py". */

@@ -8,7 +8,7 @@ import type { StepPass } from "./disk-steps.ts";
 import type { CallStack, NameChange, PathLoss } from "./servers.ts";
 
 /** The fields of every record. `n` counts the records of a run from 1. `cause` is the `n` of the record that led to this one, or 0. */
-export interface RecordBase {
+interface RecordBase {
   readonly n: number;
   readonly atUs: number;
   /** Where it happened; "" if it concerns the whole cluster. */
@@ -29,7 +29,7 @@ export interface RecordBase {
 export type Channel = "message" | "request" | "answer";
 
 /** What a TCP segment between hosted apps is for. A "probe" carries no data, and keeps a connection alive. */
-export type SegmentKind = "connect" | "accept" | "data" | "probe" | "end" | "ack" | "reset";
+type SegmentKind = "connect" | "accept" | "data" | "probe" | "end" | "ack" | "reset";
 
 /** What the records of one message share. `tcp` is set only between hosted apps, where each message is a segment. */
 export interface Carried {

@@ -75,11 +75,7 @@ export function withVersions(recording: Recording, scenario: Scenario, rollouts:
 }
 
 /** Where all `count` nodes change at once, as a single one does, the versions meet only in the data. Any later operation counts then. */
-export function succeededWhileMixed(
-  history: readonly RecordedOperation[],
-  changes: readonly VersionChange[],
-  count: number,
-): boolean {
+function succeededWhileMixed(history: readonly RecordedOperation[], changes: readonly VersionChange[], count: number): boolean {
   const isAtOnce = changes.filter(({ stage }) => stage === 1).length === count;
   const upgradedAt = (atUs: number): number =>
     changes.reduce((sum, change) => (change.atUs > atUs ? sum : sum + (change.to === "new" ? 1 : -1)), 0);

@@ -17,7 +17,7 @@ const settings: Settings = {
   leaseMs: 10_000,
 };
 
-export class Fixture {
+class Fixture {
   protected readonly ctx: FakeContext<Message>;
 
   constructor(id: NodeId) {

@@ -18,7 +18,7 @@ const nearDatabase = /database|dbname|datasource|\bdb\b|postgres|psycopg|mysql|m
 const nearBytes = 200;
 
 /** Each address in the text, as "host:port", with its database. */
-export function addressesIn(text: string, databases: readonly Database[]): (readonly [Database, string])[] {
+function addressesIn(text: string, databases: readonly Database[]): (readonly [Database, string])[] {
   const named = (word: string): Database | undefined => databases.find(({ service }) => kinds[service].word.test(word));
   const urls = [...text.matchAll(urlPattern)].flatMap(([, scheme, host, port]) => {
     const database = named(scheme!);

@@ -6,7 +6,7 @@ import { join, posix } from "node:path";
 import { globSync } from "tinyglobby";
 import { decodeText } from "../../../hosts/common/variables.ts";
 
-export interface Manifest {
+interface Manifest {
   readonly name?: string;
   readonly main?: string;
   readonly scripts?: Readonly<Record<string, string>>;
@@ -145,7 +145,7 @@ export function fileAt(base: Codebase, path: string): string | undefined {
 }
 
 /** The project's file that `name` means in an import of the file `from`. Aliases such as "@/db" and "#start/env" are guessed. */
-export function importedFile(base: Codebase, name: string, from: string): string | undefined {
+function importedFile(base: Codebase, name: string, from: string): string | undefined {
   if (name.startsWith(".")) return fileAt(base, posix.join(posix.dirname(from), name));
   if (name.startsWith("node:") || base.uses(name.split("/", name.startsWith("@") ? 2 : 1).join("/")).length > 0) return undefined;
   if (/^[\w-]+$/.test(name)) return undefined;

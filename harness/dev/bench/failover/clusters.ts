@@ -8,7 +8,7 @@ export interface Layout {
   readonly port: (name: string, n: number) => number;
 }
 
-export interface ServerKind {
+interface ServerKind {
   readonly executable: string;
   readonly ports: Readonly<Record<string, number>>;
   /** It becomes source text in the app file, so it may use only its arguments. */

@@ -31,7 +31,7 @@ const maxEvents = 2_200;
 const choose = (text: string, count: number): number => (finish(hashText(text)) >>> 0) % count;
 
 /** The scenario files of protocols, without those that were written for one mutant. */
-export const scenarioFiles = (): readonly string[] =>
+const scenarioFiles = (): readonly string[] =>
   findScenarioFiles(["scenarios"]).filter((file) => !isExample(file) && !/^scenarios.mutants\b/.test(file));
 
 /** Every mutant in its protocol's general scenario, and some in another correct scenario. */

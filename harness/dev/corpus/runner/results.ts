@@ -39,7 +39,7 @@ export type Identity = z.infer<typeof identity>;
 /** Of a whole search, or of a part of one. */
 export type Result = z.infer<typeof result>;
 
-export function keyOf(search: Identity): string {
+function keyOf(search: Identity): string {
   return JSON.stringify(identity.parse(search));
 }
 

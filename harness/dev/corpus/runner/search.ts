@@ -12,7 +12,7 @@ import { type Project, prepareProject } from "./project.ts";
 import { addPart, appendPart, emptyResult, type Identity, type Result, recordedResult } from "./results.ts";
 import { runForStory, showsBug } from "./stories.ts";
 
-export interface Limits {
+interface Limits {
   /** CPU time. The search ends with the first entry of the journal after it. */
   readonly seconds: number;
   readonly runs: number;

@@ -76,7 +76,7 @@ export function medianRatio(ratios: readonly number[]): number {
   return Math.sqrt(sorted[Math.floor(middle)]! * sorted[Math.ceil(middle)]!);
 }
 
-export function geometricMean(ratios: readonly number[]): number {
+function geometricMean(ratios: readonly number[]): number {
   return Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
 }
 

@@ -35,7 +35,7 @@ const maxServingCalls = 10_000;
 const longestUs = 30_000_000;
 
 /** Plain data. */
-export interface SkippedStart {
+interface SkippedStart {
   readonly checkpoint: Checkpoint;
   readonly elapsedMs: number;
   readonly printed: readonly string[];

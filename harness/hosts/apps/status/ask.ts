@@ -6,7 +6,7 @@ import { type ServerStatus, serverRoles } from "../../../sim/model/roles.ts";
 import { withTimeout } from "../timers.ts";
 import type { ClientProcess, StatusMachine } from "./machine.ts";
 
-export interface StatusRequest {
+interface StatusRequest {
   readonly server: NodeId;
   readonly port: number;
   readonly needsDetails: boolean;

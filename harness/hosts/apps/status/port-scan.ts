@@ -82,7 +82,7 @@ export interface Expected {
 }
 
 /** Whether waiting cannot help. `isSettled`: nothing has changed for long, and no container is still starting. */
-export function contradicts(scan: PortScan, { ports, hasTls }: Expected, isSettled: boolean): boolean {
+function contradicts(scan: PortScan, { ports, hasTls }: Expected, isSettled: boolean): boolean {
   const hasResponder = Object.values(scan).some((node) => node.ports.some(({ role }) => role !== undefined));
   return [...ports].some(([server, port]) => {
     const { ports: seen = [], isFinished = false, isIdle = false } = scan[server] ?? {};

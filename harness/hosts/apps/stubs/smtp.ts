@@ -7,7 +7,7 @@ import type { Service } from "../../databases/service.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { decodeMail, type MailText } from "./mail-text.ts";
 
-export interface Mail extends MailText {
+interface Mail extends MailText {
   readonly from: string;
   readonly to: readonly string[];
 }

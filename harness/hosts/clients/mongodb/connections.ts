@@ -14,7 +14,6 @@ export interface Hello {
   readonly ismaster?: boolean;
   readonly secondary?: boolean;
   readonly arbiterOnly?: boolean;
-  readonly isreplicaset?: boolean;
   readonly setName?: string;
   /** "isdbgrid" for mongos. */
   readonly msg?: string;

@@ -21,7 +21,7 @@ export const fixedSettings: Readonly<Record<string, string>> = {
 };
 
 /** Shared memory is copied often, so it is kept small. */
-export const usualSettings: Readonly<Record<string, string>> = {
+const usualSettings: Readonly<Record<string, string>> = {
   shared_buffers: "1MB",
   wal_buffers: "64kB",
   max_connections: "100",

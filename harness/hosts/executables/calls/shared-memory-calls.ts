@@ -62,7 +62,7 @@ interface Segment extends Backing {
 }
 
 /** The segments of System V shared memory, by id. A part of the kernel. */
-export class Segments {
+class Segments {
   readonly byId = new Map<number, Segment>();
   nextId = 1;
   private readonly kernel: Kernel;

@@ -3,21 +3,21 @@
 import { wordIn } from "../../linux/abi/structures.ts";
 import type { Contents } from "../../linux/files/read-only-file.ts";
 
-export const ET_EXEC = 2;
+const ET_EXEC = 2;
 export const ET_DYN = 3;
 export const EM_X86_64 = 62;
 export const PT_LOAD = 1;
 export const PT_DYNAMIC = 2;
-export const PT_INTERP = 3;
+const PT_INTERP = 3;
 export const PT_PHDR = 6;
 export const PT_GNU_STACK = 0x6474e551;
-export const PT_GNU_EH_FRAME = 0x6474e550;
+const PT_GNU_EH_FRAME = 0x6474e550;
 export const PF_X = 1;
 export const PF_W = 2;
 export const PF_R = 4;
 export const SHT_SYMTAB = 2;
-export const SHT_RELA = 4;
-export const SHT_DYNAMIC = 6;
+const SHT_RELA = 4;
+const SHT_DYNAMIC = 6;
 export const SHT_DYNSYM = 11;
 export const SHF_EXECINSTR = 4;
 export const STT_FUNC = 2;

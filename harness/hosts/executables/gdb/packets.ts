@@ -3,7 +3,7 @@
 /** The longest packet that either side sends. */
 export const maxPacketBytes = 0x20000;
 /** Sent between packets for Ctrl-C. */
-export const interruptByte = "\x03";
+const interruptByte = "\x03";
 
 function checksumOf(data: string): string {
   let sum = 0;

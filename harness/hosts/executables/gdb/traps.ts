@@ -12,7 +12,7 @@ import { codeFileOf } from "./program.ts";
 const INT3 = 0xcc;
 
 /** Names the byte of a file that is mapped as code at an address. Undefined if there is none. */
-export function codeKeyAt(space: AddressSpace, address: number): string | undefined {
+function codeKeyAt(space: AddressSpace, address: number): string | undefined {
   const region = space.regions.at(address);
   const file = region && codeFileOf(region);
   if (region === undefined || file === undefined) return undefined;

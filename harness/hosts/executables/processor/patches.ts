@@ -14,7 +14,7 @@ const version = 2;
 const lockFunctions = ["pthread_mutex_lock", "sem_trywait", "sem_post"];
 
 /** A symbol by which other files reach a lock function. Its value is changed to lead through a hook of the stub. */
-export interface LockSymbol {
+interface LockSymbol {
   readonly name: string;
   /** The offset of its value in the file, and that value's address and contents before the file is moved. */
   readonly offset: number;

@@ -27,7 +27,7 @@ const stopMask = stopSignals.reduce((mask, signal) => mask | bitOf(signal), 0n);
 
 /** The statuses of wait(2). */
 export const continuedStatus = 0xffff;
-export const stoppedStatus = (signal: number): number => (signal << 8) | 0x7f;
+const stoppedStatus = (signal: number): number => (signal << 8) | 0x7f;
 
 export function effectOf({ actions }: LinuxProcess, signal: number): "handle" | "ignore" | "stop" | "terminate" {
   const handler = actions[signal]?.handler ?? SIG_DFL;

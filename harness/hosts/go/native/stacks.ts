@@ -4,7 +4,7 @@ import type { CallStack, StackFrame } from "../../../sim/model/servers.ts";
 import { type GoSources, sourceOf } from "../delays/sites.ts";
 
 /** Of the standard library, only the function that the program has called is kept. */
-export function parseStack(text: string, sources: GoSources): CallStack {
+function parseStack(text: string, sources: GoSources): CallStack {
   const frames = text.split("\n").flatMap((row): StackFrame[] => {
     const [qualified = "", file, line] = row.split("\t");
     // The compiler's wrappers have no source.

@@ -7,7 +7,7 @@ import { CommandError, GoBuildError } from "../toolchain.ts";
 import { changes, compilerFlags } from "./overlay.ts";
 
 /** The releases of Go that the overlay is tested with. */
-export const supportedReleases = ["1.26", "1.27"] as const;
+const supportedReleases = ["1.26", "1.27"] as const;
 
 /** Why no Go server can be simulated on this computer; undefined if one can. */
 export function unsupportedPlatform({ platform, arch }: Pick<NodeJS.Process, "platform" | "arch"> = process): string | undefined {

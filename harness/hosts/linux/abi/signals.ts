@@ -18,7 +18,6 @@ export const SIGTSTP = 20;
 export const SIGTTIN = 21;
 export const SIGTTOU = 22;
 export const SIGURG = 23;
-export const SIGVTALRM = 26;
 export const SIGWINCH = 28;
 export const SIGSYS = 31;
 export const SIGRTMIN = 32;

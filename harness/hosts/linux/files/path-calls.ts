@@ -89,7 +89,7 @@ function resolveName(task: Task, directory: number, name: string): Resolved {
 }
 
 /** Opens a path as open(2) does, without giving it a descriptor. */
-export function openPath(task: Task, directory: number, name: string, flags: number, mode = 0): OpenFile {
+function openPath(task: Task, directory: number, name: string, flags: number, mode = 0): OpenFile {
   const tree = treeOf(task);
   const has = (flag: number): boolean => (flags & flag) !== 0;
   if (has(O_TMPFILE & ~O_DIRECTORY)) return openUnnamed(task, directory, name, flags, mode);
@@ -132,7 +132,7 @@ function openAt(task: Task, directory: number, at: number, givenFlags: number, m
 }
 
 /** Resolves the name of something other than a directory that is to be created. @throws Failure EEXIST */
-export function unusedPath(task: Task, directory: number, name: string): Resolved {
+function unusedPath(task: Task, directory: number, name: string): Resolved {
   const resolved = resolveName(task, directory, name);
   if (resolved.node !== undefined) fail("EEXIST");
   return name.endsWith("/") ? fail("ENOENT") : resolved;

@@ -56,7 +56,7 @@ function awaitSync({ kernel }: Task, begun: SlowSync, result: number): Blocked {
 }
 
 /** Syncs a file, and then returns `result`. */
-export function syncFile(task: Task, { files, entry, isVolatile }: Inode, result = 0, options: SyncOptions = {}): Result {
+function syncFile(task: Task, { files, entry, isVolatile }: Inode, result = 0, options: SyncOptions = {}): Result {
   return isVolatile ? result : awaitSync(task, files.beginSync(entry, options), result);
 }
 

@@ -11,13 +11,13 @@ import { octetsOf } from "./interfaces.ts";
 import type { Socket } from "./socket.ts";
 
 const anyIpv6 = "::";
-export const loopbackIpv6 = "::1";
+const loopbackIpv6 = "::1";
 /** Stands for every other IPv6 address, which no machine has. */
 const foreignIpv6 = "100::";
 const mappedPrefix = Buffer.from("00000000000000000000ffff", "hex");
 
 export const isIpv6 = (address: string): boolean => address.includes(":");
-export const isWildcard = (address: string): boolean => address === anyAddress || address === anyIpv6;
+const isWildcard = (address: string): boolean => address === anyAddress || address === anyIpv6;
 export const isOnLoopback = (address: string): boolean => isLoopbackAddress(address) || address === loopbackIpv6;
 const isIpv6Only = (socket: Socket): boolean => socket.option(IPPROTO_IPV6, IPV6_V6ONLY) !== 0;
 
@@ -86,7 +86,7 @@ export interface InternetSocket extends Socket {
 }
 
 /** Whether the socket gets what is sent to this address. */
-export function covers(socket: InternetSocket, address: string, bound = socket.local.address): boolean {
+function covers(socket: InternetSocket, address: string, bound = socket.local.address): boolean {
   if (bound === anyAddress) return !isIpv6(address);
   if (bound === anyIpv6) return isIpv6(address) || !isIpv6Only(socket);
   return bound === address;

@@ -14,7 +14,7 @@ import type { Task } from "../task.ts";
 import { devices, inodeOfPath, type Node, type Volume } from "./volume.ts";
 
 /** The modification time of every real file, in seconds since 1970. */
-export const realFileSeconds = 1_600_000_000;
+const realFileSeconds = 1_600_000_000;
 /** Smaller files are kept in memory once they have been read. */
 const maxCachedBytes = 2 ** 20;
 

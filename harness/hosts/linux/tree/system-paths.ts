@@ -51,7 +51,7 @@ const threadCountOf = ({ threads, mainThread }: ProcessState): number => threads
 const uptimeSeconds = ({ clock }: Kernel): number => clock.monotonicNs / 1e9;
 
 /** The features of the one processor model that programs see. */
-export const processorFlags =
+const processorFlags =
   "fpu tsc cx8 cmov clflush mmx fxsr sse sse2 ht syscall nx rdtscp lm constant_tsc nonstop_tsc pni pclmulqdq ssse3 fma cx16 sse4_1 sse4_2 movbe popcnt aes xsave avx f16c lahf_lm abm bmi1 avx2 bmi2 erms";
 
 function describeProcessor(cpu: number, { cpus }: Kernel): string[] {

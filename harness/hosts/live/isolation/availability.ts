@@ -53,7 +53,7 @@ const switches = [
 ] as const;
 
 /** `error`: that of `trySandbox`. `setting` reads a kernel setting. */
-export function explainFailure(error: string, setting: (name: string) => string | undefined = settingOf): Unavailable {
+function explainFailure(error: string, setting: (name: string) => string | undefined = settingOf): Unavailable {
   if (error.endsWith("bwrap ENOENT"))
     return { reason: "bubblewrap is not installed", remedy: "run: sudo apt-get install bubblewrap" };
   const found = switches.find(([name, forbids]) => setting(name) === forbids);

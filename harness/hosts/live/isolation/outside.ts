@@ -26,7 +26,7 @@ const typeA = 1;
 const nameError = 3;
 
 /** The name that a DNS query asks for, and the response. Undefined if it is no query. `addressOf` returns an IPv4 address. */
-export function respond(
+function respond(
   query: Buffer,
   addressOf: (host: string) => string | undefined,
 ): { readonly host: string; readonly isKnown: boolean; readonly response: Buffer } | undefined {

@@ -59,7 +59,7 @@ interface TcpSocket {
 }
 
 /** Reads an address of /proc/net/tcp, in which each 32-bit word is little-endian. */
-export function readEndpoint(field: string): Endpoint {
+function readEndpoint(field: string): Endpoint {
   const [hex = "", port = ""] = field.split(":");
   const bytes = Buffer.from(hex, "hex").swap32();
   const isIPv4 = bytes.length === 4 || bytes.toString("hex").startsWith("00000000000000000000ffff");

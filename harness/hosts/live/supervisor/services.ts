@@ -160,7 +160,7 @@ function firstChunks(rewrite: Rewrite): Rewrite {
 }
 
 /** The user "default" has no password, and then takes any. */
-export function asDefaultUser(chunk: Buffer): Buffer {
+function asDefaultUser(chunk: Buffer): Buffer {
   const text = chunk
     .toString("latin1")
     .replace(

@@ -13,7 +13,7 @@ export interface Write {
   readonly ms: number;
 }
 
-export interface Truncation {
+interface Truncation {
   readonly size: number;
   readonly ms: number;
 }

@@ -7,7 +7,7 @@ import { type Addressing, addressOf, type Caller, type Destination } from "./add
 import type { TcpStack } from "./tcp.ts";
 
 /** How a run's monitor finds the machines, and they find it. */
-export interface ServiceDiscovery {
+interface ServiceDiscovery {
   readonly stacks: Map<NodeId, TcpStack>;
   /** The nodes that run executables. */
   readonly executables: Set<NodeId>;

@@ -22,7 +22,7 @@ type Numbers = Map<number, Timeout> & { last: number };
 type Callback = (...args: unknown[]) => void;
 
 /** What setTimeout and setInterval return. */
-export class Timeout {
+class Timeout {
   private readonly proc: AppProcess;
   private readonly ms: number;
   private readonly run: () => void;

@@ -7,7 +7,7 @@ export type Call = CallExpression | TaggedTemplateExpression;
 export const isCall = (node: AnyNode | undefined): node is Call =>
   node?.type === "CallExpression" || node?.type === "TaggedTemplateExpression";
 
-export const calleeOf = (call: Call): AnyNode => (call.type === "CallExpression" ? call.callee : call.tag);
+const calleeOf = (call: Call): AnyNode => (call.type === "CallExpression" ? call.callee : call.tag);
 
 export const argumentsOf = (call: Call): readonly AnyNode[] => (call.type === "CallExpression" ? call.arguments : [call.quasi]);
 

@@ -21,7 +21,7 @@ export const problems = {
   UNSPECIFIED: "key usage does not include certificate signing",
 } as const;
 
-export type Problem = keyof typeof problems;
+type Problem = keyof typeof problems;
 
 export interface Trust {
   /** The trusted certificates that may have issued this one. */

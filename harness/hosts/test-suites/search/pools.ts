@@ -22,7 +22,7 @@ export const untestedPool = (route: string, why: string): string =>
   notTested(`whether ${nameOf(route)}, which takes a second connection during a transaction, can exhaust its pool: ${why}`);
 
 /** The longest time without a statement while all connections that the burst used had a transaction open, in microseconds. */
-export function standstillUsOf(statements: readonly TimedStatement[], endUs: number): number {
+function standstillUsOf(statements: readonly TimedStatement[], endUs: number): number {
   const sql = statements.filter(({ statement }) => statement.language === "sql");
   const used = new Set(sql.map(({ statement }) => statement.connection));
   const open = new Set<number>();

@@ -4,7 +4,7 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { Connections, type HeldConnection, serviceOnPort } from "../../live/supervisor/connections.ts";
 
-export type HeldServer = Pick<HeldConnection, "address" | "port" | "service">;
+type HeldServer = Pick<HeldConnection, "address" | "port" | "service">;
 
 export type ServerLister = (pid: number) => Promise<readonly HeldServer[]>;
 

@@ -14,7 +14,7 @@ const maxNames = 3;
 const nameOf = (write: Write): string => (write.kind === "write" ? write.record : write.log);
 
 /** What the node had written and not synced. A process that is killed leaves such writes to its machine. */
-export function unsyncedWrites(trace: Trace, { n, node, lost, torn }: Crash): Write[] {
+function unsyncedWrites(trace: Trace, { n, node, lost, torn }: Crash): Write[] {
   if (lost + torn === 0) return [];
   const found: Write[] = [];
   const synced = new Set<string>();
@@ -51,7 +51,7 @@ export function createdAs(id: string): string {
 }
 
 /** The path of a file just before a record of its node, such as a crash. It, or a directory above it, may have been renamed since it was created. */
-export function pathOf(trace: Trace, crash: TraceRecord, id: string): string {
+function pathOf(trace: Trace, crash: TraceRecord, id: string): string {
   const { n, node } = crash;
   if (!id.startsWith("/")) return id;
   for (let i = n - 2; i >= 0; i--) {

@@ -6,7 +6,7 @@ import { periodOfDisruption } from "./period.ts";
 import { fileWritesIn, recordsUntilResponse, responseTo } from "./responses.ts";
 
 /** A time in which something went wrong. */
-export interface Moment {
+interface Moment {
   readonly fromUs: number;
   readonly toUs: number;
   /** Absent for the instant of the violation. */
@@ -56,7 +56,7 @@ function numbersAmong(values: readonly unknown[]): ReadonlySet<string> {
 export const endOf = ({ returnedAtUs, infoAtUs }: RecordedOperation): number => infoAtUs ?? returnedAtUs;
 
 /** A stall is noticed long after it began. These are the last success of the clients that wait, and the operation that each sent after its own. */
-export function onsetOfStall({ history }: TracedRun, open: readonly RecordedOperation[]): RecordedOperation[] {
+function onsetOfStall({ history }: TracedRun, open: readonly RecordedOperation[]): RecordedOperation[] {
   const clients = [...new Set(open.map(({ client }) => client))];
   const successes = history.filter(({ client, outcome }) => clients.includes(client) && outcome === "ok");
   const failures = clients.flatMap((client) => {

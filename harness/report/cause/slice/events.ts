@@ -12,7 +12,7 @@ import { addValues } from "./values.ts";
 type Trace = readonly TraceRecord[];
 
 /** A change of something that a later handler of the node may depend on: a field, a record on disk, or what a fact or a log line reports. */
-export interface Update {
+interface Update {
   readonly place: string;
   /** The event that had changed it before. */
   readonly previous: Event | undefined;
@@ -144,7 +144,7 @@ function arrivals(): (record: TraceRecord) => Event["arrival"] {
 }
 
 /** A text with its numbers left out, so that the lines of one log statement are equal. */
-export const withoutNumbers = (text: string): string => text.slice(0, 200).replace(/\d+/g, "#");
+const withoutNumbers = (text: string): string => text.slice(0, 200).replace(/\d+/g, "#");
 
 /** A fact that repeats its last data changes nothing. */
 function findUpdates(all: readonly Event[]): Events["writers"] {

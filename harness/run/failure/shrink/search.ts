@@ -444,7 +444,7 @@ function lateBy({ operations, healAtUs }: Plan): number {
 const weight = { planned: 2, node: 1, noise: 3 } as const;
 
 /** The size of the best candidate: its weighted parts, with the number of events as a tie-breaker. */
-export function size({ best, run }: Search): number {
+function size({ best, run }: Search): number {
   const { scenario, plan } = best;
   const { weather: conditions } = scenario;
   const noise = [conditions.latency.kind !== "constant", conditions.lossPpm > 0, conditions.duplicatePpm > 0].filter(

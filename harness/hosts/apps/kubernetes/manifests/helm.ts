@@ -22,7 +22,7 @@ export interface ChartRequest {
 }
 
 /** The version whose defaults and rules the simulation has. */
-export const kubernetesVersion = "1.34.0";
+const kubernetesVersion = "1.34.0";
 
 /** Validation fetches the URLs that a chart's schema refers to. Helm has this flag since 3.16. */
 const noValidation = "--skip-schema-validation";

@@ -11,7 +11,7 @@ const action = new RegExp(String.raw`\{\{-? ?/\*.*?\*/|\{\{(?:${quoted}|[^"'\x60
 const token = new RegExp(String.raw`${quoted}|[\w.$]+|[()|]|(?:\s-)?\}\}`, "gs");
 
 /** Each `lookup A B C D` becomes a pipeline that passes the list of its arguments to the helper. */
-export function redirectLookups(template: string): string {
+function redirectLookups(template: string): string {
   return template.replace(action, (text) => {
     if (text.endsWith("*/")) return text;
     // For each level of parentheses, it says whether the present command is a lookup.

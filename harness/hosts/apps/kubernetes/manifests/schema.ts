@@ -14,7 +14,7 @@ export const notedFields: readonly string[] = `resources affinity nodeSelector n
   priorityClassName runtimeClassName sysctls capabilities privileged seccompProfile seLinuxOptions appArmorProfile sizeLimit
   activeDeadlineSeconds externalIPs hostPort runAsNonRoot`.split(/\s+/);
 
-export const maxReplicas = 100;
+const maxReplicas = 100;
 
 const text = z.string();
 const flag = z.boolean();
@@ -286,10 +286,10 @@ export type Kind = keyof typeof schemas;
 export type Parsed<K extends Kind> = z.infer<(typeof schemas)[K]>;
 export type Template = z.infer<typeof template>;
 export type Container = z.infer<typeof container>;
-export type Variable = z.infer<typeof variable>;
+type Variable = z.infer<typeof variable>;
 export type WrittenVolume = z.infer<typeof volume>;
 export type Projection = z.infer<typeof projection>;
-export type WrittenProbe = z.infer<typeof probe>;
+type WrittenProbe = z.infer<typeof probe>;
 export type Handler = Pick<WrittenProbe, "exec" | "httpGet" | "tcpSocket" | "grpc"> & z.infer<typeof hook>;
 export type Downward = Pick<NonNullable<Variable["valueFrom"]>, "fieldRef" | "resourceFieldRef">;
 

@@ -7,7 +7,7 @@ import { ChangedFiles } from "./changed-files.ts";
 
 export const dataFolder = "/data";
 export const walFolder = `${dataFolder}/pg_wal`;
-export const walSegmentBytes = 1 << 20;
+const walSegmentBytes = 1 << 20;
 const controlFile = `${dataFolder}/global/pg_control`;
 const isInstalled = (path: string): boolean => path === "/pglite" || path.startsWith("/pglite/");
 

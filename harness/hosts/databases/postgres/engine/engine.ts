@@ -438,7 +438,7 @@ function raise(thrown: unknown): never {
   throw thrown;
 }
 
-export function copyDescriptors(descriptors: ReadonlyMap<number, Descriptor>): Map<number, Descriptor> {
+function copyDescriptors(descriptors: ReadonlyMap<number, Descriptor>): Map<number, Descriptor> {
   return new Map([...descriptors].map(([fd, one]) => [fd, { ...one }]));
 }
 

@@ -29,7 +29,7 @@ export function findPglite(folders: readonly string[]): string | undefined {
 }
 
 /** The functions of the binary that are used. Pointers are numbers. */
-export interface PgliteFunctions {
+interface PgliteFunctions {
   __main_argc_argv(count: number, words: number): number;
   _emscripten_timeout(which: number, now: number): void;
   emscripten_get_sbrk_ptr(): number;

@@ -59,7 +59,7 @@ export function standardStreams(): Map<number, Descriptor> {
   return new Map([0, 1, 2].map((fd) => [fd, { path: fd === 0 ? "/dev/null" : "/dev/stderr", flags: 0, position: 0 }]));
 }
 
-export const int32 = (value: number): Uint8Array => new Uint8Array(Int32Array.of(value).buffer);
+const int32 = (value: number): Uint8Array => new Uint8Array(Int32Array.of(value).buffer);
 export const int64 = (value: bigint): Uint8Array => new Uint8Array(BigInt64Array.of(value).buffer);
 
 function fail(code: keyof typeof errorNumbers): never {

@@ -16,7 +16,7 @@ import { streamCommands } from "./streams.ts";
 import { stringCommands } from "./strings.ts";
 import { transactionCommands } from "./transactions.ts";
 
-export const commands: ReadonlyMap<string, Command> = new Map(
+const commands: ReadonlyMap<string, Command> = new Map(
   [
     administrationCommands,
     channelCommands,
@@ -50,7 +50,7 @@ const missing = new Set(
 );
 const ofModules = /^(?:json|ft|ts|bf|cf|cms|topk|tdigest)\./;
 
-export const isMissing = (name: string): boolean => missing.has(name) || ofModules.test(name) || name.endsWith("|help");
+const isMissing = (name: string): boolean => missing.has(name) || ofModules.test(name) || name.endsWith("|help");
 
 /** The name of a request's command in the table. */
 export function nameOf([first, second]: readonly string[]): string {

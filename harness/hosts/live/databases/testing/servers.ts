@@ -75,8 +75,7 @@ export async function startServer(
   return { port, stop };
 }
 
-export type Seen = NonNullable<ClientPiece["statement"]>["description"] &
-  Partial<Outcome> & { readonly session: number | undefined };
+type Seen = NonNullable<ClientPiece["statement"]>["description"] & Partial<Outcome> & { readonly session: number | undefined };
 
 /** Hands the bytes to each conversation three at a time. `seen` gets each statement that touches data or commits, and `errors` what is thrown. */
 export async function startProxy(port: number, converse: () => Conversation) {
