@@ -7,7 +7,7 @@ import { readSummary } from "./reporters/summary-schema.ts";
 import { trendLine } from "./studies/trend.ts";
 import { failure, setting, suite, trace } from "./testing/sample.ts";
 
-const readme = ["report-files.md", "run-files.md"]
+const readme = ["report-files.md", "reports.md"]
   .map((page) => readFileSync(new URL(`../../docs/reference/${page}`, import.meta.url), "utf8"))
   .join("\n");
 

@@ -1,8 +1,7 @@
 /** Generates docs/reference/system-calls.md from the tables of system calls and paths. */
 
-import { executableCallGroups, executableCalls } from "../../hosts/executables/calls/table.ts";
+import { executableCallGroups } from "../../hosts/executables/calls/table.ts";
 import { goCalls } from "../../hosts/go/native/calls.ts";
-import { systemCalls } from "../../hosts/linux/abi/amd64.ts";
 import { callGroups } from "../../hosts/linux/calls.ts";
 import type { Features, Support, SystemCall } from "../../hosts/linux/support.ts";
 import { systemPaths } from "../../hosts/linux/tree/system-paths.ts";
@@ -54,14 +53,12 @@ function section(title: string, table: Table, kind = "call or option"): string {
 }
 
 export function systemCallsPage(): string {
-  const unlisted = [...systemCalls.keys()].filter((name) => !Object.hasOwn(executableCalls, name)).sort();
   const parts = [
     introduction,
     ...Object.entries(callGroups).map(([title, table]) => section(title, table)),
     ...Object.entries(executableCallGroups).map(([title, table]) => section(`${title} of executables`, table)),
     section("Memory, processes and signals of Go roles", goCalls),
     section("Files of the system", systemPaths, "path"),
-    `## Other missing calls\n\n${codes(unlisted)}`,
   ];
   return `${parts.join("\n\n")}\n`;
 }

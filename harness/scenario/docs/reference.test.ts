@@ -27,3 +27,11 @@ test("the reference has every key, fault, workload and protocol", () => {
   for (const name of names) expect(text).toContain(`\`${name}\``);
   expect(text).not.toContain("undefined");
 });
+
+test("an option that several faults have is described once, and the others link to it", () => {
+  const text = reference({ protocols, workloads, faults });
+  const section = (name: string): string => text.split("### ").find((one) => one.startsWith(`\`${name}\``))!;
+  expect(section("crash")).toContain("| `cut` |");
+  expect(section("kill")).not.toContain("| `cut` |");
+  expect(section("kill")).toMatch(/As for \[`crash`\]\(#crash\): .*`cut`/);
+});

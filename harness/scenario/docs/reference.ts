@@ -1,10 +1,10 @@
 /** Generates docs/reference/scenarios.md, the reference of the scenario language, from the schema and the catalogue. */
 
 import { z } from "zod";
+import { linksDoc } from "../../faults/links.ts";
 import { targetDoc } from "../../faults/target.ts";
 import { describeNeeds, type ProfileEntry, profiles } from "../../planner/profiles/index.ts";
 import { moves } from "../../planner/reactive/moves.ts";
-import type { Protocol } from "../../protocol.ts";
 import { flow } from "../../text/flow.ts";
 import type { Catalogue } from "../catalogue.ts";
 import { envelope } from "../schema.ts";
@@ -36,7 +36,7 @@ export function reference(catalogue: Catalogue): string {
     "<!-- Generated from the schema: SEEDQUAKE_UPDATE=1 npx vitest run harness/scenario/docs/reference.test.ts -->",
     intro,
     "## Keys",
-    table(top, schema.required),
+    table(withLinks(top), schema.required),
     "### `network`",
     network,
     table(partsOf(top["network"]!)),
@@ -58,8 +58,8 @@ export function reference(catalogue: Catalogue): string {
     "## Workloads",
     ...sections(workloads, "Shared settings of workloads"),
     "## Protocols",
+    `These are included: ${catalogue.protocols.map(({ name }) => `\`${name}\``).join(", ")}.`,
     protocolsIntro,
-    protocolTable(catalogue.protocols),
     "## Search strategies",
     searching,
     "## Your own files",
@@ -96,15 +96,7 @@ runs: 500
 | range | \`1s..3s\` | each run picks a value from it, uniformly at random |
 | share | \`20%\`, \`0.5%\` | |
 
-These commands help to write one:
-
-| command | what it does |
-|---|---|
-| \`seedquake schema > schema.json\` | completion, explanations and checks in an editor; in a project with seedquake: \`node_modules/seedquake/schema.json\` |
-| \`seedquake why FILE\` | describes a scenario in English |
-| \`seedquake points FILE\` | lists the moments at which faults can happen |
-| \`seedquake show FILE --explicit --seed 7\` | prints one run with all generated values |
-| \`seedquake fmt FILE\` | formats the file |`;
+Several [commands](command-line.md#write-scenarios) help to write one. An editor gets completion and checks from \`node_modules/seedquake/schema.json\`.`;
 
 const cases = `
 Each entry of \`cases\` is the file with some keys changed:
@@ -123,9 +115,7 @@ cases:
 - Each case has its own row in lists and reports, named \`file.case\`.
 
 \`matrix\` makes one scenario for every combination of its values, and of the cases. \`matrix: { nodes: [3, 5], options: { batching: [true, false] } }\`
-makes four: \`nodes-3.batching-true\` and so on. Values that are not words or numbers need names: \`network: { good: lan, bad: { loss: 5% } }\`.
-
-\`aliases\` keeps old names valid after a file or a case was renamed: paths on the command line, baselines, suites and \`--last-failed\` still find it.`;
+makes four: \`nodes-3.batching-true\` and so on. Values that are not words or numbers need names: \`network: { good: lan, bad: { loss: 5% } }\`.`;
 
 const suites = `
 A file with the key \`suite\` lists bugs that were found once. \`seedquake run\` runs them first. \`seedquake replay FILE --seed 408 --save lost-ack\` and \`seedquake run --save\`
@@ -187,12 +177,13 @@ The item \`tolerated\` stands for every fault that a [protocol](protocols.md#tol
 
 Spares count as servers in all of these. But in a scenario with [membership changes](protocols.md#membership-changes), \`minority\` and \`majority\` are chosen among the current members, and no random target consists only of spares that nobody has tried to add.
 
+Where a fault takes **links**, write ${linksDoc.replace(/: $/, ".")}
+
 Every item can have these keys:`;
 
 const moments = `
 A moment is written as \`{ send: commit, nth: 2, by: coordinator }\`: one of these words with a name, or with \`any\`. \`nth\` counts from 1 and can be a range.
 With \`quiet: 200ms\`, a moment counts only if its node has had none of the same name for that long, as with the first heartbeat of a new leader. \`delay: 5ms\` begins the fault that much later.
-\`seedquake points FILE\` lists the moments that a run reaches.
 
 | word | the moment at which |
 |---|---|
@@ -201,7 +192,7 @@ ${Object.entries(momentWords)
   .join("\n")}`;
 
 const protocolsIntro = `
-[protocols/README.md](../../protocols/README.md) leads to the page of each protocol, which lists its options, selectors, goals, invariants and mutants. \`seedquake list --all\` prints the mutants.`;
+[protocols/README.md](../../protocols/README.md) leads to the page of each protocol, which lists its roles, workloads, options, selectors, goals, invariants and mutants. \`seedquake list --all\` prints the mutants.`;
 
 const searching = `
 A strategy decides which of the schedules that a scenario allows are tried. Choose one with \`strategy:\` in the file or \`--strategy\` on the command line.
@@ -225,7 +216,7 @@ four times as many.
 
 In a third of its runs, \`mixture\` adds the scenario's repeating faults in the moments after one kind of rare event: an order or a membership change, a restart or an upgrade,
 or a message, fact or write that a node has not had for a while, such as the first message of a new leader. A hold may then apply to one type of message.
-This needs no facts or invariants, so it also works for simulated programs. Apps, which use TCP, do not get these faults.
+Simulated programs get these faults too, but apps, which use TCP, do not.
 
 With \`faults: [tolerated]\`, some runs [lose a membership change](protocols.md#lost-changes) instead of having independent faults, and some have [more clients](protocols.md#more-clients).
 
@@ -241,7 +232,7 @@ ${Object.entries(strategies)
 
 ### Profiles
 
-For Linux servers, \`mixture\` divides the CPU time among the profiles whose preconditions hold, in proportion to their weights. It estimates that time from the work counted in a run without faults, so a seed has the same profile on every machine. The [standard disruptions](disruptions.md) come first. The three runs after them include a power cut of all servers, and an outage that is long enough for a failover. \`forming\` gets two early runs. The profiles that aim at steps on disk keep only a quarter of their weight once they have had the runs to try them all. The reports count the runs of each profile, and \`--strategy\` can name one.
+For Linux servers, \`mixture\` divides the CPU time among the profiles whose preconditions hold, in proportion to their weights. It estimates that time from the work counted in a run without faults, so a seed has the same profile on every machine. The [standard disruptions](disruptions.md) come first. The reports count the runs of each profile, and \`--strategy\` can name one.
 Profiles choose the targets, times and durations of the faults of \`tolerated\` themselves, and no outage of theirs is longer than \`longest-outage\`. A run has at most 3,000 operations, unless the workload has more.
 
 | profile | weight | needs | its runs have |
@@ -254,9 +245,9 @@ ${Object.entries(profiles)
 
 A cluster repairs most of what one fault has done, so \`reactive\` begins each fault at the moment at which the last one has ended. It knows no protocol, and sees only who sends how much to whom, and which requests succeed.
 
-- **Times come from the system.** The run without faults ends by cutting off the leader and the busiest other servers, for up to 90 s or \`longest-outage\`, and measures how long the others need to serve again. Each run goes on learning that time. It lasts for about 4 to 16 failovers, fewer for costly servers, and ignores the workload's \`within\`. Every other run first makes a third of the workload's operations as writes, so that logs get compacted.
+- **Times come from the system.** The run without faults ends by cutting off the leader and the busiest other servers, for up to 90 s or \`longest-outage\`, and measures how long the others need to serve again. A run lasts for about 4 to 16 failovers, fewer for costly servers, and ignores the workload's \`within\`.
 - **Requests are aimed.** The leader is the server that [reports that role](recovery.md#roles-of-servers), or else the one that sends most during a write. A server that is cut off gets writes at once, and a read just after the others have acknowledged one. An aimed operation gets that server as \`server\`; an app that chooses its servers itself keeps doing so.
-- **An outage** is a partition, a hold, a pause or a crash of a minority. It ends when the others serve again, or at one of the first messages of their reaction. The first outage is that of the leader.
+- **An outage** is a partition, a hold, a pause or a crash of a minority. It ends when the others serve again, or at one of the first messages of their reaction.
 - **A failure is saved as an ordinary plan**, which repeats the run exactly and is shrunk like any other. Its story says after which message or response a fault came.
 
 | move | what happens |
@@ -265,7 +256,7 @@ ${Object.entries(moves)
   .map(([name, { description }]) => `| \`${name}\` | ${description} |`)
   .join("\n")}
 
-Every third run mostly repeats one move. With \`supports: [failover]\`, the others end with [one server gone for good](disruptions.md#a-server-that-stays-down).
+With \`supports: [failover]\`, two runs in three end with [one server gone for good](disruptions.md#a-server-that-stays-down).
 
 \`--strategy reactive\` also searches protocols and other simulated systems under \`tolerated\`. The names ${profiles["reactive"]!.aliases!.map((name) => `\`${name}\``).join(", ")} stand for it.`;
 
@@ -291,24 +282,50 @@ Reports contain the sha256 of the bundled code.`;
 /** A row that this many tables would have is printed only once. */
 const minSharing = 5;
 
-/** One section for each fault or workload. The rows that many of them share come first, under `title`. */
+/**
+ * One section for each fault or workload. The rows that many of them share come first, under `title`.
+ * Any other repeated row is printed in the first section that has it, and later ones link to that.
+ */
 function sections(parts: readonly (readonly [string, Part])[], title: string): string[] {
   const tables = parts.map(([, { properties = {}, required }]) => rowsOf(properties, required));
   const all = tables.flat();
   const shared = [...new Set(all)].filter((row) => all.filter((other) => other === row).length >= minSharing);
   const link = `[shared keys](#${title.toLowerCase().replaceAll(" ", "-")})`;
   const own = parts.flatMap(([name, { description }], i) => {
-    const keys = tables[i]!.filter((row) => shared.includes(row)).map((row) => row.split(" ")[1]);
-    return [
-      `### \`${name}\``,
-      `${description}`,
-      formatRows(tables[i]!.filter((row) => !shared.includes(row))),
-      keys.length === 0 ? "" : `With ${link}: ${keys.join(", ")}.`,
-    ];
+    const rows: string[] = [];
+    const keysByPlace = new Map<string, string[]>();
+    for (const row of tables[i]!) {
+      const [first] = parts[tables.findIndex((other) => other.includes(row))]!;
+      if (first === name && !shared.includes(row)) {
+        rows.push(row);
+        continue;
+      }
+      const place = shared.includes(row) ? `With ${link}` : `As for [\`${first}\`](#${first})`;
+      keysByPlace.set(place, [...(keysByPlace.get(place) ?? []), row.split(" ")[1]!]);
+    }
+    const references = [...keysByPlace].map(([place, keys]) => `${place}: ${keys.join(", ")}.`);
+    return [`### \`${name}\``, `${description}`, formatRows(rows), references.join(" ")];
   });
   return shared.length === 0
     ? own
     : [`### ${title}`, "Each section below lists those that it takes.", formatRows(shared), ...own];
+}
+
+/** An editor shows the whole description of these keys. The manual has it elsewhere. */
+const describedElsewhere: Readonly<Record<string, string>> = {
+  supports: "See the words for [apps](machine.md#tolerated-faults) and [Maelstrom nodes](maelstrom.md#faults).",
+  format: "The number selects [the behaviour that it was saved with](formats.md).",
+  cases: "See [below](#several-scenarios-in-one-file).",
+  matrix: "See [below](#several-scenarios-in-one-file).",
+};
+
+function withLinks(parts: Readonly<Record<string, Part>>): Record<string, Part> {
+  const linked = { ...parts };
+  for (const [key, link] of Object.entries(describedElsewhere)) {
+    const [firstSentence] = parts[key]!.description!.split(". ");
+    linked[key] = { ...parts[key], description: `${firstSentence}. ${link}` };
+  }
+  return linked;
 }
 
 function withOwnOptions({ description = "", properties }: Part): Part {
@@ -321,7 +338,10 @@ function withOwnOptions({ description = "", properties }: Part): Part {
 
 function linkTargets(description = ""): string {
   const link = "a [target](#faults)";
-  return description.replace(`a target: ${targetDoc}`, link).replace(targetDoc, link);
+  return description
+    .replace(linksDoc + targetDoc, "[links or a target](#faults)")
+    .replace(`a target: ${targetDoc}`, link)
+    .replace(targetDoc, link);
 }
 
 /** The keys of a value that may also be written as a map. */
@@ -338,7 +358,9 @@ function rowsOf(parts: Readonly<Record<string, Part>>, required: readonly string
     const stop = description.endsWith(".") ? "" : ".";
     const must = required.includes(key) && usual === undefined ? `${stop} Required.` : "";
     const example = examples.map((one) => `\`${flow(one)}\``).join(", ");
-    return `| \`${key}\` | ${cell(description)}${must} | ${usual === undefined ? cell(example) : `default: \`${flow(usual)}\``} |`;
+    // The last column has the default.
+    const meaning = usual === undefined ? description : description.replace(` (default ${flow(usual)})`, "");
+    return `| \`${key}\` | ${cell(meaning)}${must} | ${usual === undefined ? cell(example) : `default: \`${flow(usual)}\``} |`;
   });
 }
 
@@ -348,12 +370,4 @@ function formatRows(rows: readonly string[]): string {
 
 function cell(text: string): string {
   return text.replaceAll("|", "\\|").replaceAll("\n", " ");
-}
-
-function protocolTable(protocols: readonly Protocol[]): string {
-  const rows = protocols.map(({ name, roles, workloads }) => {
-    const nodes = roles.map((role) => (roles.length === 1 ? `${role.min} or more` : `${role.name}: ${role.min} or more`));
-    return `| \`${name}\` | ${nodes.join(", ")} | ${workloads.map((one) => `\`${one}\``).join(", ")} |`;
-  });
-  return ["| protocol | nodes | workloads |", "|---|---|---|", ...rows].join("\n");
 }
