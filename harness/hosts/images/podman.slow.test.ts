@@ -20,8 +20,8 @@ describe.skipIf(spawnSync("podman", ["--version"]).status !== 0)("an image from 
     for (const name of ["bin", "runtime"]) mkdirSync(at(name), { mode: 0o700 });
     writeFileSync(at("storage.conf"), `[storage]\ndriver="vfs"\ngraphroot="${at("graph")}"\nrunroot="${at("run")}"\n`);
     writeFileSync(at("containers.conf"), `[engine]\ntmp_dir="${at("tmp")}"\nevents_logger="none"\ncgroup_manager="cgroupfs"\n`);
-    // A Docker client without an engine, which also keeps the test away from a real one.
-    writeFileSync(at("bin/docker"), "#!/bin/sh\nexit 1\n", { mode: 0o755 });
+    // A Docker without any image, which also keeps the test away from a real one.
+    writeFileSync(at("bin/docker"), "#!/bin/sh\necho No such image >&2\nexit 1\n", { mode: 0o755 });
     vi.stubEnv("PATH", `${at("bin")}:${process.env["PATH"]}`);
     vi.stubEnv("CONTAINERS_STORAGE_CONF", at("storage.conf"));
     vi.stubEnv("CONTAINERS_CONF", at("containers.conf"));
