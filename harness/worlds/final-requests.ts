@@ -12,6 +12,7 @@ import type { Round, RoundOptions } from "./each-server/directed.ts";
 import { type FrequentFailures, sample } from "./each-server/sample.ts";
 import { type FinalRequestRules, finalRequestRulesOf } from "./final-request-rules.ts";
 import { type Failures, retryPauseUs } from "./retry-pauses.ts";
+import { Streak, type StreakOptions } from "./service-requests/streak.ts";
 import { noteExpiry, waitLimitUs } from "./short-wait.ts";
 import type { Setup, System } from "./world.ts";
 
@@ -23,7 +24,7 @@ const maxRetriesWithDamage = 50;
 /** The pause between retries once the settle time is over. Each failed write makes the history harder to check. */
 export const latePauseUs = 5_000_000;
 
-export interface FinalRequestOptions {
+export interface FinalRequestOptions extends Pick<StreakOptions, "restartedByUs"> {
   /** Whether clients without a response go on after the settle time, for as long as a slow recovery may take. */
   readonly mayRecoverSlowly?: boolean | undefined;
   /** See `WorldOptions`. */
@@ -97,6 +98,8 @@ export class FinalRequests {
   /** Whether the clients have been seen to use the server that they are given, and there are several. */
   get canAskEachServer(): boolean {
     const { routes, stop } = this.cluster;
+    // A streak already goes to each entry of a service.
+    if (this.isService) return false;
     return routes.areUsed && routes.servers.length > 1 && !this.legacy.undirectedFinalRequests && stop === undefined;
   }
 
@@ -105,6 +108,7 @@ export class FinalRequests {
    * time is up at `endUs`.
    */
   send({ endUs, lastsUntilEnd = false, only }: SendOptions): Settled {
+    if (this.isService) return this.sendStreak(endUs, lastsUntilEnd);
     const { cluster, freshRound: round } = this;
     const startUs = cluster.nowUs;
     const waiting = new Map<NodeId, Progress>();
@@ -185,7 +189,7 @@ export class FinalRequests {
     };
     let settled = sendToAny();
     if (settled.unanswered.length === 0 && this.canAskEachServer) settled = this.sendToEachServer("late");
-    if (settled.unanswered.length > 0) return { settled };
+    if (settled.unanswered.length > 0 || this.isService) return { settled };
 
     const client = setup.scenario.clients[0]!;
     const nextOperations = (): readonly Op[] => this.operationsOf(client, this.freshRound++, "requests");
@@ -228,6 +232,20 @@ export class FinalRequests {
     const { mayRecoverSlowly, hasViolation } = this.options;
     if (mayRecoverSlowly !== true || hasViolation?.() === true) return 0;
     return waitLimitUs(this.setup, 0, this.cluster.earlierWaitUs);
+  }
+
+  private get isService(): boolean {
+    return this.setup.scenario.services !== undefined;
+  }
+
+  private sendStreak(endUs: number, lastsUntilEnd: boolean): Settled {
+    const { setup, cluster } = this;
+    const { restartedByUs } = this.options;
+    const streak = new Streak(setup, cluster, { endUs, extraUs: this.extraTimeUs(), restartedByUs });
+    const settled = streak.run();
+    this.isLate = streak.isLate;
+    if (lastsUntilEnd) cluster.runUntil(endUs);
+    return settled;
   }
 
   /** How long a single server is retried before it is blamed, in µs. */

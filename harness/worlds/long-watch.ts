@@ -31,7 +31,7 @@ export function sendFinalRequestsAgain(
   setup: Setup,
   cluster: Cluster,
   restarted: readonly NodeId[],
-  options: Pick<FinalRequestOptions, "mayRecoverSlowly" | "hasViolation">,
+  options: Pick<FinalRequestOptions, "mayRecoverSlowly" | "hasViolation" | "restartedByUs">,
 ): LateRequests {
   // Every round so far has sent at least one request.
   const firstRound = cluster.operations.filter(isFinalRequest).length + 1;

@@ -39,7 +39,8 @@ export interface SimulationParts {
   readonly postponesPlan?: boolean;
 }
 
-export interface FinalRequestSettings extends Pick<SettleOptions, "isHosted" | "mayRecoverSlowly" | "skippedQuietUs"> {
+export interface FinalRequestSettings
+  extends Pick<SettleOptions, "isHosted" | "mayRecoverSlowly" | "skippedQuietUs" | "restartedByUs"> {
   /** Whether the time to settle grows by an outage that is longer than it. */
   readonly outagesExtendSettle?: boolean;
 }

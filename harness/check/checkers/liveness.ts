@@ -36,9 +36,12 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
     judge(recording) {
       const { history, settled, exceeded, endUs } = recording;
       if (settled === undefined || settled.unanswered.length === 0) return valid;
+      const failing = describeFailing(settled, recording);
+      if (settled.failing?.needsNoFault) return { verdict: "unknown", sentence: failing!, code: "not-answered" };
       const advice = settled.failedRequest === undefined ? adviceOnRefusals(settled, history) : undefined;
       const waiting = describe(settled, recording, advice === undefined ? describeErrors(settled, history) : "");
-      const sentence = describeFailedRequest(settled, history) ?? `${waiting}${advice === undefined ? "" : `. ${advice}`}`;
+      const sentence =
+        failing ?? describeFailedRequest(settled, history) ?? `${waiting}${advice === undefined ? "" : `. ${advice}`}`;
       const node = settled.unanswered[0]!.server;
       if (exceeded === undefined)
         return {
@@ -59,6 +62,21 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
       };
     },
   };
+}
+
+function describeFailing({ failing }: Settled, { history, healAtUs }: Recording): string | undefined {
+  if (failing === undefined) return undefined;
+  const { reason = "", invokedAtUs } = history.findLast(({ id }) => id === failing.id)!;
+  const counts = `${failing.failed} of the last ${failing.of} requests failed`;
+  if (failing.needsNoFault) return describeCalmFailures(`${counts}, but they also fail without any fault`, reason);
+  const waited = formatUs(Math.floor((invokedAtUs - healAtUs) / 1_000_000) * 1_000_000);
+  return `${counts}, ${waited} after everything had healed; ${describeLastError(reason)}`;
+}
+
+/** Continues a clause about requests to a service that fail without faults. */
+export function describeCalmFailures(clause: string, lastError: string): string {
+  const advice = "the service must bear ten requests a second, so raise its rate limit or use another URL";
+  return `${clause}; ${advice}; ${describeLastError(lastError)}`;
 }
 
 /** Whether one of the client's planned operations had not ended by this time, in µs. */

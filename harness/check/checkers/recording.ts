@@ -79,6 +79,14 @@ export interface Settled {
     readonly forUs: number;
     readonly healthy?: { readonly count: number; readonly size: number };
   };
+  /** Given if requests to a service keep failing: the id of the last such, and how many of the last ones failed. */
+  readonly failing?: {
+    readonly id: string;
+    readonly failed: number;
+    readonly of: number;
+    /** Whether the same requests also fail without faults. */
+    readonly needsNoFault: boolean;
+  };
   /** On servers that failed their final requests, and may be correct. */
   readonly remarks?: readonly Remark[];
   /** From the first final request until the last client got a response; absent when not all did. */

@@ -150,6 +150,8 @@ export class HostedRun {
   /** `afterHeal` is not called in a run that has ended early. */
   private runPlan(run: Simulation, afterHeal: () => void): void {
     const { cluster } = run;
+    const { calmFailures } = this.healthy ?? this.setup.healthy ?? {};
+    if (calmFailures !== undefined) cluster.halt({ check: "cannot-host", sentence: calmFailures }, "budget");
     if (this.readyAtUs !== undefined || this.app?.waits === false) this.beginPolling(cluster);
     this.app?.containers?.onReady?.();
     run.start();
@@ -309,7 +311,10 @@ export class HostedRun {
   private describe({ cluster }: Simulation): void {
     if (cluster.stop !== undefined || (this.app?.waits === true && this.readyAtUs === undefined)) return;
     this.isDescribing = true;
-    const healthy = this.recovery!.describe(() => this.mark("idle", cluster));
+    const healthy = this.recovery!.describe(
+      () => this.mark("idle", cluster),
+      this.hosting?.mask?.forReaders ?? this.hosting?.mask,
+    );
     const statuses = cluster.stop === undefined ? this.status?.describe() : undefined;
     this.healthy = healthy && { ...healthy, ...(statuses && { statuses }) };
     this.isDescribing = false;
@@ -361,7 +366,11 @@ export class HostedRun {
     const program = mayEnd ? app?.ends?.resultOf(this.plan, recording.firstEffectsUs) : undefined;
     const mustServe = this.hasServers && program === undefined && recording.skipsWorkload !== true;
     const diagnosis = mustServe && app?.waits === true ? app.readiness.diagnosis : undefined;
-    const brokenSetUp = diagnosis?.explain(recording, readyAtUs !== undefined, hosting?.mask?.forReaders ?? hosting?.mask);
+    const brokenSetUp = diagnosis?.explain(
+      { ...recording, ...(this.healthy && { healthy: this.healthy }) },
+      readyAtUs !== undefined,
+      hosting?.mask?.forReaders ?? hosting?.mask,
+    );
     const costs =
       this.purpose.kind === "measure" && costsOf(this.marks, this.setup.scenario.servers.length, this.recovery?.skippedQuietUs);
     if (brokenSetUp !== undefined) printing.onStage(brokenSetUp[0]!);

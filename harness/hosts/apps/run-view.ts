@@ -25,6 +25,7 @@ export function runViewOf(
 ): RunView {
   return {
     testsDisks: testsDisks(setup),
+    testsService: setup.scenario.services !== undefined,
     isFirstStart: startOf(setup, seed) === "first",
     checksHealthThroughout: checksHealthThroughout(setup, seed),
     exchangesAddresses: setup.scenario.toleratesRecreation === true && setup.keepsAddresses !== true,

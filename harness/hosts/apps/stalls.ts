@@ -1,5 +1,6 @@
 /** Confirms a failure to recover before the servers are blamed for it: nothing that seedquake itself has chosen may be its cause. */
 
+import { isFinalRequest } from "../../check/final-requests.ts";
 import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import { defaultEpochMs } from "../../sim/index.ts";
 import { linuxTimeoutUs } from "../../sim/model/health.ts";
@@ -34,6 +35,9 @@ const firstControlSeed = -3_000;
 /** Each control run begins this much later than the one before, in ms. The number of seconds is a prime. */
 const controlDateStepMs = 3_671_000;
 
+/** No fault is blamed for failed requests if a control run has this share of them. */
+const minCalmShare = 1 / 4;
+
 const recoveredWithLinuxTimeouts = {
   kind: "warning",
   text: "the servers stalled after a TCP connection had timed out within 5 s, and recovered when the run was repeated with Linux's timeouts; to test the short timeout, set `network: { stream-timeout: 5s }`",
@@ -64,11 +68,27 @@ function confirm(runOnce: RunOnce, first: Trial, original: Given): PlayedRecordi
   const { setup, plan, seed, options } = given;
   const { recording } = trial;
   if (!trial.followsShortTimeout || options.hasViolation?.(recording) === true)
-    return withRemark(recording, confirmFailures(runOnce, trial, given));
+    return withRemark(confirmFailingRequests(runOnce, recording, given), confirmFailures(runOnce, trial, given));
   const scenario = { ...setup.scenario, streamTimeoutUs: linuxTimeoutUs };
   const lenient = runOnce({ ...setup, scenario }, plan, seed, options).recording;
   const hasRecovered = lenient.stop === undefined && lenient.settled?.unanswered.length === 0;
-  return hasRecovered ? withRemark(lenient, recoveredWithLinuxTimeouts) : recording;
+  return hasRecovered ? withRemark(lenient, recoveredWithLinuxTimeouts) : confirmFailingRequests(runOnce, recording, given);
+}
+
+/** Repeats the requests to a service without the faults, since their number alone may make them fail. */
+function confirmFailingRequests(runOnce: RunOnce, recording: PlayedRecording, given: Given): PlayedRecording {
+  const { setup, plan, seed, options } = given;
+  const { settled, stop } = recording;
+  if (settled?.failing?.needsNoFault !== false || stop !== undefined) return recording;
+  // The shrinker runs its result in full.
+  if (options.skipsWatch === true) return recording;
+  const requests = recording.history.filter(isFinalRequest);
+  const control = { away: [], closesConnections: false, requests };
+  const calm = runOnce({ ...setup, control }, { ...plan, faults: [] }, seed, controlOptions(recording, options));
+  const countFailures = ({ history }: PlayedRecording): number =>
+    history.filter((one) => isFinalRequest(one) && one.reason !== undefined).length;
+  const needsNoFault = countFailures(calm.recording) >= minCalmShare * countFailures(recording);
+  return { ...recording, settled: { ...settled, failing: { ...settled.failing, needsNoFault } } };
 }
 
 function withRemark(recording: PlayedRecording, remark: Remark | undefined): PlayedRecording {

@@ -3,12 +3,21 @@
 import type { StopOrder } from "../../sim/contract/machine.ts";
 import type { Process, ProcessHost } from "./process.ts";
 
+/** Says after which exits a platform restarts a container. Only scenarios with `services` follow it. */
+export interface RestartPolicy {
+  /** Messages quote it after "it has". */
+  readonly text: string;
+  readonly after: "any exit" | "failure" | "no exit";
+  readonly maxRestarts?: number;
+}
+
 /** It lasts for a run, across the power cuts of its machine. */
 export interface ContainerControl {
   /** See MachineNode. */
   readonly longestStopUs: number;
   /** Whether each process of the machine has `containers`. */
   readonly isSupervised: boolean;
+  readonly restartPolicy?: RestartPolicy | undefined;
   /** Called before each process is created. */
   beforeStart?(host: ProcessHost): void;
   /**

@@ -44,8 +44,7 @@ const legitimate = (why: string): ExitVerdict => ({ kind: "legitimate", why });
 export function judgeExit(exit: Exit, node: Circumstances): ExitVerdict {
   const { crash, diskError, peerError } = exit;
   if (crash?.isAssertion === true && node.isTest) return { kind: "violation" };
-  if (node.expectedExits?.some((expected) => matches(expected, exit)))
-    return { kind: "legitimate", why: "as its role expects", isDeclared: true };
+  if (isExpected(exit, node)) return { kind: "legitimate", why: "as its role expects", isDeclared: true };
   if (node.isDamaged) return legitimate("after its files were damaged");
   if (crash?.isAccidental === true) return { kind: "violation" };
   if (diskError !== undefined) return legitimate(`after ${diskError}`);
@@ -68,6 +67,11 @@ export function judgeCommandExit(
   node: Pick<Circumstances, "expectedExits" | "isDamaged" | "isTerminating">,
 ): ExitVerdict {
   return judgeExit(exit, { ...node, isCalm: true, isTest: true });
+}
+
+/** Whether the role lists this exit under `expectedExits`. */
+export function isExpected(exit: Exit, { expectedExits = [] }: Circumstances): boolean {
+  return expectedExits.some((expected) => matches(expected, exit));
 }
 
 function matches(expected: ExpectedExit, exit: Exit): boolean {

@@ -20,6 +20,7 @@ import type { Mask } from "../common/env-files.ts";
 import { findFacts } from "../common/facts.ts";
 import { activity } from "./activity.ts";
 import { stackRecorder } from "./call-stacks.ts";
+import type { RestartPolicy } from "./containers.ts";
 import { breakConnections, damageDisk } from "./device-faults.ts";
 import { createFiles, createTcp, createUdp } from "./devices.ts";
 import type { Files } from "./disk/files.ts";
@@ -203,7 +204,8 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     if (wasTerminating) this.reportTerminated();
     else if (next === "finished") this.finished = this.progress.mark();
     else this.scheduleRestart();
-    if (this.isFinished && !this.staysDown) this.kernel.after(restartMs.min * this.starts, () => this.restart());
+    if (this.isFinished && !this.staysDown)
+      this.kernel.after(this.life?.restartDelayMs ?? restartMs.min * this.starts, () => this.restart());
   }
 
   // What happens to the machine
@@ -303,6 +305,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   get isSupervised(): boolean {
     return this.options.control?.isSupervised === true;
+  }
+
+  get restartPolicy(): RestartPolicy | undefined {
+    return this.options.control?.restartPolicy;
   }
 
   get longestStopUs(): number | undefined {
@@ -414,7 +420,9 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     const { min, max } = restartMs;
     const { restartTimer } = this.options;
     const backoff = this.life?.backoff ?? 1;
-    if (restartTimer === undefined) this.kernel.after(backoff * (min + (this.draw() % (max - min))), () => this.restart());
+    const delayMs = this.life?.restartDelayMs;
+    if (delayMs !== undefined) this.kernel.after(delayMs, () => this.restart());
+    else if (restartTimer === undefined) this.kernel.after(backoff * (min + (this.draw() % (max - min))), () => this.restart());
     else this.ctx.setTimer(restartTimer, this.ctx.random.integer(min, max));
   }
 
@@ -426,8 +434,11 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   /** No process is started on a machine that is paused. */
   protected restart(): void {
     if (this.current !== undefined || this.isKilled || this.staysDown) return;
-    if (!this.progress.isStopped) this.boot();
-    else this.kernel.after(restartMs.min, () => this.restart());
+    if (this.progress.isStopped) this.kernel.after(restartMs.min, () => this.restart());
+    else {
+      this.life?.onRestartDue?.();
+      this.boot();
+    }
   }
 
   inspect(): unknown {
@@ -495,6 +506,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   protected boot(): void {
     const { launch, overlay, discovery, onBoot, onProcess } = this.options;
+    if (this.life?.staysDown === true) return;
     if (this.isDone) {
       this.finished = this.progress.mark();
       return;

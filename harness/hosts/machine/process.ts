@@ -126,6 +126,7 @@ export interface Exit {
 /** How one of several containers has ended. */
 export interface ContainerExit extends Exit {
   readonly container: string;
+  readonly isSidecar?: boolean;
   readonly hasListened: boolean;
   readonly uptimeMs: number;
   /** Whether it had got its stop signal. */
@@ -157,8 +158,8 @@ export interface LifeOfProcess {
   onChildCrash(name: string, exit: Exit): void;
   /** A container of a `ContainerGroup` starts again. */
   onContainerRestart(): void;
-  /** One has ended, unless a fault has killed it or it has done its work. */
-  onContainerExit(exit: ContainerExit): void;
+  /** One has ended, unless a fault has killed it or it has done its work. After "failed" it stays down. */
+  onContainerExit(exit: ContainerExit): "restart" | "failed";
 }
 
 /** What a process may use of its machine, during a call from that machine. */

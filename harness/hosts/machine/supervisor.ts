@@ -17,7 +17,7 @@ export interface EndedProcess extends Exit {
   readonly wasTerminating: boolean;
 }
 
-/** "finished": the process has done its work for good. "failed": a violation was reported, which ends the run. */
+/** "finished": the process has done its work for good. "failed": its exit is a violation, and it stays down. */
 export type AfterExit = "restart" | "finished" | "failed";
 
 /** Records an exit, and says what follows. */
@@ -29,7 +29,13 @@ export interface Life extends LifeOfProcess {
   readonly backoff: number;
   /** Whether it has listened at any time of the run. */
   readonly hasServed: boolean;
+  /** The wait for the next restart in ms, if a restart policy decides it. */
+  readonly restartDelayMs?: number | undefined;
+  /** Whether its platform has given up on it, so that no fault starts it either. */
+  readonly staysDown?: boolean;
   lastLine: string | undefined;
+  /** The wait after an exit is over, and the next process starts now. */
+  onRestartDue?(): void;
   onStart(): void;
   /** The machine has handled an event. */
   onIdle(): void;

@@ -39,6 +39,8 @@ export interface Healthy {
   readonly statuses?: HealthyStatuses | undefined;
   /** How long it took from the boot until all of this held, in µs. */
   readonly startUs: number;
+  /** A sentence, if requests to a service have failed. No run can then be judged. */
+  readonly calmFailures?: string;
 }
 
 /** How long a system may take to recover at least, in µs. */

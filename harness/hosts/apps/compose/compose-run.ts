@@ -24,6 +24,7 @@ import { AddressExchange } from "./address-exchange.ts";
 import { type Health, HealthWatch } from "./health.ts";
 import { type HookProgress, longestStopUsOf, OrderlyStop, runHooks } from "./hooks.ts";
 import { Replacement } from "./replacement.ts";
+import { restartPolicyOf } from "./restart-policy.ts";
 import { addressPoolOf, isRepeated, type ServiceSpec } from "./spec.ts";
 
 /** Health checks and entry scripts wait for tens of seconds, one service after the other. */
@@ -107,6 +108,8 @@ export class ComposeRun implements ContainerRun {
     const stateOf = (): NodeState => this.nodes.get(spec.node)!;
     return {
       isSupervised: false,
+      // A role with `image` is from no compose file, and cannot state a policy.
+      restartPolicy: restartPolicyOf(spec.names === undefined ? { restart: "always" } : spec.service),
       longestStopUs: longestStopUsOf(spec),
       beforeStart: (host) => this.beforeStart(spec, contents, host),
       onPowerCut: () => this.exchange.onStop(spec.node, false),
@@ -219,7 +222,7 @@ export class ComposeRun implements ContainerRun {
 
   /** A job may delete the data that it has prepared, so it runs again only with another image or command. */
   isDone(spec: ServiceSpec): boolean {
-    return !isRepeated(spec) && this.nodes.get(spec.node)!.done.has(versionOf(spec));
+    return !isRepeated(spec, this.view.testsService) && this.nodes.get(spec.node)!.done.has(versionOf(spec));
   }
 
   /** The nodes whose first start is not over, each with a sentence that says why. Those that wait for others come last. */

@@ -95,7 +95,7 @@ class ServiceNode {
       control: containers.controlOf(spec, this.stored),
       launch: (host) => this.launch(host, containers),
       onExit: (exit, isTerminating) => containers.onExit(spec, exit, isTerminating),
-      isRepeated: isRepeated(spec),
+      isRepeated: isRepeated(spec, containers.view.testsService),
       isDone: () => containers.isDone(spec),
       startWhen: (boot) => {
         if (!containers.mayStart(spec, this.runs.get(containers)?.[1]?.elapsedMs ?? 0)) return false;

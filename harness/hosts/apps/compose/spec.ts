@@ -11,6 +11,7 @@ import type { FileTree } from "../../images/file-tree.ts";
 import type { Credentials } from "../../linux/container.ts";
 import type { ContainerSpec, Startup } from "../containers/spec.ts";
 import { accountOf, argvOf, type ProcessSettings, startupOf } from "../containers/startup.ts";
+import { restartPolicyOf } from "./restart-policy.ts";
 
 export interface HealthCheck {
   readonly argv: readonly string[];
@@ -51,8 +52,9 @@ export interface ServiceSpec extends ContainerSpec, Instance, Lifecycle {
 }
 
 /** Whether it starts again even after it has succeeded. */
-export function isRepeated({ service, awaitedAs }: ServiceSpec): boolean {
-  return ["always", "unless-stopped"].includes(service.restart ?? "") && !awaitedAs.includes("service_completed_successfully");
+export function isRepeated({ service, awaitedAs }: ServiceSpec, testsService: boolean): boolean {
+  const { after } = restartPolicyOf(testsService ? service : { restart: service.restart });
+  return after === "any exit" && !awaitedAs.includes("service_completed_successfully");
 }
 
 export function hasFixedAddress({ service }: ServiceSpec): boolean {

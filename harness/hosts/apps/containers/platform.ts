@@ -16,6 +16,8 @@ export interface RunView {
   readonly isFirstStart: boolean;
   /** Whether the scenario has a fault that concerns disks. */
   readonly testsDisks: boolean;
+  /** Whether the scenario has `services`. */
+  readonly testsService: boolean;
   /** Whether checks that nothing acts on go on after they have succeeded. */
   readonly checksHealthThroughout: boolean;
   /** Whether the containers of a compose file that stop together may exchange their addresses. */

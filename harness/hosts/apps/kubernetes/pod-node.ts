@@ -4,7 +4,7 @@ import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
 import { maskOf } from "../../common/env-files.ts";
-import type { ContainerControl } from "../../machine/containers.ts";
+import type { ContainerControl, RestartPolicy } from "../../machine/containers.ts";
 import type { MachineOptions } from "../../machine/options.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import type { BundledApp, Environment } from "../bundled-app.ts";
@@ -91,6 +91,13 @@ function launchPod(host: ProcessHost, plane: ControlPlane, release: PodRelease):
   return pod;
 }
 
+/** A Job replaces a pod that has failed, whatever the policy of the pod says. */
+function restartPolicyOf({ restartPolicy }: PodSpec, { workload }: PodSlot): RestartPolicy {
+  const text = `\`restartPolicy: ${restartPolicy}\``;
+  if (restartPolicy === "Always") return { text, after: "any exit" };
+  return { text, after: restartPolicy === "Never" && workload.kind !== "Job" ? "no exit" : "failure" };
+}
+
 function controlOf(slot: PodSlot, longestStopUs: number): ContainerControl {
   return {
     isSupervised: true,
@@ -123,7 +130,7 @@ function podRelease(app: BundledApp, ctx: MachineContext, release: PodRelease): 
         diskModel: "ext4",
         isExternal: true,
         isAppStarting: run.awaitsClients,
-        control: controlOf(slot, longestStopUs),
+        control: { ...controlOf(slot, longestStopUs), restartPolicy: restartPolicyOf(release.spec, slot) },
         launch: (host) => launchPod(host, planeOf(run), release),
         isDone: () => slot.hasCompleted,
       };

@@ -1,5 +1,6 @@
 /** The end of a control run, which shows what the servers lack although no fault has harmed them. */
 
+import type { RecordedOperation } from "../../../check/checkers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Healthy } from "../../../sim/model/health.ts";
@@ -16,6 +17,8 @@ export interface Control {
   readonly closesConnections: boolean;
   /** If given, the run ends with the requests that follow a long watch of these servers. */
   readonly restarted?: readonly NodeId[];
+  /** If given, the run only repeats these final requests after its plan. */
+  readonly requests?: readonly RecordedOperation[];
 }
 
 /** The time that the last packets of a killed process get before its machine goes down, in µs. */
@@ -27,6 +30,13 @@ export function takeAway(cluster: Cluster, { away, closesConnections }: Control)
   if (closesConnections) for (const id of leaving) cluster.crash(faultId, id, "process");
   cluster.linger(closingUs);
   for (const id of leaving) cluster.abandon(faultId, id, "down", true);
+}
+
+/** Sends each request at the time that it had in its own run, which ended at `endUs`. */
+export function repeatRequests(cluster: Cluster, requests: readonly RecordedOperation[], endUs: number): void {
+  for (const { invokedAtUs, client, id, input } of requests)
+    cluster.offer(Math.max(cluster.nowUs, invokedAtUs), client, id, input);
+  cluster.runUntil(endUs);
 }
 
 /** Watches the servers of a control run, and returns `healthy` without the ports and processes that they do not confirm. */

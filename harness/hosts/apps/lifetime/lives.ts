@@ -7,6 +7,7 @@ import type { Machine } from "../../machine/machine.ts";
 import type { Process } from "../../machine/process.ts";
 import { starts } from "../../machine/restart-invariant.ts";
 import { type LifeContext, ServerLife } from "./server-life.ts";
+import { ServiceLife } from "./service-life.ts";
 
 export class Lives implements LifeContext {
   readonly byNode = new Map<NodeId, ServerLife>();
@@ -30,9 +31,11 @@ export class Lives implements LifeContext {
 
   /** Called for the machine of each server, also after a power cut. */
   watch(machine: Machine): void {
-    const { workload, protocol } = this.setup;
+    const { workload, protocol, scenario } = this.setup;
     const isTest = workload.runsToEnd === true && machine.ctx.role === protocol.roles[0]!.name;
-    const life = this.byNode.get(machine.id) ?? new ServerLife(machine, this, isTest);
+    const followsPolicy = scenario.services !== undefined && machine.restartPolicy !== undefined;
+    const Life = followsPolicy ? ServiceLife : ServerLife;
+    const life = this.byNode.get(machine.id) ?? new Life(machine, this, isTest);
     this.byNode.set(machine.id, life);
     life.machine = machine;
     machine.life = life;
@@ -41,6 +44,12 @@ export class Lives implements LifeContext {
   processOf(node: NodeId): Pick<Process, "isDead"> | undefined {
     const process = this.byNode.get(node)?.machine.process;
     return process?.containers?.present ?? process;
+  }
+
+  peersOf({ id }: ServerLife): ServerLife[] {
+    const { services = [] } = this.setup.scenario;
+    const others = services.flatMap(({ nodes }) => (nodes.includes(id) ? [] : nodes));
+    return this.all.filter((life) => life.hasServed && others.includes(life.id));
   }
 
   isUnavailable(node: NodeId, peer: NodeId): boolean {

@@ -10,7 +10,7 @@ import type { Setup, World } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import { withoutValues } from "../../machine/crash.ts";
 import { cannotRecover, failedRecovery, type RecoveryFailure, recoveryFailure, starts } from "../../machine/restart-invariant.ts";
-import { anyPort } from "./abilities.ts";
+import { anyPort, running as keepsRunning } from "./abilities.ts";
 import type { Blame, RecoveryResult } from "./result.ts";
 import { staysAway, vitalsOf, type WatchedCluster, type WatchedServer } from "./servers.ts";
 import { findShortfalls, isEssential, type Shortfall } from "./shortfalls.ts";
@@ -18,7 +18,7 @@ import { probationUs } from "./stability.ts";
 import { type Watch, watchCluster } from "./watch.ts";
 
 export interface RecoverySetup extends Pick<Setup, "healthy" | "invariants" | "format" | "shortWait"> {
-  readonly scenario: Pick<Scenario, "settleUs" | "old">;
+  readonly scenario: Pick<Scenario, "settleUs" | "old" | "services">;
   readonly containers?: World["containers"];
 }
 
@@ -69,6 +69,24 @@ export class Recovery {
     this.awaitMatch("all");
   }
 
+  /** Reports the containers that have exited, and that their platform does not restart. */
+  blameFinalExits(): void {
+    for (const { id, role, finalExit } of this.servers()) {
+      if (finalExit === undefined || !this.mustRecover(id) || this.cluster.stop !== undefined) continue;
+      this.abandoned.add(id);
+      if (!this.mayBlame(role)) continue;
+      this.blamed = { id, ability: keepsRunning, group: role, isFailing: true, isDoubtful: false, hasOtherPort: false };
+      this.cluster.stateFact(id, cannotRecover, finalExit);
+    }
+  }
+
+  /** Returns when the probes and back-offs should have restarted what fails since `fromUs`, in µs. */
+  restartedByUs(fromUs: number): number {
+    const { scenario, healthy } = this.setup;
+    const times = [...this.restartTimesUs, ...(this.hangUs > 0 ? [fromUs + this.hangUs] : [])];
+    return Math.max(0, ...times.map((atUs) => atUs + scenario.settleUs + (healthy?.startUs ?? 0)));
+  }
+
   private awaitMatch(awaited: "port" | "all", onLook?: (lacks: readonly Lack[]) => void): void {
     const { cluster } = this;
     const fromUs = cluster.nowUs;
@@ -78,6 +96,7 @@ export class Recovery {
     let found: Lack[] = [];
     let foundAtEvent = -1;
     const limitUs = this.awaitUntilLimit(() => {
+      this.blameFinalExits();
       // Ports and readiness change only through events. A process also becomes stable with time.
       if (awaited === "all" || cluster.events !== foundAtEvent) found = lacks();
       foundAtEvent = cluster.events;
@@ -104,9 +123,8 @@ export class Recovery {
     const { scenario, healthy } = this.setup;
     const fromUs = cluster.nowUs;
     const restartUs = Math.max(scenario.settleUs, healthy?.startUs ?? 0);
-    const hangUs = Math.max(0, ...[...(this.setup.containers?.values() ?? [])].map(({ longestHangUs = 0 }) => longestHangUs));
     const limitUs =
-      this.backoffUs + Math.max(waitLimitUs(this.setup, scenario.settleUs, cluster.earlierWaitUs), hangUs + restartUs);
+      this.backoffUs + Math.max(waitLimitUs(this.setup, scenario.settleUs, cluster.earlierWaitUs), this.hangUs + restartUs);
     cluster.runWhile(fromUs + limitUs, isLacking);
     if (cluster.nowUs < fromUs + limitUs) return limitUs;
     noteExpiry(this.setup);
@@ -117,9 +135,19 @@ export class Recovery {
     return extendedUs;
   }
 
+  /** How long a container can hang before its probes stop it, in µs. */
+  private get hangUs(): number {
+    return Math.max(0, ...[...(this.setup.containers?.values() ?? [])].map(({ longestHangUs = 0 }) => longestHangUs));
+  }
+
+  private get restartTimesUs(): number[] {
+    const awaited = this.servers().filter(({ id }) => this.mustRecover(id));
+    return awaited.flatMap((server) => (server.containers ?? server).restartsAtUs || []);
+  }
+
   /** How long it is until every container that waits in a back-off has been restarted, in µs and in whole seconds. */
   private get backoffUs(): number {
-    const times = this.servers().flatMap(({ id, containers }) => (this.mustRecover(id) && containers?.restartsAtUs) || []);
+    const times = this.restartTimesUs;
     return Math.ceil(Math.max(0, ...times.map((atUs) => atUs - this.cluster.nowUs)) / 1_000_000) * 1_000_000;
   }
 
@@ -133,7 +161,8 @@ export class Recovery {
     }
     return findShortfalls(this.setup.healthy, servers, present)
       .filter((shortfall) => this.applies(shortfall))
-      .flatMap((one) => one.lacking.filter((server) => !isExempt(server, one.ability)).map((server) => ({ ...one, server })));
+      .flatMap((one) => one.lacking.filter((server) => !isExempt(server, one.ability)).map((server) => ({ ...one, server })))
+      .filter((lack) => this.setup.scenario.services === undefined || isNeededByService(lack));
   }
 
   /** Whether this part of the description applies to this run. */
@@ -155,15 +184,11 @@ export class Recovery {
     const { id, role, stability } = server;
     this.abandoned.add(id);
     const failures = stability.failures.filter(({ atUs }) => atUs >= fromUs);
-    const subject = `a server of ${role} did not recover`;
     if (failures.some(({ exit }) => exit.peerError !== undefined && !this.mustRecover(exit.peerError.peer))) {
-      remark("warning", `${subject}, because it needs a peer that stays away`);
+      remark("warning", `a server of ${role} did not recover, because it needs a peer that stays away`);
       return;
     }
-    if (!this.setup.invariants.some((invariant) => invariant.name === starts.name)) {
-      remark("warning", `${subject}, which passes only because \`check\` lacks \`starts\``);
-      return;
-    }
+    if (!this.mayBlame(role)) return;
     const last = failures.at(-1);
     const isFailing = last !== undefined && (!stability.isStable(this.cluster.nowUs) || last.atUs > fromUs + waitedUs / 2);
     // A pod may be unready because a peer stays away, which a control run shows.
@@ -171,8 +196,16 @@ export class Recovery {
     const isDoubtful = !isFailing && !isCertain;
     this.blamed = { id, ability, group, isFailing, isDoubtful, hasOtherPort: this.hasOtherPort(lack) };
     const calmUs = waitedUs + (this.cluster.earlierWaitUs ?? 0);
+    const quitting = ability.kind === "working" ? server.quitting : undefined;
     const failure = isFailing ? failedRecovery(last.exit, last.times, failures.length > 1) : missing(server, ability, calmUs);
-    this.cluster.stateFact(id, cannotRecover, failure);
+    this.cluster.stateFact(id, cannotRecover, quitting ?? failure);
+  }
+
+  /** It warns if not. */
+  private mayBlame(role: string): boolean {
+    if (this.setup.invariants.some(({ name }) => name === starts.name)) return true;
+    remark("warning", `a server of ${role} did not recover, which passes only because \`check\` lacks \`starts\``);
+    return false;
   }
 
   private hasOtherPort({ ability, group, members }: Lack): boolean {
@@ -185,6 +218,12 @@ export class Recovery {
 /** Clients find a pod only when it is ready, so that is awaited together with the ports. */
 function isAwaited({ kind }: Ability, awaited: "port" | "all"): boolean {
   return awaited === "all" || kind === "port" || kind === "ready";
+}
+
+/** A service may start workers and open further ports on demand. Its requests show whether it lacks any. */
+function isNeededByService({ server, ability }: Lack): boolean {
+  if (ability.kind !== "port") return ability.kind !== "program";
+  return isEssential(server, ability) || portsOf(server).length === 0;
 }
 
 /** Its open ports, except those that the kernel has chosen. */

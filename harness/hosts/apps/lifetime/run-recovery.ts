@@ -6,12 +6,13 @@ import type { Cluster } from "../../../sim/index.ts";
 import type { Healthy } from "../../../sim/model/health.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
 import { hasLongWatch, hasLongWatches, longWatchUs, sendFinalRequestsAgain } from "../../../worlds/long-watch.ts";
+import { findCalmFailures } from "../../../worlds/service-requests/without-faults.ts";
 import { hasLastReads, isEndStillJudged } from "../../../worlds/settle.ts";
 import type { Simulation } from "../../../worlds/simulation.ts";
 import type { Setup, System } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import type { StartedApp } from "../hosting.ts";
-import { type Control, confirmedPartOf, takeAway } from "./control.ts";
+import { type Control, confirmedPartOf, repeatRequests, takeAway } from "./control.ts";
 import { describeServers, groupByProgram } from "./description.ts";
 import { earlierWaitUs } from "./earlier-wait.ts";
 import { commonHealth, groupByName } from "./legacy/format-7.ts";
@@ -83,7 +84,7 @@ export class RunRecovery {
   }
 
   /** Watches the ready system, and sends final requests to each server. `onIdle` is called between the two. */
-  describe(onIdle: () => void): Healthy | undefined {
+  describe(onIdle: () => void, mask?: (text: string) => string): Healthy | undefined {
     const { cluster, lives, setup } = this;
     if (lives === undefined) return undefined;
     const maxEvents = Math.max(describingEvents, cluster.events / 4);
@@ -91,6 +92,10 @@ export class RunRecovery {
     const servers = this.describeServers({ forUs: watchUs, maxEvents, minUs: hasLongWatches(setup) ? longUs : 0 });
     onIdle();
     const programs = Object.fromEntries(lives.all.map(({ id, programs }) => [id, programs]));
+    if (setup.scenario.services !== undefined) {
+      const calmFailures = findCalmFailures(setup, cluster, mask);
+      return { ...servers, programs, ...(calmFailures !== undefined && { calmFailures }) };
+    }
     const responses = cluster.stop === undefined ? this.run.describeResponses() : undefined;
     return { ...servers, responses, programs };
   }
@@ -99,6 +104,7 @@ export class RunRecovery {
   describeEnd(atUs: number): Healthy | undefined {
     const { cluster, lives } = this;
     const { healthy, control, onRecovery } = this.setup;
+    if (control?.requests !== undefined) return void repeatRequests(cluster, control.requests, atUs);
     if (control !== undefined) takeAway(cluster, control);
     cluster.runUntil(atUs - controlWatch.forUs);
     if (control?.restarted !== undefined) onRecovery?.({ ...noRecovery, lateRequests: this.sendLateRequests(control.restarted) });
@@ -149,13 +155,18 @@ export class RunRecovery {
       outagesExtendSettle: hasServers && !legacy.periodicSeeds,
       mayRecoverSlowly: this.mayRecoverSlowly(),
       skippedQuietUs: this.skippedQuietUs,
+      restartedByUs: this.restartedByUs,
     });
     app?.containers?.finishHooks?.(cluster, this.setup.scenario.settleUs, isExcused);
     const lateRequests = hasResponded && !isExcused && !skipsWatch ? this.awaitServers() : undefined;
+    if (recovery instanceof Recovery && !isExcused) recovery.blameFinalExits();
     const result = { ...(recovery?.result ?? noRecovery), lateRequests, undisturbedUs: this.undisturbedUs };
     this.setup.onRecovery?.(result);
     return result;
   }
+
+  private readonly restartedByUs = (fromUs: number): number =>
+    this.recovery instanceof Recovery ? this.recovery.restartedByUs(fromUs) : 0;
 
   /** No checker judges the last reads of a dry run. Without faults, it waits only for what the servers do soon after a write. In µs. */
   private needlessQuietUs(): number {
@@ -217,7 +228,11 @@ export class RunRecovery {
   private sendLateRequests(restarted: readonly NodeId[]): RecoveryResult["lateRequests"] {
     const { run, cluster } = this;
     if (cluster.stop !== undefined) return undefined;
-    const options = { mayRecoverSlowly: this.mayRecoverSlowly(), hasViolation: () => run.hasViolation() };
+    const options = {
+      mayRecoverSlowly: this.mayRecoverSlowly(),
+      hasViolation: () => run.hasViolation(),
+      restartedByUs: this.restartedByUs,
+    };
     const { settled, failures } = sendFinalRequestsAgain(this.setup, cluster, restarted, options);
     if (cluster.stop !== undefined) return undefined;
     if (settled.unanswered.length === 0) return { restarted, failures };

@@ -37,6 +37,8 @@ export interface LifeContext {
   readonly restartsPeersPromptly: boolean;
   processOf(node: NodeId): Pick<Process, "isDead"> | undefined;
   isUnavailable(node: NodeId, peer: NodeId): boolean;
+  /** The servers of the other services that have listened in this run. */
+  peersOf(life: ServerLife): readonly ServerLife[];
   readonly onListening: ((life: ServerLife) => void) | undefined;
 }
 
@@ -58,12 +60,12 @@ export class ServerLife implements Life, WatchedServer {
   recycledUs = Number.NEGATIVE_INFINITY;
   /** What the running process has printed last. */
   lastLine: string | undefined;
-  private readonly run: LifeContext;
+  protected readonly run: LifeContext;
   readonly isTest: boolean;
   private portCount = 0;
   private listenerCount = 0;
   private promptRestarts = 0;
-  private startedUs = 0;
+  protected startedUs = 0;
   private listenedUs = 0;
   private earlyExits = 0;
   private hasContactedPeer = false;
@@ -213,10 +215,7 @@ export class ServerLife implements Life, WatchedServer {
 
   onChildCrash(name: string, exit: Exit): void {
     const { ctx } = this.machine;
-    const verdict = judgeExit(
-      exit,
-      this.circumstances({ ...exit, wasTerminating: false, hasListened: this.machine.process?.hasListened === true }),
-    );
+    const verdict = this.judgeChild(exit);
     if (verdict.kind === "violation") reportCrash(ctx, exit.crash!, `${name}, a child process on ${this.id},`);
     else countExit(`${name}, a child process of ${ctx.role},`, exit, verdict);
   }
@@ -227,20 +226,21 @@ export class ServerLife implements Life, WatchedServer {
   }
 
   /** A container that its pod has stopped for a failure counts as failing, whatever its exit code. */
-  onContainerExit(exit: ContainerExit): void {
+  onContainerExit(exit: ContainerExit): "restart" | "failed" {
     const { ctx } = this.machine;
     const { container, stopReason, wasTerminating, crash } = exit;
     const node = this.circumstances(exit);
-    const verdict = exit.code === 0 && crash === undefined ? undefined : judgeExit(exit, node);
+    const verdict = exit.code === 0 && crash === undefined ? undefined : this.judge(exit, node);
     ctx.exited(endOf(exit), { container });
     if (verdict?.kind === "violation") this.report(exit, node);
     else if (stopReason !== undefined)
       remark("exit", `the container ${container} of ${ctx.role} was stopped because ${withoutValues(stopReason)}`);
     else if (!wasTerminating || crash !== undefined) countExit(`the container ${container} of ${ctx.role}`, exit, verdict);
-    if (wasTerminating && stopReason === undefined) return;
+    if (wasTerminating && stopReason === undefined) return "restart";
     const { nowUs, healed } = this.run.cluster;
     const failure = stopReason === undefined ? exit : { ...exit, lastLine: stopReason, lastMessage: undefined };
     this.stability.onExit(nowUs, failure, verdict === undefined && stopReason === undefined ? "orderly" : "failure", healed);
+    return "restart";
   }
 
   onExit(ended: EndedProcess): AfterExit | undefined {
@@ -251,7 +251,7 @@ export class ServerLife implements Life, WatchedServer {
     this.hasQuit = ended.isDone === true && !ctx.isCalm && this.stability.starts === 1 && !executable?.expectedExits?.includes(0);
     const isPlanned = ended.wasTerminating || ended.isDone === true || (isClean && !ended.hasListened && !this.hasServed);
     const node = this.circumstances(ended);
-    const verdict = isClean ? undefined : judgeExit(ended, node);
+    const verdict = isClean ? undefined : this.judge(ended, node);
     this.hasStoppedAsExpected = verdict?.kind === "legitimate" && verdict.isDeclared === true;
     // A server that works for a while and then recycles its process has not failed.
     const isRecycled = !this.isStartPending && (verdict === undefined || this.hasStoppedAsExpected);
@@ -277,6 +277,15 @@ export class ServerLife implements Life, WatchedServer {
     return isPlanned && !isChanging(this.machine) ? "finished" : "restart";
   }
 
+  protected judge(exit: Exit, node: Circumstances): ExitVerdict {
+    return judgeExit(exit, node);
+  }
+
+  protected judgeChild(exit: Exit): ExitVerdict {
+    const hasListened = this.machine.process?.hasListened === true;
+    return judgeExit(exit, this.circumstances({ ...exit, wasTerminating: false, hasListened }));
+  }
+
   /** A test is started again only if a fault has made it stop. The checker `exit-status` judges its last exit. */
   private endTest(ended: EndedProcess, verdict: ExitVerdict | undefined): AfterExit {
     const { ctx } = this.machine;
@@ -286,7 +295,7 @@ export class ServerLife implements Life, WatchedServer {
     return isInterrupted ? "restart" : "finished";
   }
 
-  private circumstances({ wasTerminating, hasListened, peerError }: Omit<EndedProcess, "uptimeMs">): Circumstances {
+  protected circumstances({ wasTerminating, hasListened, peerError }: Omit<EndedProcess, "uptimeMs">): Circumstances {
     const { ctx, executable } = this.machine;
     const isAppStarting = this.run.isAppStarting() && this.earlyExits < maxEarlyExits;
     const isJoining = isAppStarting || isChanging(this.machine);

@@ -4,6 +4,7 @@ import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Ability } from "../../../sim/model/health.ts";
 import type { ContainerGroup } from "../../machine/process.ts";
+import type { RecoveryFailure } from "../../machine/restart-invariant.ts";
 import { type PresentAbility, ready, running, working } from "./abilities.ts";
 import type { Stability } from "./stability.ts";
 
@@ -15,6 +16,10 @@ export interface WatchedServer {
   readonly isFinished: boolean;
   /** Whether it has finished under faults, although none had stopped it. It may be a worker that has taken a lost connection for the end of its work. */
   readonly hasQuit?: boolean;
+  /** For these three, see `ServiceLife`. */
+  readonly finalExit?: RecoveryFailure | undefined;
+  readonly quitting?: RecoveryFailure | undefined;
+  readonly restartsAtUs?: number | undefined;
   readonly hasProcess: boolean;
   /** Set while it is a pod. */
   readonly containers?: Pick<ContainerGroup, "isReady" | "problem" | "isPending" | "restartsAtUs"> | undefined;

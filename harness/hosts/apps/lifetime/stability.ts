@@ -23,6 +23,11 @@ export class Stability {
   private upUs = 0;
   private neededUs = 0;
   private failuresInARow = 0;
+  private readonly longestProbationUs: number;
+
+  constructor(longestProbationUs: number = probationUs.max) {
+    this.longestProbationUs = longestProbationUs;
+  }
 
   get isStandingBy(): boolean {
     return this.standingBySinceUs !== undefined;
@@ -49,7 +54,7 @@ export class Stability {
     this.failuresInARow = kind === "orderly" ? 0 : this.failuresInARow + 1;
     if (kind !== "orderly") this.failures.push({ atUs: nowUs, exit, times: this.failuresInARow });
     const maxUs = hasHealed && this.starts > 1 ? probationUs.max : probationUs.afterFault;
-    if (kind === "failure") this.beginProbation(Math.min(maxUs, 2 * this.upUs));
+    if (kind === "failure") this.beginProbation(Math.min(maxUs, this.longestProbationUs, 2 * this.upUs));
   }
 
   private beginProbation(neededUs: number): void {

@@ -66,7 +66,8 @@ export class Diagnosis {
 }
 
 function problemOf(recording: Recording, isReady: boolean): string | undefined {
-  const { history, stop, hostLimit, firstEffectsUs, deadlock } = recording;
+  const { history, stop, hostLimit, firstEffectsUs, deadlock, healthy } = recording;
+  if (healthy?.calmFailures !== undefined) return healthy.calmFailures;
   if ((firstEffectsUs?.size ?? 0) > 0 || deadlock !== undefined || !nothingSucceeded(recording)) return undefined;
   if (stop === undefined) return history.length === 0 ? undefined : (hostLimit ?? "no operation succeeded, even without faults");
   if (stop.check === "cannot-host") return stop.sentence;

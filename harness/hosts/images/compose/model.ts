@@ -67,6 +67,8 @@ const hook = keys(
 /** Compose leaves out a limit of 0. */
 const ulimit = z.union([z.number(), z.object({ soft: number, hard: number })]);
 
+const restartPolicy = keys({ condition: text, max_attempts: number }, "delay window");
+
 const service = keys(
   {
     image: text,
@@ -110,8 +112,8 @@ const service = keys(
     tty: flag,
     scale: number,
     deploy: keys(
-      { replicas: number, resources: z.looseObject({}).optional() },
-      "mode placement labels restart_policy update_config rollback_config",
+      { replicas: number, resources: z.looseObject({}).optional(), restart_policy: restartPolicy.optional() },
+      "mode placement labels update_config rollback_config",
     ).optional(),
   },
   `ports expose logging profiles pull_policy env_file label_file annotations attach develop ${limits} ${kernelSettings}`,

@@ -123,7 +123,7 @@ export class Search implements Best {
     this.maxWork = maxWorkUs ?? budget * eventsPerRun;
     this.countsTime = maxWorkUs !== undefined;
     this.watch = watch;
-    this.skipsWatch = precedesWatch(failed);
+    this.skipsWatch = precedesWatch(failed) || isOutageOfService(prepared, failed);
     const planted = prepared.mutant !== undefined || prepared.mutation !== undefined;
     this.right = planted ? withoutPlantedBug(prepared) : undefined;
   }
@@ -385,6 +385,11 @@ export class Search implements Best {
 function precedesWatch({ violation, activity, virtualUs }: Run): boolean {
   const watchedUs = activity?.watchedUs ?? 0;
   return watchedUs > 0 && violation !== undefined && violation.atUs <= virtualUs - watchedUs;
+}
+
+/** Candidates that end early also skip the control run which confirms such an outage. */
+function isOutageOfService({ scenario }: Prepared, { violation, activity }: Run): boolean {
+  return scenario.services !== undefined && violation?.check === "liveness" && activity?.watchedUs === undefined;
 }
 
 export function partsOf({ plan }: Candidate): number {

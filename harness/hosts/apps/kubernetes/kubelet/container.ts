@@ -294,15 +294,17 @@ export class RunningContainer {
     this.hasCompleted = isTask && exit.code === 0 && stopping === undefined;
     const quote = exit.lastLine === undefined ? "" : `: ${exit.lastLine}`;
     this.lastEnd = stopping?.reason ? `was stopped because ${stopping.reason}` : `ended with code ${exit.code}${quote}`;
+    let staysDown = false;
     if (this.hasCompleted) this.log("completed", "has finished");
     else if (this.isDeleted && exit.code === 0) this.log("stopped", describeExit(exit));
     else {
       const uptimeMs = pod.host.elapsed() - startedMs;
-      const known = { container: spec.name, hasListened: process.hasListened, uptimeMs };
-      pod.host.life?.onContainerExit({ ...exit, ...known, wasTerminating: stopping !== undefined, stopReason: stopping?.reason });
+      const known = { container: spec.name, hasListened: process.hasListened, uptimeMs, isSidecar: spec.kind === "sidecar" };
+      const stop = { wasTerminating: stopping !== undefined, stopReason: stopping?.reason };
+      staysDown = pod.host.life?.onContainerExit({ ...exit, ...known, ...stop }) === "failed";
     }
     pod.onExit(spec, exit);
-    if (this.hasCompleted || this.isDeleted) pod.loop.after(this.isDeleted ? 0 : pod.reactionMs(), () => pod.sync());
+    if (this.hasCompleted || this.isDeleted || staysDown) pod.loop.after(this.isDeleted ? 0 : pod.reactionMs(), () => pod.sync());
     else this.scheduleRestart(instance);
   }
 

@@ -1,0 +1,123 @@
+/** The life of a container in a scenario that tests a service. Its exits follow its restart policy. */
+
+import type { RestartPolicy } from "../../machine/containers.ts";
+import { type Circumstances, type ExitVerdict, isExpected } from "../../machine/exit-rule.ts";
+import type { ContainerExit, Exit } from "../../machine/process.ts";
+import type { RecoveryFailure } from "../../machine/restart-invariant.ts";
+import type { AfterExit, EndedProcess } from "../../machine/supervisor.ts";
+import { Restarts, type Sequel, stayingDown } from "./restarts.ts";
+import { ServerLife } from "./server-life.ts";
+import { Stability } from "./stability.ts";
+
+/** A restarted database may listen for this long before it serves, and a worker may start as long. In µs. */
+const startingUs = 10_000_000;
+/** A container that lasts this long is in no crash loop, so its exits are only downtime. In µs. */
+const longestProbationUs = 20_000_000;
+
+export class ServiceLife extends ServerLife {
+  override readonly stability = new Stability(longestProbationUs);
+  /** Set once it has exited for good. */
+  finalExit: RecoveryFailure | undefined;
+  /** Describes its exit as a job, in case it turns out to be none. */
+  quitting: RecoveryFailure | undefined;
+  /** When the back-off after its latest failure ends, in µs. The kubelet keeps that of a pod. */
+  restartsAtUs: number | undefined;
+  private readonly restarts = new Restarts();
+  /** It follows the latest exit, unless a signal or the first start explains that. */
+  private sequel: Sequel | undefined;
+
+  get staysDown(): boolean {
+    return this.finalExit !== undefined;
+  }
+
+  get restartDelayMs(): number | undefined {
+    return this.sequel?.delayMs;
+  }
+
+  onRestartDue(): void {
+    this.restarts.onDue();
+  }
+
+  override onStart(): void {
+    super.onStart();
+    this.restartsAtUs &&= Math.min(this.restartsAtUs, this.startedUs);
+    this.restarts.onStart(this.missesPeer);
+  }
+
+  override onContainerRestart(): void {
+    super.onContainerRestart();
+    this.restarts.onStart(this.missesPeer);
+  }
+
+  override onContainerExit(exit: ContainerExit): "restart" | "failed" {
+    const isOrdered = exit.wasTerminating && exit.stopReason === undefined;
+    const policy = exit.isSidecar ? { ...this.policy, after: "any exit" as const } : this.policy;
+    const next = this.decide(exit, isOrdered, policy);
+    super.onContainerExit(exit);
+    return next ?? "restart";
+  }
+
+  override onExit(ended: EndedProcess): AfterExit | undefined {
+    // Only a control run can tell a worker that quits from a job that takes long.
+    const mayBeJob = ended.code === 0 && !ended.hasListened && !this.hasServed;
+    const isFinished = ended.isDone === true || (mayBeJob && this.policy.after !== "any exit");
+    const next = this.decide(ended, ended.wasTerminating || isFinished, this.policy);
+    const { restartDelayMs } = this;
+    if (restartDelayMs !== undefined && !mayBeJob) this.restartsAtUs = this.run.cluster.nowUs + 1_000 * restartDelayMs;
+    this.quitting = isFinished ? stayingDown(this.policy, ended, this.lastLine) : undefined;
+    const usual = super.onExit(ended);
+    return next ?? usual;
+  }
+
+  protected override judge(exit: Exit, node: Circumstances): ExitVerdict {
+    if (this.sequel !== undefined) return { kind: "legitimate", why: this.sequel.why };
+    if (node.isTerminating) return { kind: "legitimate", why: "after SIGTERM" };
+    if (node.isJoining && this.policy.after !== "no exit") return { kind: "legitimate", why: "while it was starting" };
+    return super.judge(exit, node);
+  }
+
+  protected override judgeChild(): ExitVerdict {
+    return { kind: "legitimate", why: "inside its container" };
+  }
+
+  private get policy(): RestartPolicy {
+    return this.machine.restartPolicy!;
+  }
+
+  /** Whether a fault keeps another service from it, or has restarted one around or since its start. */
+  private get missesPeer(): boolean {
+    const { run } = this;
+    if (run.cluster.firstEffectsUs.size === 0) return false;
+    return run.peersOf(this).some((peer) => {
+      const isFresh = peer.stability.starts > 1 && peer.upSinceUs > this.startedUs - startingUs;
+      return isFresh || !peer.isListening || run.cluster.isTerminating(peer.id) || this.isUnavailable(peer.id);
+    });
+  }
+
+  /** Sets `sequel`, and returns "failed" if the container stays down. */
+  private decide(ended: EndedProcess, isPlanned: boolean, policy: RestartPolicy): "failed" | undefined {
+    const { ctx } = this.machine;
+    this.sequel = undefined;
+    if (isPlanned || (this.run.isAppStarting() && ctx.isCalm)) return undefined;
+    const isYoung = this.hasServed ? !ended.hasListened : 1_000 * ended.uptimeMs < startingUs;
+    const isStarting = isYoung && this.stability.starts > 1;
+    const context = { isStarting, missesPeer: this.missesPeer, excuse: this.excuseFor(ended) };
+    this.sequel = this.restarts.onExit(policy, ended, context);
+    if (this.sequel.delayMs !== undefined) return undefined;
+    const failure = stayingDown(policy, ended, this.lastLine);
+    // A kill may interrupt this handler before the exit.
+    ctx.whenApplied(() => {
+      this.finalExit ??= failure;
+    });
+    return "failed";
+  }
+
+  /** Whoever repairs a disk also starts its container again. */
+  private excuseFor(ended: EndedProcess): string | undefined {
+    const node = this.circumstances(ended);
+    if (this.run.isAppStarting()) return "while the stack was starting";
+    if (isExpected(ended, node)) return "as its role expects";
+    if (node.isDamaged || node.isStalled || ended.diskError !== undefined) return "after a fault of its disk";
+    return undefined;
+  }
+}
