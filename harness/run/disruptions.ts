@@ -6,6 +6,7 @@ import { isFinalRequest } from "../check/final-requests.ts";
 import type { Remark } from "../sim/model/remarks.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Findings } from "../worlds/scenario.ts";
+import { resumedLate } from "./late-resumption.ts";
 
 type FindLostWrites = Workload["findLostWrites"];
 type Losses = ReturnType<NonNullable<FindLostWrites>>;
@@ -29,7 +30,7 @@ export function missedWrites(findLostWrites: FindLostWrites, history: readonly R
  * `finish` may add to each completed row, and gets the ids of the writes that it has lost.
  */
 export function completeDisruptions(
-  { disruptions = [], periods = {} }: Findings,
+  { disruptions = [], periods = {}, successStreak }: Findings,
   history: readonly RecordedOperation[],
   findLostWrites: FindLostWrites,
   isWrite: (operation: RecordedOperation) => boolean,
@@ -48,22 +49,17 @@ export function completeDisruptions(
     missed.includes(id) ? endsUs.findIndex((endUs) => invokedAtUs <= endUs) : [],
   );
   const last = played.at(-1);
-  const lateUs = last && lateResumptionUs(last.row.resumption, last.toUs, history, isWrite);
+  const late = last && resumedLate(last.row, last.toUs, history.filter(isWrite), successStreak);
+  const subject = successStreak === undefined ? "writes" : "requests";
   const rows = disruptions.map((row, position): Disruption => {
     const index = played.findIndex((one) => one.row === row);
     const own = missedIn.filter((period) => period === index).length;
     const writes = counts[index] && { ...counts[index], ...(own > 0 && { missed: own }) };
     if (row === last?.row) {
-      return { ...withLateResumption(row, lateUs), ...(writes && { writes }), ...(uncountedLosses > 0 && { uncountedLosses }) };
+      return { ...(late ?? row), ...(writes && { writes }), ...(uncountedLosses > 0 && { uncountedLosses }) };
     }
-    if (lateUs !== undefined && row.seed === last!.row.seed && position > disruptions.indexOf(last!.row))
-      return {
-        ...row,
-        resumption: {
-          kind: "untested",
-          reason: `${row.service ? "requests" : "writes"} resumed too late after "${last!.row.label}"`,
-        },
-      };
+    if (late !== undefined && row.seed === last!.row.seed && position > disruptions.indexOf(last!.row))
+      return { ...row, resumption: { kind: "untested", reason: `${subject} resumed too late after "${last!.row.label}"` } };
     return { ...row, ...(writes && { writes }) };
   });
   return rows.map((row) => {
@@ -71,13 +67,6 @@ export function completeDisruptions(
     const ids = own.flatMap(({ write, isLost }) => (isLost ? write.id : []));
     return finish(row, ids);
   });
-}
-
-function withLateResumption(row: Disruption, afterUs: number | undefined): Disruption {
-  const { resumption, afterFaultUs } = row;
-  if (afterUs === undefined || resumption.kind !== "never") return row;
-  const resumed = { ...row, resumption: { kind: "resumed", afterUs } } as const;
-  return afterFaultUs === undefined ? resumed : { ...resumed, afterFaultUs: afterFaultUs + afterUs - resumption.waitedUs };
 }
 
 /** Marks a power cut that could not take the unsynced writes of a shared volume. */
@@ -97,19 +86,6 @@ function withClosingReads(
   const begun = history.filter(({ invokedAtUs }) => invokedAtUs <= endUs);
   const lastWrite = begun.findLastIndex(isWrite);
   return begun.filter((one, i) => i > lastWrite || isWrite(one));
-}
-
-/** The final requests wait longer than a disruption does. Their success says nothing if some writes, such as those to other shards, never failed. */
-function lateResumptionUs(
-  resumption: Disruption["resumption"],
-  endUs: number,
-  history: readonly RecordedOperation[],
-  isWrite: (operation: RecordedOperation) => boolean,
-): number | undefined {
-  if (resumption.kind !== "never") return undefined;
-  const fromUs = endUs - resumption.waitedUs;
-  const next = history.find((one) => one.outcome === "ok" && one.invokedAtUs >= fromUs && isWrite(one));
-  return next === undefined || next.invokedAtUs < endUs ? undefined : next.returnedAtUs - fromUs;
 }
 
 /**

@@ -359,6 +359,8 @@ export interface DisruptionPlan {
   readonly index: number;
   /** See `Scenario`. The rows then disrupt these by name. */
   readonly services?: readonly Service[];
+  /** These servers belong to the other services, which get no rows. */
+  readonly spared?: readonly NodeId[];
   /** Set if this run makes up for skipped disruptions. It leaves out those before this one. */
   readonly first?: RowName;
   /** Whether the scenario claims that the others take over from a server that is out. */
@@ -415,6 +417,8 @@ export interface Findings {
   disruptions?: readonly Disruption[];
   /** Each disruption that was played has its period here. */
   periods?: Readonly<Record<string, DisruptionPeriod>>;
+  /** For a service, so many successes in a row end an interruption. */
+  successStreak?: number;
   /** With `supports: [failover]`: the servers that may not stay down, each with the reason, which continues "because". */
   indispensable?: Readonly<Record<NodeId, string>>;
   /** Set if a server that led, or one of a store without a leader, has stayed down. */

@@ -123,7 +123,7 @@ export function disruptions(draft: Draft): void {
   const services = struckServices(context, app);
   const list: DisruptionPlan = {
     runs,
-    ...(services && { services }),
+    ...(services && { services, spared: scenario.services!.flatMap((one) => (services.includes(one) ? [] : one.nodes)) }),
     index,
     ...makeUp,
     claimsFailover: scenario.toleratesFailover === true,

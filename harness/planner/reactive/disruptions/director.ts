@@ -24,6 +24,7 @@ export function disruptionDirector(plan: ReactivePlan, facts: ClientFacts): Dire
     // `timeTakeover` changes the waits of this copy.
     const run = new DisruptionRun(stage, { ...plan, disruptions: { ...plan.disruptions! } }, facts, operations);
     stage.findings.indispensable = run.list.indispensable;
+    if (run.list.services) stage.findings.successStreak = run.load.streak;
     stage.findings.disruptions = run.list.runs.flatMap((names, i) =>
       names.map((name) => untestedRow(run.plan, name, { reason: `seed ${i + 1} was not run` })),
     );

@@ -76,7 +76,7 @@ const serviceDisruptions: Readonly<Record<ServiceDisruptionName, ServiceDisrupti
   },
   outage: {
     // Only the clients would notice that a front is away for long.
-    isListed: (service, stack) => "kill" in stack.items && stack.services.length > 1 && !isFront(service, stack),
+    isListed: (service, stack) => "kill" in stack.items && !isFront(service, stack),
     predicate: (_service, { longestOutageUs = outageUs }) => `is down for ${formatUs(Math.min(outageUs, longestOutageUs))}`,
     play: keepDown,
   },
@@ -126,7 +126,10 @@ function restartOne(run: DisruptionRun, { name, nodes }: Service, word: string):
 function cutOff(run: DisruptionRun, { name, nodes }: Service): Action | Untested {
   const others = run.list.services!.flatMap((other) => (other.name === name ? [] : other.nodes));
   const params = { links: linksBetween(nodes, others) };
-  if (!run.permits("partition", params)) return inapplicable(`an exclusion keeps ${name} from being cut off`);
+  // A server that faults spare keeps its links, so the row would claim too much if that uses the service.
+  const { sendsOnLinks } = run.requests.traffic;
+  const isUsed = (run.list.spared ?? []).some((other) => nodes.some((node) => sendsOnLinks.has(`${other} ${node}`)));
+  if (isUsed || !run.permits("partition", params)) return inapplicable(`an exclusion keeps ${name} from being cut off`);
   return hold(run, nodes, cutOffUs, run.begin("partition", params));
 }
 

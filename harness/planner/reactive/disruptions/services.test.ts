@@ -1,0 +1,128 @@
+/** The rows of a service, on a model of two web servers and a database whose times are known. */
+
+import { describe, expect, it } from "vitest";
+import { madeUpBy, makeUpSeedOf, type RowName } from "../../../check/disruptions.ts";
+import { disruptionFigures } from "../../../run/metrics/figures.ts";
+import type { Findings, ReactivePlan } from "../../../worlds/scenario.ts";
+import type { Stage, StageListener } from "../../../worlds/stage.ts";
+import { disruptionDirector } from "./director.ts";
+import { serviceRuns } from "./services.ts";
+
+const [second, stepUs] = [1_000_000, 10_000];
+const fronts = ["web-1", "web-2"];
+const nodes = [...fronts, "db"];
+const services = [
+  { name: "web", nodes: fronts },
+  { name: "db", nodes: ["db"] },
+];
+const itemsOf = (...words: string[]) => Object.fromEntries(words.map((id) => [id, { id, nodes }]));
+const items = itemsOf("kill", "terminate", "recreate", "partition");
+
+/** `fails` gets a request's server, and the time since the end of the fault. That is negative while the fault lasts. */
+function play(name: RowName, fails: (server: string, sinceUs: number) => boolean, spared: string[] = []) {
+  const faults: { fault: string; params: Record<string, unknown>; toUs?: number }[] = [];
+  const open: Parameters<StageListener["onReturn"]>[0][] = [];
+  const isDown = (node: string) => faults.some(({ params, toUs }) => !toUs && [params["nodes"]].flat().includes(node));
+  const stage = {
+    nowUs: 0,
+    listener: undefined as StageListener | undefined,
+    findings: {} as Findings,
+    isDown,
+    isUp: (node) => !isDown(node),
+    isReady: (node) => !isDown(node),
+    standingOf: () => "member",
+    permits: () => true,
+    offer({ id, client, via }): void {
+      const last = faults.at(-1);
+      const hasFailed = last !== undefined && fails(via!, stage.nowUs - (last.toUs ?? Number.POSITIVE_INFINITY));
+      for (const from of ["web-2", ...spared]) stage.listener!.onSend(from, "db", { bytes: "query" });
+      open.push({ id, client: { id: client } as never, outcome: hasFailed ? "info" : "ok" });
+    },
+    begin(fault) {
+      const record: (typeof faults)[number] = { ...fault };
+      faults.push(record);
+      return (): void => {
+        record.toUs = stage.nowUs;
+      };
+    },
+    wait(forUs, isOver): void {
+      const untilUs = stage.nowUs + Math.max(1, forUs);
+      while (stage.nowUs < untilUs && isOver?.() !== true) {
+        stage.nowUs = Math.min(untilUs, stage.nowUs + stepUs);
+        for (const one of open.splice(0)) stage.listener!.onReturn(one);
+      }
+    },
+  } satisfies Stage;
+  const times = { timeoutUs: 2 * second, beginsAtUs: 0, recoveryUs: 60 * second, restUs: second, lastRestUs: second };
+  const disruptions = { ...times, runs: [[name]], index: 0, services, spared, leaders: "none", entries: fronts };
+  const plan = { seed: 1, servers: nodes, proxies: [], groups: [], items, disruptions } as unknown as ReactivePlan;
+  const facts = { clients: ["c1", "c2", "c3"], usesTcp: true, isRead: () => false, readsOfAll: () => [] };
+  disruptionDirector(plan, facts)(stage, [{ id: "1", client: "c1", atUs: 0, op: { f: "request" } }]);
+  const row = stage.findings.disruptions![0]!;
+  const figures = Object.fromEntries(disruptionFigures([row]).map(({ figure, value }) => [figure, value]));
+  return { row, faults, figures };
+}
+
+describe("the list", () => {
+  it("has one run for each service, with the front last", () => {
+    expect(serviceRuns({ services, fronts, items })).toEqual([
+      ["db:restart", "db:kill", "db:recreate", "db:cut-off", "db:outage"],
+      ["web:restart", "web:kill", "web:recreate", "web:cut-off"],
+    ]);
+  });
+
+  it("has only the faults that the scenario supports", () => {
+    expect(serviceRuns({ services, fronts, items: itemsOf("partition") })).toEqual([["db:cut-off"], ["web:cut-off"]]);
+  });
+
+  it.each([5, 6, 50])("chains %i services into five runs, and can make up for each row", (count) => {
+    const many = Array.from({ length: count }, (_, i) => ({ name: `s${i}`, nodes: [`s${i}`] }));
+    const runs = serviceRuns({ services: many, fronts: [], items });
+    const table = runs.flat();
+    expect([runs.length, new Set(table).size]).toEqual([5, 5 * count]);
+    expect(table.map((name) => madeUpBy(makeUpSeedOf(name, table), table))).toEqual(table);
+  });
+});
+
+describe("a row", () => {
+  it("counts from the fault's end if nothing else can serve", () => {
+    const { row, figures } = play("db:outage", (_server, sinceUs) => sinceUs < second);
+    expect(row).toMatchObject({ label: "db: is down for 1m", resumption: { kind: "returned", afterUs: 61 * second + stepUs } });
+    expect(figures).toEqual({ "requests-resume": second + stepUs, "failed-requests": 10 });
+    expect(row.requests!.failed).toBeGreaterThan(50);
+  });
+
+  it("counts in full if another replica should serve, and kills the busiest", () => {
+    const { row, figures } = play("web:kill", (_server, sinceUs) => sinceUs < second);
+    expect(row).toMatchObject({ label: "web: one is killed", servers: ["web-2"] });
+    expect(figures).toEqual({ "requests-resume": 1_100_000 + stepUs, "failed-requests": 11 });
+  });
+
+  it.each(fronts)("says never if only %s keeps failing", (broken) => {
+    const { row } = play("db:kill", (server) => server === broken);
+    expect(row.resumption.kind).toBe("never");
+    expect(row.requests!.failed).toBeLessThan(row.requests!.sent);
+  });
+
+  it("says never if a proxy keeps sending a few requests to a broken replica", () => {
+    let count = 0;
+    expect(play("db:kill", () => ++count % 12 === 0).row.resumption.kind).toBe("never");
+  });
+
+  it("lets a pool fail once for each dead connection", () => {
+    let dead = 20;
+    const { row, figures } = play("db:kill", (_server, sinceUs) => sinceUs < 0 || dead-- > 0);
+    expect([row.resumption.kind, figures["failed-requests"]]).toEqual(["resumed", 20]);
+  });
+
+  it("recreates the replicas one after the other", () => {
+    const { row, faults } = play("web:recreate", () => false);
+    expect(faults.map(({ fault, params }) => `${fault} ${params["nodes"]}`).sort()).toEqual(["recreate web-1", "recreate web-2"]);
+    expect(row).toMatchObject({ resumption: { kind: "uninterrupted" }, requests: { failed: 0 } });
+  });
+
+  it("claims no cut while a spared server still uses the service", () => {
+    expect(play("db:cut-off", () => false).faults).toHaveLength(1);
+    expect(play("db:cut-off", () => false, ["worker"]).row.omission).toBe("inapplicable");
+  });
+});
