@@ -13,6 +13,8 @@ export interface ContainerTraits {
   readonly service?: string;
   /** Whether a rollout starts its replacement before it stops. */
   readonly hasSurge?: boolean;
+  /** No container of the pod has these, which help a rollout to drop no request. */
+  readonly lacksForRollout?: readonly ("preStop delay" | "readiness probe")[];
   /** The names of the containers that keep running. */
   readonly names: readonly string[];
   /** How long an orderly stop with its own grace period takes at most, in µs. */

@@ -3,7 +3,7 @@
 import type { Recording } from "../../check/checkers/recording.ts";
 import { hashText } from "../../sim/core/chance.ts";
 import { maxRemarks, type Remark, type RemarkKind, remarkKinds } from "../../sim/model/remarks.ts";
-import type { ServerActivity } from "../../sim/model/servers.ts";
+import type { ConnectionAttempt, ServerActivity } from "../../sim/model/servers.ts";
 
 import { parseLogLine, patternOf, restartPattern } from "../../text/log-lines.ts";
 
@@ -31,6 +31,7 @@ class ActivityCounter {
   private readonly blocks = new Map<string, Buffer>();
   /** Of the nodes that have started a process. */
   private readonly addresses = new Map<string, string>();
+  private readonly staleConnections = new Map<string, ConnectionAttempt>();
   private workUs = 0;
   /** False once an executable has done what a tape cannot replay. */
   fitsTape = true;
@@ -68,6 +69,13 @@ class ActivityCounter {
     this.workUs += costUs.start;
   }
 
+  /** `isStale`: a replaced container has given up the address. */
+  onConnect(attempt: ConnectionAttempt, isStale: boolean): void {
+    const key = `${attempt.node} ${attempt.port}`;
+    if (isStale) this.staleConnections.set(key, attempt);
+    else this.staleConnections.delete(key);
+  }
+
   /** For a process whose work is far more than its events suggest. The amount must follow from the run, and not from a clock. */
   addWork(us: number): void {
     this.workUs += us;
@@ -94,6 +102,7 @@ class ActivityCounter {
       ...this.assertions.result(),
       ...(this.commands.size > 0 && { commands: Object.fromEntries(this.commands) }),
       nodesByAddress: Object.fromEntries([...this.addresses].map(([node, address]) => [address, node])),
+      ...(this.staleConnections.size > 0 && { staleConnections: [...this.staleConnections.values()] }),
       logPatterns: [...this.patterns.keys()].map(hashText),
       hasThreads: this.hasThreads,
       ...(this.usesUdp && { usesUdp: true }),

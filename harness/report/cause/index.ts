@@ -8,6 +8,7 @@ import { alertCause } from "../telemetry/alerts.ts";
 import { visible } from "../words/text.ts";
 import { causeOf } from "./cause.ts";
 import type { Cause } from "./model.ts";
+import { serviceCause } from "./servers/service.ts";
 
 export { excerptLines, excerptsOf } from "./excerpts.ts";
 export { causeLines } from "./lines.ts";
@@ -21,7 +22,10 @@ export function causeFor({ scenario, run, folder, failure }: ReportedRun, settin
   if (!known.has(run)) {
     const words = setting.words(scenario.workload.name);
     const isShrunk = (failure?.shrinkRuns ?? 0) > 0;
-    const explain = (): Cause | undefined => alertCause(run) ?? causeOf(run, words, run.correct, failure?.minimal, isShrunk);
+    const explain = (): Cause | undefined => {
+      const general = alertCause(run) ?? causeOf(run, words, run.correct, failure?.minimal, isShrunk);
+      return general && scenario.services && run.story === "servers" ? serviceCause(run, general) : general;
+    };
     const cause = partOf(setting, `${folder}, cause`, explain);
     const place = cause?.isRemedyASetting && setting.placeOfSettings?.(scenario);
     known.set(run, cause && place ? { ...cause, remedy: `${cause.remedy} ${visible(place)}` } : cause);

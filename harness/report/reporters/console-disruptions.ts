@@ -27,7 +27,7 @@ export function disruptionLines(campaign: Campaign, setting: Look & Pick<Setting
     ...(hasReplay ? excesses : []),
     ...(table !== undefined && hasReplay && excesses.length === 0 ? replayLines(table, paint) : []),
     ...(servers === undefined ? [] : wrapped(servers, "servers   ", " ".repeat(10), inner)),
-  ].map((line) => `${gap}${line}`);
+  ].map((line) => line && `${gap}${line}`);
   return table === undefined ? lines : ["", ...lines, ""];
 }
 

@@ -65,6 +65,8 @@ export interface ServerActivity {
   readonly commands?: Readonly<Record<string, number>>;
   /** The nodes that have started a process, by their IP addresses. */
   readonly nodesByAddress?: Readonly<Record<string, string>>;
+  /** Each is the last attempt of a node to connect to that port, and went to an address that had been given up. */
+  readonly staleConnections?: readonly ConnectionAttempt[];
   /** The hashes of the patterns of all lines that were logged. */
   readonly logPatterns: readonly number[];
   /** By program: a bit for each block of its `CodeMap` that ran, in base64. Absent without coverage. */
@@ -114,4 +116,10 @@ export interface Costs {
   readonly restartUs: number;
   /** For the boot, the operations and the final requests. */
   readonly runUs: number;
+}
+
+export interface ConnectionAttempt {
+  readonly node: string;
+  readonly address: string;
+  readonly port: number;
 }

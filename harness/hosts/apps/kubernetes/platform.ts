@@ -62,6 +62,10 @@ function traitsOf({ containers, graceMs, volumes }: PodSpec, workload: Workload,
   return {
     service: workload.name,
     hasSurge: strategy.kind === "rolling" && strategy.maxSurge > 0,
+    lacksForRollout: [
+      ...(containers.some(({ preStop }) => preStop) ? [] : ["preStop delay" as const]),
+      ...(containers.some((one) => one.readinessProbe ?? one.startupProbe) ? [] : ["readiness probe" as const]),
+    ],
     names: containers.flatMap(({ kind, name }) => (kind === "init" ? [] : name)),
     longestStopUs: 1_000 * (graceMs + stopMarginMs),
     hasVolume: [...volumes.values()].some(({ kind }) => kind === "claim"),

@@ -3,6 +3,7 @@
 import type { NodeId } from "../../../protocol.ts";
 import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { type HostName, isLoopback, roleOfHost } from "../../common/hosts.ts";
+import { activity } from "../activity.ts";
 import { type Addressing, addressOf, type Caller, type Destination } from "./addressing.ts";
 import type { TcpStack } from "./tcp.ts";
 
@@ -63,7 +64,9 @@ export class Resolver {
   route(host: string, port: number): Destination | undefined {
     const [address] = this.platformAddressesOf(host) ?? [host];
     if (address === undefined) return undefined;
-    const routed = this.options().addressing?.route?.(this.machine, address, port);
+    const { addressing } = this.options();
+    activity?.onConnect({ node: this.machine.id, address, port }, addressing?.isReleased?.(address) === true);
+    const routed = addressing?.route?.(this.machine, address, port);
     if (routed !== undefined) return routed === "unreachable" ? undefined : routed;
     const node = this.resolve(address, port);
     return node === undefined ? undefined : { node, port, address: this.address(node) };

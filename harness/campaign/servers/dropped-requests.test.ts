@@ -1,0 +1,30 @@
+import { expect, it } from "vitest";
+import type { ContainerTraits } from "../../worlds/world.ts";
+import { rowWith } from "../testing/store.ts";
+import { droppedRequestWarnings } from "./dropped-requests.ts";
+
+const rollout = rowWith({ name: "web:restart", service: "web", requests: { sent: 210, failed: 4 } });
+
+it("names only what the pods lack", () => {
+  const text = "warning: the rolling restart of web dropped 4 of 210 requests";
+  const pod: ContainerTraits = {
+    names: [],
+    longestStopUs: 0,
+    hasVolume: false,
+    isReplacedAtStop: true,
+    lacksForRollout: ["preStop delay"],
+  };
+  expect(droppedRequestWarnings([rollout], undefined)).toEqual([text]);
+  expect(droppedRequestWarnings([rollout], new Map([["n1", pod]]))).toEqual([
+    `${text}, perhaps because its pods have no preStop delay`,
+  ]);
+});
+
+it("says nothing of a kill, a single replica or a clean rollout", () => {
+  const rows = [
+    rowWith({ ...rollout, name: "web:kill" }),
+    rowWith({ ...rollout, requests: { sent: 210, failed: 4, failedAfterFault: 2 } }),
+    rowWith({ ...rollout, requests: { sent: 210, failed: 0 } }),
+  ];
+  expect(droppedRequestWarnings(rows, undefined)).toEqual([]);
+});
