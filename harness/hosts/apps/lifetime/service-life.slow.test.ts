@@ -89,6 +89,8 @@ it("shrinks an outage to its fault", async () => {
   expect(said).toMatch(/32 of the last 32 requests failed/);
   expect(said).toMatch(/0 operations.* 1 fault/);
   expect(status).toBe(1);
+  const replay = await seedquake("replay reports/s-1/counterexample.yaml");
+  expect(replay.said).toMatch(/32 of the last 32 requests failed/);
 });
 
 it.each([
