@@ -172,7 +172,7 @@ export const kinds: Readonly<Record<SystemKind | "http-service", Kind>> = {
   },
   "http-service": {
     system: { compose: "../compose.yaml", images, connect: "http://ann:made-up-password@web/items?token=made-up-token" },
-    plan: { supports: ["persistence"], faults: ["tolerated"], limits: { "requests-resume": "1s" } },
+    plan: { supports: ["persistence"], faults: ["tolerated"], limits: { "requests-resume": "3500ms" } },
     check: "liveness",
     shardedRuns: 2,
     needsImage: true,

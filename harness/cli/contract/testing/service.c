@@ -2,7 +2,7 @@
 // - forgets: it never reconnects to the database.
 // - drops: after a restart, its old lock file makes all requests fail.
 // - crashes: after a restart, that file makes it abort.
-// - slow, slower: it reconnects only after 3 s or 12 s.
+// - slow, slower: it reconnects only after 5 s or 15 s.
 // - harmless: it logs each request.
 
 #include <arpa/inet.h>
@@ -33,7 +33,7 @@ static int query(void) {
   if (write(database, &byte, 1) == 1 && read(database, &byte, 1) == 1) return has_worked = 1;
   close(database);
   database = -1;
-  retry_at = time(NULL) + (has("slower") ? 12 : has("slow") ? 3 : 0);
+  retry_at = time(NULL) + (has("slower") ? 15 : has("slow") ? 5 : 0);
   return 0;
 }
 

@@ -69,6 +69,11 @@ export const http: BuiltInClient<unknown, HttpConnection> = {
     drivers: {},
     server: {
       version: { kind: "version", what: "HTTP/1.0 or 1.1" },
+      name: {
+        kind: "setting",
+        what: "`#host=NAME` in the URL if the server has certificates only for other names",
+        sign: /unrecognized.name/i,
+      },
       status: { kind: "setting", what: "a URL that responds to GET with 2xx or 3xx" },
     },
   },
