@@ -1,5 +1,6 @@
 /** The contents of ConfigMaps and Secrets, with those that every cluster has. */
 
+import { UnsupportedError } from "../../../images/error.ts";
 import type { ObjectOf, Objects } from "./objects.ts";
 import { type Place, printable } from "./problems.ts";
 
@@ -64,9 +65,12 @@ export function contentsOf(objects: Objects, reference: Reference): Contents {
   const { kind, namespace, name, optional, place } = reference;
   const contents = find(objects, reference);
   if (contents !== undefined || optional) return contents ?? new Map();
-  throw place.error(
+  const error = place.error(
     `there is no ${kind} ${printable(name)} in the namespace ${namespace}; add a manifest with it under \`file\``,
   );
+  if (kind !== "Secret") throw error;
+  const entry = `Secret/${name}`;
+  throw new UnsupportedError(`${error.message}, or list ${printable(entry)} under \`ignore\` to get a stand-in`, [entry]);
 }
 
 /** Undefined if an optional one is missing. @throws ImageError */

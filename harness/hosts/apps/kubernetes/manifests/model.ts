@@ -87,6 +87,7 @@ export interface PodContainer {
   readonly stopSignal?: string | undefined;
   /** The TCP ports that it declares. */
   readonly ports: readonly number[];
+  readonly portNames?: ReadonlyMap<number, string>;
   /** With that of the service account's token, unless the pod does without it. */
   readonly mounts: readonly VolumeMount[];
   readonly startupProbe?: Probe | undefined;
@@ -183,11 +184,35 @@ export interface FixedFields {
   readonly fingerprints: ReadonlyMap<string, string>;
 }
 
+/** A rule of an Ingress, an HTTPRoute or a Route, as its Service sees a request. */
+export interface Route {
+  /** "Ingress shop". */
+  readonly title: string;
+  readonly service: string;
+  readonly namespace: string;
+  /** A rule names a port of the Service, one of its pods, or none. */
+  readonly port: number | string | undefined;
+  readonly targetPort: number | string | undefined;
+  readonly host: string | undefined;
+  readonly path: string;
+  readonly isSecure: boolean;
+}
+
+/** A Secret with fake values, which replaces one under `ignore`. */
+export interface StandIn {
+  readonly name: string;
+  readonly keys: readonly string[];
+  /** Whether a container takes all its keys, so that the manifests need not name them. */
+  readonly mayLackKeys: boolean;
+}
+
 export interface Manifests {
   /** That of the release, in which clients look names up. */
   readonly namespace: string;
   readonly workloads: readonly Workload[];
   readonly services: readonly Service[];
+  readonly routes: readonly Route[];
+  readonly standIns: readonly StandIn[];
   readonly fixed: readonly FixedFields[];
   /** The values to mask, also in base64. */
   readonly secrets: readonly Variables[];

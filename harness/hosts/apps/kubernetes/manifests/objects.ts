@@ -78,6 +78,8 @@ export class Objects {
   /** The kinds and fields without effect. */
   private readonly inert = new Set<string>();
   private readonly skippedHooks = new Set<string>();
+  /** These entries of `ignore` get a note of their own. */
+  private readonly standIns = new Set<string>();
   private readonly barePods: string[] = [];
 
   /** It changes `written`. @throws ImageError */
@@ -106,8 +108,17 @@ export class Objects {
     return this.byKey.get(`${kind}/${namespace}/${name}`) as ObjectOf<K> | undefined;
   }
 
+  /** Adds a Secret that no manifest has, or replaces its values. */
+  putStandIn(namespace: string, name: string, stringData: Readonly<Record<string, string>>): void {
+    this.byKey.delete(`Secret/${namespace}/${name}`);
+    this.standIns.add(`Secret/${name}`);
+    const data = { apiVersion: "v1", kind: "Secret", metadata: { name, namespace }, stringData };
+    this.add({ data, placeOf: () => "a stand-in" });
+  }
+
   get notes(): string[] {
-    const { used, unused } = this.ignore;
+    const { unused } = this.ignore;
+    const used = [...this.ignore.used].filter((entry) => !this.standIns.has(entry));
     const sentence = (names: Iterable<string>, why: string): string[] =>
       [...names].length === 0 ? [] : [`${[...names].sort().join(", ")} (${why})`];
     const left = [

@@ -85,6 +85,7 @@ function containerOf(around: Surroundings, container: DraftContainer, volumes: R
     hasInput: fields.stdin,
     stopSignal: lifecycle.stopSignal,
     ports: fields.ports.filter(({ protocol }) => protocol === "TCP").map(({ containerPort }) => containerPort),
+    portNames: new Map(fields.ports.map(({ containerPort, name = "" }) => [containerPort, name])),
     mounts: mountsOf(around, container, volumes),
     startupProbe: probeOf(container, "startupProbe"),
     readinessProbe: probeOf(container, "readinessProbe"),

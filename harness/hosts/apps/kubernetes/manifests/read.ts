@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import { type KubernetesSettings, withKubernetesPaths } from "../../../../scenario/values/kubernetes.ts";
 import { defaultEpochMs } from "../../../../sim/node/clock.ts";
+import { notTested } from "../../../../text/notes.ts";
 import type { Variables } from "../../../../text/secrets.ts";
 import { threadData } from "../../../common/thread-data.ts";
 import { ImageError } from "../../../images/error.ts";
@@ -18,9 +19,11 @@ import type { Manifests } from "./model.ts";
 import { Objects } from "./objects.ts";
 import { type NamedValue, passwordsOf } from "./passwords.ts";
 import { podOf } from "./pods.ts";
+import { routesOf } from "./routes.ts";
 import { type Kind, schemas } from "./schema.ts";
 import { secretsOf, variablesOf } from "./secrets.ts";
 import { servicesOf } from "./services.ts";
+import { addStandIns, describeStandIn } from "./stand-ins/stand-ins.ts";
 import { checkClaims } from "./volumes.ts";
 import { workloadsOf } from "./workloads.ts";
 
@@ -91,6 +94,8 @@ export function manifestsIn(
     );
   checkClaims(objects, drafts);
   const services = servicesOf(objects.all("Service"), drafts);
+  const secrets = secretsOf(objects.all("Secret"));
+  const standIns = addStandIns(objects, drafts, services);
   const early = services.filter((one) => objects.find("Service", one.namespace, one.name)!.phase === "pre-install");
   const around = (draft: PodDraft): Surroundings => ({
     objects,
@@ -101,11 +106,16 @@ export function manifestsIn(
     namespace: objects.namespace,
     workloads: workloads.map((workload) => ({ ...workload, pods: workload.pods.map(around).map(podOf) })),
     services,
+    routes: written.flatMap(({ data }) => routesOf(data, objects.namespace)),
+    standIns,
     fixed: fixedFieldsOf(objects),
     // The first name of a value is its mask, which baselines store.
-    secrets: [...secretsOf(objects.all("Secret")), ...chart.secrets, ...passwordsOf(objects, drafts, chart.values)],
+    secrets: [...secrets, ...chart.secrets, ...passwordsOf(objects, drafts, chart.values)],
     variables: variablesOf(objects.all("Secret"), drafts.map(around)),
-    notes: objects.notes,
+    notes: [
+      ...standIns.map((one) => notTested(`the real Secret ${one.name} (pods get ${describeStandIn(one)})`)),
+      ...objects.notes,
+    ],
     hash: hashOf(objects),
   };
 }

@@ -308,6 +308,8 @@ export const inertKinds: ReadonlyMap<string, readonly string[]> = new Map([
   ["policy", ["PodDisruptionBudget", "PodSecurityPolicy"]],
   ["networking.k8s.io", ["NetworkPolicy", "Ingress", "IngressClass"]],
   ["extensions", ["Ingress"]],
+  ["gateway.networking.k8s.io", ["Gateway", "HTTPRoute"]],
+  ["route.openshift.io", ["Route"]],
   ["rbac.authorization.k8s.io", ["Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"]],
   ["scheduling.k8s.io", ["PriorityClass"]],
   ["storage.k8s.io", ["StorageClass"]],
