@@ -5,7 +5,8 @@ import type { Replication } from "../planner/common/context.ts";
 import { Census } from "../planner/common/dry-run-counts.ts";
 import { hasCopy, type PortScan } from "../sim/model/port-scan.ts";
 import type { RoleLog } from "../sim/model/roles.ts";
-import type { Experiment } from "../worlds/purpose.ts";
+import type { Reply, TriedUrl } from "../sim/model/url-scan.ts";
+import type { Experiment, Purpose } from "../worlds/purpose.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { measuredSeed } from "./healthy.ts";
 import type { Prepared } from "./prepared.ts";
@@ -18,11 +19,15 @@ export interface ObserveTask {
   readonly scenario: Scenario;
   /** At this time, in ms since 1970, it ends with what it has seen. */
   readonly untilMs: number;
+  /** For an HTTP service, these are tried instead of the ports. */
+  readonly urls?: readonly TriedUrl[] | undefined;
 }
 
 export interface Observation {
   /** The latest look. Empty if there was none. */
   readonly scan: PortScan;
+  /** These are the latest replies to the task's `urls`. */
+  readonly replies?: readonly Reply[];
   readonly isReady: boolean;
   /** Whether writes went on without the leader. Undefined if that was not tried to the end. */
   readonly hasTakeover?: boolean | undefined;
@@ -40,10 +45,13 @@ export function showsTakeover({ leaders, leaderOutageUs, isReplicated }: Replica
   return leaders === "asked" ? roles !== undefined && failoversIn(roles).length > 0 : isReplicated;
 }
 
-export function observe(prepared: Prepared, isLate: () => boolean): Observation {
-  let seen: Pick<Observation, "scan" | "isReady"> = { scan: {}, isReady: false };
+export function observe(prepared: Prepared, isLate: () => boolean, urls?: readonly TriedUrl[]): Observation {
+  let seen: Pick<Observation, "scan" | "replies" | "isReady"> = { scan: {}, isReady: false };
   const onPortScan = (scan: PortScan, isReady: boolean): void => {
     seen = { scan, isReady };
+  };
+  const onReplies = (replies: readonly Reply[], isReady: boolean): void => {
+    seen = { scan: {}, replies, isReady };
   };
   const plan = { operations: [], faults: [], healAtUs: 0 };
   const census = new Census();
@@ -53,7 +61,10 @@ export function observe(prepared: Prepared, isLate: () => boolean): Observation 
     if (copies.length !== 1) replication = measureFailover(prepared, plan, stage, groupsOf(prepared, healthy), census.counts());
   };
   let events = 0;
-  const purpose = { kind: "measure", describes: true, experiment, onPortScan } as const;
+  const purpose: Purpose =
+    urls === undefined
+      ? { kind: "measure", describes: true, experiment, onPortScan }
+      : { kind: "start", urlScan: { urls, onReplies } };
   const recording = abandonable(
     () => ++events % eventsPerCheck === 0 && isLate(),
     () => record(prepared, measuredSeed, { plan, purpose, observer: census.begin() }),

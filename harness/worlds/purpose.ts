@@ -2,6 +2,7 @@
 
 import type { Healthy } from "../sim/model/health.ts";
 import type { PortScan } from "../sim/model/port-scan.ts";
+import type { UrlScan } from "../sim/model/url-scan.ts";
 import type { Scenario } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
 
@@ -13,8 +14,8 @@ export type Purpose =
   | { readonly kind: "test" }
   /** Begins the faults while the cluster forms. It has no workload, and checks only that the servers can start. */
   | { readonly kind: "form" }
-  /** Ends when the system is ready for clients, and records that time as `readyAtUs`. */
-  | { readonly kind: "start" }
+  /** Ends when the system is ready for clients, and records that time as `readyAtUs`. A scan may end it earlier. */
+  | { readonly kind: "start"; readonly urlScan?: UrlScan }
   /** Like `start`, but also records `healthy`. */
   | { readonly kind: "describe" }
   /** Like `test`, followed by an experiment. With `describes`, it records `healthy` before its plan. */

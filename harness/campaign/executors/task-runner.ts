@@ -280,7 +280,7 @@ export class TaskRunner {
       case "history":
         return historyOf(this.prepared(task.scenario), task.seed);
       case "observe":
-        return observe(this.prepared(task.scenario), () => isLate(task, outside));
+        return observe(this.prepared(task.scenario), () => isLate(task, outside), task.urls);
       case "survey":
         return survey(this.prepared(task.scenario), task);
       case "trial":

@@ -23,7 +23,7 @@ export function usersText(path: string): string | undefined {
 
 /** Returns whether the file has changed. One that the user wrote or changed is left alone. */
 export function writeGenerated(path: string, text: string): boolean {
-  const comment = path.endsWith(".yaml") ? "#" : path.endsWith(".sql") ? "--" : "//";
+  const comment = /\.yaml(?:\.draft)?$/.test(path) ? "#" : path.endsWith(".sql") ? "--" : "//";
   const whole = `${text}\n${comment} Written by \`seedquake init\`, which replaces this file only while it is unchanged (${checksumOf(`${text}\n`)}).\n`;
   if (usersText(path) !== undefined || (existsSync(path) && readFileSync(path, "utf8") === whole)) return false;
   writeFileSync(path, whole);

@@ -28,6 +28,7 @@ import { withCleanUp } from "./clean-up.ts";
 import { findComposeFile, initCompose, withComposeNote } from "./compose/init-compose.ts";
 import { initBuiltProgram, initNamedExecutable } from "./executables/init-executable.ts";
 import { initGo } from "./go/init-go.ts";
+import { httpScenarioName } from "./http/init-http.ts";
 import { initApp, type TimeLimits, type Written } from "./init-app.ts";
 import { initKubernetes } from "./kubernetes/init-kubernetes.ts";
 import { isChart, kubernetesInputsOf } from "./kubernetes/inputs.ts";
@@ -36,7 +37,8 @@ import { initCommand, initLiveNode } from "./live/init-live.ts";
 import { type Folder, planProject, projectName, withAdditions } from "./project.ts";
 import { type Search, searchBriefly } from "./search.ts";
 import { findServer, namedServer } from "./server.ts";
-import { type StoreOptions, scenarioNames } from "./stores/init-store.ts";
+import { scenarioNames } from "./stores/init-store.ts";
+import type { StoreOptions } from "./stores/part.ts";
 import { type Codebase, readCodebase } from "./survey/codebase.ts";
 import { findIntegrationTests } from "./survey/integration-tests.ts";
 import { serverFrameworks } from "./survey/programs.ts";
@@ -290,7 +292,7 @@ function hasOtherSubject(folder: string): boolean {
   const base = readCodebase(folder);
   const hasScenarios =
     existsSync(join(folder, "scenarios")) &&
-    !Object.values(scenarioNames).some((name) => existsSync(join(folder, "scenarios", name)));
+    ![...Object.values(scenarioNames), httpScenarioName].some((name) => existsSync(join(folder, "scenarios", name)));
   return hasScenarios || base.apps.length > 0 || surveyProject(base) !== undefined || serversNotHosted(folder, base).length > 0;
 }
 

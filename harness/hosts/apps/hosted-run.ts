@@ -9,6 +9,7 @@ import type { Cluster } from "../../sim/index.ts";
 import { defaultBudgets } from "../../sim/model/budgets.ts";
 import { deadlockIn } from "../../sim/model/goroutines.ts";
 import type { Healthy } from "../../sim/model/health.ts";
+import type { UrlScan } from "../../sim/model/url-scan.ts";
 import { firstEffects } from "../../worlds/outages.ts";
 import { type Experiment, endsWhenReady, type Purpose, purposeOf } from "../../worlds/purpose.ts";
 import type { Plan } from "../../worlds/scenario.ts";
@@ -120,6 +121,7 @@ export class HostedRun {
     run.boot();
     const onPortScan = purpose.kind === "measure" ? purpose.onPortScan : undefined;
     if (onPortScan !== undefined && this.status?.watchStart(onPortScan) === false) return run.record();
+    if (this.urlScan !== undefined && this.app?.status.watchUrls(this.urlScan) === false) return run.record();
     this.awaitReadiness(run.cluster);
     this.mark("ready", run.cluster);
     switch (purpose.kind) {
@@ -176,6 +178,10 @@ export class HostedRun {
   /** Undefined unless the servers are asked for their roles in this run. */
   private get status(): StatusRun | undefined {
     return this.asksRoles ? this.app?.status : undefined;
+  }
+
+  private get urlScan(): UrlScan | undefined {
+    return this.purpose.kind === "start" ? this.purpose.urlScan : undefined;
   }
 
   private get asksRoles(): boolean {
@@ -250,7 +256,9 @@ export class HostedRun {
         postponesPlan: this.hosting?.hasNativePrograms === true,
         deployment: { migrate: (id, database) => this.app!.deployment!.migrate(id, database) },
         createMonitor: this.hosting?.createMonitor,
-        ...(this.asksRoles && { hiddenClient: { id: statusClientId, create: (ctx) => this.app!.createStatusClient!(ctx) } }),
+        ...((this.asksRoles || this.urlScan !== undefined) && {
+          hiddenClient: { id: statusClientId, create: (ctx) => this.app!.createStatusClient!(ctx) },
+        }),
       },
     );
   }

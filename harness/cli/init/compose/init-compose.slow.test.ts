@@ -115,7 +115,7 @@ describe("other projects", () => {
     expect(readdirSync(join(folder, "broken"))).toEqual(["compose.yaml"]);
   });
 
-  it("are told how to test their second store, and need no image of the application", async () => {
+  it("get a scenario for their second store, and need no image of the application", async () => {
     write(
       "stack/compose.YAML",
       "services:",
@@ -125,8 +125,8 @@ describe("other projects", () => {
     );
     await writeArchive(join(folder, "stack/images.tar"), [{ name: "other:1", layers: [[startScript]] }]);
     const { said } = await startWith(withoutEngines(own), "init", "stack", "--app", "compose.YAML", "--no-search").ended;
-    expect(said).toMatch(/left out: cache, shop.*Redis \(cache\) is not tested.*pull --ignore-buildable db &&/);
-    expect(own.read("stack/scenarios/services.yaml")).toContain("#   services: [cache]\n# connect: redis://cache\n");
+    expect(said).toMatch(/left out: cache, shop.*recognized Redis.*pull --ignore-buildable db &&/);
+    expect(own.read("stack/scenarios/services-cache.yaml")).toMatch(/services: \[cache\].*\nconnect: redis:..cache\n/s);
   });
 
   it("keep the set-up of a web back end", async () => {

@@ -10,9 +10,11 @@ import type { UnsupportedError } from "../../../hosts/images/error.ts";
 import { argument } from "../../../report/words/names.ts";
 import { UsageError } from "../../usage.ts";
 import { type Started, writeAndDescribe } from "../generated.ts";
+import { initStack } from "../init-stack.ts";
 import { folder as scenarios } from "../server.ts";
 import { readIgnoring } from "../stores/ignoring.ts";
-import { initStore, type StoreOptions, scenarioNames } from "../stores/init-store.ts";
+import { scenarioNames } from "../stores/init-store.ts";
+import type { StoreOptions } from "../stores/part.ts";
 import { isFile, pathFrom } from "../stores/paths.ts";
 import { readCodebase } from "../survey/codebase.ts";
 import { composeStackOf, pullCommand } from "./stack.ts";
@@ -54,7 +56,7 @@ export async function initCompose(named: readonly string[], options: StoreOption
       hasFailed: true,
     };
   const isOwn = hasCommands(project, files);
-  const started = isOwn || parsed === undefined ? undefined : await initStore(composeStackOf(files, parsed), options);
+  const started = isOwn || parsed === undefined ? undefined : await initStack(composeStackOf(files, parsed), options);
   if (started !== undefined) return started;
   const folder = join(project, scenarios);
   mkdirSync(folder, { recursive: true });

@@ -7,7 +7,7 @@ import type { Service as ComposeService, Project } from "../../../hosts/images/c
 import { imageNameOf } from "../../../hosts/images/compose/topology.ts";
 import { environmentOf } from "../stores/environment.ts";
 import { isFile } from "../stores/paths.ts";
-import type { DescribedService } from "../stores/stack.ts";
+import type { Check, DescribedService } from "../stores/stack.ts";
 
 /** Larger files and folders hold data or code, and no configuration. */
 const maxFileBytes = 256 * 1024;
@@ -55,6 +55,14 @@ function portsOf(service: ComposeService, image: ImageSettings): number[] {
   return [...new Set(all.map((port) => Number.parseInt(String(port), 10)))];
 }
 
+function checksOf({ healthcheck }: ComposeService, image: ImageSettings): Check[] {
+  const tests = [
+    ["health check", healthcheck?.test],
+    ["HEALTHCHECK in the image", image.Healthcheck?.Test],
+  ] as const;
+  return tests.flatMap(([title, test]) => (test?.length ? { title, command: test.slice(1).join(" ") } : [])).slice(0, 1);
+}
+
 /** `images`: by name, those that were found. */
 export function describeServices(project: Project, images: ReadonlyMap<string, ImageSettings>): DescribedService[] {
   const all = Object.entries(project.services);
@@ -81,6 +89,8 @@ export function describeServices(project: Project, images: ReadonlyMap<string, I
         hostnames: [name, service.hostname ?? [], service.container_name ?? [], aliases].flat(),
         isJob: isAwaited(name) || (/^(?:always|unless-stopped)$/.test(service.restart ?? "") ? false : undefined),
         hasVolume: hasVolume(service),
+        hasImageVolume: found === undefined || Object.keys(found.Volumes ?? {}).length > 0,
+        checks: checksOf(service, image),
         isUnfit: socketsOf(service).length > 0,
       },
     ];

@@ -1,4 +1,4 @@
-/** A compose file, as `init` needs it to find a store. */
+/** A compose file, as `init` needs it to find its service and its stores. */
 
 import { dirname, relative } from "node:path";
 import { variablesOfServices } from "../../../hosts/apps/compose/connectable.ts";
@@ -10,6 +10,7 @@ import { argument } from "../../../report/words/names.ts";
 import { ignoredNotes, readIgnoring } from "../stores/ignoring.ts";
 import { pathFrom } from "../stores/paths.ts";
 import type { Address, Selection, Stack } from "../stores/stack.ts";
+import { inletsIn } from "./inlets.ts";
 import { describeServices, socketsOf } from "./services.ts";
 
 /** Without `services`, it gets the images of all. */
@@ -20,7 +21,11 @@ export function pullCommand(files: readonly string[], services: readonly string[
 }
 
 function imagesOf(project: Project, names: readonly string[]): WantedImage[] {
-  return names.map((name) => ({ name: imageNameOf(project, name), whose: `the service ${name}`, remedy: "docker compose pull" }));
+  return names.map((name) => ({
+    name: imageNameOf(project, name),
+    whose: `the service ${name}`,
+    remedy: `docker compose ${"build" in project.services[name]! ? "build" : "pull"}`,
+  }));
 }
 
 function rolesOf(project: Project): Stack["roles"] {
@@ -73,11 +78,17 @@ export function composeStackOf(files: readonly string[], file: ComposeFile): Sta
     folders: [dirname(files[0]!)],
     images: imagesOf(project, Object.keys(project.services)),
     variables: [...Object.entries(variables), ...Object.entries(variablesOfServices(project))],
+    variablesFor(names) {
+      const services = Object.fromEntries(names.map((name) => [name, project.services[name]!]));
+      const own = variablesOfServices({ ...project, services });
+      return [...Object.entries(variables), ...Object.entries(variablesOfServices(project)).filter(([name]) => name in own)];
+    },
     secrets,
     roles,
     nodesOf: (service) => instancesOf(project).flatMap(({ name, node }) => (name === service ? node : [])),
     imagesOf: (service) => [imageNameOf(project, service)],
     describe: (images) => describeServices(project, images),
+    inletsOf: (services) => inletsIn(project, services),
     hostsOf: (servers) => hostsAmong(roles, servers),
     select: (kept, folder, unharmed) => select(files, file, kept, folder, unharmed),
   };

@@ -115,3 +115,25 @@ it("tells charts, values and manifests apart by their contents", () => {
   write("k8s/main.go", "package main");
   expect(kubernetesInputsOf(folder, ["k8s"])).toBeUndefined();
 });
+
+it("writes a scenario for the service and for each store, with stand-ins, and keeps a file of the user", async () => {
+  const secret = (name: string) => ({ env: [{ name, valueFrom: { secretKeyRef: { name: "made", key: "password" } } }] });
+  const web = podSpec({ ...secret("DB_PASSWORD"), readinessProbe: { httpGet: { path: "/up", port: 80 } } });
+  const objects = [
+    controller("Deployment", "web", {}, web),
+    controller("StatefulSet", "db", claim, podSpec({ ...redis, ...secret("REDIS_PASSWORD") })),
+    controller("Deployment", "sql", {}, podSpec({ image: "postgres" })),
+  ];
+  const written = (name: string) => parse(readFileSync(join(folder, "scenarios", name), "utf8"));
+  const { said, scenario } = await initWith(...objects);
+  expect(scenario["connect"]).toBe(`redis://:\${REDIS_PASSWORD}@db`);
+  expect(written("pods-sql.yaml").connect).toBe("postgres://postgres@sql");
+  expect(written("http.yaml")).toMatchObject({
+    kubernetes: { ignore: ["Secret/made"], unharmed: ["sql"] },
+    connect: "http://web/up",
+  });
+  expect(said).toMatch(/from the readiness probe of web.*uses the database.*Secret made is missing.*fake values for password/s);
+  write("scenarios/http.yaml", "mine");
+  await initWith(...objects);
+  expect(written("http.yaml")).toBe("mine");
+});

@@ -1,17 +1,20 @@
-/** `init` for a Helm chart or manifests: writes a scenario for the store among their workloads. */
+/** `init` for a Helm chart or manifests: writes scenarios for the service and the stores among their workloads. */
 
 import { dirname, relative } from "node:path";
-import type { Manifests, PodSpec } from "../../../hosts/apps/kubernetes/manifests/model.ts";
+import type { Manifests, PodSpec, StandIn } from "../../../hosts/apps/kubernetes/manifests/model.ts";
 import { readManifests } from "../../../hosts/apps/kubernetes/manifests/read.ts";
+import { describeStandIn } from "../../../hosts/apps/kubernetes/manifests/stand-ins/stand-ins.ts";
 import { wantedImagesOf } from "../../../hosts/apps/kubernetes/prepare.ts";
-import { builtInClients } from "../../../hosts/clients/index.ts";
+import { storeClients } from "../../../hosts/clients/index.ts";
 import { argument } from "../../../report/words/names.ts";
 import { type KubernetesSettings, mainPathOf, withKubernetesPaths } from "../../../scenario/values/kubernetes.ts";
 import type { Started } from "../generated.ts";
+import { initStack } from "../init-stack.ts";
 import { ignoredNotes, readIgnoring } from "../stores/ignoring.ts";
-import { initStore, type StoreOptions } from "../stores/init-store.ts";
+import type { StoreOptions } from "../stores/part.ts";
 import { isFolder, pathFrom } from "../stores/paths.ts";
 import type { Selection, Stack } from "../stores/stack.ts";
+import { inletsIn } from "./inlets.ts";
 import { describeWorkloads, hostsIn } from "./workloads.ts";
 
 const pullCommandsOf = (manifests: Manifests): string[] =>
@@ -28,6 +31,21 @@ function helpersIn({ workloads }: Manifests, kept: readonly string[]): string[] 
   return [...new Set(containers.map(({ name }) => name))].filter(isHelper);
 }
 
+/** Returns the entries of `ignore` that leave only these workloads. */
+function unneededIn(all: Manifests, kept: readonly string[]): string[] {
+  return [
+    ...all.workloads.flatMap(({ kind, name }) => (kept.includes(name) ? [] : `${kind}/${name}`)),
+    ...helpersIn(all, kept).map((name) => `Container/${name}`),
+  ];
+}
+
+const isSecret = (entry: string): boolean => entry.startsWith("Secret/");
+
+function standInNote(standIn: StandIn): string {
+  const remedy = `for other values, remove Secret/${standIn.name} from \`ignore\`, and add a manifest under \`file\``;
+  return `the Secret ${standIn.name} is missing, so each run makes ${describeStandIn(standIn)}; ${remedy}`;
+}
+
 function valuesNotes({ chart, values }: KubernetesSettings): string[] {
   if (chart === undefined) return [];
   if (values !== undefined) return [`the chart has the values of ${values.map(shown).join(", ")}`];
@@ -42,10 +60,7 @@ function select(
   unharmed: readonly string[],
 ): Selection {
   const helpers = helpersIn(all, kept);
-  const unneeded = [
-    ...all.workloads.flatMap(({ kind, name }) => (kept.includes(name) ? [] : `${kind}/${name}`)),
-    ...helpers.map((name) => `Container/${name}`),
-  ];
+  const unneeded = unneededIn(all, kept);
   const { result = all, added, problem } = readIgnoring((more) => readManifests({ ...inputs, ignore: [...unneeded, ...more] }));
   const ignore = [...unneeded, ...added];
   const settings = {
@@ -60,7 +75,8 @@ function select(
     pull: pullCommandsOf(result),
     notes: [
       ...(helpers.length === 0 ? [] : [`left out, as exporters or reloaders: the containers ${helpers.join(", ")}`]),
-      ...ignoredNotes(added),
+      ...ignoredNotes(added.filter((entry) => !isSecret(entry))),
+      ...result.standIns.map(standInNote),
       ...valuesNotes(inputs),
     ],
     problem,
@@ -70,6 +86,7 @@ function select(
 function stackOf(inputs: KubernetesSettings, manifests: Manifests): Stack {
   const main = mainPathOf(inputs);
   const podsOf = (service: string): readonly PodSpec[] => manifests.workloads.find(({ name }) => name === service)!.pods;
+  const variables = Object.entries(manifests.variables).filter(([name]) => /^[A-Za-z_]\w*$/.test(name));
   const settings = describeWorkloads(manifests, new Map()).map(({ command, env, files }) => ({
     ...env,
     ...files,
@@ -79,7 +96,12 @@ function stackOf(inputs: KubernetesSettings, manifests: Manifests): Stack {
     platform: "kubernetes",
     folders: [...(isFolder(main) ? [main] : []), dirname(main)],
     images: wantedImagesOf(manifests),
-    variables: Object.entries(manifests.variables).filter(([name]) => /^[A-Za-z_]\w*$/.test(name)),
+    variables,
+    variablesFor(names) {
+      const unneeded = unneededIn(manifests, names);
+      const { result = manifests } = readIgnoring((more) => readManifests({ ...inputs, ignore: [...unneeded, ...more] }));
+      return variables.filter(([name, value]) => result.variables[name] === value);
+    },
     secrets: manifests.secrets,
     // A chart may put a password from its values anywhere.
     privateSettings: settings,
@@ -87,6 +109,7 @@ function stackOf(inputs: KubernetesSettings, manifests: Manifests): Stack {
     nodesOf: (service) => podsOf(service).map(({ node }) => node),
     imagesOf: (service) => podsOf(service)[0]!.containers.map(({ image }) => image),
     describe: (images) => describeWorkloads(manifests, images),
+    inletsOf: (services) => inletsIn(manifests, services),
     hostsOf: (servers) => hostsIn(manifests, servers),
     select: (kept, folder, unharmed) => select(inputs, manifests, kept, folder, unharmed),
   };
@@ -94,18 +117,20 @@ function stackOf(inputs: KubernetesSettings, manifests: Manifests): Stack {
 
 /** `inputs`: with absolute paths. */
 export async function initKubernetes(inputs: KubernetesSettings, options: StoreOptions): Promise<Started> {
-  const { result: manifests, refusal, problem } = readIgnoring((more) => readManifests({ ...inputs, ignore: [...more] }));
-  const started = manifests && (await initStore(stackOf(inputs, manifests), options));
+  const reading = readIgnoring((more) => readManifests({ ...inputs, ignore: [...more] }));
+  const { result: manifests, problem } = reading;
+  const refusal = reading.added.every(isSecret) ? undefined : reading.refusal;
+  const started = manifests && (await initStack(stackOf(inputs, manifests), options));
   if (started !== undefined) return started;
-  const stores = builtInClients.map(({ name }) => name).join(", ");
-  const unknown = `no workload was recognized as one of ${stores}; write a scenario with \`kubernetes\` and \`connect\`, or an app file with a client of your own`;
+  const stores = storeClients.map(({ name }) => name).join(", ");
+  const unknown = `no workload was recognized as an application that serves HTTP, or as one of ${stores}; write a scenario with \`kubernetes\` and \`connect\`, or an app file with a client of your own`;
   const problems = new Set([refusal ?? [], problem ?? unknown].flat());
   return {
     lines: [
       "nothing was written",
       ...[...problems].map((one) => `still needed: ${one}`),
       ...valuesNotes(inputs).map((note) => `note: ${note}`),
-      ...(problem === undefined ? [] : ["note: repeat --app to add values, or manifests such as a Secret"]),
+      ...(problem === undefined ? [] : ["note: repeat --app to add values, or manifests such as a ConfigMap"]),
     ],
     next:
       manifests === undefined || refusal !== undefined

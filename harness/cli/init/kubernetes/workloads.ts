@@ -4,7 +4,7 @@ import { posix } from "node:path";
 import type { Manifests, PodContainer, PodSpec, Service, Workload } from "../../../hosts/apps/kubernetes/manifests/model.ts";
 import type { ImageSettings } from "../../../hosts/images/archive.ts";
 import { environmentOf } from "../stores/environment.ts";
-import type { Address, DescribedService } from "../stores/stack.ts";
+import type { Address, Check, DescribedService } from "../stores/stack.ts";
 
 /** Its files are the simulation's own. */
 const accountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -23,6 +23,17 @@ function filesOf({ mounts }: PodContainer, { volumes }: PodSpec): Record<string,
   return Object.fromEntries(entries);
 }
 
+function checksOf({ readinessProbe, livenessProbe, startupProbe }: PodContainer): Check[] {
+  const probes = { "readiness probe": readinessProbe, "liveness probe": livenessProbe, "startup probe": startupProbe };
+  return Object.entries(probes).flatMap(([title, probe]): Check[] => {
+    const action = probe?.action;
+    if (action?.kind === "exec") return [{ title, command: action.argv.join(" ") }];
+    if (action?.kind !== "http") return [];
+    const { port, path, isSecure, headers } = action;
+    return [{ title, port, path, isSecure, hostHeader: headers.find(([name]) => name.toLowerCase() === "host")?.[1] }];
+  });
+}
+
 function describeWorkload(
   workload: Workload,
   manifests: Manifests,
@@ -33,18 +44,23 @@ function describeWorkload(
   const own = servicesOf(workload, manifests);
   const hostnames = own.flatMap((service) => [service.name, `${service.name}.${service.namespace}`]);
   const targets = own.flatMap(({ ports }) => ports.flatMap((port) => port.targets.get(pod.node) ?? []));
+  const targetNames = own.flatMap(({ ports }) => ports.map((port) => [port.targets.get(pod.node) ?? 0, port.name] as const));
   const identity = { name: pod.node, uid: "", address: "", hostAddress: "" };
   const isAlone = pod.containers.filter((one) => one.kind === "main").length === 1;
   return pod.containers.map((container) => {
     const image = images.get(container.image) ?? {};
     const { command, args, env } = container.invocationIn(identity);
     const files = filesOf(container, pod);
+    const ports = [...new Set([...container.ports, ...(isAlone && container.kind === "main" ? targets : [])])];
+    const named = [...targetNames, ...(container.portNames ?? [])].filter(([port, text]) => text !== "" && ports.includes(port));
     return {
       name,
       image: container.image,
       command: [...(command ?? image.Entrypoint ?? []), ...(args ?? (command ? [] : image.Cmd) ?? [])],
       env: environmentOf(image, env, files),
-      ports: [...new Set([...container.ports, ...(isAlone && container.kind === "main" ? targets : [])])],
+      ports,
+      portNames: new Map(named),
+      checks: checksOf(container),
       files,
       needs: kind === "Job" ? [] : after,
       hostnames: [...hostnames, ...pods.flatMap(({ node }) => hostnames.map((domain) => `${node}.${domain}`))],

@@ -37,4 +37,4 @@ export function readIgnoring<Result>(
 export const ignoredNotes = (added: readonly string[]): string[] =>
   added.length === 0
     ? []
-    : [`not supported, and therefore under \`ignore\`: ${added.join(", ")}; check that the store does without`];
+    : [`not supported, and therefore under \`ignore\`: ${added.join(", ")}; check that the servers do without`];

@@ -1,41 +1,31 @@
-/** `init` for containers among which a built-in client can test a store. */
+/** Writes the scenarios for the stores of a stack. */
 
-import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { findDrivers } from "../../../hosts/apps/connect/drivers.ts";
-import { builtInClients } from "../../../hosts/clients/index.ts";
-import { argument } from "../../../report/words/names.ts";
-import { formatUs } from "../../../text/units.ts";
-import { type Started, usersText, writeAndDescribe } from "../generated.ts";
-import type { Search } from "../search.ts";
-import { folder as scenarios } from "../server.ts";
+import { usersText, writeAndDescribe } from "../generated.ts";
 import { connectOf } from "./entry.ts";
-import { type FoundImages, lookForImages } from "./images.ts";
+import type { FoundImages } from "./images.ts";
 import { neededBy } from "./needed.ts";
 import { observerFor } from "./observing.ts";
-import { isFile, isFolder, pathFrom } from "./paths.ts";
-import { type Recognized, recognize } from "./recognize.ts";
+import { announceStart, type Part, type StoreOptions, type Survey } from "./part.ts";
+import { pathFrom } from "./paths.ts";
+import type { Recognized } from "./recognize.ts";
 import { type Claim, scenarioTextOf } from "./scenario-text.ts";
 import { type Draft, type Settled, settle } from "./settle.ts";
-import type { DescribedService, Selection, Stack } from "./stack.ts";
+import { type DescribedService, mentions, type Selection, type Stack } from "./stack.ts";
 
 export const scenarioNames = { compose: "services.yaml", kubernetes: "pods.yaml" } as const;
 
-export interface StoreOptions {
-  readonly project: string;
-  /** How long the store may be observed, in ms. */
-  readonly limitMs: number;
-  progress(line: string): void;
-}
-
-const archiveNote = "`init` also reads an archive or an OCI layout named images.tar in the project's folder";
 const noClaimNote =
   "`supports` lacks persistence, because the store has no claim, so a new pod has none of its data; if it should have one, set that in the values or manifests";
 
 const nameOf = ({ entry, servers }: Recognized): string => `${entry.client.name} (${servers.join(", ")})`;
 
-/** Whether this store runs as a part of the tested one, as etcd does for Patroni. */
-const isAmong = ({ servers }: Recognized, { kept }: Draft): boolean => servers.every((name) => kept.includes(name));
+/** Whether a store is a part of another, as etcd is of Patroni. */
+function isPartOf(part: Recognized, whole: Recognized): boolean {
+  const isUsed = part.containers.some((one) => whole.containers.some((user) => user === one || mentions(user, one)));
+  return part !== whole && isUsed;
+}
 
 /** The scenarios for one store. */
 class StoreSetUp {
@@ -48,18 +38,13 @@ class StoreSetUp {
   /** Each takes a call of Compose. */
   private readonly selections = new Map<string, Selection>();
 
-  constructor(
-    stack: Stack,
-    services: readonly DescribedService[],
-    [store, ...others]: readonly Recognized[],
-    paths: { readonly folder: string; readonly archive: string | undefined },
-  ) {
+  constructor({ stack, services, stores, folder, archive }: Survey, store: Recognized) {
     this.stack = stack;
     this.services = services;
-    this.store = store!;
-    this.others = others;
-    this.folder = paths.folder;
-    this.archive = paths.archive;
+    this.store = store;
+    this.others = stores.filter((other) => isPartOf(other, store));
+    this.folder = folder;
+    this.archive = archive;
   }
 
   /** If the store's own images are there, no service is waited for that only might be a job. */
@@ -86,13 +71,7 @@ class StoreSetUp {
       settings: this.selectionOf(draft).settings,
       archive: this.archive && pathFrom(this.folder, this.archive),
       connect: connectOf(draft.entry, this.stack),
-      others: this.others.map((other) => ({
-        name: nameOf(other),
-        connect: connectOf(other.entry, this.stack),
-        settings: isAmong(other, draft)
-          ? undefined
-          : this.selectionOf({ kept: neededBy([...other.servers, ...other.proxies], this.services), idle: [] }).settings,
-      })),
+      others: this.others.map((other) => ({ name: nameOf(other), connect: connectOf(other.entry, this.stack) })),
       supports: this.claimsOf(draft),
       date: draft.date,
     });
@@ -107,9 +86,6 @@ class StoreSetUp {
         (name) =>
           `${name} never listened, so it is not in \`connect\`, and gets no faults; if it should be a server, its start has failed`,
       ),
-      ...this.others
-        .filter((other) => !isAmong(other, draft))
-        .map((other) => `${nameOf(other)} is not tested; to test it, copy the scenario, and follow the comment in it`),
       ...this.selectionOf(draft).notes,
       ...(this.claimsOf(draft).includes("persistence") ? [] : [noClaimNote]),
       ...(draft.date === undefined ? [] : [`\`date\` is ${draft.date}, since a certificate is not valid on the default date`]),
@@ -155,28 +131,14 @@ function uncheckedNote({ stack, store }: StoreSetUp, why: string): string {
   return `note: \`connect\` and \`supports\` are a guess, and are not checked, ${why}${failover}`;
 }
 
-function observeStore(setUp: StoreSetUp, guess: Draft, file: string, { limitMs, progress }: StoreOptions): Promise<Settled> {
-  progress(`starting ${guess.kept.join(", ")} in the simulation to see how they behave, for up to ${formatUs(limitMs * 1_000)}`);
-  return settle(setUp, guess, observerFor(file, limitMs));
+function observeStore(setUp: StoreSetUp, guess: Draft, file: string, options: StoreOptions): Promise<Settled> {
+  announceStart(guess.kept, options);
+  return settle(setUp, guess, observerFor(file, options.limitMs));
 }
 
-/** The primary stays down only in the fourth run of the standard disruptions. */
-function searchOf(name: string, { hasFailover }: Draft): Search {
-  return { args: [join(scenarios, name), "--runs", hasFailover ? "4" : "3"], hasLongRuns: true };
-}
-
-/** Undefined if no client recognizes a service. */
-export async function initStore(stack: Stack, options: StoreOptions): Promise<Started | undefined> {
-  const { project } = options;
-  const archive = [...stack.folders, project].map((one) => join(one, "images.tar")).find((one) => isFile(one) || isFolder(one));
-  const images = await lookForImages(stack.images, archive);
-  const services = stack.describe(images.settings);
-  const stores = recognize(services, stack, builtInClients);
-  if (stores.length === 0) return undefined;
-  const [folder, name] = [join(project, scenarios), scenarioNames[stack.platform]];
-  const file = join(folder, name);
-  mkdirSync(folder, { recursive: true });
-  const setUp = new StoreSetUp(stack, services, stores, { folder, archive });
+async function initStore(survey: Survey, store: Recognized, file: string, options: StoreOptions): Promise<Part> {
+  const { images } = survey;
+  const setUp = new StoreSetUp(survey, store);
   const guess = setUp.guess(images);
   const { steps, problems } = obstaclesOf(setUp, guess, images);
   const [isBlocked, isUsers] = [steps.length + problems.length > 0, usersText(file) !== undefined];
@@ -196,10 +158,25 @@ export async function initStore(stack: Stack, options: StoreOptions): Promise<St
       writeAndDescribe(file, setUp.textOf(draft)),
       ...problems.map((problem) => `still needed: ${problem}`),
       ...(isUsers ? [] : lines),
-      ...(images.settings.size === 0 && archive === undefined ? [`note: ${archiveNote}`] : []),
     ],
-    next: ["next", ...[...steps, `npx seedquake run ${argument(file)}`].map((step) => `  ${step}`)],
-    search: outcome === "works" || (isUsers && !isBlocked) ? searchOf(name, draft) : undefined,
-    hasFailed: outcome === "fails" || setUp.selectionOf(draft).problem !== undefined,
+    file,
+    steps,
+    outcome: setUp.selectionOf(draft).problem !== undefined ? "fails" : (outcome ?? (isBlocked ? "blocked" : "works")),
+    // The primary stays down only in the fourth run of the standard disruptions.
+    tableRuns: draft.hasFailover ? 4 : 3,
   };
+}
+
+/** Writes a scenario for each store that is no part of an earlier one. Each but the first has its server in its name. */
+export async function initStores(survey: Survey, options: StoreOptions): Promise<Part[]> {
+  const { stack, stores, folder } = survey;
+  const parts: Part[] = [];
+  for (const [i, store] of stores.entries()) {
+    if (stores.slice(0, i).some((earlier) => isPartOf(store, earlier))) continue;
+    const fileWith = (suffix: string): string => join(folder, scenarioNames[stack.platform].replace(".", `${suffix}.`));
+    const files = ["", `-${store.servers[0]}`, `-${store.servers[0]}-${i}`].map(fileWith);
+    const file = files.find((one) => !parts.some((part) => part.file === one))!;
+    parts.push(await initStore(survey, store, file, options));
+  }
+  return parts;
 }

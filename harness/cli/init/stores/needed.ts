@@ -1,9 +1,6 @@
 /** Chooses the services that a store needs. */
 
-import { type DescribedService, mentions } from "./stack.ts";
-
-/** Many programs that have nothing in common use these. */
-const webPorts = [80, 443, 8080];
+import { type DescribedService, mentions, webPorts } from "./stack.ts";
 
 /** Whether a service starts only after the one with this name, directly or through others. */
 function waitsFor(service: DescribedService, name: string, services: readonly DescribedService[]): boolean {
@@ -23,7 +20,7 @@ export function neededBy(own: readonly string[], services: readonly DescribedSer
   const isNeeded = (service: DescribedService, kept: readonly DescribedService[]): boolean => {
     if (kept.some((one) => uses(one, service) && fits(service, one))) return true;
     const used = kept.filter((one) => mentions(service, one));
-    if (used.length === 0 || service.isUnfit) return false;
+    if (used.length === 0 || service.isUnfit || service.isApplication) return false;
     // It belongs to the application, if that must run first.
     if (service.isJob !== false && service.needs.some((name) => !names.has(name) && !isJob(name))) return false;
     if (service.isJob ?? service.ports.length === 0) return true;
@@ -38,7 +35,7 @@ export function neededBy(own: readonly string[], services: readonly DescribedSer
   const isJob = (name: string): boolean => services.some((one) => one.name === name && one.isJob);
   // A name in a setting may be there by chance, but a service does not start without those that it waits for.
   const fits = (service: DescribedService, user: DescribedService): boolean =>
-    !service.isUnfit || user.needs.includes(service.name);
+    !(service.isUnfit || (service.isApplication && mentions(service, user))) || user.needs.includes(service.name);
   for (let size = 0; size < names.size; ) {
     size = names.size;
     const kept = services.filter(({ name }) => names.has(name));

@@ -82,3 +82,27 @@ it("knows a server by its configuration", () => {
   expect(stringsOf([...three("js", "nats", "-c /n.conf", nats("jetstream {}")), ...routers])).toEqual(["nats://js"]);
   expect(stringsOf(three("node", "node", "", { files: { "/etc/mysql/conf.d/my.cnf": "" } }))).toEqual(["mysql://root@node"]);
 });
+
+const probed = (command: string) => ({ checks: [{ title: "probe", command }] });
+const properties = "listeners=CLIENT://:9000\nlistener.security.protocol.map=CLIENT:SASL_PLAINTEXT";
+
+it.each<[string | undefined, Partial<DescribedService>]>([
+  ["postgres://postgres@db:6000", { ports: [6000], portNames: new Map([[6000, "tcp-postgresql"]]) }],
+  ["postgres://postgres@db", { command: ["sh", "/run.sh"], files: { "/run.sh": "set -e\nexec postgres -D /data" } }],
+  ["redis://:pw@db:7000", { ...probed('redis-cli -p 7000 -a "$A" ping'), env: { A: "pw" } }],
+  [
+    "kafka://me:pw@db:9000",
+    { image: "kafka", command: ['echo user_me=\\"$A\\"'], env: { A: "pw" }, files: { "/p": properties } },
+  ],
+  [undefined, probed("pg_isready -h other")],
+  [undefined, { command: ["app", "--driver", "postgres"] }],
+])("finds %s by other clues than the image", (expected, own) => {
+  expect(stringsOf([service("db", "own", "", own)])[0]).toBe(expected);
+});
+
+it("uses the application's connection string, and the password of an init container", () => {
+  const app = service("app", "app", "", { env: { URL: "postgresql+psycopg://me:pw@db/shop?pool=3" } });
+  expect(stringsOf([app, service("db", "own")])).toEqual(["postgres://me:pw@db/shop"]);
+  const writer = service("db", "redis", "printf 'requirepass %s' $PASSWORD", { isPreparation: true, env: { PASSWORD: "pw" } });
+  expect(stringsOf([writer, service("db", "redis")])).toEqual(["redis://:pw@db"]);
+});

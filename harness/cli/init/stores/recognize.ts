@@ -2,19 +2,22 @@
 
 import type { BuiltInClient, Suggestion } from "../../../hosts/clients/client.ts";
 import { resolveScheme } from "../../../hosts/clients/index.ts";
+import { suggestWithClues } from "./clues.ts";
 import type { Entry } from "./entry.ts";
-import { type DescribedService, mentions, type Stack } from "./stack.ts";
+import { type DescribedService, mentions, type Stack, webPorts } from "./stack.ts";
 
 export interface Recognized {
   readonly entry: Entry;
   /** The names of its services. */
   readonly servers: readonly string[];
   readonly proxies: readonly string[];
+  /** These are its servers and proxies, without the other containers of their pods. */
+  readonly containers: readonly DescribedService[];
   /** A variable that the user must set, because the password is a secret that no variable holds. */
   readonly unset: string | undefined;
 }
 
-export type Surroundings = Pick<Stack, "roles" | "variables" | "secrets" | "privateSettings">;
+export type Surroundings = Pick<Stack, "roles" | "variables" | "variablesFor" | "secrets" | "privateSettings">;
 
 interface Server extends Suggestion {
   readonly service: DescribedService;
@@ -34,7 +37,7 @@ function withOwnScheme(suggestion: Suggestion): Suggestion {
   return { ...suggestion, scheme, options: { ...suggestion.options, ...Object.fromEntries(new URLSearchParams(query)) } };
 }
 
-function isProxy({ image, command }: DescribedService): boolean {
+export function isProxy({ image, command }: DescribedService): boolean {
   return proxyPrograms.test([image.split("/").at(-1), ...command.slice(0, 3)].join(" "));
 }
 
@@ -82,6 +85,15 @@ function portOfProxy({ files, ports }: DescribedService, usual: number): number 
     .flatMap((section) => [...section.matchAll(/^\s*(?:bind|listen)\s+(?:\S*:)?(\d+)\b/gm)].map(([, port]) => Number(port)));
   const known = listening.length > 0 ? listening : ports;
   return known.includes(usual) ? usual : (known[0] ?? usual);
+}
+
+/** A proxy for the web may wait for a store, or have its image, and still lead to another service. */
+function servesApplication(proxy: DescribedService, services: readonly DescribedService[], servers: readonly Server[]): boolean {
+  const stores = servers.map(({ service }) => service);
+  if (stores.some((store) => mentions({ ...proxy, needs: [], env: {} }, store))) return false;
+  const isWeb =
+    proxy.ports.some((port) => webPorts.includes(port)) || /mode http|proxy_pass http/.test(Object.values(proxy.files).join());
+  return isWeb && services.some((other) => !stores.some(({ name }) => name === other.name) && mentions(proxy, other));
 }
 
 /** The proxies in front of a group, with the group's credentials. One that has the servers' image may find them by other means. */
@@ -135,6 +147,7 @@ function describe(group: Group, related: Group, proxies: Group, surroundings: Su
     entry: { client, scheme, credentials, hosts, path, options },
     servers: [...new Set([...group, ...related].map(({ service }) => service.name))],
     proxies: proxies.map(({ service }) => service.name),
+    containers: [...group, ...related, ...proxies].map(({ service }) => service),
     unset: secret.includes(passwordVariable) ? passwordVariable : undefined,
   };
 }
@@ -148,11 +161,8 @@ export function recognize(
   const services = all.filter(({ isJob, isPreparation }) => !isJob && !isPreparation);
   const servers = services.flatMap((service): Server[] => {
     if (isProxy(service)) return [];
-    const suggested = clients.flatMap((client) => {
-      const suggestion = client.suggest(service);
-      return suggestion === undefined ? [] : { ...withOwnScheme(suggestion), service, client };
-    });
-    return suggested.slice(0, 1);
+    const suggested = suggestWithClues(service, all, clients);
+    return suggested === undefined ? [] : [{ ...withOwnScheme(suggested), service, client: suggested.client }];
   });
   const groups = groupsOf(withoutSidecars(servers), surroundings).map(withoutHelpers);
   const isUser = (user: Group, group: Group): boolean =>
@@ -163,12 +173,13 @@ export function recognize(
   const usersOf = (group: Group): number => groups.filter((other) => isUser(other, group)).length;
   const keepsData = (group: Group): number => Number(group.some(({ service }) => service.hasVolume));
   const ranked = groups.toSorted((a, b) => usersOf(a) - usersOf(b) || b.length - a.length || keepsData(b) - keepsData(a));
-  let free = services.filter((service) => isProxy(service) && !service.isUnfit);
+  let free = services.filter((service) => isProxy(service) && !service.isUnfit && !servesApplication(service, services, servers));
   return ranked.map((group) => {
     // A proxy leads to the primary, and not to a Sentinel.
     const proxies = group[0]!.scheme.endsWith("+sentinel") ? [] : proxiesOf(group, free);
     free = free.filter((proxy) => !proxies.some(({ service }) => service === proxy));
     const related = groups.filter((other) => other[0]!.client === group[0]!.client && isUser(group, other)).flat();
-    return describe(group, related, proxies, surroundings);
+    const variables = surroundings.variablesFor?.([...group, ...related].map(({ service }) => service.name));
+    return describe(group, related, proxies, { ...surroundings, ...(variables && { variables }) });
   });
 }

@@ -2,12 +2,10 @@
 
 import { Document, visit } from "yaml";
 
-/** A further store of the stack. */
+/** A store that runs as a part of the tested one. */
 interface OtherStore {
   readonly name: string;
   readonly connect: string;
-  /** The key `compose` or `kubernetes` that runs it. Undefined if it runs anyway. */
-  readonly settings: Readonly<Record<string, unknown>> | undefined;
 }
 
 export interface StoreScenario {
@@ -40,22 +38,24 @@ function yamlOf(fields: Readonly<Record<string, unknown>>): string {
   return document.toString({ lineWidth: 0, flowCollectionPadding: false }).trimEnd();
 }
 
-function commentOn({ name, connect, settings }: OtherStore): string[] {
-  const lines = [`To test ${name}, replace these keys in a copy of this file:`, ...yamlOf({ ...settings, connect }).split("\n")];
+function commentOn({ name, connect }: OtherStore): string[] {
+  const lines = [`To test ${name}, replace this key in a copy of this file:`, yamlOf({ connect })];
   return ["", ...lines.map((line) => `# ${line}`)];
 }
 
-export function scenarioTextOf({ settings, archive, connect, others, supports, date }: StoreScenario): string {
+/** Returns the lines that say what runs, and how clients reach it. */
+export function openingOf({ settings, archive, connect }: Pick<StoreScenario, "settings" | "archive" | "connect">): string[] {
+  const hint = "# images: [../images.tar] # archives of `docker save`; default: the local Docker or Podman";
+  return [yamlOf(settings), archive === undefined ? hint : yamlOf({ images: [archive] }), yamlOf({ connect })];
+}
+
+export function scenarioTextOf({ others, supports, date, ...opening }: StoreScenario): string {
   const claims = `supports: [${supports.join(", ")}] # the servers ${supports
     .map((claim) => meanings[claim])
     .join(", ")
     .replace(/, (?!.*, )/, ", and ")}`;
   const lines = [
-    yamlOf(settings),
-    archive === undefined
-      ? "# images: [../images.tar] # archives of `docker save`; default: the local Docker or Podman"
-      : yamlOf({ images: [archive] }),
-    yamlOf({ connect }),
+    ...openingOf(opening),
     ...(supports.length === 0 ? [] : [claims]),
     ...(date === undefined ? [] : [`date: ${date} # within the validity of the certificates`]),
     "faults: [tolerated]",

@@ -5,6 +5,33 @@ import type { ImageSettings } from "../../../hosts/images/archive.ts";
 import type { WantedImage } from "../../../hosts/images/find.ts";
 import type { Variables } from "../../../text/secrets.ts";
 
+/** A request with which the platform checks a container. */
+export interface HttpCheck {
+  /** "readiness probe". */
+  readonly title: string;
+  readonly port: number;
+  readonly path: string;
+  readonly isSecure: boolean;
+  readonly hostHeader?: string | undefined;
+}
+
+/** A probe or a health check. */
+export type Check = HttpCheck | { readonly title: string; readonly command: string };
+
+/** A host and a port that lead to a service. */
+export interface Inlet extends Partial<Pick<HttpCheck, "path" | "isSecure" | "hostHeader">> {
+  readonly service: string;
+  readonly host: string;
+  readonly port: number;
+  /** The container listens on this port. */
+  readonly targetPort: number;
+  /** Compose publishes it as this port. */
+  readonly outerPort?: number;
+  readonly exposure: "route" | "published" | "internal" | "pod";
+  /** It says what declares the inlet: "the Ingress shop". */
+  readonly source?: string;
+}
+
 /** A service of a compose file, or a container of a workload. The containers of one workload have its name. */
 export interface DescribedService extends Service {
   readonly files: Readonly<Record<string, string>>;
@@ -20,6 +47,13 @@ export interface DescribedService extends Service {
   readonly hasVolume?: boolean;
   /** Whether it cannot run here, as it mounts a socket. */
   readonly isUnfit?: boolean;
+  /** Whether its image may declare a volume, which Compose passes on to a new container. */
+  readonly hasImageVolume?: boolean;
+  /** Whether it seems to serve HTTP, and is no store. */
+  readonly isApplication?: boolean;
+  /** The one for readiness comes first. */
+  readonly checks?: readonly Check[];
+  readonly portNames?: ReadonlyMap<number, string>;
 }
 
 /** A server that a client connects to. */
@@ -48,6 +82,8 @@ export interface Stack {
   readonly images: readonly WantedImage[];
   /** The variables that a connection string can use, in the order of preference. */
   readonly variables: readonly (readonly [name: string, value: string])[];
+  /** Returns those that remain if only these services run. */
+  variablesFor?(services: readonly string[]): Stack["variables"];
   /** The values that no scenario may contain. */
   readonly secrets: readonly Variables[];
   /** Further texts from which no password may be copied. */
@@ -56,6 +92,7 @@ export interface Stack {
   describe(images: ReadonlyMap<string, ImageSettings>): DescribedService[];
   /** The services of each role that seedquake would form, and its nodes. */
   readonly roles: readonly { readonly name: string; readonly services: readonly string[]; readonly nodes: readonly string[] }[];
+  inletsOf(services: readonly DescribedService[]): Inlet[];
   nodesOf(service: string): string[];
   /** The names of its images. */
   imagesOf(service: string): string[];
@@ -65,11 +102,17 @@ export interface Stack {
   select(kept: readonly string[], folder: string, unharmed: readonly string[]): Selection;
 }
 
+/** Many programs that have nothing in common use these. */
+export const webPorts = [80, 443, 8080];
+
 /** Whether one service's settings have a name of the other. */
 export function mentions({ name, needs, command, env, files }: DescribedService, other: DescribedService): boolean {
   if (name === other.name) return false;
   const text = [...command, ...Object.values(env), ...Object.values(files)].join(" ");
-  const words = text.replace(/\w+:\/\//g, " ").split(/[^\w./-]+/);
+  const words = text
+    .replace(/(:\/\/[^\s/]+)\/(?!\/)/g, "$1 /")
+    .replace(/\w+:\/\//g, " ")
+    .split(/[^\w./-]+/);
   // A qualified name begins with that of a Service, or with that of a pod and then its Service.
   const labels = words.flatMap((word) => (/\.svc\b/.test(word) ? word.split(".", 2) : []));
   return needs.includes(other.name) || other.hostnames.some((one) => words.includes(one) || labels.includes(one));

@@ -6,6 +6,7 @@ import { clientFactsOf } from "../../../run/client-facts.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { PortScan } from "../../../sim/model/port-scan.ts";
 import type { HealthyStatuses } from "../../../sim/model/roles.ts";
+import { hasClass, type Reply, type UrlScan } from "../../../sim/model/url-scan.ts";
 import { shortened } from "../../../text/data.ts";
 import type { Setup } from "../../../worlds/world.ts";
 import type { Operation, RunInfo } from "../../common/define.ts";
@@ -20,11 +21,14 @@ import { type ClientProcess, StatusMachine, statusClientId } from "./machine.ts"
 import { RolePoller } from "./poller.ts";
 import { type Expected, exchangeOver, type Listeners, look, type Start, watchStart } from "./port-scan.ts";
 import { awaitReplication } from "./replication.ts";
+import { requestStatus, watchUrls } from "./url-scan.ts";
 
 /** Far beyond the rounds of the final requests, so that no value is written twice. */
 const firstWriteRound = 900;
 /** Only a function of the app that never settles could take longer, since every call has a timeout. In µs. */
 const maxTaskUs = 600_000_000;
+/** A scan waits so long for the response to a URL, in ms. */
+const responseMs = 5_000;
 
 export interface StatusRunOptions {
   readonly setup: Setup;
@@ -75,11 +79,29 @@ export class StatusRun {
 
   /** See the function of this name. */
   watchStart(onPortScan: (scan: PortScan, isReady: boolean) => void): boolean {
+    return watchStart(this.start(), onPortScan);
+  }
+
+  /** See the function of this name. */
+  watchUrls(scan: UrlScan): boolean {
+    const askAll = async ({ proc }: ClientProcess): Promise<Reply[]> => {
+      const replies: Reply[] = [];
+      for (const url of scan.urls) {
+        // No later URL would be chosen.
+        if (hasClass(replies.at(-1), 2)) break;
+        replies.push(await requestStatus(this.machine!, url, sleep(proc, responseMs)));
+      }
+      return replies;
+    };
+    return watchUrls(this.start(), () => this.perform(askAll), scan);
+  }
+
+  private start(): Start {
     const { cluster, readiness, expected } = this.options;
     const listeners = (): Listeners =>
       new Map([...readiness.machines].map(([id, { tcp, isFinished }]) => [id, { ports: [...tcp.ports], isFinished }]));
     const hasSentinels = expected.scheme?.startsWith("redis") === true;
-    const start: Start = {
+    return {
       expected,
       listeners,
       nowUs: () => cluster.nowUs,
@@ -101,7 +123,6 @@ export class StatusRun {
           return look({ ask: this.askerOf(client), exchange }, listeners(), { isReady, hasSentinels });
         }),
     };
-    return watchStart(start, onPortScan);
   }
 
   /** Before the faults: learns the roles, opens the connection that is kept, and begins to poll. */

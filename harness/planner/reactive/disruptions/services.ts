@@ -11,7 +11,8 @@ import { type Action, inapplicable, isExcluded, type RowDefinition, type Unteste
 import type { DisruptionRun } from "./disruption-run.ts";
 import { restart, restartByHand, restartInTurn } from "./restarts.ts";
 
-const maxRuns = 5;
+/** The table of a service takes at most so many runs. */
+export const maxRuns = 5;
 /** A service is cut off for this long, in µs. After a longer time, the back-off of TCP would dominate the figure. */
 const cutOffUs = 10_000_000;
 /** A service is down for this long, in µs, which outlasts the usual retries of drivers. */

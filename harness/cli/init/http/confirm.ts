@@ -1,0 +1,73 @@
+/** Chooses among the URLs of a service by what a start has shown. */
+
+import { hasClass, type Reply } from "../../../sim/model/url-scan.ts";
+import type { Observer } from "../stores/observing.ts";
+import type { Settled } from "../stores/settle.ts";
+import { type Candidate, urlOf } from "./candidates.ts";
+
+export interface Confirmed extends Pick<Settled, "lines" | "outcome"> {
+  /** This is the first candidate unless the outcome is "works". */
+  readonly chosen: Candidate;
+  /** Whether any response was HTTP. */
+  readonly sawHttp: boolean;
+}
+
+type Replies = ReadonlyMap<Candidate, Reply>;
+
+/** One start tries all URLs without TLS. Each URL with TLS needs its own. */
+const maxStarts = 3;
+const maxShown = 6;
+const replyWords = { unreachable: "no connection", "not-http": "no HTTP response", untried: "no success" };
+
+function describeReplies(candidates: readonly Candidate[], replies: Replies): string[] {
+  const lines = new Map<string, string>();
+  for (const candidate of candidates) {
+    const reply = replies.get(candidate);
+    if (reply === undefined) continue;
+    const words = typeof reply === "number" ? `status ${reply}` : replyWords[reply];
+    // Another Host header is worth a line only if it makes a difference.
+    const key = `${urlOf({ ...candidate, hostHeader: undefined })} ${words}`;
+    if (!lines.has(key)) lines.set(key, `tried ${urlOf(candidate)}: ${words}`);
+  }
+  return [...lines.values()].slice(0, maxShown);
+}
+
+/** Returns the best URL that works or may still be tried. A redirect seldom reaches a database, so it is its service's last choice. */
+function choose(candidates: readonly Candidate[], replies: Replies, mayStart: boolean): Candidate | undefined {
+  const open = candidates.filter((one) => (replies.has(one) ? hasClass(replies.get(one), 2, 3) : one.isSecure && mayStart));
+  return open.find((one) => one.service === open[0]!.service && !hasClass(replies.get(one), 3)) ?? open[0];
+}
+
+/** `textOf` returns the scenario for a URL. */
+export async function confirm(
+  candidates: readonly Candidate[],
+  textOf: (candidate: Candidate) => string,
+  observe: Observer,
+): Promise<Confirmed> {
+  const replies = new Map<Candidate, Reply>();
+  const result = (outcome: Confirmed["outcome"], lines: readonly string[], chosen = candidates[0]!): Confirmed => {
+    const sawHttp = outcome === "works" || [...replies.values()].some((reply) => typeof reply === "number");
+    return { outcome, lines, chosen, sawHttp };
+  };
+  const accept = (chosen: Candidate): Confirmed =>
+    result("works", describeReplies(candidates.slice(0, candidates.indexOf(chosen)), replies), chosen);
+  for (let starts = 1, current = candidates[0]!; ; starts++) {
+    const urls = [current, ...candidates.filter((one) => one !== current && !one.isSecure)];
+    const seen = await observe(textOf(current), urls);
+    if ("refusal" in seen) return result("fails", [`still needed: ${seen.refusal}`]);
+    const { isReady, isLate, problem, replies: own = [] } = seen;
+    for (const [i, reply] of own.entries()) replies.set(urls[i]!, reply);
+    if (isReady && !hasClass(own[0], 3)) return accept(current);
+    // Another URL does not help if the containers do not start, or if the client rejects a response that has a good status.
+    const isBroken = !isReady && (own.length === 0 || hasClass(own[0], 2, 3));
+    const next = isBroken ? undefined : choose(candidates, replies, starts < maxStarts && !isLate);
+    if (next === undefined) {
+      if (isLate) return result("late", describeReplies(candidates, replies));
+      const [why = "no URL responded with 2xx or 3xx", ...rest] = problem ?? [];
+      const details = [...rest, ...describeReplies(candidates, replies)].map((line) => `  ${line}`);
+      return result("fails", [`still needed: correct \`connect\` or the set-up, since ${why}`, ...details]);
+    }
+    if (replies.has(next)) return accept(next);
+    current = next;
+  }
+}

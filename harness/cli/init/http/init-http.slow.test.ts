@@ -1,0 +1,71 @@
+import { execFileSync } from "node:child_process";
+import { cpSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { installedFiles, shellFiles, writeArchive } from "../../../hosts/images/testing/build.ts";
+import { project } from "../../../hosts/live/testing/project.ts";
+
+/** It serves one page. */
+const webImage = (name: string) => ({
+  name,
+  layers: [shellFiles(), [{ name: "index.html", mode: 0o644, body: "ok" }]],
+  settings: {
+    Cmd: ["sh", "-c", "trap exit TERM; httpd -f -h / & wait"],
+    Healthcheck: { Test: ["CMD-SHELL", "wget -qO- localhost/gone || true"] },
+  },
+});
+const redisImage = () => ({ name: "redis:7", layers: [shellFiles(), installedFiles(["redis-server", "getent"])] });
+
+describe("a stack with an HTTP service", () => {
+  const { folder, write, read, startWith } = project();
+  const noEngine = { DOCKER_HOST: `unix://${folder}/none`, CONTAINER_HOST: `unix://${folder}/none` };
+  const init = (...args: string[]) => startWith(noEngine, "init", ...args, "--time", "10m").ended;
+  const scenariosOf = (name: string): string[] => readdirSync(join(folder, name, "scenarios"));
+
+  it("loses only that scenario without its image, and then gets the URL that works", async () => {
+    write(
+      "shop/compose.yaml",
+      "services:",
+      '  web: { build: ., ports: ["8000:80"], depends_on: [db] }',
+      '  db: { image: "redis:7", command: redis-server --protected-mode no }',
+    );
+    await writeArchive(join(folder, "shop/images.tar"), [redisImage()]);
+    const without = await init("shop", "--no-search");
+    expect(without).toMatchObject({ status: 0, said: expect.stringMatching(/the image shop-web.*compose.yaml build/) });
+    expect(scenariosOf("shop")).toEqual(["http.yaml.draft", "services.yaml"]);
+
+    await writeArchive(join(folder, "shop/images.tar"), [redisImage(), webImage("shop-web")]);
+    const { said } = await init("shop", "--no-search");
+    expect(said).toMatch(/tried http:..web.gone: status 404.*confirmed the URL http:..web\/, from the published port/);
+    expect(read("shop/scenarios/http.yaml")).toContain("connect: http://web/\n");
+    expect(scenariosOf("shop")).toEqual(["http.yaml", "services.yaml"]);
+  });
+
+  it("gets a table for the chart of `helm create`", async () => {
+    write("new/values.yaml", "{ image: { tag: own }, ingress: { enabled: true } }");
+    execFileSync("helm", ["create", join(folder, "new/site")]);
+    await writeArchive(join(folder, "new/images.tar"), [webImage("nginx:own")]);
+    const { status, said } = await init("new", "--app", "site");
+    expect(status, said).toBe(0);
+    expect(said).toContain("confirmed the URL http://release-site/#host=chart-example.local, from the Ingress");
+    expect(said).toMatch(/release-site: is killed and restarts +[\d.]+ s/);
+  });
+
+  it("is not assumed behind a port with another protocol", async () => {
+    write("other/compose.yaml", 'services: { db: { image: own, command: "nc -ll -p 7000 -e echo hello", ports: [7000] } }');
+    await writeArchive(join(folder, "other/images.tar"), [{ name: "own", layers: [shellFiles()] }]);
+    await init("other");
+    expect(scenariosOf("other")).toEqual(["commands", "services.yaml"]);
+  });
+
+  it("is absent from the example chart, whose store gets its password", async () => {
+    cpSync(join(import.meta.dirname, "../../../../scenarios/kubernetes/chart"), join(folder, "example/chart"), {
+      recursive: true,
+    });
+    await writeArchive(join(folder, "example/images.tar"), [redisImage()]);
+    const { status, said } = await init("example", "--app", "chart", "--no-search");
+    expect(status, said).toBe(0);
+    expect(said).toContain("release-0 (primary)");
+    expect(scenariosOf("example")).toEqual(["pods.yaml"]);
+  });
+});

@@ -1,0 +1,71 @@
+/** Tries several URLs while a service starts, so that `init` needs no further start if its first choice fails. */
+
+import { hasClass, type Reply, type TriedUrl, type UrlScan } from "../../../sim/model/url-scan.ts";
+import type { Machine } from "../../machine/machine.ts";
+import type { Start } from "./port-scan.ts";
+
+/** A service that is not ready gets a round of requests once its ports have stayed the same for so long, in µs. */
+const quietUs = { first: 5_000_000, further: 30_000_000 } as const;
+
+/** Sends one request, and gives up when `timeout` settles. */
+export async function requestStatus(
+  machine: Pick<Machine, "route" | "tcp">,
+  url: TriedUrl,
+  timeout: Promise<unknown>,
+): Promise<Reply> {
+  const { host, port, path, isSecure, hostHeader = port === 80 ? host : `${host}:${port}` } = url;
+  if (isSecure) return "untried";
+  const route = machine.route(host, port);
+  if (route === undefined) return "unreachable";
+  let reply: Reply = "unreachable";
+  let received = "";
+  let finish = (): void => {};
+  const finished = new Promise<void>((resolve) => {
+    finish = resolve;
+  });
+  const end = {
+    connected(): void {
+      reply = "not-http";
+      connection.write(Buffer.from(`GET ${path} HTTP/1.1\r\nHost: ${hostHeader}\r\nAccept: */*\r\nConnection: close\r\n\r\n`));
+    },
+    data(bytes: Buffer): void {
+      if (typeof reply === "number") return;
+      received += bytes.toString("latin1");
+      reply = Number(/^HTTP\/1\.\d ([2-5]\d\d)/m.exec(received)?.[1]) || reply;
+    },
+    ended: finish,
+    failed: finish,
+    drained() {},
+  };
+  const connection = machine.tcp.connect(route.node, route.port, end, undefined, route);
+  await Promise.race([finished, timeout]);
+  connection.close();
+  return reply;
+}
+
+/** Whether waiting cannot improve the choice. Until the ports have settled, only a 4xx rules a URL out. */
+function isDecided(replies: readonly Reply[], isSettled: boolean): boolean {
+  const best = replies.findIndex((reply) => hasClass(reply, 2, 3));
+  if (best < 0) return isSettled && replies.every((reply) => hasClass(reply, 4) || reply === "not-http");
+  return best > 0 && (isSettled || replies.slice(0, best).every((reply) => hasClass(reply, 4)));
+}
+
+/** Runs until the clients are ready, and returns whether they are. `askAll` returns undefined if the run ends meanwhile. */
+export function watchUrls(start: Start, askAll: () => Reply[] | undefined, { onReplies }: UrlScan): boolean {
+  let state = "";
+  let changedUs = 0;
+  let dueUs: number = quietUs.first;
+  while (!start.isReady()) {
+    if (!start.advance()) return false;
+    const now = JSON.stringify([start.hasStarted(), ...start.listeners()]);
+    if (now !== state) [state, changedUs, dueUs] = [now, start.nowUs(), quietUs.first];
+    if (!start.hasStarted() || start.nowUs() - changedUs < dueUs) continue;
+    const replies = askAll();
+    if (replies === undefined) return false;
+    onReplies(replies, false);
+    if (!start.isReady() && isDecided(replies, dueUs > quietUs.first)) return false;
+    dueUs += quietUs.further;
+  }
+  onReplies(askAll() ?? [], true);
+  return true;
+}
