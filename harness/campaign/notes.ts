@@ -20,6 +20,7 @@ import { clientNotes, guaranteeOf } from "./servers/client-notes.ts";
 import { connectWarnings } from "./servers/failover-claim.ts";
 import { unaskedNotes } from "./servers/requests.ts";
 import { durationNotes, searchStatistics } from "./servers/search-notes.ts";
+import { serviceGaps, unreachedWarnings } from "./servers/service-notes.ts";
 import { untestedNotes } from "./servers/untested.ts";
 
 type Results = Pick<
@@ -38,10 +39,15 @@ export function notesOf(
   const isPass = results.invalid === 0 && (results.valid > 0 || results.runs === 0) && scenario.explicit === undefined;
   const { notes: ofSystem = [], maintenance = [], builtInClient } = protocol as System;
   const delays = delayNotes(scenario, results);
-  const statistics = [...(isPass && metrics.search ? searchStatistics(metrics.search) : []), ...delays.statistics];
+  const statistics = [
+    ...(isPass && metrics.search ? searchStatistics(metrics.search, scenario.services !== undefined) : []),
+    ...delays.statistics,
+  ];
   // Linux servers have so many that they would bury the result.
   const areApart = metrics.facts !== undefined;
   const notes = [
+    ...unreachedWarnings(metrics.search?.disruptions),
+    ...(isPass && results.valid > 0 ? serviceGaps(scenario, metrics.search) : []),
     ...(scenario.notes ?? []),
     ...clientNotes(prepared, results),
     ...ofSystem,
@@ -59,7 +65,7 @@ export function notesOf(
     ...(isPass ? unaskedNotes(requests, builtInClient !== undefined) : []),
     ...(isPass ? [...(scenario.notesOnPass ?? []), ...untestedNotes(scenario, maintenance, results)] : []),
   ];
-  const guarantee = guaranteeOf(builtInClient, metrics)?.brief;
+  const guarantee = scenario.services === undefined ? guaranteeOf(builtInClient, metrics)?.brief : undefined;
   return {
     ...(guarantee !== undefined && { guarantee }),
     ...(notes.length > 0 && { notes }),

@@ -85,6 +85,14 @@ export interface RequestError {
   readonly count: number;
 }
 
+/** So many requests in this time have caused no visible traffic to a service in the dry run. */
+export interface NoTraffic {
+  readonly requests: number;
+  readonly forUs: number;
+  /** It is true if the service had traffic meanwhile, which could not be told from that without requests. */
+  readonly hasOtherTraffic: boolean;
+}
+
 export interface WriteCounts {
   readonly acknowledged: number;
   readonly lost: number;
@@ -124,6 +132,8 @@ export interface Disruption {
   readonly writes?: WriteCounts;
   /** A tested row with `service` has these counts. */
   readonly requests?: RequestCounts;
+  /** It is set if the requests were not seen to reach `service`, and none of them failed in this row. */
+  readonly unreached?: NoTraffic;
   /** For a replica that falls behind: whether it has needed more than the log. `reason` continues "because". */
   readonly copy?: { readonly isSeen: boolean; readonly reason?: string };
   /** Set if it has cut the power of a server whose shared volume lost nothing. */

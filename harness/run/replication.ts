@@ -7,7 +7,8 @@ import { measureReplication } from "../planner/reactive/measure.ts";
 import { measureService } from "../planner/reactive/measure-service.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Healthy } from "../sim/model/health.ts";
-import type { Plan } from "../worlds/scenario.ts";
+import { isMaintenance } from "../workloads/servers/maintenance.ts";
+import type { Plan, Scenario } from "../worlds/scenario.ts";
 import type { Stage } from "../worlds/stage.ts";
 import type { System } from "../worlds/world.ts";
 import { clientFactsOf } from "./client-facts.ts";
@@ -39,6 +40,19 @@ function storesAmong(nodes: readonly NodeId[], { kinds }: DryRunCounts): NodeId[
   return syncing.length > 0 ? syncing : thatDo("write");
 }
 
+function askedServers({ policy, servers }: Scenario): NodeId[] {
+  const role = policy.role ?? servers[0]!.role;
+  return servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : []));
+}
+
+/** The scenario must have `services`. Its own requests are used, since an app's `operate` may choose a URL by their keys. */
+export function measureServiceOf(prepared: Prepared, plan: Plan, stage: Stage): Replication | undefined {
+  const { scenario, workload } = prepared;
+  const planned = plan.operations.flatMap(({ op }) => (isMaintenance(op) ? [] : op));
+  const ops = planned.length > 0 ? planned : workload.probes(scenario.workload.settings, scenario.clients[0]!, rounds.first);
+  return measureService(stage, clientFactsOf(prepared), ops, { services: scenario.services!, asked: askedServers(scenario) });
+}
+
 /** Undefined unless there are several servers, which report their roles or may be cut off. `plan`: that of the dry run. `skipsPrimary`: see `MeasureOptions`. */
 export function measureFailover(
   prepared: Prepared,
@@ -49,11 +63,12 @@ export function measureFailover(
   skipsPrimary = false,
 ): Replication | undefined {
   const { scenario, workload } = prepared;
+  if (scenario.services !== undefined) return measureServiceOf(prepared, plan, stage);
   const isolates = scenario.faults.some(({ fault, isOptional }) => fault === "partition" && isOptional === true);
   const toleratesFailover = scenario.toleratesFailover === true;
   const mayIsolate = isolates || toleratesFailover;
   const hasFailover = (mayIsolate || stage.roles !== undefined) && groups.flat().length > 1;
-  if (!hasFailover && scenario.services === undefined) return undefined;
+  if (!hasFailover) return undefined;
   // A test command may do many things, and mostly succeeds although its requests have failed.
   if (workload.runsCommands === true) return undefined;
   const operations = Array.from({ length: rounds.count }, (_, i) =>
@@ -63,16 +78,10 @@ export function measureFailover(
       return ops.map((op, nth) => ({ id: finalRequestId(client, "failover", i, nth), client, atUs: 0, op }));
     }),
   ).flat();
-  const role = scenario.policy.role ?? scenario.servers[0]!.role;
-  const asked = scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : []));
-  if (scenario.services !== undefined) {
-    const nodes = scenario.services.flatMap((service) => service.nodes);
-    return measureService(stage, clientFactsOf(prepared), operations, { nodes, asked });
-  }
   return measureReplication(stage, clientFactsOf(prepared), operations, {
     groups,
     roles: new Map(scenario.servers.map(({ id, role }) => [id, role])),
-    asked,
+    asked: askedServers(scenario),
     routing: (prepared.protocol as System).routing,
     stores: storesAmong(groups.flat(), counts),
     longestOutageUs: scenario.longestOutageUs,

@@ -61,8 +61,12 @@ function disruptionsOf(prepared: Prepared, recording: PlayedRecording, missed: r
     withStrip(withRequestErrors(row, findings.periods?.[row.name], history), findings.periods?.[row.name], lost, source),
   );
   const disruptions = withSparedVolumes(rows, remarks);
-  const { indispensable = {} } = findings;
-  return { disruptions, ...(Object.keys(indispensable).length > 0 && { indispensable }) };
+  const { indispensable = {}, sparedServices } = findings;
+  return {
+    disruptions,
+    ...(sparedServices && { sparedServices }),
+    ...(Object.keys(indispensable).length > 0 && { indispensable }),
+  };
 }
 
 /** A fault that has removed servers for good. `nodes` is empty if a selector has chosen them. */

@@ -18,6 +18,7 @@ import { rerunsOf } from "./reruns.ts";
 import type { Run, TracedRun } from "./run.ts";
 import { rootSeed, scenarioOfSeed } from "./seeds.ts";
 import { hasSharedBoot } from "./shared-boots.ts";
+import { withSilences } from "./silences.ts";
 import { runWatchers } from "./watchers.ts";
 
 export type { Heartbeat } from "../worlds/world.ts";
@@ -91,7 +92,8 @@ export function runOnce(prepared: Prepared, seed: number, options: RunOptions = 
   const plan = recording.playedPlan ?? given;
   options.onRecording?.(recording);
   const reruns = rerunsOf(prepared, recordForChecker, { ...options, seed, plan });
-  return (prepared.world.repeats ? judgeRun : judgeTraced)(prepared, seed, plan, recording, reruns);
+  const remarked = withSilences(prepared, seed, recording, recordForChecker);
+  return (prepared.world.repeats ? judgeRun : judgeTraced)(prepared, seed, plan, remarked, reruns);
 }
 
 /** Runs a seed and keeps its trace, history, states and evidence. Where runs repeat, its digest equals that of `runOnce`. */
@@ -99,7 +101,8 @@ export function runTraced(prepared: Prepared, seed: number, options: RunOptions 
   const given = options.plan ?? prepared.plan(seed);
   const recording = record(prepared, seed, { ...options, plan: given, trace: true });
   const plan = recording.playedPlan ?? given;
-  return judgeTraced(prepared, seed, plan, recording, rerunsOf(prepared, recordForChecker, { ...options, seed, plan }));
+  const remarked = withSilences(prepared, seed, recording, recordForChecker);
+  return judgeTraced(prepared, seed, plan, remarked, rerunsOf(prepared, recordForChecker, { ...options, seed, plan }));
 }
 
 /** The ordinary plan that repeats a failing run. */

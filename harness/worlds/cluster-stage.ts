@@ -22,12 +22,14 @@ const stopped = Symbol("stopped");
 export interface StageView {
   /** Default: a server listens whenever it is up. */
   readonly listens?: (node: NodeId) => boolean;
+  readonly hasFinished?: Stage["hasFinished"];
   readonly roles?: Roles | undefined;
 }
 
 export class ClusterStage implements Stage {
   listener: StageListener | undefined;
   readonly roles: Roles | undefined;
+  readonly hasFinished: Stage["hasFinished"];
   readonly findings: Findings = {};
   readonly operations: PlannedOperation[] = [];
   readonly faults: PlannedFault[] = [];
@@ -42,10 +44,11 @@ export class ClusterStage implements Stage {
   private readonly listens: (node: NodeId) => boolean;
   private isOver: (() => boolean) | undefined;
 
-  constructor(cluster: Cluster, schedule: FaultSchedule, { listens = () => true, roles }: StageView) {
+  constructor(cluster: Cluster, schedule: FaultSchedule, { listens = () => true, hasFinished, roles }: StageView) {
     this.cluster = cluster;
     this.schedule = schedule;
     this.listens = listens;
+    this.hasFinished = hasFinished;
     this.roles = roles;
   }
 

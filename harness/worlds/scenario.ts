@@ -9,7 +9,7 @@ import type { DiskModelName } from "../sim/contract/write-order.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
 import type { RunInputs } from "../sim/model/inputs.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
-import type { Service } from "./services.ts";
+import type { Service, ServiceTraffic, Silence } from "./services.ts";
 
 /** A range of microseconds, both ends included; min = max for a single value. */
 export interface RangeUs {
@@ -372,6 +372,10 @@ export interface DisruptionPlan {
   readonly serverCount: number;
   /** The servers to which clients send. */
   readonly entries: readonly NodeId[];
+  /** The dry run has measured this, if there are several services. */
+  readonly traffic?: ServiceTraffic | undefined;
+  /** See `Findings`. */
+  readonly sparedServices?: readonly string[];
   /** The maintenance operations that come before the first disruption. */
   readonly routine?: readonly string[];
   /** See `Findings`. */
@@ -423,6 +427,10 @@ export interface Findings {
   indispensable?: Readonly<Record<NodeId, string>>;
   /** Set if a server that led, or one of a store without a leader, has stayed down. */
   hasLostLeader?: true;
+  /** These services have no rows, because faults spare them. Jobs are not among them. */
+  sparedServices?: readonly string[] | undefined;
+  /** A run without faults has yet to confirm these. */
+  silences?: readonly Silence[];
   /** Only in a run with `timing`. */
   takeover?: Takeover;
 }

@@ -31,6 +31,8 @@ export interface Stage {
   isDown(node: NodeId): boolean;
   /** Whether it is up and listens. `orchestrator` knows what its probes say. */
   isReady(node: NodeId): boolean;
+  /** Whether it has ended as a job, which nothing starts again. */
+  readonly hasFinished?: ((node: NodeId) => boolean) | undefined;
   /** A director only asks it questions. It acts through `begin`, so that the plan repeats the run. */
   readonly orchestrator?: Orchestrator | undefined;
   /** A server that is gone counts as removed. */

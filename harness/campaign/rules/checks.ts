@@ -61,6 +61,14 @@ export const unmeasuredLimits: Rule = ({ scenario }, totals) => {
   return undefined;
 };
 
+/** The table is the test of a service, so it must have a figure. */
+export const untestedTable: Rule = ({ scenario }, { metrics }) => {
+  const rows = (metrics.search?.disruptions ?? []).filter(({ seed }) => seed !== undefined);
+  const reasons = rows.flatMap(({ resumption }) => (resumption.kind === "untested" ? resumption.reason : []));
+  if (scenario.services === undefined || rows.length === 0 || reasons.length < rows.length) return undefined;
+  return { code: "nothing-checked", reason: `no disruption of a service could be tested: ${reasons[0]}` };
+};
+
 function hasValue(row: Disruption, limit: Limit): boolean {
   return disruptionFigures([row]).some(({ figure }) => figure === limit.figure);
 }
@@ -93,6 +101,8 @@ const noChecks = (workload: string): string =>
 
 /** A warning that nothing judges the responses. The scenario of a protocol will end as `nothing-checked`, while that of an app can pass. */
 export function uncheckedWarning({ scenario, protocol, world, invariants, checkers, workload }: Prepared): string | undefined {
+  // The pass of a service says instead that lost writes were not tested.
+  if (scenario.services !== undefined) return undefined;
   const isSearch = scenario.expect.kind === "valid" && scenario.explicit === undefined && scenario.regression !== true;
   // All Linux servers get the check of the exit status, in case they are programs that end.
   const chosen = checkers.filter((checker) => checker !== exitStatusChecker || workload.runsToEnd === true);

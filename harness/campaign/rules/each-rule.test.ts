@@ -44,6 +44,13 @@ const searched = (changes: Partial<Coverage>): Partial<Run> => ({
   coverage: { operations: [], pairs: [], faultPoints: 0, findings: 0, ...changes },
 });
 
+const untestedRow = {
+  name: "db:kill",
+  label: "db: is killed",
+  seed: 1,
+  servers: [],
+  resumption: { kind: "untested", reason: "requests failed" },
+} as const;
 const unproven = { unproven: 1, why: "no target responded" } as AlertScore;
 const upgrading: Partial<Scenario> = {
   faults: [{ id: "roll", fault: "upgrade", item: { upgrade: "all" }, when: { at: { minUs: 1, maxUs: 1 } }, line: 1 }],
@@ -106,6 +113,13 @@ const examples: Readonly<Record<string, readonly [Example, ...Example[]]>> = {
   ],
   unmeasuredLimits: [
     { keys: `${tolerated}\nlimits: { writes-resume: 1s }`, runs: [paused], reason: "writes-resume has no value" },
+  ],
+  untestedTable: [
+    {
+      scenario: { services: [] },
+      runs: [{ search: { profiles: {}, longestOutageUs: 0, steps: { ran: [], crashed: [] }, disruptions: [untestedRow] } }],
+      reason: "no disruption of a service could be tested: requests failed",
+    },
   ],
   missingProfile: [{ scenario: { strategy: "disruptions" }, reason: "no run had the profile disruptions" }],
   excludedCrashes: [

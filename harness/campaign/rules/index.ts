@@ -4,7 +4,7 @@ import type { Prepared } from "../../run/prepared.ts";
 import { notTested, warning } from "../../text/notes.ts";
 import type { Campaign } from "../campaign.ts";
 import type { CampaignTotals } from "../totals.ts";
-import { missedGoals, silentChecks, unmeasuredLimits, unprovenAlerts } from "./checks.ts";
+import { missedGoals, silentChecks, unmeasuredLimits, unprovenAlerts, untestedTable } from "./checks.ts";
 import { excludedCrashes, ineffectiveFault, ineffectiveTolerated, missingProfile, refusedChanges } from "./faults.ts";
 import { missingWorkload, tooFewExercised, tooFewResponses, tooFewSuccesses, untestedUpgrade } from "./operations.ts";
 import {
@@ -57,6 +57,7 @@ const shortfalls: readonly Omit<Entry, "verdict">[] = [
   { rule: successes, asNote: warning, explains: [upgrade, checks] },
   { rule: upgrade, asNote: notTested },
   { rule: checks, asNote: notTested },
+  { rule: untestedTable, asNote: warning, explains: [unmeasuredLimits] },
   { rule: inSearches(excludedCrashes), asNote: notTested },
   { rule: inSearches(ineffectiveTolerated), asNote: notTested },
   // The notes on membership have these counts.

@@ -15,6 +15,10 @@ export function connectWarnings(search: SearchFigures | undefined): string[] {
 /** Each text continues "not tested: ". */
 export function untestedLoss(scenario: Scenario, search: SearchFigures): string[] {
   const { faults, servers, toleratesFailover } = scenario;
+  if (scenario.services !== undefined) {
+    const reason = "each disrupted server of a service returns; list the fault `gone` for one that may stay down";
+    return toleratesFailover === true && (search.losses ?? 0) === 0 ? [`\`supports: [failover]\`, because ${reason}`] : [];
+  }
   if (toleratesFailover === true) return [...untestedClaim(scenario, search), ...indispensable(search)];
   if (servers.length < 2 || (search.losses ?? 0) > 0 || !faults.some(({ isOptional }) => isOptional === true)) return [];
   // Traffic alone also suggests a failover where clients merely use another server.

@@ -18,7 +18,7 @@ export function durationNotes({ search, longestWatchUs = 0 }: CampaignMetrics): 
   return parts.length === 0 ? [] : [parts.join("; ")];
 }
 
-export function searchStatistics(search: SearchFigures): string[] {
+export function searchStatistics(search: SearchFigures, isOfService = false): string[] {
   const { profiles, statuses, failovers = 0 } = search;
   const { ran, crashed } = search.steps;
   const counts = Object.entries(profiles).sort(([, a], [, b]) => b - a);
@@ -30,7 +30,7 @@ export function searchStatistics(search: SearchFigures): string[] {
       `crashed at ${crashed.length} of the ${ran.length < maxSteps ? "" : "first "}${countOf(ran.length, "step")} on disk that ran`,
     );
   if (statuses !== undefined) notes.push(`the servers reported ${countOf(failovers, "failover")}`);
-  else if (failovers > 0 || profiles["reactive"] !== undefined)
+  else if (!isOfService && (failovers > 0 || profiles["reactive"] !== undefined))
     notes.push(`inferred ${countOf(failovers, "failover")} from the traffic`);
   const boots = Object.keys(search.sharedBoots ?? {}).length;
   const repeated = repeatedBoots(search);

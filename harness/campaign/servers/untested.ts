@@ -97,7 +97,8 @@ function unsentOperations({ asked, ok, fail, info }: Campaign["operations"]): st
   return [`${unsent} of ${asked} planned operations, because their clients were still waiting for earlier ones; ${advice}`];
 }
 
-function untestedStart({ faults, start }: Scenario, { firstStarts = 1 }: SearchFigures): string[] {
+function untestedStart({ faults, start, services }: Scenario, { firstStarts = 1 }: SearchFigures): string[] {
+  if (services !== undefined) return [];
   if (firstStarts > 0 || start !== undefined || !faults.some(({ fault }) => fault === "power-cut")) return [];
   return ["a power cut after a first start (make more runs, or set `start: first`)"];
 }

@@ -220,6 +220,7 @@ export class HostedRun {
     this.isDescribing = true;
     run.experiment((stage) => experiment(stage, this.healthy), {
       listens: (node) => this.listens(node),
+      hasFinished: (node) => this.app?.readiness.machines.get(node)?.staysDown === true,
       roles: this.status?.roles,
     });
     return recording;

@@ -332,7 +332,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     return this.options.isDone?.() === true;
   }
 
-  private get staysDown(): boolean {
+  get staysDown(): boolean {
     return this.isFinished && this.options.isRepeated !== true;
   }
 

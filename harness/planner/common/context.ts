@@ -14,6 +14,7 @@ import type { MaintenanceKind } from "../../workloads/servers/maintenance.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
 import type { Policy } from "../../worlds/policy.ts";
 import type { DisruptionPlan, Plan, Scenario } from "../../worlds/scenario.ts";
+import type { ServiceTraffic } from "../../worlds/services.ts";
 import type { Chance } from "./chance.ts";
 import type { DryRunCounts } from "./dry-run-counts.ts";
 
@@ -63,6 +64,8 @@ export interface Replication {
   readonly fronts?: readonly NodeId[];
   /** With `services`: the jobs, whose containers have ended without any fault. */
   readonly finished?: readonly NodeId[];
+  /** It is measured if there are several `services`. */
+  readonly traffic?: ServiceTraffic | undefined;
 }
 
 /** What the single dry run of Linux servers has shown. */

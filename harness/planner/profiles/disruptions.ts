@@ -40,6 +40,13 @@ function struckServices({ scenario }: PlanContext, app: AppFacts): DisruptionPla
   return scenario.services?.filter(({ nodes }) => nodes.every((node) => members.includes(node)));
 }
 
+function sparedServicesOf(context: PlanContext, app: AppFacts): string[] {
+  const struck = struckServices(context, app)!;
+  const { finished = [] } = app.replication ?? {};
+  const running = context.scenario.services!.filter(({ nodes }) => !nodes.every((node) => finished.includes(node)));
+  return running.flatMap((service) => (struck.includes(service) ? [] : service.name));
+}
+
 /** A single server has all disruptions in one run. */
 function storeRuns({ scenario, containers, builtInMaintenance = {} }: PlanContext, app: AppFacts): DisruptionName[][] {
   const isSingle = app.roles.flat().length === 1;
@@ -132,6 +139,7 @@ export function disruptions(draft: Draft): void {
     serverCount: app.roles.flat().length,
     entries: scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : [])),
     ...routineOf(context, runs[index]!),
+    ...(services && { traffic: replication?.traffic, sparedServices: sparedServicesOf(context, app) }),
     indispensable: replication?.indispensable ?? {},
     timeoutUs: Math.ceil(scenario.policy.timeoutMs * 1_000),
     // The faults that the scenario lists come first, so that they do not distort the figures.

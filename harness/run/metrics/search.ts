@@ -22,6 +22,8 @@ export interface SearchFigures {
   readonly indispensable?: Readonly<Record<string, string>>;
   /** The standard disruptions, in the order of their table. Absent if no run had any. */
   readonly disruptions?: readonly Disruption[];
+  /** These services have no rows, because faults spare them. Jobs are not among them. */
+  readonly sparedServices?: readonly string[];
   /** The number of runs that have made up for skipped disruptions. Their seeds do not follow the others. Absent if there were none. */
   readonly makeUpRuns?: number;
   /** What the servers have said about themselves before the faults, in the run with the lowest seed. */
@@ -47,7 +49,9 @@ export function addSearches(sum: SearchFigures | undefined, more: SearchFigures)
   for (const [seed, runs] of Object.entries(more.sharedBoots ?? {})) sharedBoots[seed] = (sharedBoots[seed] ?? 0) + runs;
   const [statuses] = [sum?.statuses ?? [], more.statuses ?? []].flat().sort((a, b) => a.seed - b.seed);
   const makeUpRuns = (sum?.makeUpRuns ?? 0) + (more.makeUpRuns ?? 0);
+  const sparedServices = union(sum?.sparedServices, more.sparedServices);
   return {
+    ...(sparedServices.length > 0 && { sparedServices }),
     ...(makeUpRuns > 0 && { makeUpRuns }),
     ...(statuses && { statuses }),
     ...((sum?.disruptions ?? more.disruptions) && {

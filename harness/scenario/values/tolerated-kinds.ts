@@ -16,6 +16,8 @@ export interface FaultKind {
   readonly items: readonly Item[];
   /** Set if the system has not declared this kind, so runs do not have it. `declaration` is what would add it. */
   readonly undeclared?: { readonly name: string; readonly declaration: string };
+  /** The test of an HTTP service does not suggest declaring such a kind. */
+  readonly isForStores?: boolean;
 }
 
 type Feature = NonNullable<ScenarioFile["supports"]>[number];
@@ -203,7 +205,7 @@ export function faultKinds(
         { name: "torn-write", "torn-write": losing, ...outage },
       ),
     ),
-    ...(cluster.hasDamagedFiles === true ? [damagedFiles] : []),
+    ...(cluster.hasDamagedFiles === true ? [{ ...damagedFiles, isForStores: true }] : []),
     ...(runs === "app" && !hasCompleteServers && !cluster.membership ? [] : [membershipKind(system, cluster, percent)]),
     ...ofProtocols(byzantineKind(system, cluster, outage)),
     when(
@@ -315,6 +317,7 @@ function membershipKind(
   const needsRole = worldOf(system).runs === "protocol" && !system.roles.some((one) => one.membership);
   return {
     items,
+    isForStores: true,
     undeclared: { name: "membership changes", declaration: needsRole ? "membership: true" : "supports: [membership]" },
   };
 }

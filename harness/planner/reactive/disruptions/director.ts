@@ -11,6 +11,7 @@ import { performRoutine } from "./administration.ts";
 import { DisruptionRun } from "./disruption-run.ts";
 import { definitionOf } from "./rows.ts";
 import { takeoverIn, waitsFor } from "./takeover.ts";
+import { awaitTraffic, withReach } from "./traffic.ts";
 
 const tooFewWrites = "the workload has too few writes";
 
@@ -25,6 +26,7 @@ export function disruptionDirector(plan: ReactivePlan, facts: ClientFacts): Dire
     const run = new DisruptionRun(stage, { ...plan, disruptions: { ...plan.disruptions! } }, facts, operations);
     stage.findings.indispensable = run.list.indispensable;
     if (run.list.services) stage.findings.successStreak = run.load.streak;
+    if (run.list.services) stage.findings.sparedServices = run.list.sparedServices;
     stage.findings.disruptions = run.list.runs.flatMap((names, i) =>
       names.map((name) => untestedRow(run.plan, name, { reason: `seed ${i + 1} was not run` })),
     );
@@ -33,8 +35,10 @@ export function disruptionDirector(plan: ReactivePlan, facts: ClientFacts): Dire
   };
 }
 
-function setRow({ stage: { findings }, plan }: DisruptionRun, row: Disruption): void {
-  findings.disruptions = findings.disruptions!.map((old) => (old.name === row.name ? { ...row, seed: plan.seed } : old));
+function setRow(run: DisruptionRun, row: Disruption): void {
+  const { findings } = run.stage;
+  const own = { ...withReach(run, row), seed: run.plan.seed };
+  findings.disruptions = findings.disruptions!.map((old) => (old.name === row.name ? own : old));
 }
 
 function setUntested(run: DisruptionRun, names: readonly RowName[], why: Untested): void {
@@ -134,8 +138,9 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
   const { name, fromUs, action } = played;
   const definition = definitionOf(run.plan, name);
   const { service, isInferred, othersShouldServe } = definition;
+  const recovered = { service, label: definition.label(action), recoveredUs: stage.nowUs };
   const restEndUs = stage.nowUs + restUs;
-  const hasRecovered = played.hasRecovered && run.rest(restUs);
+  const hasRecovered = played.hasRecovered && run.rest(restUs) && awaitTraffic(run, recovered);
   const hasShortRest = hasRecovered && stage.nowUs < restEndUs;
   if (!hasRecovered) run.confirmFailure();
   if (!hasRecovered && load.isExhausted) return { reason: tooFewWrites };
@@ -146,7 +151,7 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
       : run.resumptionSince(fromUs, action.outageEndUs, action.isUnreplaced);
   const afterFaultUs = afterFaultOf(run, name, fromUs, resumption);
   if (resumption.kind !== "never") load.finish(requests.facts.readsOfAll(requests.offered.filter((op) => !isMaintenance(op))));
-  const label = definition.label(action);
+  const { label } = recovered;
   const copy = hasRecovered ? action.findCopy?.() : undefined;
   const row = {
     name,

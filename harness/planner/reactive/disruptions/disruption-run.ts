@@ -11,6 +11,7 @@ import { successStreakOf } from "../../../worlds/services.ts";
 import type { Stage } from "../../../worlds/stage.ts";
 import { currentStores, primariesOf } from "../primaries.ts";
 import { type ClientFacts, Requests } from "../requests.ts";
+import { SilenceWatch } from "../services/silence-watch.ts";
 import { type Interruption, lengthAfterFaults, longestInterruption, type Write } from "./interruptions.ts";
 import { Load } from "./load.ts";
 
@@ -27,6 +28,7 @@ export class DisruptionRun {
   readonly list: DisruptionPlan;
   readonly requests: Requests;
   readonly load: Load;
+  readonly silenceWatch: SilenceWatch | undefined;
   /** These servers listened before the first disruption. Jobs that have finished are not among them. */
   running: readonly NodeId[] = [];
   /** A disruption has taken this server away for good. */
@@ -48,6 +50,7 @@ export class DisruptionRun {
     const serviceRequests = list.services && operations.flatMap(({ op }) => (isMaintenance(op) ? [] : op));
     this.load = new Load(stage, this.requests, { entries, timeoutUs: list.timeoutUs, clients: facts.clients, serviceRequests });
     if (list.services) this.load.streak = successStreakOf(list.services);
+    if (list.services && list.traffic) this.silenceWatch = new SilenceWatch(stage, list.services, list.traffic.regular);
   }
 
   /** Faults may strike these servers, which include the proxies. */
