@@ -17,6 +17,7 @@ import type { System, World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import { assertionNotes } from "./servers/assertion-notes.ts";
 import { clientNotes, guaranteeOf } from "./servers/client-notes.ts";
+import { droppedRequestWarnings } from "./servers/dropped-requests.ts";
 import { connectWarnings } from "./servers/failover-claim.ts";
 import { unaskedNotes } from "./servers/requests.ts";
 import { durationNotes, searchStatistics } from "./servers/search-notes.ts";
@@ -57,6 +58,7 @@ export function notesOf(
     ...(isPass ? durationNotes(metrics) : []),
     ...(isPass && results.valid > 0 ? assertionNotes(scenario, metrics) : []),
     ...connectWarnings(metrics.search),
+    ...(isPass ? droppedRequestWarnings(metrics.search?.disruptions, world.containers) : []),
     ...delays.warnings,
     ...(areApart ? [] : statistics),
     ...(results.notes ?? []),
