@@ -79,6 +79,13 @@ describe("the cells", () => {
   });
 });
 
+it("marks a service that the requests have not reached", () => {
+  const unreached = { requests: 16, forUs: 1e7, hasOtherTraffic: false };
+  const { rows, footnote } = disruptionTable(valid.scenario, [{ ...smooth, unreached }, cutOff])!;
+  expect(rows.map(({ label }) => label)).toEqual(["web: rolling restart*", "db: is cut off"]);
+  expect(footnote).toMatch(/^\* without faults/);
+});
+
 describe("an exceeded limit", () => {
   const slow: Disruption = { ...smooth, seed: 7, resumption: { kind: "resumed", afterUs: 900_000 } };
   const campaign = campaignWith(mergeRows([cutOff, { ...rollout, seed: 5 }, slow]), { limits });

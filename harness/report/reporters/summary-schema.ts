@@ -174,6 +174,10 @@ const sampledDisruption = z.looseObject({
     .optional()
     .describe("Absent if losses cannot be counted"),
   requests: requestCounts.optional().describe("For a tested row with `service`"),
+  unreached: z
+    .looseObject({ requests: count, forUs: us, hasOtherTraffic: z.boolean() })
+    .optional()
+    .describe("Without faults, so many requests in this time caused no visible traffic to the service"),
   omission: z.string().optional().describe("For untested: skipped (after an earlier disruption of its run) or inapplicable"),
   unnamed: z.array(z.string()).optional().describe("For untested: the servers that `connect` must also name"),
   afterFaultUs: us
@@ -265,6 +269,7 @@ const campaign = z.looseObject({
         firstStarts: count.describe("The number of runs that were a first start").optional(),
         losses: count.describe("The number of runs in which a server stayed down").optional(),
         lostLeaders: count.describe("The number of those in which that server had led").optional(),
+        sparedServices: z.array(z.string()).optional().describe("The services that have no rows, because faults spare them"),
         makeUpRuns: count.optional().describe("The runs that were added for skipped disruptions"),
         indispensable: record(z.string()).describe("The servers that may not stay down, each with the reason").optional(),
         disruptions: z.array(disruption).describe("The standard disruptions, in the order of their table").optional(),

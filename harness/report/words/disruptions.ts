@@ -52,8 +52,9 @@ type Replayed = Pick<Scenario, "file" | "case" | "strategy"> & Partial<Pick<Scen
 const hasNoWrites = ({ workload }: Replayed): boolean => workload?.name === "requests";
 
 const startNote = "times exclude container start-up";
+const unreachedNote = "without faults, the requests were not seen to reach this service";
 const shortRestNote = "not tested: late outages, because the workload has too few writes";
-const marks = { inferred: "*", spared: "†" } as const;
+const marks = { inferred: "*", spared: "†", unreached: "*" } as const;
 
 function hasStartedServer({ name, resumption }: Disruption): boolean {
   const startsNone = ["cut-off", "pause", "stays-down", "replica-stays-down", "switchover"];
@@ -88,11 +89,17 @@ export function disruptionTable(scenario: Replayed, disruptions: readonly Disrup
   };
 }
 
+const isUnreached = ({ unreached }: Disruption): boolean => unreached !== undefined;
+
 function serviceTable(scenario: Replayed, disruptions: readonly Disruption[]): DisruptionTable {
+  const footnotes = [
+    ...(disruptions.some(isUnreached) ? [`${marks.unreached} ${unreachedNote}`] : []),
+    ...(disruptions.some(hasStartedServer) ? [startNote] : []),
+  ];
   return {
     head: { label: "disruption", resumption: "requests resume after", lost: "failed requests" },
     rows: disruptions.map((row) => serviceRowOf(scenario, row)),
-    ...(disruptions.some(hasStartedServer) && { footnote: startNote }),
+    ...(footnotes.length > 0 && { footnote: footnotes.join("; ") }),
     isOfService: true,
   };
 }
@@ -101,7 +108,8 @@ function serviceRowOf(scenario: Replayed, disruption: Disruption): DisruptionRow
   const { file, strategy, limits = [] } = scenario;
   const time = resumptionCell(disruption, limits);
   const failures = failuresCell(disruption, limits);
-  const row = { ...rowOf(scenario, disruption, false), resumption: time.text, lost: failures.text };
+  const label = visible(disruption.label) + (isUnreached(disruption) ? marks.unreached : "");
+  const row = { ...rowOf(scenario, disruption, false), label, resumption: time.text, lost: failures.text };
   const { seed, requests } = time.excess ?? failures.excess ?? {};
   if (requests === undefined) return row;
   const fate = requests.failed === 0 ? "requests were slow, but none failed" : `${count(requests.failed, "request")} failed`;
