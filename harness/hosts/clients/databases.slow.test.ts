@@ -84,10 +84,12 @@ describe.skipIf(lacks("mongod"))("mongodb://", () => {
 
 describe.skipIf(lacks("minio"))("s3://", () => {
   const powerCut = "faults: [{ power-cut: store, at: 1500ms, back-after: 100ms }]";
+  // MinIO does not sync its last rename, which ext4 commits after 5 s.
+  const laterPowerCut = "faults: [{ power-cut: store, unsynced: lost, at: 8s, back-after: 100ms }]";
 
-  it("finds MinIO linearizable on ext4", () =>
+  it("finds MinIO linearizable once ext4 has committed its journal", () =>
     expectPass(
-      runOnce("minio", "workload: { register: { operations: 20, within: 2s } }", "disk: ext4", powerCut),
+      runOnce("minio", "workload: { register: { operations: 20, within: 2s } }", "disk: ext4", laterPowerCut),
       /MinIO; peer: store/,
     ));
   it("finds the objects that are lost with a directory that was not synced", () =>

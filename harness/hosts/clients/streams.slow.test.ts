@@ -30,7 +30,7 @@ async function run({ skip }: TestContext, connect: string, ...lines: string[]) {
 const passed = { status: 0, said: expect.stringContaining("1 as expected") };
 const passedWith = (servers: RegExp) => ({ status: 0, said: expect.stringMatching(servers) });
 const violated = (check: string, advice = "") => ({ status: 1, said: expect.stringMatching(`${check} is violated.*${advice}`) });
-/** A power cut may keep what was not synced, so the tests that expect a loss run until the first. */
+/** A power cut may keep what was not synced, so a test that expects a loss runs until the first. */
 const untilLoss = "runs: 8";
 const powerCut = "faults: [{ power-cut: all, at: 900ms, for: 100ms }]";
 
@@ -70,7 +70,9 @@ describe("NATS", () => {
   });
 
   it("loses messages in a power cut by default", async (context) => {
-    const result = await run(context, connect, `env: { SYNC_INTERVAL: '"2m"' }`, records, powerCut, untilLoss);
+    // If one copy kept more than another, they would diverge, and no message would count as lost.
+    const losesAll = "faults: [{ power-cut: all, unsynced: lost, at: 900ms, for: 100ms }]";
+    const result = await run(context, connect, `env: { SYNC_INTERVAL: '"2m"' }`, records, losesAll);
     expect(result).toEqual(violated("records-kept", "sync_interval"));
   });
 
