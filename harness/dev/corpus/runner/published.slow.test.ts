@@ -1,55 +1,20 @@
-/** Two published bugs, with limits that are counted in runs. */
+/** Two published bugs show in their faulty releases, and not in the corrected ones. */
 
 import { expect, it } from "vitest";
-import { type Bug, type Release, readBug } from "./bugs.ts";
-import { type Build, openBuild } from "./command.ts";
+import { readBug } from "./bugs.ts";
+import { openBuild } from "./command.ts";
 import { checkout } from "./paths.ts";
 import { prepareProject } from "./project.ts";
-import type { Result } from "./results.ts";
 import { search } from "./search.ts";
 import { replays, runForStory, showsBug } from "./stories.ts";
 
+const build = openBuild(checkout);
 const options = { seconds: Number.POSITIVE_INFINITY, bail: true, firstSeed: 1 };
-/** The search of PostgreSQL alone can take longer than the default on a busy machine. */
-const timeout = 3_600_000;
 
-/** A true violation that one seed of a search meets, and that is not the bug sought. */
-interface OtherBug {
-  readonly release: Release;
-  readonly seed: number;
-  readonly symptom: RegExp;
-  readonly evidence: RegExp;
-}
-
-const cases: { name: string; runs: number; other: OtherBug }[] = [
-  // Some builds of MariaDB have the corpus's bug mariadb-dirty-write.
-  { name: "mariadb", runs: 5, other: { release: "corrected", seed: 2, symptom: /\bG0:/, evidence: /loses power/ } },
-  // A power cut during a start leaves the lock file empty, and PostgreSQL then refuses to start.
-  {
-    name: "postgresql",
-    runs: 60,
-    other: { release: "faulty", seed: 56, symptom: /^liveness:/, evidence: /loses power.*postmaster\.pid" is empty/ },
-  },
-];
-
-/** The violations of a search that are neither its bug nor, according to their story, the other one. */
-async function unexplained(build: Build, bug: Bug, { release, others }: Result, other: OtherBug): Promise<Result["others"]> {
-  if (release !== other.release || !others.some(({ seed }) => seed === other.seed)) return others;
-  const project = prepareProject(bug, release, "general");
-  const story = await runForStory(build, project, { seed: other.seed });
-  const isExplained = showsBug({ ...bug, symptom: other.symptom, evidence: other.evidence }, project, story);
-  return isExplained ? others.filter(({ seed }) => seed !== other.seed) : others;
-}
-
-it.each(cases)("finds and replays the bug of $name, and not in the corrected release", { timeout }, async ({
-  name,
-  runs,
-  other,
-}) => {
-  const build = openBuild(checkout);
-  const bug = readBug(name);
-  const faulty = await search(build, bug, "faulty", { ...options, runs });
-  expect(await unexplained(build, bug, faulty, other)).toEqual([]);
+it("finds and replays the bug of MariaDB, and not in the corrected release", async () => {
+  const bug = readBug("mariadb");
+  const faulty = await search(build, bug, "faulty", { ...options, runs: 5 });
+  expect(faulty.others).toEqual([]);
   expect(faulty.found).not.toEqual([]);
   const project = prepareProject(bug, "faulty", "general");
   const { failure } = await runForStory(build, project, { seed: faulty.found[0]!.seed });
@@ -57,5 +22,28 @@ it.each(cases)("finds and replays the bug of $name, and not in the corrected rel
 
   const corrected = await search(build, bug, "corrected", { ...options, runs: 2 });
   expect(corrected).toMatchObject({ runs: 2, found: [], unknown: 0 });
-  expect(await unexplained(build, bug, corrected, other)).toEqual([]);
+
+  // Some builds of MariaDB have the corpus's bug mariadb-dirty-write.
+  const dirtyWrite = { ...bug, symptom: /\bG0:/, evidence: /loses power/ };
+  const correctedProject = prepareProject(bug, "corrected", "general");
+  for (const { seed, violation } of corrected.others) {
+    const story = await runForStory(build, correctedProject, { seed });
+    expect(showsBug(dirtyWrite, correctedProject, story), violation).toBe(true);
+  }
+});
+
+// A search needs dozens of runs for this bug, so it is left to `npm run corpus`.
+it("shows and replays the bug of PostgreSQL, and not in the corrected release", async () => {
+  const bug = readBug("postgresql");
+  const project = prepareProject(bug, "faulty", "aimed");
+  const story = await runForStory(build, project, {});
+  expect(showsBug(bug, project, story), story.output).toBe(true);
+  expect(await replays(build, project, story.failure!)).toBe(true);
+
+  const samePlan = await runForStory(build, prepareProject(bug, "corrected", "aimed"), {});
+  expect(samePlan.failure).toBeUndefined();
+  expect(samePlan.output).toContain("1 scenario: 1 as expected");
+
+  const corrected = await search(build, bug, "corrected", { ...options, runs: 2 });
+  expect(corrected).toMatchObject({ runs: 2, found: [], others: [], unknown: 0 });
 });
