@@ -31,6 +31,8 @@ import { addressPoolOf, isRepeated, type ServiceSpec } from "./spec.ts";
 const longestStartMs = 300_000;
 /** A container that is busy without listening may be a job that forms the cluster. The start waits this long for it, in µs. */
 const graceUs = 60_000_000;
+/** Beside an HTTP service, one that always restarts is a worker and no job, so it gets only this long, in µs. */
+const workerGraceUs = 10_000_000;
 /** A process that sleeps for longer only keeps its container alive. */
 const idleMs = 600_000;
 
@@ -334,10 +336,12 @@ export class ComposeRun implements ContainerRun {
     const nowMs = this.view.nowUs() / 1_000;
     const isIdle = host.tcp.open === 0 && (process.nextMs ?? Number.POSITIVE_INFINITY) > nowMs + idleMs;
     const isSettled = isListening || isIdle || spec.hasCommands || this.view.signalsReadiness(spec.node);
-    if (!isSettled && this.view.nowUs() < startedUs + graceUs) return "is neither listening nor finished";
+    const { testsService } = this.view;
+    const waitUs = testsService && isRepeated(spec, true) ? workerGraceUs : graceUs;
+    if (!isSettled && this.view.nowUs() < startedUs + waitUs) return "is neither listening nor finished";
     if (health.state === "unhealthy")
       remark("warning", `${spec.node} was unhealthy at the start: its health check ${health.problem}`);
-    if (!isSettled)
+    if (!isSettled && !testsService)
       remark(
         "warning",
         `the start has waited ${graceUs / 1e6} s for ${spec.node} to listen or end; if it never does, list it under \`compose.unharmed\`, and define \`ready\``,
