@@ -57,6 +57,8 @@ function reportedLeaders({ changes }: RoleLog, endUs: number): NodePeriod[] {
   return periods.sort((a, b) => a.fromUs - b.fromUs);
 }
 
+const noLeaders: Pick<PageCluster, "source" | "leaders"> = { source: "service", leaders: [] };
+
 /** From the best evidence that the run has. Traffic is none: a replica that serves reads may send more than its primary. */
 function leadersOf({ roles }: TracedRun, held: readonly HolderPeriod[], endUs: number): Pick<PageCluster, "source" | "leaders"> {
   if (roles !== undefined) return { source: "roles", leaders: reportedLeaders(roles, endUs) };
@@ -96,10 +98,11 @@ export function clusterPart(
   servers: readonly string[],
   held: readonly HolderPeriod[],
   words: Words,
+  isOfService = false,
 ): PageCluster {
   const endUs = run.trace.at(-1)?.atUs ?? run.virtualUs;
   const down = servers.flatMap((node) => downPeriods(run, node, endUs));
-  const { source, leaders } = leadersOf(run, held, endUs);
+  const { source, leaders } = isOfService ? noLeaders : leadersOf(run, held, endUs);
   // A primary that restarts between two polls never reports a change, but a fact ends with its process.
   const running = leaders.flatMap((period) => whileUp(period, down).slice(0, source === "roles" ? undefined : 1));
   const unready = servers.flatMap((node) => periodsIn("unready", run.serverStates ?? [], node, endUs));

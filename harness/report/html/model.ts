@@ -95,8 +95,8 @@ export interface NodePeriod {
 /** Who led and who served. */
 export interface PageCluster {
   readonly servers: readonly string[];
-  /** What `leaders` is known from: the roles that the servers report, or the app's declared facts. */
-  readonly source: "roles" | "facts" | "none";
+  /** What `leaders` is known from: the roles that the servers report, or the app's declared facts. An HTTP service has none. */
+  readonly source: "roles" | "facts" | "none" | "service";
   readonly leaders: readonly NodePeriod[];
   readonly down: readonly NodePeriod[];
   /** When a server ran, but was not ready. */

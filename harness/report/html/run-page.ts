@@ -87,7 +87,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     ...part("dashboard", () => dashboardPart(reported)),
     ...(correlation.length === 0 ? {} : { correlation }),
     ...(otherHolders.length === 0 ? {} : { held: otherHolders }),
-    ...(hasCluster && part("cluster", () => clusterPart(run, servers, held, words))),
+    ...(hasCluster && part("cluster", () => clusterPart(run, servers, held, words, reported.scenario.services !== undefined))),
     ...disruptionsPart(reported),
     ...(lacks.length === 0 ? {} : { missing: lacks }),
   };

@@ -17,6 +17,7 @@ const sources = {
     "A blue bar shows when a server reported that it was the primary. Servers are polled, so a change is seen slightly late.",
   facts: "A blue bar shows the leader, according to the app's fact.",
   none: "No leader is shown, because the servers cannot be asked for their roles, and the app has no fact named leader.",
+  service: "",
 } as const;
 
 interface Scale {
@@ -85,7 +86,7 @@ interface Props {
 
 export function ClusterSection(props: Props): JSX.Element {
   return (
-    <Fold id="cluster" title="Who led and who served" isOpen={true}>
+    <Fold id="cluster" title={props.cluster.source === "service" ? "Who served" : "Who led and who served"} isOpen={true}>
       <ClusterChart {...props} />
     </Fold>
   );
