@@ -144,7 +144,7 @@ function Drawing(props: Props): JSX.Element {
       .filter(({ toUs }) => toUs >= fromUs)
       .map((period) => <Period key={`${period.node} ${period.fromUs}`} period={period} look={look} x={x} top={top} />);
   return (
-    <svg viewBox={`0 0 ${size.width} ${height + size.times}`} role="img" aria-label="requests, leaders and responses over time">
+    <svg viewBox={`0 0 ${size.width} ${height + size.times}`} role="img" aria-label="requests, servers and responses over time">
       <Bands faults={faults} x={x} height={height} />
       <Requests operations={operations} x={x} />
       {servers.map((node) => (
