@@ -10,7 +10,7 @@ export interface TriedUrl {
 }
 
 /** A number is a status. A URL with TLS stays untried, since only the scenario's client has the certificates. */
-export type Reply = number | "unreachable" | "not-http" | "untried";
+export type Reply = number | "unreachable" | "silent" | "not-http" | "untried";
 
 export interface UrlScan {
   /** The first is that of the scenario. */

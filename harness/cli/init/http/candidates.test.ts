@@ -57,6 +57,11 @@ it("prefers what the proxy passes on, and takes no store or tool for the applica
   expect(urls).toEqual(paths.map((path) => `http://${path}`));
 });
 
+it("prefers a published back end to a front end that is no proxy", () => {
+  const urls = composeUrls({ pages: { ports: [80], needs: ["api"] }, api: { ports: [80], needs: ["redis"] }, redis: {} });
+  expect(urls).toEqual(["http://api/", "http://pages/"]);
+});
+
 it("follows the labels of Traefik", () => {
   const labels = {
     "traefik.http.routers.a.rule": "Host(`shop.test`) && PathPrefix(`/a`)",

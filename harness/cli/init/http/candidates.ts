@@ -122,11 +122,14 @@ export function candidatesOf(
     if (candidates.length === 0) return [];
     const { isLikely, isSecure } = candidates[0]!;
     const usesStore = stores.some(({ servers }) => servers.some((name) => reached.includes(name)));
+    const namesStore = stores.some(({ containers }) => containers.some((one) => mentions(service, one)));
     const rank = [
       // A proxy with a published port is the entry, whatever the number of that port.
       !isLikely && !(isWebProxy(service) && behind.some((other) => httpChecksOf(other).length > 0)),
       exposures.indexOf(inlet.exposure),
       inlet.exposure === "route" && !usesStore,
+      // A browser calls a published back end by itself, so the pages of a front end do not depend on that.
+      inlet.exposure === "published" && !isWebProxy(service) && !namesStore,
       applications.filter((other) => mentions(other, service)).length,
       !isWebProxy(service),
       -reached.length,

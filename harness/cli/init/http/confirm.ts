@@ -8,8 +8,8 @@ import { type Candidate, urlOf } from "./candidates.ts";
 export interface Confirmed extends Pick<Settled, "lines" | "outcome"> {
   /** This is the first candidate unless the outcome is "works". */
   readonly chosen: Candidate;
-  /** Whether any response was HTTP. */
-  readonly sawHttp: boolean;
+  /** Whether any response was HTTP. It is undefined if a port may still speak that. */
+  readonly isHttp: boolean | undefined;
 }
 
 type Replies = ReadonlyMap<Candidate, Reply>;
@@ -17,7 +17,7 @@ type Replies = ReadonlyMap<Candidate, Reply>;
 /** One start tries all URLs without TLS. Each URL with TLS needs its own. */
 const maxStarts = 3;
 const maxShown = 6;
-const replyWords = { unreachable: "no connection", "not-http": "no HTTP response", untried: "no success" };
+const replyWords = { unreachable: "no connection", silent: "no response", "not-http": "another protocol", untried: "no success" };
 
 function describeReplies(candidates: readonly Candidate[], replies: Replies): string[] {
   const lines = new Map<string, string>();
@@ -46,8 +46,10 @@ export async function confirm(
 ): Promise<Confirmed> {
   const replies = new Map<Candidate, Reply>();
   const result = (outcome: Confirmed["outcome"], lines: readonly string[], chosen = candidates[0]!): Confirmed => {
-    const sawHttp = outcome === "works" || [...replies.values()].some((reply) => typeof reply === "number");
-    return { outcome, lines, chosen, sawHttp };
+    const all = [...replies.values()];
+    if (outcome === "works" || all.some((reply) => typeof reply === "number")) return { outcome, lines, chosen, isHttp: true };
+    const isOther = all.length > 0 && all.every((reply) => reply === "not-http");
+    return { outcome, lines, chosen, isHttp: isOther ? false : undefined };
   };
   const accept = (chosen: Candidate): Confirmed =>
     result("works", describeReplies(candidates.slice(0, candidates.indexOf(chosen)), replies), chosen);

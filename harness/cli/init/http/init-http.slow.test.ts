@@ -52,7 +52,7 @@ describe("a stack with an HTTP service", () => {
   });
 
   it("is not assumed behind a port with another protocol", async () => {
-    write("other/compose.yaml", 'services: { db: { image: own, command: "nc -ll -p 7000 -e echo hello", ports: [7000] } }');
+    write("other/compose.yaml", 'services: { db: { image: own, command: "nc -ll -p 8080 -e cat", ports: [8080] } }');
     await writeArchive(join(folder, "other/images.tar"), [{ name: "own", layers: [shellFiles()] }]);
     await init("other");
     expect(scenariosOf("other")).toEqual(["commands", "services.yaml"]);

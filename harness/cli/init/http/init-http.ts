@@ -102,7 +102,8 @@ export async function initHttp(survey: Survey, all: readonly Candidate[], option
     const candidates = all.filter(({ service }) => kept.includes(service));
     confirmed = await confirm(candidates, (one) => textOf(survey, selection, one), observerFor(file, options.limitMs));
   }
-  if (!all.some(({ isLikely }) => isLikely) && confirmed?.sawHttp !== true && !existsSync(file)) return undefined;
+  const isHttp = confirmed?.isHttp ?? all.some(({ isLikely }) => isLikely);
+  if (!isHttp && !existsSync(file)) return undefined;
   const untried = selection.problem !== undefined ? "fails" : imageProblem !== undefined ? "blocked" : "works";
   const outcome = confirmed?.outcome ?? untried;
   const chosen = confirmed?.chosen ?? first;

@@ -64,13 +64,17 @@ function runsServer(service: DescribedService, { server }: Product): boolean {
   return start.test(scriptOf(service.command.join(" "), service));
 }
 
+function isWeb(service: DescribedService): boolean {
+  return httpChecksOf(service).length > 0 || service.ports.some((port) => [80, 3000, 5000, 8000, 8080].includes(port));
+}
+
 function productOf(service: DescribedService, strings: readonly ConnectionString[]): Product | undefined {
   if (isTool(service) || /proxy/.test(service.image)) return undefined;
   return products.find(
     (product) =>
       runsServer(service, product) ||
       (probeOf(service, product) ?? namedPortOf(service, product)) !== undefined ||
-      service.ports.some((port) => port === product.port) ||
+      (!isWeb(service) && service.ports.some((port) => port === product.port)) ||
       strings.some(({ scheme }) => scheme === product.name),
   );
 }
@@ -93,7 +97,7 @@ function redisPasswordIn(pod: readonly DescribedService[]): string | undefined {
   for (const container of pod) {
     const script = scriptOf(container.command.join(" "), container);
     if (!/requirepass|aclfile/.test(script)) continue;
-    const written = /(?:requirepass +\\?["']?|\buser default on .*?>)([^\s"'\\%$-][^\s"'\\]*)/.exec(script)?.[1];
+    const written = /(?:requirepass +\\?["']?|\buser default on .*?>)([^\s"'\\%$>-][^\s"'\\]*)/.exec(script)?.[1];
     const settings = Object.entries({ ...container.env, ...container.files });
     const named = settings.filter(([name]) => /(?<!EMPTY_)(?:password|\bauth|_auth|_pass|\/default)$/i.test(name));
     const best = named.find(([, value]) => value === written) ?? named.find(([name]) => /default/i.test(name)) ?? named[0];
@@ -117,7 +121,8 @@ function complete(
   const declared = service.ports.length === 0 || service.ports.includes(given ?? 0) ? given : undefined;
   const isGuess = found.port === product?.port && !service.ports.includes(found.port);
   const port = isGuess ? (probed ?? namedPortOf(service, product) ?? declared ?? found.port) : found.port;
-  if (found.password !== undefined) return { ...found, port };
+  // A shell may compute the password, as in "$(cat FILE)".
+  if (found.password !== undefined && !found.password.startsWith("$(")) return { ...found, port };
   const password = isRedis ? (optionIn(probe, "-a|--pass") ?? service.env["REDISCLI_AUTH"] ?? redisPasswordIn(pod)) : undefined;
   if (password) return { ...found, port, password, user: optionIn(probe, "--user") };
   if (used?.password === undefined) return { ...found, port };
@@ -143,10 +148,9 @@ export function suggestWithClues(
   const found = suggest(described) ?? (product && suggest({ ...described, image: product.name }));
   if (found === undefined) return undefined;
   // The image of an application may be named after its store, as flask-redis is.
-  const isWeb = httpChecksOf(service).length > 0 || service.ports.some((port) => /^(?:80|[358]000|8080)$/.test(String(port)));
   const usesStore = (other: DescribedService): boolean =>
     other.image !== service.image && mentions(service, other) && suggest(other)?.client === found.client;
-  if (product === undefined && isWeb && all.some(usesStore)) return undefined;
+  if (product === undefined && isWeb(service) && all.some(usesStore)) return undefined;
   return complete(
     found,
     service,

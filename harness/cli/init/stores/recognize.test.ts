@@ -94,6 +94,7 @@ it.each<[string | undefined, Partial<DescribedService>]>([
     "kafka://me:pw@db:9000",
     { image: "kafka", command: ['echo user_me=\\"$A\\"'], env: { A: "pw" }, files: { "/p": properties } },
   ],
+  [undefined, { ports: [3000, 3306] }],
   [undefined, probed("pg_isready -h other")],
   [undefined, { command: ["app", "--driver", "postgres"] }],
 ])("finds %s by other clues than the image", (expected, own) => {

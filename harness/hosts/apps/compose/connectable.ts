@@ -1,17 +1,42 @@
 /** The services and variables of a compose file, as a connection string refers to them. */
 
-import { dirname, resolve } from "node:path";
+import { readFileSync } from "node:fs";
+import { dirname, posix, resolve } from "node:path";
 import type { ComposeSettings } from "../../../scenario/values/compose.ts";
 import type { Variables } from "../../../text/secrets.ts";
-import type { Project } from "../../images/compose/model.ts";
+import type { Project, Service } from "../../images/compose/model.ts";
 import { namesByContainer } from "../../images/compose/names.ts";
 import { pick, valuesOf } from "../../images/compose/values.ts";
 import type { Connectable } from "../containers/platform.ts";
 import { composeFileOf } from "./composition.ts";
 
+/** By a convention of many images, NAME_FILE names a secret with the value of NAME. */
+function variablesInSecrets({ environment, secrets }: Service, project: Project): Variables {
+  const found: Record<string, string> = {};
+  for (const { source, target = source } of secrets) {
+    const file = project.secrets[source]?.file;
+    for (const [name, path] of Object.entries(environment)) {
+      if (file === undefined || !name.endsWith("_FILE") || path !== posix.resolve("/run/secrets", target)) continue;
+      try {
+        found[name.slice(0, -"_FILE".length)] = readFileSync(file, "utf8").trim();
+      } catch {
+        // A run reports a secret that is missing or unreadable.
+      }
+    }
+  }
+  return found;
+}
+
 /** The variables that have one value in all services that set them. They include those of `env_file`. */
-export function variablesOfServices({ services }: Project): Variables {
-  const all = Object.values(services).map(({ environment }) => environment);
+export function variablesOfServices(project: Project): Variables {
+  const services = Object.values(project.services);
+  return {
+    ...unambiguous(services.map((service) => variablesInSecrets(service, project))),
+    ...unambiguous(services.map(({ environment }) => environment)),
+  };
+}
+
+function unambiguous(all: readonly Service["environment"][]): Variables {
   const isUnique = (name: string): boolean => new Set(all.flatMap((environment) => environment[name] ?? [])).size === 1;
   return pick(Object.assign({}, ...all.map((environment) => pick(environment, isUnique))), (name) => /^[A-Za-z_]\w*$/.test(name));
 }

@@ -25,13 +25,13 @@ export async function requestStatus(
   });
   const end = {
     connected(): void {
-      reply = "not-http";
+      reply = "silent";
       connection.write(Buffer.from(`GET ${path} HTTP/1.1\r\nHost: ${hostHeader}\r\nAccept: */*\r\nConnection: close\r\n\r\n`));
     },
     data(bytes: Buffer): void {
       if (typeof reply === "number") return;
       received += bytes.toString("latin1");
-      reply = Number(/^HTTP\/1\.\d ([2-5]\d\d)/m.exec(received)?.[1]) || reply;
+      reply = Number(/^HTTP\/1\.\d ([2-5]\d\d)/m.exec(received)?.[1]) || "not-http";
     },
     ended: finish,
     failed: finish,
@@ -46,7 +46,7 @@ export async function requestStatus(
 /** Whether waiting cannot improve the choice. Until the ports have settled, only a 4xx rules a URL out. */
 function isDecided(replies: readonly Reply[], isSettled: boolean): boolean {
   const best = replies.findIndex((reply) => hasClass(reply, 2, 3));
-  if (best < 0) return isSettled && replies.every((reply) => hasClass(reply, 4) || reply === "not-http");
+  if (best < 0) return isSettled && replies.every((reply) => hasClass(reply, 4) || reply === "not-http" || reply === "silent");
   return best > 0 && (isSettled || replies.slice(0, best).every((reply) => hasClass(reply, 4)));
 }
 

@@ -34,6 +34,7 @@ it.each([
     ["root-password"],
     mounting({ env: [{ name: "A_FILE", value: "/s/root-password" }], args: ["/s/user-$N"] }, { mountPath: "/s/" }),
   ],
+  [["admin"], mounting({ args: ['get_password() { cat "/s/$1"; }; get_password "admin"'] }, { mountPath: "/s" })],
   [["POSTGRES_PASSWORD"], pod({ image: "postgres:17", envFrom: [{ secretRef: { name: "made" } }] })],
   [
     ["TOKEN"],

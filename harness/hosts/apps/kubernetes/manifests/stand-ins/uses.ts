@@ -78,6 +78,11 @@ function variableUses(container: Container, settings: string): SecretUse[] {
 function filesIn(folder: string, secret: string, settings: string): string[] {
   const rests = settings.split(posix.join(folder, "/")).slice(1);
   const named = rests.flatMap((rest) => /^\.?\w[\w.-]*(?![\w./$-])/.exec(rest)?.[0] ?? []);
+  // A script may pass the name to a function, as in: get_password "default".
+  if (rests.some((rest) => /^\$\{?\w+\}?["\s)]/.test(rest))) {
+    const calls = settings.match(/(?<=_(?:password|secret))(?: "[\w.-]+")+/g) ?? [];
+    named.push(...calls.flatMap((call) => call.match(/[\w.-]+/g)!));
+  }
   const isTls = /\b(?:m?tls|ssl|certs?|certificates?)\b/.test([secret, folder, ...named].join(" "));
   return isTls ? [...named, "tls.crt", "tls.key", "ca.crt"] : named;
 }
@@ -94,8 +99,11 @@ function volumeUses(draft: PodDraft, { volumeMounts }: Container, settings: stri
 }
 
 export function secretUsesOf(objects: Objects, draft: PodDraft): SecretUse[] {
-  return draft.containers.flatMap(({ fields }) => {
-    const settings = settingsOf(objects, draft, fields);
-    return [...variableUses(fields, settings), ...volumeUses(draft, fields, settings)];
-  });
+  const settings = draft.containers.map(({ fields }) => settingsOf(objects, draft, fields));
+  // An init container often writes the paths into the configuration of another.
+  const ofPod = settings.join("\n");
+  return draft.containers.flatMap(({ fields }, i) => [
+    ...variableUses(fields, settings[i]!),
+    ...volumeUses(draft, fields, ofPod),
+  ]);
 }
