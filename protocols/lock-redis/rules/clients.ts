@@ -1,8 +1,7 @@
 /** The duties of a client of a Redis lock. A client that neglects one does harm only if a rival asks at the right moment. */
 
 import type { ClusterView, FactSource, Invariant, Ms, NodeId, Receiving, Returned, Sending } from "../../../harness/protocol.ts";
-import type { Extended } from "../../locking/index.ts";
-import { type AcquiredFact, doubt, type Owner } from "../../locking/index.ts";
+import { type AcquiredFact, doubt, type Extended, type Owner } from "../../locking/index.ts";
 import { Table } from "../../monitoring/index.ts";
 import type { Acquire, Extend, FromRedis, Granted, Release } from "../messages.ts";
 
