@@ -26,15 +26,19 @@ describe("a stack with an HTTP service", () => {
     write(
       "shop/compose.yaml",
       "services:",
-      '  web: { build: ., ports: ["8000:80"], depends_on: [db] }',
+      '  web: { build: ., ports: ["8000:80"], depends_on: { migrate: { condition: service_completed_successfully } } }',
+      '  migrate: { build: ., command: "true", depends_on: [db] }',
       '  db: { image: "redis:7", command: redis-server --protected-mode no }',
     );
     await writeArchive(join(folder, "shop/images.tar"), [redisImage()]);
     const without = await init("shop", "--no-search");
-    expect(without).toMatchObject({ status: 0, said: expect.stringMatching(/the image shop-web.*compose.yaml build/) });
+    expect(without).toMatchObject({
+      status: 0,
+      said: expect.stringMatching(/the image shop-.*saw db .primary.*compose.yaml build/),
+    });
     expect(scenariosOf("shop")).toEqual(["http.yaml.draft", "services.yaml"]);
 
-    await writeArchive(join(folder, "shop/images.tar"), [redisImage(), webImage("shop-web")]);
+    await writeArchive(join(folder, "shop/images.tar"), [redisImage(), webImage("shop-web"), webImage("shop-migrate")]);
     const { said } = await init("shop", "--no-search");
     expect(said).toMatch(/tried http:..web.gone: status 404.*confirmed the URL http:..web\/, from the published port/);
     expect(read("shop/scenarios/http.yaml")).toContain("connect: http://web/\n");

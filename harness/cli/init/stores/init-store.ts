@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { findDrivers } from "../../../hosts/apps/connect/drivers.ts";
 import { usersText, writeAndDescribe } from "../generated.ts";
+import { applicationsAmong } from "../http/applications.ts";
 import { connectOf } from "./entry.ts";
 import type { FoundImages } from "./images.ts";
 import { neededBy } from "./needed.ts";
@@ -33,6 +34,7 @@ class StoreSetUp {
   readonly services: readonly DescribedService[];
   readonly store: Recognized;
   private readonly others: readonly Recognized[];
+  private readonly applications: readonly DescribedService[];
   private readonly folder: string;
   private readonly archive: string | undefined;
   /** Each takes a call of Compose. */
@@ -43,20 +45,24 @@ class StoreSetUp {
     this.services = services;
     this.store = store;
     this.others = stores.filter((other) => isPartOf(other, store));
+    this.applications = applicationsAmong(services, stores);
     this.folder = folder;
     this.archive = archive;
   }
 
-  /** If the store's own images are there, no service is waited for that only might be a job. */
+  /** If the store's own images are there, it does not wait for that of the application's job, or of what only might be a job. */
   guess({ problems }: FoundImages): Draft {
     const { stack, services, store } = this;
     const own = [...store.servers, ...store.proxies];
     const lacksImage = (name: string): boolean => stack.imagesOf(name).some((image) => problems.has(image));
     const canRun = !own.some(lacksImage);
-    const kept = neededBy(
-      own,
-      services.map((one) => (canRun && one.isJob === undefined && lacksImage(one.name) ? { ...one, isJob: false } : one)),
-    );
+    const marked = services.map((one): DescribedService => {
+      if (!canRun || !lacksImage(one.name)) return one;
+      if (!one.isJob) return { ...one, isJob: false };
+      const isApplication = this.applications.some(({ image, needs }) => image === one.image || needs.includes(one.name));
+      return { ...one, isApplication };
+    });
+    const kept = neededBy(own, marked);
     return { entry: store.entry, kept, idle: [], date: undefined, hasFailover: false };
   }
 

@@ -49,7 +49,7 @@ export interface DescribedService extends Service {
   readonly isUnfit?: boolean;
   /** Whether its image may declare a volume, which Compose passes on to a new container. */
   readonly hasImageVolume?: boolean;
-  /** Whether it seems to serve HTTP, and is no store. */
+  /** Whether it seems to serve HTTP and is no store, or is a job of such a service. */
   readonly isApplication?: boolean;
   /** The one for readiness comes first. */
   readonly checks?: readonly Check[];
