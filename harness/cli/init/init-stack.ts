@@ -17,11 +17,7 @@ import type { Stack } from "./stores/stack.ts";
 
 const archiveNote = "note: `init` also reads an archive or an OCI layout named images.tar in the project's folder";
 
-/** A note that holds for several scenarios appears only once. */
-function linesOf(parts: readonly Part[]): string[] {
-  const all = parts.flatMap(({ lines }) => ["", ...lines]).slice(1);
-  return all.filter((line, i) => !line.startsWith("note:") || all.indexOf(line) === i);
-}
+const linesOf = (parts: readonly Part[]): string[] => parts.flatMap(({ lines }) => ["", ...lines]).slice(1);
 
 /** Returns undefined if the stack has neither. */
 export async function initStack(stack: Stack, options: StoreOptions): Promise<Started | undefined> {

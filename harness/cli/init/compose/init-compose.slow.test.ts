@@ -122,12 +122,16 @@ describe("other projects", () => {
       "  shop: { image: shop, restart: always, depends_on: [db, cache] }",
       "  db: { image: postgres, environment: { POSTGRES_DB: shop, POSTGRES_PASSWORD_FILE: /run/secrets/a }, secrets: [a], volumes: [/d] }",
       "  cache: { image: redis }",
-      "secrets: { a: { file: ./password } }",
+      "  queue: { image: redis, command: [sh, -c, 'redis-server --requirepass $$(cat /run/secrets/auth)'], secrets: [auth] }",
+      "secrets: { a: { file: ./password }, auth: { file: ./auth } }",
     );
+    write("stack/auth", "battery-staple");
     write("stack/password", "correct-horse");
     await writeArchive(join(folder, "stack/images.tar"), [{ name: "other:1", layers: [[startScript]] }]);
     const { said } = await startWith(withoutEngines(own), "init", "stack", "--app", "compose.YAML", "--no-search").ended;
-    expect(said).toMatch(/left out: cache, shop.*recognized Redis.*pull --ignore-buildable db &&/);
+    expect(own.read("stack/scenarios/services-queue.yaml")).toContain(`:\${SEEDQUAKE_PASSWORD}@queue`);
+    expect(said.match(/are a guess/g)).toHaveLength(3);
+    expect(said).toMatch(/left out: cache, queue, shop.*recognized Redis.*pull --ignore-buildable db &&/);
     expect(own.read("stack/scenarios/services.yaml")).toContain(`postgres:\${POSTGRES_PASSWORD}@db/shop`);
     expect(own.read("stack/scenarios/services-cache.yaml")).toMatch(/services: \[cache\].*\nconnect: redis:..cache\n/s);
   });

@@ -39,6 +39,12 @@ function filesOf(service: ComposeService, project: Project): Record<string, stri
   return Object.fromEntries([...mounted, ...granted]);
 }
 
+/** Returns the contents of the secrets that are files. */
+export function secretFilesOf({ secrets }: Project): Record<string, string> {
+  const texts = Object.entries(secrets).flatMap(([name, { file }]) => (file === undefined ? [] : textsAt(file, name)));
+  return Object.fromEntries(texts);
+}
+
 /** The sockets that it mounts, such as that of the engine. They need not exist on this computer. */
 export const socketsOf = ({ volumes }: ComposeService): string[] =>
   volumes.flatMap(({ type, source }) => (type === "bind" && source!.endsWith(".sock") ? source! : []));

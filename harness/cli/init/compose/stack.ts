@@ -11,7 +11,7 @@ import { ignoredNotes, readIgnoring } from "../stores/ignoring.ts";
 import { pathFrom } from "../stores/paths.ts";
 import type { Address, Selection, Stack } from "../stores/stack.ts";
 import { inletsIn } from "./inlets.ts";
-import { describeServices, socketsOf } from "./services.ts";
+import { describeServices, secretFilesOf, socketsOf } from "./services.ts";
 
 /** Without `services`, it gets the images of all. */
 export function pullCommand(files: readonly string[], services: readonly string[] = []): string {
@@ -83,7 +83,7 @@ export function composeStackOf(files: readonly string[], file: ComposeFile): Sta
       const own = variablesOfServices({ ...project, services });
       return [...Object.entries(variables), ...Object.entries(variablesOfServices(project)).filter(([name]) => name in own)];
     },
-    secrets,
+    secrets: [...secrets, secretFilesOf(project)],
     roles,
     nodesOf: (service) => instancesOf(project).flatMap(({ name, node }) => (name === service ? node : [])),
     imagesOf: (service) => [imageNameOf(project, service)],

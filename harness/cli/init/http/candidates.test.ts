@@ -36,10 +36,11 @@ it.each([
   ["sh /check.sh", "http://web:83/up"],
   ["curl localhost/up?token=abc", "http://web/"],
   ["curl localhost/correct-horse/up", "http://web/"],
+  ["curl localhost/up?k=$UP_TOKEN", "http://web/"],
   ["curl http://other/up", undefined],
 ])("reads the health check %s", (command, url) => {
   const files = { "/check.sh": "# curl localhost:1\ncurl localhost:83/up" };
-  expect(composeUrls({ web: { ...checked(command), env: { PORT: "7001" }, files } })[0]).toBe(url);
+  expect(composeUrls({ web: { ...checked(command), env: { PORT: "7001", UP_TOKEN: "short" }, files } })[0]).toBe(url);
 });
 
 it("prefers what the proxy passes on, and takes no store or tool for the application", () => {

@@ -21,6 +21,7 @@ type Page = Pick<HttpCheck, "path" | "hostHeader"> & { readonly source?: string 
 const usualPorts = /^(?:80|443|300\d|4000|4200|500[01]|5173|80[089]\d|8443|8888)$/;
 const webPortName = /^(?:tcp-)?(?:https?|web|www|api|ui)\b/;
 const otherPortName = /metrics|prom|grpc|debug|pprof|webhook/;
+const secretName = /(?:PASS|PASSWORD|SECRET|TOKEN|KEY)$/i;
 const exposures = ["route", "published", "internal", "pod"];
 const maxCandidates = 40;
 
@@ -99,9 +100,12 @@ function containerAt({ service, targetPort }: Inlet, services: readonly Describe
   return own.find(({ ports }) => ports.includes(targetPort)) ?? checked ?? own[0];
 }
 
-function hasSecret({ path }: Candidate, { secrets }: Pick<Stack, "secrets">): boolean {
-  const values = secrets.flatMap((file) => Object.values(file)).filter((value) => /^[^/]{12}/.test(value));
-  return hasSecretParameter(path) || values.some((value) => path.includes(value));
+/** Returns the values that no URL may contain. A file of secrets also has paths and short names, which it may. */
+function secretValuesOf({ secrets }: Pick<Stack, "secrets">, services: readonly DescribedService[]): string[] {
+  const long = secrets.flatMap((file) => Object.values(file)).filter((value) => /^[^/]{12}/.test(value));
+  const variables = [...secrets, ...services.map(({ env }) => env)].flatMap((file) => Object.entries(file));
+  const named = variables.filter(([name, value]) => secretName.test(name) && /^[^/].{3}/.test(value));
+  return [...long, ...named.map(([, value]) => value)];
 }
 
 const compareRanks = (a: readonly number[], b: readonly number[]): number => a.map((one, i) => one - b[i]!).find(Boolean) ?? 0;
@@ -140,5 +144,7 @@ export function candidatesOf(
   });
   const all = ranked.sort((a, b) => compareRanks(a.rank, b.rank)).flatMap(({ candidates }) => candidates);
   const urls = all.map(urlOf);
-  return all.filter((one, i) => urls.indexOf(urls[i]!) === i && !hasSecret(one, stack)).slice(0, maxCandidates);
+  const secrets = secretValuesOf(stack, services);
+  const hasSecret = ({ path }: Candidate): boolean => hasSecretParameter(path) || secrets.some((one) => path.includes(one));
+  return all.filter((one, i) => urls.indexOf(urls[i]!) === i && !hasSecret(one)).slice(0, maxCandidates);
 }

@@ -8,6 +8,12 @@ import { type DescribedService, mentions } from "./stack.ts";
 
 export interface Suggested extends Suggestion {
   readonly client: BuiltInClient;
+  /** It is set if the password comes from a file of another service, which the user may keep out of the repository. */
+  readonly isPrivate?: boolean;
+}
+
+interface UsedString extends ConnectionString {
+  readonly isInFile: boolean;
 }
 
 /** These are the signs of a store whose image has another name. Each `name` is both a scheme and that of a usual image. */
@@ -29,14 +35,16 @@ type Product = (typeof products)[number];
 const isAt = (host: string, { hostnames }: DescribedService): boolean => hostnames.includes(host.replace(/\.svc(?:\..*)?$/, ""));
 
 /** Returns the connection strings with which other services name this one. */
-function stringsFor(service: DescribedService, all: readonly DescribedService[]): ConnectionString[] {
+function stringsFor(service: DescribedService, all: readonly DescribedService[]): UsedString[] {
   const users = all.filter((user) => !isTool(user) && mentions(user, service));
-  const text = users.flatMap(({ command, env, files }) => [...command, ...Object.values(env), ...Object.values(files)]).join(" ");
+  const settings = users.flatMap(({ command, env }) => [...command, ...Object.values(env)]).join(" ");
+  const mounted = users.flatMap(({ files }) => Object.values(files)).join(" ");
+  const text = `${settings} ${mounted}`;
   // The options are those of another driver.
   return (text.match(/(?<![\w+])[a-z][\w+]*:\/\/[^\s"'?;]+/g) ?? []).flatMap((url) => {
     try {
       const parsed = parseConnectionString(url, {});
-      return parsed.hosts.some(({ name }) => isAt(name, service)) ? parsed : [];
+      return parsed.hosts.some(({ name }) => isAt(name, service)) ? { ...parsed, isInFile: mounted.includes(url) } : [];
     } catch (error) {
       if (error instanceof ConnectError) return [];
       throw error;
@@ -106,12 +114,7 @@ function redisPasswordIn(pod: readonly DescribedService[]): string | undefined {
   return undefined;
 }
 
-function complete(
-  found: Suggested,
-  service: DescribedService,
-  pod: readonly DescribedService[],
-  used?: ConnectionString,
-): Suggested {
+function complete(found: Suggested, service: DescribedService, pod: readonly DescribedService[], used?: UsedString): Suggested {
   const product = products.find(({ name }) => Object.hasOwn(found.client.schemes, name));
   if (found.scheme.endsWith("+sentinel")) return found;
   const probe = product && probeOf(service, product);
@@ -126,7 +129,8 @@ function complete(
   const password = isRedis ? (optionIn(probe, "-a|--pass") ?? service.env["REDISCLI_AUTH"] ?? redisPasswordIn(pod)) : undefined;
   if (password) return { ...found, port, password, user: optionIn(probe, "--user") };
   if (used?.password === undefined) return { ...found, port };
-  return { ...found, port, user: used.user, password: used.password, path: isRedis ? undefined : (used.path ?? found.path) };
+  const path = isRedis ? undefined : (used.path ?? found.path);
+  return { ...found, port, user: used.user, password: used.password, path, isPrivate: used.isInFile };
 }
 
 /** Returns undefined unless the container is the server of a store. `all` has every container of the stack. */

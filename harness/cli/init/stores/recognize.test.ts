@@ -63,6 +63,14 @@ it("never writes a secret", () => {
   expect(stringsOf(services, { secrets })).toEqual([`redis://:\${SEEDQUAKE_PASSWORD}@db`]);
 });
 
+it("copies no password from an encoded secret, or from a file of the application", () => {
+  const url = "postgres://me:a%40b@db/shop";
+  const hidden = [`postgres://me:\${SEEDQUAKE_PASSWORD}@db/shop`];
+  const stackWith = (more: Partial<DescribedService>) => [service("app", "app", "", more), service("db", "own")];
+  expect(stringsOf(stackWith({ env: { url } }), { secrets: [{ url }] })).toEqual(hidden);
+  expect(stringsOf(stackWith({ files: { "/settings": url } }))).toEqual(hidden);
+});
+
 it("finds nothing among other services", () => {
   expect(stringsOf([service("app", "node:22", "node server.js", { env: { REDIS_URL: "redis://cache" } })])).toEqual([]);
 });

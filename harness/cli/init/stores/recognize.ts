@@ -1,8 +1,9 @@
 /** Chooses the servers of a stack that a user would connect to, and guesses how to reach them. */
 
-import type { BuiltInClient, Suggestion } from "../../../hosts/clients/client.ts";
+import { unescape as percentDecode } from "node:querystring";
+import type { BuiltInClient } from "../../../hosts/clients/client.ts";
 import { resolveScheme } from "../../../hosts/clients/index.ts";
-import { suggestWithClues } from "./clues.ts";
+import { type Suggested, suggestWithClues } from "./clues.ts";
 import type { Entry } from "./entry.ts";
 import { type DescribedService, mentions, type Stack, webPorts } from "./stack.ts";
 
@@ -19,9 +20,8 @@ export interface Recognized {
 
 export type Surroundings = Pick<Stack, "roles" | "variables" | "variablesFor" | "secrets" | "privateSettings">;
 
-interface Server extends Suggestion {
+interface Server extends Suggested {
   readonly service: DescribedService;
-  readonly client: BuiltInClient;
 }
 
 /** The servers of one cluster. */
@@ -32,7 +32,7 @@ const proxyPrograms =
 const passwordVariable = "SEEDQUAKE_PASSWORD";
 
 /** Replaces an alias such as "rediss", so that TLS is an option under every client. */
-function withOwnScheme(suggestion: Suggestion): Suggestion {
+function withOwnScheme(suggestion: Suggested): Suggested {
   const { scheme, query } = resolveScheme(suggestion.scheme)!;
   return { ...suggestion, scheme, options: { ...suggestion.options, ...Object.fromEntries(new URLSearchParams(query)) } };
 }
@@ -113,12 +113,14 @@ function proxiesOf(group: Group, proxies: readonly DescribedService[]): Group {
 }
 
 /** encodeURIComponent also hides the dollar sign, which would begin a variable. */
-function passwordText(password: string, group: Group, { variables, secrets, privateSettings = [] }: Surroundings): string {
+function passwordText(password: string, isPrivate: boolean, group: Group, surroundings: Surroundings): string {
+  const { variables, secrets, privateSettings = [] } = surroundings;
   const names = variables.flatMap(([name, value]) => (value === password ? name : []));
   const likely = names.filter((one) => /PASS|SECRET|AUTH|PWD|TOKEN/i.test(one));
   // Another service, such as a web interface, may have the same password by chance.
   const name = likely.find((one) => group.some(({ service }) => service.env[one] === password)) ?? likely[0];
-  const isSecret = [...secrets, ...privateSettings].some((file) => Object.values(file).some((value) => value.includes(password)));
+  const texts = [...secrets, ...privateSettings].flatMap((file) => Object.values(file));
+  const isSecret = isPrivate || [...texts, ...texts.map((text) => percentDecode(text))].some((text) => text.includes(password));
   if (name === undefined && !isSecret) return encodeURIComponent(password);
   return `\${${name ?? names[0] ?? passwordVariable}}`;
 }
@@ -137,10 +139,11 @@ function describe(group: Group, related: Group, proxies: Group, surroundings: Su
   const {
     user = "",
     password,
+    isPrivate = false,
     path,
     options = {},
   } = [...group, ...related].find((server) => server.password !== undefined) ?? group[0]!;
-  const secret = password === undefined ? "" : `:${passwordText(password, group, surroundings)}`;
+  const secret = password === undefined ? "" : `:${passwordText(password, isPrivate, group, surroundings)}`;
   const credentials = user + secret === "" ? "" : `${userText(user, surroundings)}${secret}@`;
   const hosts = (proxies.length > 0 ? proxies : group).map(({ service, port }) => ({ name: service.name, port }));
   return {
@@ -162,7 +165,7 @@ export function recognize(
   const servers = services.flatMap((service): Server[] => {
     if (isProxy(service)) return [];
     const suggested = suggestWithClues(service, all, clients);
-    return suggested === undefined ? [] : [{ ...withOwnScheme(suggested), service, client: suggested.client }];
+    return suggested === undefined ? [] : [{ ...withOwnScheme(suggested), service }];
   });
   const groups = groupsOf(withoutSidecars(servers), surroundings).map(withoutHelpers);
   const isUser = (user: Group, group: Group): boolean =>
