@@ -121,7 +121,7 @@ export class HostedRun {
     run.boot();
     const onPortScan = purpose.kind === "measure" ? purpose.onPortScan : undefined;
     if (onPortScan !== undefined && this.status?.watchStart(onPortScan) === false) return run.record();
-    if (this.urlScan !== undefined && this.app?.status.watchUrls(this.urlScan) === false) return run.record();
+    if (this.urlScan !== undefined && this.app?.status?.watchUrls(this.urlScan) === false) return run.record();
     this.awaitReadiness(run.cluster);
     this.mark("ready", run.cluster);
     switch (purpose.kind) {
