@@ -20,8 +20,7 @@ it("finds each bug that it announces, passes the correct code, and writes the re
   const folder = mkdtempSync(join(tmpdir(), "seedquake-tour-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const { status, out, err } = processOf(root, ["tour", "--out", folder]);
-  // On a slow machine, a long search prints its progress.
-  expect({ status, err: err.replace(/^after \d+ (?:s|min): .*\n/gm, "") }).toEqual({ status: 0, err: "" });
+  expect({ status, err }).toEqual({ status: 0, err: "" });
 
   const outputs = out.split(/^\$ npx seedquake .*$/m).slice(1);
   expect(outputs).toHaveLength(findings.length);

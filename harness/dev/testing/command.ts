@@ -16,14 +16,15 @@ const { main } = (await import(pathToFileURL(command).href)) as typeof cli;
 export interface Said {
   readonly status: number | null;
   readonly out: string;
-  /** Less the line that says where to read on. */
+  /** Without lines of progress, which depend on the machine's speed, and the line that names `seedquake explain`. */
   readonly err: string;
   /** The codes in that line. */
   readonly codes: readonly string[];
 }
 
 /** Complaints are looked at apart from where they are explained. */
-function parted(err: string): Pick<Said, "err" | "codes"> {
+function parted(stderr: string): Pick<Said, "err" | "codes"> {
+  const err = stderr.replace(/^after \d+ (?:s|min): .*\n/gm, "");
   const line = /^what this means: seedquake explain (.*)\n/m.exec(err);
   return line === null ? { err, codes: [] } : { err: err.replace(line[0], ""), codes: line[1]!.split(" ") };
 }
