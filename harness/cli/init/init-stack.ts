@@ -42,7 +42,7 @@ export async function initStack(stack: Stack, options: StoreOptions): Promise<St
   const steps = new Set([...parts.flatMap((part) => part.steps), ...runs]);
   const working = parts.find(({ outcome }) => outcome === "works");
   return {
-    lines: [...linesOf(parts), ...(images.settings.size === 0 && archive === undefined ? [archiveNote] : [])],
+    lines: [...linesOf(parts), ...(images.settings.size === 0 && archive === undefined ? ["", archiveNote] : [])],
     next: ["next", ...[...steps].map((step) => `  ${step}`)],
     search: working && { args: [relative(project, working.file!), "--runs", String(working.tableRuns)], hasLongRuns: true },
     hasFailed: working === undefined && (ofStores[0] ?? ofService)!.outcome === "fails",

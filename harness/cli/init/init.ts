@@ -70,13 +70,14 @@ Examples:
   seedquake init                        in your project: an app and a scenario that fit its server, a script, and a CI job
   seedquake init --app redis-server     only the app and the scenario, for an executable with this name or path
   seedquake init --app src/server.ts    the same for a Node.js server
+  seedquake init --app compose.yaml     with the images of Docker or Podman, or those in ./images.tar
   seedquake init --app ./chart --app values.yaml
   seedquake init --command "uvicorn app.main:app --port {port}"
   seedquake init mine                   a new project in mine/
   seedquake init mine --package seedquake-0.11.0.tgz`,
     )
     .action(async (folder: string, flags: Flags) => {
-      const race = recommendRace(folder);
+      const race = namesStack(folder, flags.app ?? []) ? [] : recommendRace(folder);
       // Before the trials, which a user with such tests may not want to wait for.
       for (const line of race) complain(line);
       const { lines, next, search, hasFailed } = await withCleanUp(join(folder, "scenarios"), () => setUpBy(flags, folder));
@@ -102,6 +103,13 @@ const defaultLearningMs = 120_000;
 const defaultTrialsMs = 60_000;
 /** The share of the time for learning that is kept for stopping the server and writing the files. */
 const reserve = 0.05;
+
+const isYaml = (path: string): boolean => /\.ya?ml$/i.test(path);
+
+/** Whether `--app` names a compose file, a chart or manifests. @throws UsageError */
+function namesStack(folder: string, entries: readonly string[]): boolean {
+  return entries.some(isYaml) || kubernetesInputsOf(folder, entries) !== undefined;
+}
 
 /** Existing tests reach more of an app than learned requests do. No lines unless the project has some, and a database that `race` supports. */
 function recommendRace(folder: string): string[] {
@@ -158,7 +166,7 @@ interface Result {
 async function setUpNamed(entries: readonly string[], folder: string, limits: TimeLimits): Promise<Result> {
   const inputs = kubernetesInputsOf(folder, entries);
   if (inputs !== undefined) return initKubernetes(inputs, storeOptionsOf(folder, limits));
-  if (entries.every((one) => /\.ya?ml$/i.test(one))) return initCompose(entries, storeOptionsOf(folder, limits));
+  if (entries.every(isYaml)) return initCompose(entries, storeOptionsOf(folder, limits));
   if (entries.length > 1)
     throw new UsageError("--app can be repeated only for compose files, manifests, or a chart and its values", "init");
   const entry = entries[0]!;

@@ -125,11 +125,14 @@ describe("other projects", () => {
       "  queue: { image: redis, command: [sh, -c, 'redis-server --requirepass $$(cat /run/secrets/auth)'], secrets: [auth] }",
       "secrets: { a: { file: ./password }, auth: { file: ./auth } }",
     );
+    write("stack/requirements.txt", "psycopg2");
+    write("stack/tests/a.py", 'app.test_client().post("/")');
     write("stack/auth", "battery-staple");
     write("stack/password", "correct-horse");
     await writeArchive(join(folder, "stack/images.tar"), [{ name: "other:1", layers: [[startScript]] }]);
     const { said } = await startWith(withoutEngines(own), "init", "stack", "--app", "compose.YAML", "--no-search").ended;
     expect(own.read("stack/scenarios/services-queue.yaml")).toContain(`:\${SEEDQUAKE_PASSWORD}@queue`);
+    expect(said).not.toContain("seedquake race");
     expect(said.match(/are a guess/g)).toHaveLength(3);
     expect(said).toMatch(/left out: cache, queue, shop.*recognized Redis.*pull --ignore-buildable db &&/);
     expect(own.read("stack/scenarios/services.yaml")).toContain(`postgres:\${POSTGRES_PASSWORD}@db/shop`);

@@ -31,3 +31,10 @@ it("does not confirm a URL that the client has rejected", async () => {
   const seen = { scan: {}, replies: [200], isReady: false, isLate: false, problem: ["it is too slow"] };
   expect(await confirm([candidateOf("http://a/")], urlOf, async () => seen)).toMatchObject({ outcome: "fails" });
 });
+
+it("says if the only URL redirects", async () => {
+  const only = candidateOf("http://web/");
+  const observe = async () => ({ scan: {}, isReady: true, isLate: false, replies: [302] });
+  const { lines } = await confirm([only], () => "", observe);
+  expect(lines).toEqual([expect.stringContaining("http://web/ only redirects (status 302)")]);
+});

@@ -51,8 +51,12 @@ export async function confirm(
     const isOther = all.length > 0 && all.every((reply) => reply === "not-http");
     return { outcome, lines, chosen, isHttp: isOther ? false : undefined };
   };
-  const accept = (chosen: Candidate): Confirmed =>
-    result("works", describeReplies(candidates.slice(0, candidates.indexOf(chosen)), replies), chosen);
+  const accept = (chosen: Candidate): Confirmed => {
+    const lines = describeReplies(candidates.slice(0, candidates.indexOf(chosen)), replies);
+    const reply = replies.get(chosen);
+    if (hasClass(reply, 3)) lines.push(`note: ${urlOf(chosen)} only redirects (status ${reply}), and clients do not follow`);
+    return result("works", lines, chosen);
+  };
   for (let starts = 1, current = candidates[0]!; ; starts++) {
     const urls = [current, ...candidates.filter((one) => one !== current && !one.isSecure)];
     const seen = await observe(textOf(current), urls);

@@ -71,6 +71,12 @@ it("copies no password from an encoded secret, or from a file of the application
   expect(stringsOf(stackWith({ files: { "/settings": url } }))).toEqual(hidden);
 });
 
+it("names the variable of the user's own password among equal ones", () => {
+  const env = { MARIADB_PASSWORD: "same", MARIADB_ROOT_PASSWORD: "same" };
+  const [connect] = stringsOf([service("db", "mariadb", "", { env })], { variables: Object.entries(env) });
+  expect(connect).toContain(`root:\${MARIADB_ROOT_PASSWORD}@`);
+});
+
 it("finds nothing among other services", () => {
   expect(stringsOf([service("app", "node:22", "node server.js", { env: { REDIS_URL: "redis://cache" } })])).toEqual([]);
 });

@@ -113,12 +113,13 @@ function proxiesOf(group: Group, proxies: readonly DescribedService[]): Group {
 }
 
 /** encodeURIComponent also hides the dollar sign, which would begin a variable. */
-function passwordText(password: string, isPrivate: boolean, group: Group, surroundings: Surroundings): string {
+function passwordText(password: string, { user = "", isPrivate }: Server, group: Group, surroundings: Surroundings): string {
   const { variables, secrets, privateSettings = [] } = surroundings;
   const names = variables.flatMap(([name, value]) => (value === password ? name : []));
   const likely = names.filter((one) => /PASS|SECRET|AUTH|PWD|TOKEN/i.test(one));
   // Another service, such as a web interface, may have the same password by chance.
-  const name = likely.find((one) => group.some(({ service }) => service.env[one] === password)) ?? likely[0];
+  const own = likely.filter((one) => group.some(({ service }) => service.env[one] === password));
+  const name = own.find((one) => one.includes(user.toUpperCase())) ?? own[0] ?? likely[0];
   const texts = [...secrets, ...privateSettings].flatMap((file) => Object.values(file));
   const isSecret = isPrivate || [...texts, ...texts.map((text) => percentDecode(text))].some((text) => text.includes(password));
   if (name === undefined && !isSecret) return encodeURIComponent(password);
@@ -136,14 +137,9 @@ function userText(user: string, { variables, secrets }: Surroundings): string {
 function describe(group: Group, related: Group, proxies: Group, surroundings: Surroundings): Recognized {
   const { client, scheme } = group[0]!;
   // A replica often lacks the credentials that its primary sets.
-  const {
-    user = "",
-    password,
-    isPrivate = false,
-    path,
-    options = {},
-  } = [...group, ...related].find((server) => server.password !== undefined) ?? group[0]!;
-  const secret = password === undefined ? "" : `:${passwordText(password, isPrivate, group, surroundings)}`;
+  const source = [...group, ...related].find((server) => server.password !== undefined) ?? group[0]!;
+  const { user = "", password, path, options = {} } = source;
+  const secret = password === undefined ? "" : `:${passwordText(password, source, group, surroundings)}`;
   const credentials = user + secret === "" ? "" : `${userText(user, surroundings)}${secret}@`;
   const hosts = (proxies.length > 0 ? proxies : group).map(({ service, port }) => ({ name: service.name, port }));
   return {

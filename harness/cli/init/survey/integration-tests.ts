@@ -41,7 +41,8 @@ export function findIntegrationTests(project: string, base: Codebase): Integrati
 
 function pythonCommand(base: Codebase): string {
   const settings = ["pytest.ini", "pyproject.toml", "setup.cfg", "tox.ini"].map(base.text).join("\n");
-  return base.kindOf("manage.py") === "file" && !/^\[(?:tool[.:])?pytest/m.test(settings) ? "python manage.py test" : "pytest";
+  const isDjango = /django/i.test(base.text("manage.py"));
+  return isDjango && !/^\[(?:tool[.:])?pytest/m.test(settings) ? "python manage.py test" : "pytest";
 }
 
 /** A script such as test:e2e comes before `test` if the path of the file has its suffix. */

@@ -175,7 +175,8 @@ it.each([
   [{ "test/a.test.js": 'require("supertest")(app).post("/")' }, "npm test"],
   [{ "test/a.test.js": 'require("supertest")(app).get("/")' }, undefined],
   [{ "test/a.e2e-spec.ts": 'app.inject({ method: "PUT", url: "/" })' }, "npm run test:e2e"],
-  [{ "manage.py": "", "shop/tests.py": 'self.client.post("/")' }, "python manage.py test"],
+  [{ "manage.py": "import flask", "tests/a.py": 'app.test_client().post("/")' }, "pytest"],
+  [{ "manage.py": "import django", "shop/tests.py": 'self.client.post("/")' }, "python manage.py test"],
   [{ "tests/conftest.py": "from fastapi.testclient import TestClient", "tests/test_a.py": "client.post()" }, "pytest"],
   [{ "test/a.test.js": "TestBed.inject(Service)" }, undefined],
 ])("finds the command of the integration tests in %j", (files, command) => {
