@@ -11,7 +11,7 @@ const withoutScheme = new RegExp(String.raw`\b(?:curl|wget)\b[^;|]*?[\s"']()(?=l
 const rawRequest = /\/dev\/tcp\/()([\w.]+)\/(\d+).*?GET (\/\S*)/gs;
 
 /** Fills in the variables as a shell would. An unknown one, such as the container's own address, becomes empty. */
-export function expandVariables(text: string, env: DescribedService["env"]): string {
+function expandVariables(text: string, env: DescribedService["env"]): string {
   const reference = /\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\}|\((\w+)[^)]*\))/g;
   return text.replace(reference, (_, plain, braced, fallback = "", other) => env[plain ?? braced ?? other] || fallback);
 }
