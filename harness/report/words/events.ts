@@ -70,7 +70,8 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
       return say("><", `loses its connection to ${peer}: ${breaks[why]}${blame(by)}`, `${peer} ${why}`);
     }
     case "order": {
-      if (record.order === "SIGTERM") return say("o", "receives SIGTERM", "SIGTERM");
+      // An image may name another signal.
+      if (record.order === "SIGTERM") return say("o", "receives its stop signal", "stop signal");
       if (record.breaks === undefined) return say("o", `receives the order ${visible(record.order)}`, visible(record.order));
       const { peer, heard } = record.breaks;
       return say("><", `loses its connections to ${peer}${heard ? "" : ", which does not notice"}`, `${peer} fault`);

@@ -14,7 +14,7 @@ type Trace = readonly TraceRecord[];
 type Crash = RecordOf<"crash">;
 
 const max = { frames: 6, callers: 3, paths: 3 } as const;
-const stops = { "power-cut": "loses power", kill: "is killed", terminate: "stops after SIGTERM" } as const;
+const stops = { "power-cut": "loses power", kill: "is killed", terminate: "ends after its stop signal" } as const;
 /** A change of a file this long before a kill is no longer what the program was doing. */
 const recentUs = 20_000;
 
@@ -64,6 +64,12 @@ function earlierRename(trace: Trace, last: TraceRecord, losses: readonly Loss[])
     return [`it had renamed ${changedPaths(record.change)} at ${ms(record.atUs)} ms`];
   }
   return [];
+}
+
+/** Whether the program has finished its shutdown, so that the stop has interrupted nothing. */
+function isCleanStop(trace: Trace, crash: Crash): boolean {
+  const [last] = before(trace, crash);
+  return crash.how === "terminate" && last?.kind === "fact" && last.exit?.code === 0;
 }
 
 /** Where the program was, if that is known. */
@@ -122,7 +128,7 @@ export function describeServerCrash(run: TracedRun, crash: Crash, isFull: boolea
   if (!isFull) return { text: losses.length === 0 ? text : `${text}; ${lossList(losses)}`, details: [] };
   const others = losses.slice(max.paths);
   const details = [
-    ...placeLines(trace, crash, losses),
+    ...(isCleanStop(trace, crash) ? [] : placeLines(trace, crash, losses)),
     ...losses.slice(0, max.paths).map((loss, i) => lossText(trace, crash, loss, i === 0 || losses.length === 2)),
     ...(others.length === 0 ? [] : [`also, ${lossList(others)}`]),
   ];

@@ -132,6 +132,19 @@ it("names a renamed file by its present path, and leaves out a stack without fra
   expect(lines.slice(1, -1)).toEqual(["after writing to /data/wal in put, at 0.000 ms"]);
 });
 
+it.each([
+  [0, false],
+  [143, true],
+])("after a stop with exit code %i, shows the last write: %s", (code, isShown) => {
+  const text = story([
+    { kind: "append", node: "kv1", atUs: 10_000, log: "/data/wal", index: 0, value: { bytes: "a" }, stack: [{ name: "put" }] },
+    { kind: "fact", node: "kv1", name: "exits", exit: { code } },
+    ...crash("stop-1", { how: "terminate" }),
+  ]).join("\n");
+  expect(text).toContain("ends after its stop signal");
+  expect(text.includes("after writing to /data/wal")).toBe(isShown);
+});
+
 it("says that a response had left before the crash, and counts no sync that came after it", () => {
   const append = { kind: "append", node: "kv1", log: "/data/wal", index: 0, value: { bytes: "a" } };
   const sync = { kind: "sync", node: "kv1", of: "/data/wal", covers: [2] };
