@@ -240,8 +240,13 @@ export class FinalRequests {
 
   private sendStreak(endUs: number, lastsUntilEnd: boolean): Settled {
     const { setup, cluster } = this;
-    const { restartedByUs } = this.options;
-    const streak = new Streak(setup, cluster, { endUs, extraUs: this.extraTimeUs(), restartedByUs });
+    const { restartedByUs, firstRound } = this.options;
+    // It takes a proxy and two servers to hide one. The late requests need no second look.
+    const seeksRelapse =
+      setup.scenario.services!.flatMap(({ nodes }) => nodes).length > 2 &&
+      cluster.firstEffectsUs.size > 0 &&
+      firstRound === undefined;
+    const streak = new Streak(setup, cluster, { endUs, extraUs: this.extraTimeUs(), restartedByUs, seeksRelapse });
     const settled = streak.run();
     this.isLate = streak.isLate;
     if (lastsUntilEnd) cluster.runUntil(endUs);

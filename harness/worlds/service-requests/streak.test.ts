@@ -51,10 +51,14 @@ function clusterOf(model: Model) {
   return cluster;
 }
 
-function settle(model: Model, restartedByUs?: (nowUs: number) => number) {
+function settle(model: Model, restartedByUs?: (nowUs: number) => number, seeksRelapse = false) {
   const cluster = clusterOf(model);
   const times = { endUs: 20 * second, extraUs: 120 * second };
-  const streak = new Streak(setup, cluster as never, { ...times, restartedByUs: () => restartedByUs?.(cluster.nowUs) ?? 0 });
+  const streak = new Streak(setup, cluster as never, {
+    ...times,
+    seeksRelapse,
+    restartedByUs: () => restartedByUs?.(cluster.nowUs) ?? 0,
+  });
   return { ...streak.run(), isLate: streak.isLate, sent: cluster.operations };
 }
 
@@ -107,4 +111,24 @@ it("finds a rate limit without faults, and allows for a warm-up", () => {
   const find = (model: Model) => findCalmFailures(setup, clusterOf(model) as never);
   expect(find(({ nth }) => nth >= 100 && "HTTP 429")).toMatch(/^8 of 92 requests failed without any fault.*429$/);
   expect(find(({ nth }) => nth < 4 && timeout)).toBeUndefined();
+});
+
+/** Models a proxy that avoids a replica for this many seconds after each failure. */
+function avoiding(forSeconds: number, brokenSeconds = Number.POSITIVE_INFINITY): Model {
+  let retrySeconds = 0;
+  return ({ seconds }) => {
+    if (seconds < retrySeconds || seconds >= brokenSeconds) return false;
+    retrySeconds = seconds + forSeconds;
+    return "HTTP 504";
+  };
+}
+
+it.each([10, 30])("finds a broken replica that a proxy tries every %i s, unless it recovers in time", (seconds) => {
+  expect(settle(avoiding(seconds), undefined, true).failing?.failed).toBeGreaterThan(2);
+  expect(settle(avoiding(seconds, 130), undefined, true).failing).toBeUndefined();
+});
+
+it("allows for a single relapse after the deadline", () => {
+  const model: Model = ({ seconds }) => (seconds < 135 || Math.floor(seconds) === 160) && "HTTP 502";
+  expect(settle(model, undefined, true).failing).toBeUndefined();
 });

@@ -19,6 +19,8 @@ const draining = { failures: 110, requests: 500, minUs: 150 * paceUs } as const;
 const pause = { share: 1 / 4, maxUs: 5_000_000 } as const;
 /** A probe may have to stop a container, which then waits in a back-off. */
 const maxExtensions = 2;
+/** A proxy may avoid a broken replica for half a minute after each failure. Fewer relapses may be chance. */
+const relapse = { watchUs: 35_000_000, paceUs: 1_000_000, minCount: 3 } as const;
 
 /** All times are virtual, in µs. */
 export interface StreakOptions {
@@ -28,6 +30,8 @@ export interface StreakOptions {
   readonly extraUs: number;
   /** Returns when the platform's restarts should have had their effect, for a wait since `fromUs`. */
   readonly restartedByUs?: ((fromUs: number) => number) | undefined;
+  /** Whether slower requests must go on succeeding after the streak. */
+  readonly seeksRelapse?: boolean;
 }
 
 export class Streak {
@@ -41,6 +45,9 @@ export class Streak {
   private readonly shortest: number;
   private deadlineUs: number;
   private extensions = 0;
+  /** After a relapse, the streak begins anew with the request of this index, and has at least until `graceEndUs`. */
+  private streakFrom = 0;
+  private graceEndUs = 0;
 
   constructor(setup: Setup, cluster: Cluster, options: StreakOptions) {
     this.setup = setup;
@@ -52,8 +59,35 @@ export class Streak {
     this.deadlineUs = options.endUs + options.extraUs;
   }
 
-  /** Runs until the streak is complete, or a request fails that was sent after the deadline. */
+  /** Runs until the requests succeed for good, or keep failing after the deadline. */
   run(): Settled {
+    const { sender, options } = this;
+    for (let relapses = 1; ; relapses++) {
+      const settled = this.runStreak();
+      const failure = options.seeksRelapse && settled.failing === undefined ? this.findRelapse() : undefined;
+      if (failure === undefined) return settled;
+      if (failure.invokedAtUs >= this.deadlineUs) this.extendDeadline();
+      if (failure.invokedAtUs >= this.deadlineUs && relapses >= relapse.minCount) return this.giveUp(sender.sent.length);
+      this.streakFrom = sender.sent.length;
+      this.graceEndUs = this.cluster.nowUs + relapse.watchUs;
+    }
+  }
+
+  private findRelapse(): ClientOperation | undefined {
+    const { cluster, sender } = this;
+    const first = sender.sent.length;
+    const untilUs = cluster.nowUs + relapse.watchUs;
+    const findFailure = (): ClientOperation | undefined => sender.sent.slice(first).find(hasFailed);
+    while (cluster.stop === undefined && cluster.nowUs < untilUs && findFailure() === undefined) {
+      sender.sendNext();
+      cluster.linger(relapse.paceUs - paceUs);
+    }
+    sender.awaitResponses();
+    return findFailure();
+  }
+
+  /** Runs until the streak is complete, or a request fails that was sent after the deadline. */
+  private runStreak(): Settled {
     const { cluster, sender, fromUs } = this;
     let handled: ClientOperation | undefined;
     while (cluster.stop === undefined) {
@@ -74,7 +108,7 @@ export class Streak {
   private missing(): number {
     let length = 0;
     let longestBroken = 0;
-    for (const request of this.sender.sent) {
+    for (const request of this.sender.sent.slice(this.streakFrom)) {
       if (hasFailed(request)) longestBroken = Math.max(longestBroken, length);
       length = hasFailed(request) ? 0 : length + 1;
     }
@@ -88,6 +122,7 @@ export class Streak {
     cluster.avoidDamagedServers();
     this.isLate ||= invokedAtUs >= options.endUs;
     if (invokedAtUs >= this.deadlineUs) this.extendDeadline();
+    if (invokedAtUs < this.graceEndUs) return true;
     // Dead connections that fail by a timeout may take until after the deadline.
     if (this.mayBeDraining(failure)) return invokedAtUs < this.deadlineUs + Math.max(options.extraUs, draining.minUs);
     if (invokedAtUs >= this.deadlineUs) return false;
@@ -112,10 +147,11 @@ export class Streak {
     return sent.filter((one) => hasFailed(one) && kindOfError(one) === kind).length < draining.failures;
   }
 
-  private giveUp(): Settled {
+  /** The result counts the failures among so many last requests. */
+  private giveUp(count = this.shortest): Settled {
     const { sender, fromUs, cluster } = this;
     sender.awaitResponses();
-    const last = sender.sent.slice(-this.shortest);
+    const last = sender.sent.slice(-count);
     const { id, client, op } = sender.sent.findLast(hasFailed)!;
     const asking = this.setup.workload.describe(op as Op, undefined);
     const failed = last.filter(hasFailed).length;
