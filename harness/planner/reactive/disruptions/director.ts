@@ -140,7 +140,7 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
   const { service, isInferred, othersShouldServe } = definition;
   const recovered = { service, label: definition.label(action), recoveredUs: stage.nowUs };
   const restEndUs = stage.nowUs + restUs;
-  const hasRecovered = played.hasRecovered && run.rest(restUs) && awaitTraffic(run, recovered);
+  const hasRecovered = played.hasRecovered && run.rest(restUs) && awaitTraffic(run, recovered) && run.awaitOpenRequests();
   const hasShortRest = hasRecovered && stage.nowUs < restEndUs;
   if (!hasRecovered) run.confirmFailure();
   if (!hasRecovered && load.isExhausted) return { reason: tooFewWrites };

@@ -12,7 +12,7 @@ import type { Stage } from "../../../worlds/stage.ts";
 import { currentStores, primariesOf } from "../primaries.ts";
 import { type ClientFacts, Requests } from "../requests.ts";
 import { SilenceWatch } from "../services/silence-watch.ts";
-import { type Interruption, lengthAfterFaults, longestInterruption, type Write } from "./interruptions.ts";
+import { cutAt, type Interruption, lengthAfterFaults, longestInterruption, type Write } from "./interruptions.ts";
 import { Load } from "./load.ts";
 
 /** With a shard that fails a third of the writes, so many seldom succeed in a row. */
@@ -163,6 +163,18 @@ export class DisruptionRun {
     return true;
   }
 
+  /** Waits for the open requests to a service. If one fails, the rest goes on. Returns whether the requests succeed. */
+  awaitOpenRequests(): boolean {
+    const { load, stage, list } = this;
+    if (list.services === undefined) return true;
+    const untilUs = stage.nowUs + list.recoveryUs;
+    do {
+      load.finish([]);
+      if (load.worksSince(0)) return true;
+    } while (stage.nowUs < untilUs && this.rest(1));
+    return false;
+  }
+
   /** Writes a little longer after the wait for recovery has timed out, since one late failure need not mean that writes have stopped. */
   confirmFailure(): void {
     const { load, stage, list } = this;
@@ -191,7 +203,10 @@ export class DisruptionRun {
   /** Returns the longest interruption since this time, counted from the end of its faults, in µs. One that has not ended counts until now. */
   afterFaultsSince(sinceUs: number): number {
     const { nowUs } = this.stage;
-    const lengthOf = (one: Interruption): number => lengthAfterFaults(one, this.endedFaults);
+    // A service that gets around a fault before its end must not fare worse than one that waits for it.
+    const faultsOf = ({ toUs }: Interruption): Interruption[] =>
+      this.list.services ? cutAt(toUs, this.endedFaults) : this.endedFaults;
+    const lengthOf = (one: Interruption): number => lengthAfterFaults(one, faultsOf(one));
     const { fromUs = sinceUs, toUs = nowUs } = this.longestSince(sinceUs, lengthOf) ?? {};
     return lengthOf({ fromUs, toUs: Math.min(toUs, nowUs) });
   }

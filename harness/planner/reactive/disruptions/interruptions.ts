@@ -61,3 +61,8 @@ export function longestInterruption(
   }
   return longest;
 }
+
+/** Returns the parts of these periods that precede `endUs`. */
+export function cutAt(endUs: number, periods: readonly Interruption[]): Interruption[] {
+  return periods.flatMap(({ fromUs, toUs }) => (fromUs < endUs ? { fromUs, toUs: Math.min(toUs, endUs) } : []));
+}

@@ -19,9 +19,9 @@ const itemsOf = (...words: string[]) => Object.fromEntries(words.map((id) => [id
 const items = itemsOf("kill", "terminate", "recreate", "partition");
 
 /** `fails` gets a request's server, and the time since the end of the fault. That is negative while the fault lasts. */
-function play(name: RowName, fails: (server: string, sinceUs: number) => boolean, spared: string[] = []) {
+function play(name: RowName, fails: (server: string, sinceUs: number) => boolean, spared: string[] = [], failureUs = 0) {
   const faults: { fault: string; params: Record<string, unknown>; toUs?: number }[] = [];
-  const open: Parameters<StageListener["onReturn"]>[0][] = [];
+  const open = new Map<Parameters<StageListener["onReturn"]>[0], number>();
   const isDown = (node: string) => faults.some(({ params, toUs }) => !toUs && [params["nodes"]].flat().includes(node));
   const stage = {
     nowUs: 0,
@@ -36,7 +36,8 @@ function play(name: RowName, fails: (server: string, sinceUs: number) => boolean
       const last = faults.at(-1);
       const hasFailed = last !== undefined && fails(via!, stage.nowUs - (last.toUs ?? Number.POSITIVE_INFINITY));
       for (const from of ["web-2", ...spared]) stage.listener!.onSend(from, "db", { bytes: "query" });
-      open.push({ id, client: { id: client } as never, outcome: hasFailed ? "info" : "ok" });
+      const dueUs = stage.nowUs + (hasFailed ? failureUs : 0);
+      open.set({ id, client: { id: client } as never, outcome: hasFailed ? "info" : "ok" }, dueUs);
     },
     begin(fault) {
       const record: (typeof faults)[number] = { ...fault };
@@ -49,7 +50,7 @@ function play(name: RowName, fails: (server: string, sinceUs: number) => boolean
       const untilUs = stage.nowUs + Math.max(1, forUs);
       while (stage.nowUs < untilUs && isOver?.() !== true) {
         stage.nowUs = Math.min(untilUs, stage.nowUs + stepUs);
-        for (const one of open.splice(0)) stage.listener!.onReturn(one);
+        for (const [one, dueUs] of open) if (dueUs <= stage.nowUs && open.delete(one)) stage.listener!.onReturn(one);
       }
     },
   } satisfies Stage;
@@ -113,6 +114,18 @@ describe("a row", () => {
     let dead = 20;
     const { row, figures } = play("db:kill", (_server, sinceUs) => sinceUs < 0 || dead-- > 0);
     expect([row.resumption.kind, figures["failed-requests"]]).toEqual(["resumed", 20]);
+  });
+
+  it("leaves out an interruption that ends before its fault does", () => {
+    let left = 30;
+    expect(play("db:outage", () => left-- > 0).figures).toEqual({ "requests-resume": stepUs, "failed-requests": 0 });
+  });
+
+  it("does not say never because one of its last requests times out", () => {
+    const { sent } = play("db:kill", () => false).row.requests!;
+    let count = 0;
+    const { row } = play("db:kill", () => ++count === sent - 1, [], 2 * second);
+    expect(row).toMatchObject({ resumption: { kind: "resumed" }, requests: { failed: 1 } });
   });
 
   it("recreates the replicas one after the other", () => {
