@@ -19,7 +19,7 @@ const isProcessEnd = (record: TraceRecord): boolean =>
   record.kind === "crash" || (record.kind === "fact" && record.exit !== undefined);
 
 /** Whether the node has a process, and is not paused, after all events up to this time. */
-function isRunning({ trace, states }: TracedRun, { node, container, atUs }: Stop): boolean {
+export function isRunning({ trace, states }: TracedRun, { node, container, atUs }: Stop): boolean {
   const state = states.findLast((one) => one.node === node && "process" in one.changed && trace[one.n - 1]!.atUs <= atUs);
   const own = trace.filter((record) => record.node === node && record.atUs <= atUs);
   const isUp = state?.changed["process"] === "up" && !own.some(({ kind, n }) => kind === "crash" && n >= state.n);

@@ -3,7 +3,8 @@ import { crash, type Fields, invoke, log, many, operation, runOf } from "../../t
 import type { Cause } from "../model.ts";
 import { serviceCause } from "./service.ts";
 
-const general: Cause = { headline: "general", steps: [] };
+const stop = { node: "proxy", atUs: 1e7, when: "" };
+const general: Cause = { headline: "general", steps: [], inspection: { stop, disks: undefined } };
 const heal = { kind: "heal", node: "" };
 const start = [log("pg.Error: connection is closed", "web"), ...operation("a", "request"), log('"GET /" 200', "web")];
 
@@ -49,4 +50,14 @@ it("names a former address only if a node has used it last", () => {
 
 it("leaves the story alone if requests have recovered", () => {
   expect(causeOf([...crash("f1"), ...failure("b", "HTTP 500"), heal, ...operation("c", "request")])).toBe(general);
+});
+
+it("opens the shell behind the proxy, on a server that is silent or else logs errors", () => {
+  const inspectableNodes = ["proxy", "web", "hung"];
+  const states = inspectableNodes.map((node) => ({ node, n: 1, changed: { process: "up" } }));
+  const records = [...crash("f1"), log("upstream error", "proxy"), heal, ...failure("b", "HTTP 502")];
+  const nodeOf = (more: Fields[]) => causeOf([...records, ...more], { states, inspectableNodes }).inspection?.stop?.node;
+  const request = { kind: "deliver", node: "hung", from: "proxy", tcp: "data", channel: "message", message: {} };
+  expect(nodeOf([])).toBe("web");
+  expect(nodeOf([request, request])).toBe("hung");
 });

@@ -10,11 +10,12 @@ import { count, cut, ms, visible } from "../../words/text.ts";
 import { goroutineStory } from "../goroutines.ts";
 import { groupBy } from "../group-by.ts";
 import { withLastingFaults } from "../lasting-faults.ts";
-import type { Cause } from "../model.ts";
+import type { Cause, Stop } from "../model.ts";
 import { type Section, stallOf } from "../stall/index.ts";
 import type { CauseStep } from "../step.ts";
 import { stepAt } from "./clue.ts";
 import { endOf } from "./focus.ts";
+import { isRunning } from "./inspection.ts";
 import { type Line, serverLines } from "./log-lines.ts";
 import { withDamage } from "./lost-writes.ts";
 import { firstFaultIn } from "./platform.ts";
@@ -57,7 +58,7 @@ function rankNewLines(run: TracedRun, fromUs: number, healUs: number): Line[][] 
     const isHeading = last.text.endsWith(":");
     return isHeading || (last.level === "info" && !isLasting) ? 0 : 1 + Number(isLasting);
   };
-  const groups = [...groupBy(unusual, ({ pattern }) => pattern).values()];
+  const groups = [...groupBy(unusual, ({ record, pattern }) => `${record.node} ${pattern}`).values()];
   return groups.filter((same) => scoreOf(same) > 0).sort((a, b) => scoreOf(b) - scoreOf(a));
 }
 
@@ -92,6 +93,22 @@ function failureStep({ trace }: TracedRun, request: RecordedOperation): CauseSte
   return stepAt(record, `sends a request that fails: ${reason}`, "operation");
 }
 
+/** Returns the nodes that have kept getting data since the heal, and have sent none. */
+function silentNodes({ trace }: TracedRun, healUs: number): string[] {
+  const data = trace.filter((one) => one.atUs >= healUs && (one.kind === "send" || one.kind === "deliver") && one.tcp === "data");
+  const byNode = [...groupBy(data, ({ node }) => node)];
+  return byNode.flatMap(([node, own]) => (own.length > 1 && own.every(({ kind }) => kind === "deliver") ? node : []));
+}
+
+/** Moves the stop at the front to the running server against which there is most evidence, if any. */
+function stopAtSuspect(run: TracedRun, front: Stop, ranked: readonly Line[][], healUs: number): Stop {
+  const stale = (run.activity?.staleConnections ?? []).map(({ node }) => node);
+  const problems = ranked.map((same) => same.at(-1)!).filter((line) => isProblem(line) && line.record.atUs >= healUs);
+  const complaining = problems.map(({ record }) => record.node).filter((node) => node !== front.node);
+  const nodes = [...stale, ...silentNodes(run, healUs), ...complaining].filter((node) => run.inspectableNodes?.includes(node));
+  return nodes.map((node) => ({ ...front, node })).find((stop) => isRunning(run, stop)) ?? front;
+}
+
 function asSentence(text: string): string {
   return text.endsWith(".") ? text : `${text}.`;
 }
@@ -107,7 +124,9 @@ export function serviceCause(run: TracedRun, general: Cause): Cause {
 
   const ranked = rankNewLines(run, fromUs, healUs);
   const addresses = formerAddressSentences(run);
-  const threads = goroutineStory(run, stallOf(run, [last])?.suspect);
+  const { inspection } = general;
+  const stop = inspection?.stop && stopAtSuspect(run, inspection.stop, ranked, healUs);
+  const threads = goroutineStory(run, stop?.node ?? stallOf(run, [last])?.suspect);
   // The threads of a server that responds with errors are merely idle.
   const mayHang = threads.deadlocked !== undefined || (last.timedOut === true && addresses.length === 0);
   const logged = new Set(serverLines(run).map(({ record }) => record.n));
@@ -116,6 +135,7 @@ export function serviceCause(run: TracedRun, general: Cause): Cause {
   const sections = [requestSection(run, healUs), logSection(run, ranked), ...(mayHang ? threads.sections : [])];
   return {
     ...general,
+    inspection: inspection && { ...inspection, stop },
     headline: [asSentence(sentence), ...addresses, threads.sentence].filter(Boolean).join(" "),
     steps: [...events, failureStep(run, failures[0]!)].sort((a, b) => a.atUs - b.atUs),
     sections: sections.filter(({ lines }) => lines.length > 0),
