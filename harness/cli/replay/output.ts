@@ -16,9 +16,12 @@ import { paint } from "../terminal.ts";
 export function disruptionLines({ origin, run }: ReportedRun, setting: Setting): string[] {
   const table = disruptionsOfRun(origin, run);
   if (table === undefined) return [];
-  const excesses = excessLines(table, setting, false);
-  if (excesses.length > 0) excesses.push("`run` fails on these limits; the verdict of a replay leaves them out");
-  return [...rowLines(table, setting, false), ...excesses, ""];
+  return [...rowLines(table, setting, false), ...excessLines(table, setting, false), ""];
+}
+
+/** Whether a row in the table of a service exceeds a limit. Unlike a quantile, that needs no other runs. */
+export function exceedsLimit({ origin, run }: ReportedRun): boolean {
+  return disruptionsOfRun(origin, run)?.rows.some(({ excess }) => excess !== undefined) === true;
 }
 
 /** The check, the headline and the story. `violation` is passed separately, because a nondeterministic run may lack it when it is traced. */
@@ -36,10 +39,11 @@ export function violationLines(reported: ReportedRun, violation: Violation, sett
 }
 
 /** The one line of a run without a violation. `page` is the path of its report. */
-export function verdictLine({ verdict, unknown = "", digest }: Run, seed: number, page: string): string {
-  const result =
+export function verdictLine({ verdict, unknown = "", digest }: Run, seed: number, page: string, isOverLimit: boolean): string {
+  let result =
     verdict === "valid"
       ? `${paint("green", "valid")}: nothing was violated`
       : `${paint("yellow", "unknown")}: ${visible(unknown)}`;
+  if (isOverLimit) result = `${paint("red", "over limit")}: see the marked rows`;
   return `${result} (seed ${seed}, digest ${digest}); report ${page}`;
 }

@@ -46,7 +46,7 @@ import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { type InspectFlags, inspectingFlagOf, inspectOptions, needsLinuxServers } from "./inspect/flags.ts";
 import { loadLive, replayLive, usualTries } from "./live.ts";
-import { disruptionLines, verdictLine, violationLines } from "./output.ts";
+import { disruptionLines, exceedsLimit, verdictLine, violationLines } from "./output.ts";
 import { replayUntil } from "./until.ts";
 
 interface ReplayFlags extends InspectFlags {
@@ -288,7 +288,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     writeRun(flags.out, reported, how);
     const page = inFolder(how.out, reported.folder, "report.html");
     if (violation === undefined) {
-      for (const line of [verdictLine(bare, seed, page), ...lastLinesOf(traced)]) out(line);
+      for (const line of [verdictLine(bare, seed, page, exceedsLimit(alone)), ...lastLinesOf(traced)]) out(line);
     } else {
       const isMinimal = scenario.explicit !== undefined || workloadOf(scenario, catalogue).isMinimal?.(traced.plan.operations);
       // `run` has no --mutation.
@@ -333,12 +333,17 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     if (recorded !== undefined) out(`the digest matches ${recorded.where}`);
     if (!repeats) out(doesNotRepeat);
     if (violation !== undefined) return isExpected(scenario, violation) ? exit.asExpected : exit.violation;
+    if (exceedsLimit(alone)) return expectsExcess(scenario) ? exit.asExpected : exit.violation;
     if (scenario.expect.kind === "violation") {
       complain(`expected a violation of ${scenario.expect.check}, found none in this run`, "violation-not-found");
       return exit.violation;
     }
     return bare.verdict === "valid" && isUnsearched !== true ? exit.asExpected : exit.undecided;
   });
+}
+
+function expectsExcess({ expect }: Scenario): boolean {
+  return expect.kind === "violation" && expect.check === "limits";
 }
 
 function remarkLine(remark: Remark): string {
