@@ -10,7 +10,7 @@ import type { PlayedRecording, WorldOptions } from "../worlds/world.ts";
 import type { Prepared } from "./prepared.ts";
 import { measureServiceOf } from "./replication.ts";
 
-type RecordRun = (prepared: Prepared, seed: number, options: WorldOptions & { readonly plan: Plan }) => unknown;
+export type RecordRun = (prepared: Prepared, seed: number, options: WorldOptions & { readonly plan: Plan }) => PlayedRecording;
 
 /**
  * Adds a remark for each silence that the faults have caused. Traffic may also end by itself, as when a

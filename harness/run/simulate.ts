@@ -11,6 +11,7 @@ import type { Findings, Plan } from "../worlds/scenario.ts";
 import type { Director } from "../worlds/stage.ts";
 import type { Heartbeat, PlayedRecording, WorldOptions } from "../worlds/world.ts";
 import { clientFactsOf } from "./client-facts.ts";
+import { withoutDistortedRows } from "./distorted-rows.ts";
 import { healthyOf, needsDescription } from "./healthy.ts";
 import { judgeRun, judgeTraced } from "./judge.ts";
 import type { Prepared } from "./prepared.ts";
@@ -85,6 +86,12 @@ export function record(prepared: Prepared, seed: number, options: RunOptions): P
 
 const recordForChecker: typeof record = (...given) => forReason("confirm", () => record(...given));
 
+/** Compares the table of a service with runs that have no faults. */
+function confirmTable(prepared: Prepared, seed: number, recording: PlayedRecording): PlayedRecording {
+  const remarked = withSilences(prepared, seed, recording, recordForChecker);
+  return withoutDistortedRows(prepared, seed, remarked, recordForChecker);
+}
+
 /** Runs a seed and keeps no trace: the fast way. A run that cannot be repeated keeps it: see `tracedOf`. */
 export function runOnce(prepared: Prepared, seed: number, options: RunOptions = {}): Run {
   const given = options.plan ?? prepared.plan(seed);
@@ -92,7 +99,7 @@ export function runOnce(prepared: Prepared, seed: number, options: RunOptions = 
   const plan = recording.playedPlan ?? given;
   options.onRecording?.(recording);
   const reruns = rerunsOf(prepared, recordForChecker, { ...options, seed, plan });
-  const remarked = withSilences(prepared, seed, recording, recordForChecker);
+  const remarked = confirmTable(prepared, seed, recording);
   return (prepared.world.repeats ? judgeRun : judgeTraced)(prepared, seed, plan, remarked, reruns);
 }
 
@@ -101,7 +108,7 @@ export function runTraced(prepared: Prepared, seed: number, options: RunOptions 
   const given = options.plan ?? prepared.plan(seed);
   const recording = record(prepared, seed, { ...options, plan: given, trace: true });
   const plan = recording.playedPlan ?? given;
-  const remarked = withSilences(prepared, seed, recording, recordForChecker);
+  const remarked = confirmTable(prepared, seed, recording);
   return judgeTraced(prepared, seed, plan, remarked, rerunsOf(prepared, recordForChecker, { ...options, seed, plan }));
 }
 
