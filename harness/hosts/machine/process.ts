@@ -160,6 +160,8 @@ export interface LifeOfProcess {
   onContainerRestart(): void;
   /** One has ended, unless a fault has killed it or it has done its work. After "failed" it stays down. */
   onContainerExit(exit: ContainerExit): "restart" | "failed";
+  /** Whether one that has run for this long is restarted as after its first exit. */
+  resetsBackoff?(uptimeMs: number): boolean;
 }
 
 /** What a process may use of its machine, during a call from that machine. */

@@ -23,6 +23,8 @@ export interface ExitContext {
   readonly isStarting: boolean;
   /** Whether a service that it may need is unavailable, or has been since its start. */
   readonly missesPeer: boolean;
+  /** Whether the stack has been whole since its start, and a fault has then struck another service. */
+  readonly hasLaterFault?: boolean;
   /** Says why seedquake restarts it in any case, as after a disk error. */
   readonly excuse?: string | undefined;
 }
@@ -52,6 +54,7 @@ export class Restarts {
   }
 
   onExit(policy: RestartPolicy, ended: EndedProcess, context: ExitContext): Sequel {
+    if (context.hasLaterFault) this.isPremature = false;
     const lastMs = ended.uptimeMs >= backoff.resetMs ? 0 : this.delayMs;
     this.delayMs = Math.min(backoff.maxMs, Math.max(backoff.firstMs, 2 * lastMs));
     if (this.isRestartedBy(policy, ended)) {

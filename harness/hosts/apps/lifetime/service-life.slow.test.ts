@@ -93,10 +93,7 @@ it("shrinks an outage to its fault", async () => {
   expect(replay.said).toMatch(/32 of the last 32 requests failed/);
 });
 
-it.each([
-  ["Always", 0, /restarted by its policy/],
-  ["Never", 1, /stays down, because it has `restartPolicy: Never`/],
-])("follows the restartPolicy %s of a pod through a long outage", async (restartPolicy, status, pattern) => {
+function runPods(restartPolicy: string, faults: object[], more: object = {}, line?: string) {
   const objects = Object.entries({ db, web: web(quit(1)) }).flatMap(([name, container]) => [
     object("Service", name, { spec: { clusterIP: "None", selector: { name }, ports: [{ port: 80 }] } }),
     {
@@ -106,8 +103,45 @@ it.each([
   ]);
   write("m.yaml", objects.map((one) => JSON.stringify(one)).join("\n---\n"));
   const system = { kubernetes: "./m.yaml", images: ["./images.tar"], runs: 1 };
-  write("s.yaml", JSON.stringify({ ...scenario, ...system, faults: [{ ...outage, for: "330s" }] }));
-  const result = await seedquake();
+  write("s.yaml", JSON.stringify({ ...scenario, ...system, faults, ...more }));
+  return seedquake(line);
+}
+
+it.each([
+  ["Always", 0, /restarted by its policy/],
+  ["Never", 1, /stays down, because it has `restartPolicy: Never`/],
+])("follows the restartPolicy %s of a pod through a long outage", async (restartPolicy, status, pattern) => {
+  const result = await runPods(restartPolicy, [{ ...outage, for: "330s" }]);
   expect(result.said).toMatch(pattern);
   expect(result.status, result.said).toBe(status);
+});
+
+const minute = { requests: { operations: 100, within: "60s" } };
+
+it("begins the back-off of a pod anew with each fault", async () => {
+  const faults = ["1s", "50s"].map((at) => ({ ...outage, at }));
+  const { said } = await runPods("Always", faults, { workload: minute }, "replay s.yaml --seed 1 --log-level debug");
+  expect(said.match(/web waits 10s for its restart/g)).toHaveLength(2);
+});
+
+it("does not excuse an exit by an early start that the server has survived", async () => {
+  const faults = [outage, { kill: "web", at: "1s", for: "4s" }, { ...outage, at: "50s" }];
+  expect((await run(web(quit(1)), { faults, workload: minute })).said).toMatch(/web exits with code 1 and stays down/);
+});
+
+const limited = { faults: ["tolerated"], supports: ["persistence"], limits: { "failed-requests": 5 } };
+
+it("blames no row for failures that need no fault", async () => {
+  const { status, said } = await run(web("dial()", "$status = 503 if $count > 320 && $count < 330"), {
+    ...limited,
+    limits: { ...limited.limits, "requests-resume": "9s" },
+  });
+  expect(said).toMatch(/not tested: \d+ of its requests also fail without any fault/);
+  expect(status, said).toBe(3);
+});
+
+it("fails the replay of a row that exceeds a limit", async () => {
+  const { status, said } = await run(web("dial(); $bad = 9", "$status = 503 if $bad-- > 0"), limited, "replay s.yaml --seed 1");
+  expect(said).toMatch(/over limit: /);
+  expect(status, said).toBe(1);
 });

@@ -25,6 +25,8 @@ export class ServiceLife extends ServerLife {
   private readonly restarts = new Restarts();
   /** It follows the latest exit, unless a signal or the first start explains that. */
   private sequel: Sequel | undefined;
+  /** By this time, in µs, it and all other services had got through their starts. */
+  private settledUs: number | undefined;
 
   get staysDown(): boolean {
     return this.finalExit !== undefined;
@@ -38,15 +40,21 @@ export class ServiceLife extends ServerLife {
     this.restarts.onDue();
   }
 
+  /** Otherwise each row of the table would inherit the back-off of those before it. */
+  resetsBackoff(uptimeMs: number): boolean {
+    const { nowUs, firstEffectsUs } = this.run.cluster;
+    return [...firstEffectsUs.values()].some((atUs) => atUs > nowUs - 1_000 * uptimeMs);
+  }
+
   override onStart(): void {
     super.onStart();
     this.restartsAtUs &&= Math.min(this.restartsAtUs, this.startedUs);
-    this.restarts.onStart(this.missesPeer);
+    this.noteStart();
   }
 
   override onContainerRestart(): void {
     super.onContainerRestart();
-    this.restarts.onStart(this.missesPeer);
+    this.noteStart();
   }
 
   override onContainerExit(exit: ContainerExit): "restart" | "failed" {
@@ -84,12 +92,28 @@ export class ServiceLife extends ServerLife {
     return this.machine.restartPolicy!;
   }
 
-  /** Whether a fault keeps another service from it, or has restarted one around or since its start. */
-  private get missesPeer(): boolean {
+  private noteStart(): void {
+    const missesPeer = this.missesPeer(this.startedUs);
+    this.restarts.onStart(missesPeer);
+    this.settledUs = undefined;
+    if (missesPeer) this.awaitSettling(this.stability.starts);
+  }
+
+  private awaitSettling(starts: number): void {
+    const { cluster } = this.run;
+    cluster.later(startingUs, () => {
+      if (this.stability.starts !== starts) return;
+      if (this.missesPeer(cluster.nowUs)) this.awaitSettling(starts);
+      else this.settledUs = cluster.nowUs;
+    });
+  }
+
+  /** Whether a fault keeps another service from it, or has restarted one around or since this time. */
+  private missesPeer(sinceUs: number): boolean {
     const { run } = this;
     if (run.cluster.firstEffectsUs.size === 0) return false;
     return run.peersOf(this).some((peer) => {
-      const isFresh = peer.stability.starts > 1 && peer.upSinceUs > this.startedUs - startingUs;
+      const isFresh = peer.stability.starts > 1 && peer.upSinceUs > sinceUs - startingUs;
       return isFresh || !peer.isListening || run.cluster.isTerminating(peer.id) || this.isUnavailable(peer.id);
     });
   }
@@ -101,7 +125,8 @@ export class ServiceLife extends ServerLife {
     if (isPlanned || (this.run.isAppStarting() && ctx.isCalm)) return undefined;
     const isYoung = this.hasServed ? !ended.hasListened : 1_000 * ended.uptimeMs < startingUs;
     const isStarting = isYoung && this.stability.starts > 1;
-    const context = { isStarting, missesPeer: this.missesPeer, excuse: this.excuseFor(ended) };
+    const hasLaterFault = this.settledUs !== undefined && this.missesPeer(this.settledUs);
+    const context = { isStarting, hasLaterFault, missesPeer: this.missesPeer(this.startedUs), excuse: this.excuseFor(ended) };
     this.sequel = this.restarts.onExit(policy, ended, context);
     if (this.sequel.delayMs !== undefined) return undefined;
     const failure = stayingDown(policy, ended, this.lastLine);

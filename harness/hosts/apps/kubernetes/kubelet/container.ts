@@ -73,7 +73,7 @@ export class RunningContainer {
   /** When its latest back-off ends, on the clock of `nowUs`. */
   restartsAtUs = 0;
   private readonly pod: PodContext;
-  private readonly backoff = new Backoff();
+  private backoff = new Backoff();
   /** Whether a fault that has killed it still lasts. */
   private isHeld = false;
   private isRestartDue = false;
@@ -318,7 +318,9 @@ export class RunningContainer {
 
   private scheduleRestart({ startedMs }: Instance): void {
     const { pod } = this;
-    const backoffMs = this.backoff.onExit(pod.host.elapsed() - startedMs);
+    const uptimeMs = pod.host.elapsed() - startedMs;
+    if (pod.host.life?.resetsBackoff?.(uptimeMs)) this.backoff = new Backoff();
+    const backoffMs = this.backoff.onExit(uptimeMs);
     if (backoffMs > 0) this.log("back-off", `waits ${duration(backoffMs)} for its restart (back-off)`);
     const waitMs = backoffMs + pod.reactionMs();
     this.restartsAtUs = pod.nowUs() + 1_000 * waitMs;
