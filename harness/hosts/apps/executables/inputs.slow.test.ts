@@ -45,7 +45,7 @@ const patternOf = (runs: readonly string[]): string => runs.map((run) => "abcdef
 describe("a campaign of an executable", () => {
   const { write, read, build, seedquake } = registerProject();
 
-  it("makes one dry run before its first result, and repeats its second seed", () => {
+  it("makes one dry run before its first result, and repeats its third seed, or under --time its second", () => {
     // Placing a fault takes a profile.
     write("paused.yaml", read("r.yaml"), "faults: [{ pause: db, every: 100ms, for: 50ms }]");
     // What a dry run shows before the server is built must not be kept.
@@ -53,10 +53,10 @@ describe("a campaign of an executable", () => {
     build();
     const { said, runs } = seedquake("run paused.yaml --runs 3");
     expect(said).toContain("3 runs");
-    expect(patternOf(runs)).toBe("abccd");
+    expect(patternOf(runs)).toBe("abcdd");
     // The dry run is cached now, and a campaign of one run has no second seed.
     expect(seedquake("run paused.yaml --runs 1").runs).toEqual([runs[1]]);
-    expect(seedquake("run paused.yaml --time 1ms").runs).toEqual(runs.slice(1, 4));
+    expect(seedquake("run paused.yaml --time 1ms").runs).toEqual([runs[1], runs[2], runs[2]]);
     expect(seedquake("replay paused.yaml --seed 1").runs).toEqual([runs[1], runs[1]]);
   });
 
