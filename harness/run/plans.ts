@@ -139,6 +139,7 @@ export class Plans {
       hasProcesses: world.policy.hasProcesses,
       planner: world.policy.planner,
       needsOverlap: workload.needsOverlap === true,
+      isHttpService: (protocol as System).isHttpService === true && scenario.services !== undefined,
       unharmed,
       builtInMaintenance: (protocol as System).builtInMaintenance,
       containers: world.containers,

@@ -41,6 +41,19 @@ it("leaves out a crash that an app does not tolerate, also inside a delay", () =
   expect(crashesOf(["crash"])).toEqual(new Set(["kill"]));
 });
 
+it("cuts the power behind an HTTP service only if that fault is listed", () => {
+  const load = (isHttpService: boolean, listed = "") => {
+    const world = { ...simulated, runs: "app", refuses: () => undefined, executableRoles: [abd.roles[0]!.name] };
+    const catalogue = catalogueWith({ isHttpService, world, workloads: ["requests"] } as Partial<Protocol>);
+    const own = text.replace("protocol", "app").replace("{ register", "{ requests").replace("tolerated", `tolerated${listed}`);
+    const { faults, notesOnPass } = loadScenario(`${own}supports: [persistence]`, "a.yaml", catalogue);
+    return [faults.some(({ id, fault }) => /power-cut|kill-in/.test(id + fault)), /power cuts/.test(String(notesOnPass))];
+  };
+  expect(load(true)).toEqual([false, true]);
+  expect(load(true, ", { power-cut: n1 }")).toEqual([true, false]);
+  expect(load(false)).toEqual([true, false]);
+});
+
 it("has no kill in disguise if an app does not tolerate kills", () => {
   const itemsOf = (doesNotTolerate: readonly string[]) => {
     const catalogue = catalogueWith({

@@ -40,6 +40,11 @@ function wordsFor(item: Item): string[] {
   return words.flatMap((word) => [word, synonyms[word] ?? word]);
 }
 
+/** Such an item asks whether files survive a crash at the worst moment. */
+const testsStorage = (item: Item): boolean => "power-cut" in item || "inside" in item;
+
+const storageNote = notTested("power cuts and aimed kills, because `tolerated` leaves them to the scenario of a store");
+
 /** A short grace period of `terminate` may end in a kill. */
 const withUsualGrace = ({ grace: _grace, ...item }: Item): Item => item;
 
@@ -90,7 +95,9 @@ export function readTolerated(
     const fault = catalogue.faults.find(({ word }) => word === wordOf(item))!;
     return fault.check(fault.schema.parse(own), cluster).length === 0;
   };
-  const kinds = faultKinds(system, file, cluster, withinUs).map((kind) => ({ ...kind, items: kind.items.filter(isOffered) }));
+  const sparesStorage = system.isHttpService === true && cluster.hasServices === true;
+  const applies = (item: Item): boolean => isOffered(item) && !(sparesStorage && testsStorage(item));
+  const kinds = faultKinds(system, file, cluster, withinUs).map((kind) => ({ ...kind, items: kind.items.filter(applies) }));
   const items = kinds
     .flatMap((kind) => (kind.undeclared === undefined ? kind.items : []))
     .filter((item) => !wordsFor(item).some((word) => doesNotTolerate.includes(word)) && fitsCluster(item))
@@ -118,10 +125,9 @@ export function readTolerated(
     }),
     ...(excluded.length === 0 ? [] : [`${excluded.join(", ")} (remove from \`doesNotTolerate\`)`]),
   ];
-  return {
-    items,
-    notes: parts.length === 0 ? [] : [notTested(`faults that \`tolerated\` adds only if declared: ${parts.join("; ")}`)],
-  };
+  const notes = parts.length === 0 ? [] : [notTested(`faults that \`tolerated\` adds only if declared: ${parts.join("; ")}`)];
+  if (sparesStorage && file.supports?.includes("persistence") && !isListed("power-cut")) notes.unshift(storageNote);
+  return { items, notes };
 }
 
 function wordOf(item: Item): string {

@@ -105,6 +105,8 @@ export interface PlanContext {
   readonly planner?: Policy["planner"];
   /** See `Workload`. */
   readonly needsOverlap?: boolean;
+  /** It is true if the scenario tests an HTTP service by its URL. */
+  readonly isHttpService?: boolean;
   /** For Linux servers: whether any has had several threads or processes in the dry run. */
   hasThreads?(): boolean;
   /** Undefined unless the system has a single dry run. */

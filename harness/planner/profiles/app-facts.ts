@@ -14,6 +14,7 @@ export const preconditions = {
   listed: "a scenario without `tolerated`",
   openLoad: "no `require: { answered }`",
   crashes: "`persistence`",
+  store: "no HTTP URL in `connect`",
   recreation: "`recreation`, or pods with `persistence`",
   writes: "a server that writes files",
   diskErrors: "`disk-errors`",
@@ -85,6 +86,7 @@ export function factsOf(context: PlanContext): AppFacts {
     // A required share of responses is about the load and the faults that the scenario states.
     openLoad: scenario.require.answeredPpm === 0,
     crashes: has(isCrash),
+    store: context.isHttpService !== true,
     recreation: has(({ recreatesNode }) => recreatesNode),
     writes: writers.length > 0,
     diskErrors: has(({ failsCalls }) => failsCalls !== undefined),

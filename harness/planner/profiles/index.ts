@@ -63,7 +63,7 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
     build: diskCrashes,
     weight: 30,
     enoughRuns: runsForAllSteps,
-    needs: ["crashes", "writes", "openLoad"],
+    needs: ["crashes", "store", "writes", "openLoad"],
     description: "many quick crashes at the steps on disk, the rare steps first, also during a start, a shutdown and a recovery",
   },
   recreations: {
@@ -90,7 +90,7 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
     build: diskStalls,
     weight: 5,
     enoughRuns: runsForAllSteps,
-    needs: ["crashes", "writes", "threads", "openLoad"],
+    needs: ["crashes", "store", "writes", "threads", "openLoad"],
     description: "syncs that stall from a step on disk on, and a crash meanwhile",
   },
   mixed: {
@@ -140,7 +140,7 @@ export const profiles: Readonly<Record<ProfileName, ProfileEntry>> = {
   forming: {
     build: forming,
     weight: 8,
-    needs: ["crashes", "forming"],
+    needs: ["crashes", "store", "forming"],
     description:
       "crashes while `ready` forms the cluster, and no operations. Only a server that crashes or cannot start is a violation",
   },
