@@ -134,6 +134,8 @@ export interface Disruption {
   readonly requests?: RequestCounts;
   /** It is set if the requests were not seen to reach `service`, and none of them failed in this row. */
   readonly unreached?: NoTraffic;
+  /** It says what has not recovered, although the requests to a service succeed. It continues "but ". */
+  readonly caveat?: string;
   /** For a replica that falls behind: whether it has needed more than the log. `reason` continues "because". */
   readonly copy?: { readonly isSeen: boolean; readonly reason?: string };
   /** Set if it has cut the power of a server whose shared volume lost nothing. */

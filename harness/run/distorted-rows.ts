@@ -4,7 +4,7 @@ import type { RecordedOperation } from "../check/checkers/recording.ts";
 import { type Disruption, judgedFailures } from "../check/disruptions.ts";
 import type { Limit } from "../worlds/scenario.ts";
 import type { PlayedRecording } from "../worlds/world.ts";
-import { disruptionFigures } from "./metrics/figures.ts";
+import { exceedsLimit } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
 import { errorsOf } from "./request-errors.ts";
 import type { RecordRun } from "./silences.ts";
@@ -16,7 +16,7 @@ const minCalmShare = 1 / 2;
 function isInDoubt(row: Disruption, requests: readonly RecordedOperation[], limits: readonly Limit[]): boolean {
   if (!judgedFailures(row) || row.resumption.kind === "never") return false;
   if (requests.some(({ reason }) => reason?.includes("HTTP 429"))) return true;
-  return disruptionFigures([row]).some(({ figure, value }) => limits.some((one) => one.figure === figure && value > one.most));
+  return exceedsLimit(limits, [row]);
 }
 
 /** Repeats the requests without the faults, and marks a row as untested if they fail there too. */
@@ -45,7 +45,7 @@ function confirm(row: Disruption, calmRequests: readonly RecordedOperation[]): D
   const errors = errorsOf(calmRequests);
   const failed = errors.reduce((sum, { count }) => sum + count, 0);
   if (failed < minCalmShare * judgedFailures(row)!) return row;
-  const { requests: _requests, afterFaultUs: _afterFaultUs, ...rest } = row;
+  const { requests: _requests, afterFaultUs: _afterFaultUs, caveat: _caveat, ...rest } = row;
   const status = /HTTP \d{3}/.exec(errors[0]!.reason)?.[0];
   const reason = `${failed} of its requests also fail without any fault${status ? `, with ${status}` : ""}`;
   return { ...rest, resumption: { kind: "untested", reason } };

@@ -1,5 +1,6 @@
 /** Warns of the services that have stopped talking after a disruption. */
 
+import type { Disruption } from "../check/disruptions.ts";
 import { isSameLink } from "../planner/reactive/services/messages.ts";
 import type { Remark } from "../sim/model/remarks.ts";
 import { formatUs } from "../text/units.ts";
@@ -30,7 +31,19 @@ export function withSilences(prepared: Prepared, seed: number, recording: Played
   };
   record(prepared, seed, { plan, purpose: { kind: "measure", describes: false, experiment } });
   const confirmed = silences.filter((silence) => regular.some((link) => isSameLink(link, silence)));
-  return { ...recording, remarks: [...remarks, ...confirmed.map(remarkOf)] };
+  const disruptions = confirmed.reduce(markSilentRows, findings?.disruptions ?? []);
+  return { ...recording, findings: { ...findings, disruptions }, remarks: [...remarks, ...confirmed.map(remarkOf)] };
+}
+
+/** The silence lasts through the later rows of its run, until one disrupts the silent service itself. */
+export function markSilentRows(rows: readonly Disruption[], { from, to, after }: Silence): readonly Disruption[] {
+  let isSilent = false;
+  return rows.map((row) => {
+    isSilent = row.label === after || (isSilent && row.service !== from);
+    const { kind } = row.resumption;
+    if (!isSilent || kind === "untested" || kind === "never") return row;
+    return { caveat: `${from} stopped talking to ${to}`, ...row };
+  });
 }
 
 function remarkOf({ from, to, after, gapUs, forUs }: Silence): Remark {

@@ -39,7 +39,8 @@ export function untestedNotes(
       missed.filter((name) => maintenance.includes(name)),
       metrics,
     ),
-    ...unsentOperations(sent),
+    // The requests to a service are all alike, so an unsent one leaves no gap.
+    ...(scenario.services === undefined ? unsentOperations(sent) : []),
     ...(metrics.search === undefined
       ? []
       : [...untestedLoss(scenario, metrics.search), ...untestedStart(scenario, metrics.search)]),

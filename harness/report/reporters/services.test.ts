@@ -6,6 +6,7 @@ import { rowWith, searchWith } from "../../campaign/testing/store.ts";
 import type { Disruption } from "../../check/disruptions.ts";
 import { describeDamage } from "../../run/damage.ts";
 import { mergeRows } from "../../run/metrics/samples.ts";
+import { markSilentRows } from "../../run/silences.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { setting, valid } from "../testing/sample.ts";
 import { disruptionTable } from "../words/disruptions.ts";
@@ -84,6 +85,15 @@ it("marks a service that the requests have not reached", () => {
   const { rows, footnote } = disruptionTable(valid.scenario, [{ ...smooth, unreached }, cutOff])!;
   expect(rows.map(({ label }) => label)).toEqual(["web: rolling restart*", "db: is cut off"]);
   expect(footnote).toMatch(/^\* without faults/);
+});
+
+it("marks the rows of a silence, even if another run has none", () => {
+  const silence = { from: "web", to: "db", after: cutOff.label, gapUs: 1, sinceUs: 1, forUs: 1 };
+  const other = (name: Disruption["name"]): Disruption => ({ ...cutOff, name, label: name });
+  const marked = markSilentRows([other("db:kill"), cutOff, other("db:outage"), rollout], silence);
+  const { rows } = disruptionTable(valid.scenario, mergeRows([...marked, { ...cutOff, seed: 1 }]))!;
+  expect(rows.map(({ result }) => result)).toEqual(["good", "bad", "bad", "good"]);
+  expect(rows[1]!.resumption).toMatch(/, but web stopped talking to db$/);
 });
 
 describe("an exceeded limit", () => {

@@ -178,6 +178,7 @@ const sampledDisruption = z.looseObject({
     .looseObject({ requests: count, forUs: us, hasOtherTraffic: z.boolean() })
     .optional()
     .describe("Without faults, so many requests in this time caused no visible traffic to the service"),
+  caveat: z.string().optional().describe("What has not recovered, although the requests succeed"),
   omission: z.string().optional().describe("For untested: skipped (after an earlier disruption of its run) or inapplicable"),
   unnamed: z.array(z.string()).optional().describe("For untested: the servers that `connect` must also name"),
   afterFaultUs: us

@@ -16,7 +16,7 @@ export interface DisruptionRow {
   readonly resumption: string;
   /** "16 of 27 (1.6 s of writes)", "0 of 44; some reads lack 3". Empty if they were not counted. A service has its failed requests here. */
   readonly lost: string;
-  /** "bad": writes were lost or missed, or never resumed, or a row of a service exceeds a limit. */
+  /** "bad": writes were lost or missed, or never resumed, or a row of a service has a caveat or exceeds a limit. */
   readonly result: "good" | "bad" | "untested";
   readonly seed?: number;
   /** The command that replays its run. */
@@ -145,8 +145,8 @@ function labelOf(scenario: Replayed, row: Disruption): string {
 }
 
 function rowOf(scenario: Replayed, disruption: Disruption, hasLosses: boolean): DisruptionRow {
-  const { seed, sparesVolume, resumption, writes } = disruption;
-  const isBad = resumption.kind === "never" || (writes?.lost ?? 0) > 0 || writes?.missed !== undefined;
+  const { seed, sparesVolume, resumption, writes, caveat } = disruption;
+  const isBad = resumption.kind === "never" || caveat !== undefined || (writes?.lost ?? 0) > 0 || writes?.missed !== undefined;
   const uncounted = hasLosses && resumption.kind !== "untested" ? "not known" : "";
   return {
     label: `${labelOf(scenario, disruption)}${sparesVolume === true ? marks.spared : ""}`,

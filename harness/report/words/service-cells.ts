@@ -40,7 +40,8 @@ export function resumptionCell(row: Disruption, limits: readonly Limit[]): Cell 
   const fastest = worstBy(samplesOf(row), (sample) => -downtimeUs(sample))!;
   const runs = row.samples === undefined ? "" : ` in ${row.samples.count} runs`;
   const isOverLimit = downtimeUs(slowest) > limitOn("requests-resume", limits);
-  return cellOf(describeTimes(fastest, slowest) + runs, slowest, isOverLimit);
+  const caveat = row.caveat === undefined ? "" : `, but ${visible(row.caveat)}`;
+  return cellOf(describeTimes(fastest, slowest) + runs + caveat, slowest, isOverLimit);
 }
 
 /** Its text is "4 of 210", "0 to 4 of 210", "44 of 90 (3 after it returned)" or "all". */

@@ -118,6 +118,13 @@ export function disruptionFigures(rows: readonly Disruption[], lostInRun = 0): M
   return measurements;
 }
 
+/** Returns whether these rows exceed a limit, whatever other runs measure. See `disruptionFigures`. */
+export function exceedsLimit(limits: readonly Limit[], rows: readonly Disruption[], lostInRun?: number): boolean {
+  return disruptionFigures(rows, lostInRun).some(({ figure, value }) =>
+    limits.some((limit) => limit.figure === figure && limit.quantile === "max" && value > limit.most),
+  );
+}
+
 /** The time of a row that `writes-resume` or `requests-resume` judges, in µs. */
 export function downtimeUs({ resumption, afterFaultUs }: Sample): number {
   if (resumption.kind === "uninterrupted" || resumption.kind === "untested") return 0;

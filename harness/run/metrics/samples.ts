@@ -33,6 +33,7 @@ function rankOf(row: Disruption): number[] {
   return [
     Number(resumption.kind !== "untested"),
     Number(resumption.kind === "never"),
+    Number(row.caveat !== undefined),
     writes?.lost ?? 0,
     writes?.missed ?? 0,
     Number(writes !== undefined),

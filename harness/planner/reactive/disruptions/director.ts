@@ -22,7 +22,7 @@ function untestedRow(plan: ReactivePlan, name: RowName, { reason, ...why }: Unte
 
 export function disruptionDirector(plan: ReactivePlan, facts: ClientFacts): Director {
   return (stage, operations) => {
-    // `timeTakeover` changes the waits of this copy.
+    // The warm-up and `timeTakeover` change the waits of this copy.
     const run = new DisruptionRun(stage, { ...plan, disruptions: { ...plan.disruptions! } }, facts, operations);
     stage.findings.indispensable = run.list.indispensable;
     if (run.list.services) stage.findings.successStreak = run.load.streak;
@@ -125,11 +125,20 @@ interface Played {
 
 function play(run: DisruptionRun, name: RowName): Played | Untested {
   const fromUs = run.stage.nowUs;
+  // The fault must meet slow requests at every stage, and they must count in this row.
+  run.load.writeUntil(() => false, fromUs + run.load.latencyUs);
   const action = definitionOf(run.plan, name).play(run);
   if ("reason" in action) return action;
   timeTakeover(run, name, action);
   const hasRecovered = action.isStuck !== true && run.awaitRecovery();
   return { name, fromUs, action, hasRecovered };
+}
+
+/** Says what has not recovered, although the requests succeed. */
+function caveatOf(run: DisruptionRun, { isStuck }: Action): string | undefined {
+  if (isStuck === true) return "the rollout stalled";
+  const unready = run.running.find((node) => !run.isReady(node));
+  return unready && `${unready} was not ready`;
 }
 
 /** Lets the cluster rest. Returns the row and why no further disruption can follow, or why it has no figures. */
@@ -153,6 +162,7 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
   if (resumption.kind !== "never") load.finish(requests.facts.readsOfAll(requests.offered.filter((op) => !isMaintenance(op))));
   const { label } = recovered;
   const copy = hasRecovered ? action.findCopy?.() : undefined;
+  const caveat = service && !hasRecovered && resumption.kind !== "never" ? caveatOf(run, action) : undefined;
   const row = {
     name,
     label,
@@ -161,6 +171,7 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
     resumption,
     ...(afterFaultUs !== undefined && { afterFaultUs }),
     ...(service && { service, requests: run.countRequests(fromUs, othersShouldServe) }),
+    ...(caveat && { caveat }),
     ...(copy && { copy }),
     ...(hasShortRest && { hasShortRest }),
   };

@@ -12,11 +12,13 @@ import type { Stage } from "../../../worlds/stage.ts";
 import { currentStores, primariesOf } from "../primaries.ts";
 import { type ClientFacts, Requests } from "../requests.ts";
 import { SilenceWatch } from "../services/silence-watch.ts";
-import { cutAt, type Interruption, lengthAfterFaults, longestInterruption, type Write } from "./interruptions.ts";
+import { cutAt, type Interruption, lengthAfterFaults, longestInterruption, type Write, withoutLatency } from "./interruptions.ts";
 import { Load } from "./load.ts";
 
 /** With a shard that fails a third of the writes, so many seldom succeed in a row. */
 const usualStreak = 8;
+/** A late failure may break a streak, and response times vary. */
+const streaksPerRecovery = 3;
 /** A write that waits no longer than this was not interrupted, in µs. */
 const minInterruptionUs = 250_000;
 /** Without roles, nothing shows that a server has caught up. It gets at least this long, in µs. */
@@ -121,6 +123,7 @@ export class DisruptionRun {
   warmUp(): boolean {
     const { load, stage, list } = this;
     if (this.beginsAtUs > stage.nowUs) stage.wait(this.beginsAtUs - stage.nowUs);
+    if (list.services) this.allowForLatency();
     const untilUs = stage.nowUs + list.recoveryUs;
     if (!load.writeUntil(() => load.worksSince(0), untilUs)) return false;
     const fromUs = stage.nowUs;
@@ -129,8 +132,17 @@ export class DisruptionRun {
     // Where some writes fail without any fault, a single success has to do.
     if (writes.every(({ isOk }) => isOk)) load.streak = Math.max(load.streak, usualStreak);
     this.slowestWriteUs = Math.max(0, ...writes.map(({ sentUs, endedUs }) => endedUs - sentUs));
+    if (list.services) load.learnLatency(fromUs);
     this.running = this.members.filter((node) => stage.isReady(node));
     return this.isWhole(fromUs) || this.awaitRecovery();
+  }
+
+  /** Times the first requests, and extends the wait for a recovery by what its streaks take. */
+  private allowForLatency(): void {
+    const { load, stage, list } = this;
+    load.writeUntil(() => load.writesSince(0).length >= usualStreak, stage.nowUs + usualStreak * list.timeoutUs);
+    load.learnLatency(0);
+    Object.assign(list, { recoveryUs: list.recoveryUs + streaksPerRecovery * load.streakDelayUs });
   }
 
   /** Writes until the servers listen, replicate and take writes as they did before. Returns whether they do. */
@@ -179,8 +191,8 @@ export class DisruptionRun {
   confirmFailure(): void {
     const { load, stage, list } = this;
     const latest = load.writesSince(0).slice(-2 * load.streak);
-    if (latest.some(({ isOk }) => isOk))
-      load.writeUntil(() => load.worksSince(0), stage.nowUs + Math.min(load.streak, usualStreak) * list.timeoutUs);
+    const forUs = Math.min(load.streak, usualStreak) * list.timeoutUs + load.streakDelayUs;
+    if (latest.some(({ isOk }) => isOk)) load.writeUntil(() => load.worksSince(0), stage.nowUs + forUs);
   }
 
   /** Returns how the writes since this time have fared. At `outageEndUs`, seedquake stopped waiting for another server to take over. */
@@ -223,13 +235,14 @@ export class DisruptionRun {
   }
 
   private get usualUs(): number {
-    return Math.max(minInterruptionUs, 2 * this.slowestWriteUs);
+    return Math.max(minInterruptionUs, 2 * this.slowestWriteUs - this.load.latencyUs);
   }
 
   /** Returns the longest interruption of the writes since this time, in µs. */
   longestSince(fromUs: number, lengthOf?: (one: Interruption) => number): Interruption | undefined {
     const { load, plan } = this;
-    return longestInterruption(load.writesSince(fromUs), load.streak, plan.hasShards ? this.usualUs : undefined, lengthOf);
+    const writes = load.writesSince(fromUs).map((write) => withoutLatency(write, load.latencyUs));
+    return longestInterruption(writes, load.streak, plan.hasShards ? this.usualUs : undefined, lengthOf);
   }
 
   /** Only what the servers have said since this time counts. */

@@ -66,3 +66,10 @@ export function longestInterruption(
 export function cutAt(endUs: number, periods: readonly Interruption[]): Interruption[] {
   return periods.flatMap(({ fromUs, toUs }) => (fromUs < endUs ? { fromUs, toUs: Math.min(toUs, endUs) } : []));
 }
+
+/** Removes the time for which a request would also have waited without faults, in µs. */
+export function withoutLatency(write: Write, latencyUs: number): Write {
+  const { sentUs, endedUs, isOk } = write;
+  if (isOk) return { ...write, endedUs: Math.max(sentUs, endedUs - latencyUs) };
+  return endedUs - sentUs < latencyUs ? { ...write, sentUs: endedUs } : write;
+}

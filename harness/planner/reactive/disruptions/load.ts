@@ -33,6 +33,8 @@ export interface LoadOptions {
 export class Load {
   /** How many successes in a row show that writes work. */
   streak = 1;
+  /** This is the mean response time of a service without faults, in µs. It is 0 if the service keeps up with the pace. */
+  latencyUs = 0;
   private readonly stage: Stage;
   private readonly requests: Requests;
   private readonly options: LoadOptions;
@@ -59,6 +61,18 @@ export class Load {
 
   get isExhausted(): boolean {
     return this.options.serviceRequests === undefined && !this.requests.has("write");
+  }
+
+  /** The latency adds this much to the time that a streak takes, in µs. */
+  get streakDelayUs(): number {
+    return this.latencyUs * (1 + Math.ceil(this.streak / this.options.clients.length));
+  }
+
+  /** Sets `latencyUs` from the requests since this time, in µs. */
+  learnLatency(fromUs: number): void {
+    const timesUs = this.writesSince(fromUs).flatMap(({ sentUs, endedUs, isOk }) => (isOk ? endedUs - sentUs : []));
+    const meanUs = timesUs.reduce((sum, us) => sum + us, 0) / Math.max(1, timesUs.length);
+    this.latencyUs = meanUs > pace.minUs ? Math.round(meanUs) : 0;
   }
 
   /**
@@ -101,9 +115,8 @@ export class Load {
         for (let leftUs = endUs - stage.nowUs; leftUs > 0 && !isDone(); leftUs -= pollUs)
           stage.wait(Math.min(pollUs, leftUs), isOver);
       };
-      // Clients that wait for their timeouts are spread over that time, so that one is always about to try again.
       const open = requests.openCount;
-      if (open > 0) waitFor(options.timeoutUs / options.clients.length, () => requests.openCount < open);
+      if (open > 0) waitFor(this.spacingUs(), () => requests.openCount < open);
       waitFor(paceUs);
       // After the wait, the caller may need a client for a request of its own.
       if (!isDone() && stage.nowUs < untilUs) this.sendExtra();
@@ -148,6 +161,13 @@ export class Load {
       this.requests.perform(this.serverOf, op);
       this.awaitIdle();
     }
+  }
+
+  /** Clients are spread over the time for which they wait, so that one is always about to send. */
+  private spacingUs(): number {
+    const { timeoutUs, clients } = this.options;
+    const expectsResponse = this.latencyUs > 0 && this.requests.hasIdleClient && this.successesSince(0) > 0;
+    return expectsResponse ? Math.ceil(this.latencyUs / clients.length) : timeoutUs / clients.length;
   }
 
   private awaitIdle(): void {

@@ -19,7 +19,11 @@ const itemsOf = (...words: string[]) => Object.fromEntries(words.map((id) => [id
 const items = itemsOf("kill", "terminate", "recreate", "partition");
 
 /** `fails` gets a request's server, and the time since the end of the fault. That is negative while the fault lasts. */
-function play(name: RowName, fails: (server: string, sinceUs: number) => boolean, spared: string[] = [], failureUs = 0) {
+function play(
+  name: RowName,
+  fails: (server: string, sinceUs: number) => boolean,
+  { spared = [] as string[], failureUs = 0, latencyUs = 0, staysUnready = false } = {},
+) {
   const faults: { fault: string; params: Record<string, unknown>; toUs?: number }[] = [];
   const open = new Map<Parameters<StageListener["onReturn"]>[0], number>();
   const isDown = (node: string) => faults.some(({ params, toUs }) => !toUs && [params["nodes"]].flat().includes(node));
@@ -29,14 +33,14 @@ function play(name: RowName, fails: (server: string, sinceUs: number) => boolean
     findings: {} as Findings,
     isDown,
     isUp: (node) => !isDown(node),
-    isReady: (node) => !isDown(node),
+    isReady: (node) => !isDown(node) && !(staysUnready && faults.length > 0 && node === "web-2"),
     standingOf: () => "member",
     permits: () => true,
     offer({ id, client, via }): void {
       const last = faults.at(-1);
       const hasFailed = last !== undefined && fails(via!, stage.nowUs - (last.toUs ?? Number.POSITIVE_INFINITY));
       for (const from of ["web-2", ...spared]) stage.listener!.onSend(from, "db", { bytes: "query" });
-      const dueUs = stage.nowUs + (hasFailed ? failureUs : 0);
+      const dueUs = stage.nowUs + (hasFailed ? failureUs : latencyUs);
       open.set({ id, client: { id: client } as never, outcome: hasFailed ? "info" : "ok" }, dueUs);
     },
     begin(fault) {
@@ -54,7 +58,7 @@ function play(name: RowName, fails: (server: string, sinceUs: number) => boolean
       }
     },
   } satisfies Stage;
-  const times = { timeoutUs: 2 * second, beginsAtUs: 0, recoveryUs: 60 * second, restUs: second, lastRestUs: second };
+  const times = { timeoutUs: 2 * second + latencyUs, beginsAtUs: 0, recoveryUs: 60 * second, restUs: second, lastRestUs: second };
   const disruptions = { ...times, runs: [[name]], index: 0, services, spared, leaders: "none", entries: fronts };
   const plan = { seed: 1, servers: nodes, proxies: [], groups: [], items, disruptions } as unknown as ReactivePlan;
   const facts = { clients: ["c1", "c2", "c3"], usesTcp: true, isRead: () => false, readsOfAll: () => [] };
@@ -124,8 +128,23 @@ describe("a row", () => {
   it("does not say never because one of its last requests times out", () => {
     const { sent } = play("db:kill", () => false).row.requests!;
     let count = 0;
-    const { row } = play("db:kill", () => ++count === sent - 1, [], 2 * second);
+    const { row } = play("db:kill", () => ++count === sent - 1, { failureUs: 2 * second });
     expect(row).toMatchObject({ resumption: { kind: "resumed" }, requests: { failed: 1 } });
+  });
+
+  it.each([1, 10, 60])("does not count a usual response time of %i s", (seconds) => {
+    const slow = { latencyUs: seconds * second };
+    expect(play("web:restart", () => false, slow).row.resumption.kind).toBe("uninterrupted");
+    const { figures } = play("db:outage", (_server, sinceUs) => sinceUs < second, slow);
+    expect(figures["requests-resume"]).toBeGreaterThanOrEqual(second);
+    expect(figures["requests-resume"]).toBeLessThan(1.5 * second);
+    expect(play("db:kill", (server) => server === "web-1", slow).row.resumption.kind).toBe("never");
+  });
+
+  it("says what has not recovered while the requests succeed", () => {
+    expect(play("web:restart", () => false, { staysUnready: true }).row.caveat).toBe("the rollout stalled");
+    expect(play("web:kill", () => false, { staysUnready: true }).row.caveat).toBe("web-2 was not ready");
+    expect(play("web:kill", () => false).row.caveat).toBeUndefined();
   });
 
   it("recreates the replicas one after the other", () => {
@@ -136,6 +155,6 @@ describe("a row", () => {
 
   it("claims no cut while a spared server still uses the service", () => {
     expect(play("db:cut-off", () => false).faults).toHaveLength(1);
-    expect(play("db:cut-off", () => false, ["worker"]).row.omission).toBe("inapplicable");
+    expect(play("db:cut-off", () => false, { spared: ["worker"] }).row.omission).toBe("inapplicable");
   });
 });
