@@ -12,6 +12,7 @@ import { JournalWriter } from "./journal/writer.ts";
 import type { CampaignOptions } from "./options.ts";
 import { batchSize, type Pace, paceOfQueue, paceOfThreads, type Standing } from "./pace.ts";
 import { type KnownStalls, knownStallsAfter } from "./servers/known-stalls.ts";
+import type { MakeUpRuns } from "./servers/make-up-runs.ts";
 import { Repetition } from "./servers/repetition.ts";
 import { maxRepeatedMs, type Shrinker } from "./shrink-failures.ts";
 import { isLastRun } from "./tally.ts";
@@ -39,6 +40,7 @@ export interface Work {
   readonly seeds: Seeds;
   readonly totals: CampaignTotals;
   readonly shrinker: Shrinker;
+  readonly makeUpRuns: MakeUpRuns;
 }
 
 /** The time for which earlier commands have run the seeds of this journal, in ms. */
@@ -265,10 +267,11 @@ export class Batches {
 
   /** Acts on what the latest runs have shown. A run depends on the stalls before it, so those that were handed out too early are made again. */
   private *learn(): Steps<void> {
-    const { totals } = this.work;
+    const { totals, seeds, makeUpRuns } = this.work;
     const before = this.knownStalls;
     this.knownStalls = knownStallsAfter(before, totals);
     if (this.knownStalls !== before) yield* this.takeBack();
+    if (this.options.shard === undefined) yield* makeUpRuns.runEarly(totals, seeds.count);
     if (totals.kinds.size === this.groups) return;
     this.groups = totals.kinds.size;
     this.writer?.flush();

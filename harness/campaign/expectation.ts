@@ -1,6 +1,7 @@
 /** What a scenario expects of its runs: which violation, and within how many seeds. */
 
 import { type Code, codes } from "../codes.ts";
+import { exceedsLimit } from "../run/metrics/figures.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { enumerates } from "../run/seeds.ts";
 import { isAssertionCode } from "../sim/model/assertions.ts";
@@ -50,4 +51,11 @@ export function codeOf({ family, check, code, data }: Violation): Code | undefin
   return data?.["anomaly"] === undefined
     ? (codes.find((one) => one === code) ?? codes.find((one) => family === "checker" && one === check))
     : "anomaly";
+}
+
+/** Returns whether a campaign that stops at its first failure stops at this run. */
+export function isFailure({ expect, limits }: Scenario, { verdict, search, writes }: Run): boolean {
+  if (verdict === "invalid") return true;
+  // The expected violation may be yet to come.
+  return expect.kind !== "violation" && exceedsLimit(limits, search?.disruptions ?? [], writes?.lost);
 }

@@ -12,7 +12,7 @@ import { runRemainingFindings } from "./findings/remaining.ts";
 import { searchFirst, withSearch } from "./findings/timed-search.ts";
 import { lastOf, type Shard, selectCountedEntries } from "./journal/slices.ts";
 import type { CampaignOptions } from "./options.ts";
-import { makeUpSkippedRows } from "./servers/make-up-runs.ts";
+import { MakeUpRuns } from "./servers/make-up-runs.ts";
 import { Shrinker } from "./shrink-failures.ts";
 import { emptyTotals } from "./totals.ts";
 import { extent, judgeCampaign } from "./verdict.ts";
@@ -93,7 +93,8 @@ function* prepareCourse(given: Dispatch, prepared: Prepared, options: CampaignOp
     ...(isSearchCutShort && { journal: undefined }),
   };
   const shrinker = new Shrinker(dispatch, prepared, options, recorded.length === 0 && dispatch.tally === undefined);
-  const work = { dispatch, prepared, seeds, totals, shrinker };
+  const makeUpRuns = new MakeUpRuns(dispatch, prepared.scenario, { ...options, bail: seeds.bail });
+  const work = { dispatch, prepared, seeds, totals, shrinker, makeUpRuns };
   const batches = hasRuns ? new Batches(work, remaining) : undefined;
   return { ...work, startedAt, batches, isSearchCutShort };
 }
@@ -108,8 +109,7 @@ function* runSeeds(course: Course, options: CampaignOptions): Steps<Ran> {
   const made = totals.runs;
   // After an interrupt, runs before the one that ended the campaign may be missing.
   const endedEarly = end === undefined ? Number.isFinite(lastOf(recorded)) : made >= end;
-  if (!endedEarly && options.shard === undefined)
-    yield* makeUpSkippedRows(dispatch, prepared.scenario, totals, { ...options, bail: seeds.bail });
+  if (!endedEarly && options.shard === undefined) yield* course.makeUpRuns.addTo(totals);
   return { made, endedEarly };
 }
 

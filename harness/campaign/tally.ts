@@ -10,6 +10,7 @@ import type { RunInputs } from "../sim/model/inputs.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Executor, Tally } from "./executors/executor.ts";
 import type { BatchTask } from "./executors/task-runner.ts";
+import { isFailure } from "./expectation.ts";
 import { mergeInputs } from "./journal/inputs.ts";
 import { knownStallsAfter } from "./servers/known-stalls.ts";
 import { emptyTotals } from "./totals.ts";
@@ -21,7 +22,7 @@ export const largestBatch = 50;
 
 /** Whether no later run counts. A protocol with one endless handler has more of them, and each costs the watchdog's whole time-out. */
 export function isLastRun(scenario: Scenario, run: Run, bail: boolean): boolean {
-  return (bail && run.verdict === "invalid") || isUnfinished(run) || endsEnumeration(scenario, run);
+  return (bail && isFailure(scenario, run)) || isUnfinished(run) || endsEnumeration(scenario, run);
 }
 
 /** Makes the runs of a task of any length, batch by batch. Undefined when the executor was cut short. */

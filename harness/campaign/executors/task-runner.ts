@@ -37,6 +37,7 @@ import type { Reason } from "../../text/run-reasons.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import type { PlayedRecording } from "../../worlds/world.ts";
 import { markBrokenSetUp, unrepeatedStart } from "../broken-set-up.ts";
+import { isFailure } from "../expectation.ts";
 import { fruitlessEnd } from "../fruitless.ts";
 import { isTracedAsFound } from "../servers/failure-handling.ts";
 import { type KnownStalls, runUnlessKnown } from "../servers/known-stalls.ts";
@@ -432,7 +433,7 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
     if (run.search?.disruptions !== undefined) outside.measured?.({ seed, search: run.search });
     if (run.verdict === "invalid" && run.brokenSetUp === undefined) outside.found?.(run);
     if (task.twice) repeat(i);
-    if ((task.bail && run.verdict === "invalid") || (task.opens === true && isFruitlessEnd(run))) break;
+    if ((task.bail && isFailure(task.scenario, run)) || (task.opens === true && isFruitlessEnd(run))) break;
     if (endsEnumeration(task.scenario, run)) break;
   }
   outside.begins?.(0);

@@ -1,35 +1,75 @@
 /** Adds runs for the standard disruptions that were skipped, because an earlier one of their run had failed or taken too long. */
 
 import { makeUpSeedOf, namesInOrder } from "../../check/disruptions.ts";
+import { mergeRows } from "../../run/metrics/samples.ts";
+import type { Run } from "../../run/run.ts";
 import { isOfDisruptions } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { type Dispatch, type Steps, wait } from "../dispatch.ts";
+import { isFailure } from "../expectation.ts";
 import type { CampaignOptions } from "../options.ts";
 import type { CampaignTotals } from "../totals.ts";
 
-/** A campaign that has only the runs of its table keeps to their number, unless a limit needs every row. */
-function needsAllRows({ limits }: Scenario, { metrics, runs }: CampaignTotals): boolean {
-  const seeds = new Set(metrics.search?.disruptions?.flatMap(({ seed }) => seed ?? []));
-  return limits.some(isOfDisruptions) || runs > seeds.size;
-}
+type Options = Pick<CampaignOptions, "bail" | "interrupted" | "onRun">;
 
-/** Adds the runs to `totals`. Each begins with the first skipped disruption, and goes on with those that follow it. */
-export function* makeUpSkippedRows(
-  dispatch: Pick<Dispatch, "batch">,
-  scenario: Scenario,
-  totals: CampaignTotals,
-  { bail, interrupted, onRun }: Pick<CampaignOptions, "bail" | "interrupted" | "onRun">,
-): Steps<void> {
-  if (!needsAllRows(scenario, totals)) return;
-  const table = namesInOrder(totals.metrics.search?.disruptions ?? []);
-  for (const name of table) {
-    if (interrupted?.() === true || (bail === true && totals.counts.invalid > 0)) return;
-    const latest = totals.metrics.search?.disruptions?.find((row) => row.name === name);
-    if (latest?.omission !== "skipped") continue;
-    const task = { kind: "batch", scenario, firstSeed: makeUpSeedOf(name, table), count: 1, once: true } as const;
-    for (const run of (yield* wait(dispatch.batch(task))) ?? []) {
+/** Each run begins with the first skipped disruption, and goes on with those that follow it. */
+export class MakeUpRuns {
+  private readonly dispatch: Pick<Dispatch, "batch">;
+  private readonly scenario: Scenario;
+  private readonly options: Options;
+  private readonly bySeed = new Map<number, Run>();
+
+  constructor(dispatch: Pick<Dispatch, "batch">, scenario: Scenario, options: Options) {
+    this.dispatch = dispatch;
+    this.scenario = scenario;
+    this.options = options;
+  }
+
+  /** The rows of a service go before its search. The runs count only in `addTo`, so that their timing changes no result. */
+  *runEarly(totals: CampaignTotals, plannedRuns: number): Steps<void> {
+    if (this.completesServiceTable(plannedRuns)) yield* this.run(totals);
+  }
+
+  /** Makes the runs that are still missing after the requested ones, and adds all to `totals`. */
+  *addTo(totals: CampaignTotals): Steps<void> {
+    if (!this.needsAllRows(totals)) return;
+    for (const run of yield* this.run(totals)) {
       totals.add(run);
-      onRun?.(run);
+      this.options.onRun?.(run);
     }
+  }
+
+  private completesServiceTable(runs: number): boolean {
+    return this.scenario.services !== undefined && this.options.bail !== true && runs > 1;
+  }
+
+  /** A store's campaign that has only the runs of its table keeps to their number, unless a limit needs every row. */
+  private needsAllRows({ metrics, runs }: CampaignTotals): boolean {
+    if (this.bySeed.size > 0 || this.completesServiceTable(runs)) return true;
+    const seeds = new Set(metrics.search?.disruptions?.flatMap(({ seed }) => seed ?? []));
+    return this.scenario.limits.some(isOfDisruptions) || runs > seeds.size;
+  }
+
+  private *run(totals: CampaignTotals): Steps<Run[]> {
+    let rows = totals.metrics.search?.disruptions ?? [];
+    const table = namesInOrder(rows);
+    const runs: Run[] = [];
+    for (const name of table) {
+      if (rows.find((row) => row.name === name)?.omission !== "skipped") continue;
+      const run = yield* this.runOf(makeUpSeedOf(name, table));
+      if (run === undefined) continue;
+      runs.push(run);
+      if (this.options.bail === true && isFailure(this.scenario, run)) break;
+      rows = mergeRows([...rows, ...(run.search?.disruptions ?? [])]);
+    }
+    return runs;
+  }
+
+  private *runOf(seed: number): Steps<Run | undefined> {
+    const { dispatch, scenario, options, bySeed } = this;
+    if (bySeed.has(seed) || options.interrupted?.() === true) return bySeed.get(seed);
+    const [run] = (yield* wait(dispatch.batch({ kind: "batch", scenario, firstSeed: seed, count: 1, once: true }))) ?? [];
+    if (run !== undefined) bySeed.set(seed, run);
+    return run;
   }
 }

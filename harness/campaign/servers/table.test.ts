@@ -4,9 +4,10 @@ import { describe, expect, it } from "vitest";
 import { type Disruption, madeUpBy } from "../../check/disruptions.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Run } from "../../run/run.ts";
+import { isLastRun } from "../tally.ts";
 import { campaignOf, catalogue, rowWith, runWith, scenarioWith, searchWith } from "../testing/store.ts";
 import { emptyTotals } from "../totals.ts";
-import { makeUpSkippedRows } from "./make-up-runs.ts";
+import { MakeUpRuns } from "./make-up-runs.ts";
 
 const scenarioOf = (limits: string) => scenarioWith(`faults: [tolerated]\nlimits: { ${limits} }`);
 const judge = (limits: string, ...runs: Run[]) => campaignOf(scenarioOf(limits), runs);
@@ -48,6 +49,17 @@ it.each(["writes-resume: 5s", "lost-writes: 0"])("needs every row that applies f
   expect(judge(limit, runOf(losing(0), untested({ omission: "inapplicable" }))).verdict).toBe("as expected");
 });
 
+it("stops at a row above its limit with --bail, and fails although rows are missing", () => {
+  const run = runOf(losing(2), untested());
+  const stops = (limit: string, bail: boolean) => isLastRun(scenarioOf(limit), run, bail);
+  expect([stops("lost-writes: 1", true), stops("lost-writes: 2", true), stops("lost-writes: 1", false)]).toEqual([
+    true,
+    false,
+    false,
+  ]);
+  expect(judge("lost-writes: 1", run).verdict).toBe("violation");
+});
+
 it("needs a count of losses in every row for `lost-writes`", () => {
   expect(judge("lost-writes: 0", runOf(losing(0), rowWith({ name: "kill" }))).verdict).toBe("inconclusive");
 });
@@ -72,7 +84,7 @@ describe("skipped rows", () => {
       const from = names.indexOf(madeUpBy(seed) as never);
       return () => [runOf(...names.slice(from, from + 2).map((name) => rowWith({ name, seed })))];
     };
-    const steps = makeUpSkippedRows({ batch }, scenario, totals, {});
+    const steps = new MakeUpRuns({ batch }, scenario, {}).addTo(totals);
     for (let step = steps.next(); !step.done; ) step = steps.next(step.value());
     return begun;
   }
@@ -80,6 +92,21 @@ describe("skipped rows", () => {
   it("get as few runs as they need", () => {
     expect(makeUp("lost-writes: 0", first)).toEqual(["kill", "power-cut"]);
     expect(makeUp("", first, runWith({ seed: 2 }))).toEqual(["kill", "power-cut"]);
+  });
+
+  it.each([false, true])("of a service go before the search, and outlast an interrupt (bail: %s)", (bail) => {
+    const scenario = scenarioOf("");
+    const totals = emptyTotals(prepare(scenario, catalogue));
+    totals.add(first);
+    let isInterrupted = false;
+    const batch = () => () => [runOf(...names.map((name) => rowWith({ name })))];
+    const runs = new MakeUpRuns({ batch }, { ...scenario, services: [] }, { bail, interrupted: () => isInterrupted });
+    for (const steps of [runs.runEarly(totals, 5), runs.addTo(totals)]) {
+      expect(totals.runs).toBe(1);
+      for (let step = steps.next(); !step.done; ) step = steps.next(step.value());
+      isInterrupted = true;
+    }
+    expect(totals.runs).toBe(bail ? 1 : 2);
   });
 
   it("get none in a short campaign without a limit", () => {
