@@ -10,7 +10,7 @@ import { initHttp } from "./http/init-http.ts";
 import { folder as scenarios } from "./server.ts";
 import { lookForImages } from "./stores/images.ts";
 import { initStores } from "./stores/init-store.ts";
-import type { Part, StoreOptions } from "./stores/part.ts";
+import type { Part, StoreOptions, Survey } from "./stores/part.ts";
 import { isFile, isFolder } from "./stores/paths.ts";
 import { recognize } from "./stores/recognize.ts";
 import type { Stack } from "./stores/stack.ts";
@@ -18,6 +18,16 @@ import type { Stack } from "./stores/stack.ts";
 const archiveNote = "note: `init` also reads an archive or an OCI layout named images.tar in the project's folder";
 
 const linesOf = (parts: readonly Part[]): string[] => parts.flatMap(({ lines }) => ["", ...lines]).slice(1);
+
+function stepsOf(parts: readonly Part[], { stack, folder }: Survey): string[] {
+  const toPull = [...new Set(parts.flatMap((part) => part.toPull))];
+  const pulls = toPull.length === 0 ? [] : stack.select(toPull, folder, []).pull;
+  const runs = parts.flatMap(({ file, outcome }) => {
+    if (outcome === "fails") return "do what is still needed, and run `init` again";
+    return file === undefined ? [] : `npx seedquake run ${argument(file)}`;
+  });
+  return [...new Set([...pulls, ...parts.flatMap((part) => part.steps), ...runs])];
+}
 
 /** Returns undefined if the stack has neither. */
 export async function initStack(stack: Stack, options: StoreOptions): Promise<Started | undefined> {
@@ -38,12 +48,10 @@ export async function initStack(stack: Stack, options: StoreOptions): Promise<St
   const parts = [ofService ?? [], ofStores].flat();
   if (isNew && readdirSync(folder).length === 0) rmdirSync(folder);
   if (parts.length === 0) return undefined;
-  const runs = parts.flatMap(({ file }) => (file === undefined ? [] : `npx seedquake run ${argument(file)}`));
-  const steps = new Set([...parts.flatMap((part) => part.steps), ...runs]);
   const working = parts.find(({ outcome }) => outcome === "works");
   return {
     lines: [...linesOf(parts), ...(images.settings.size === 0 && archive === undefined ? ["", archiveNote] : [])],
-    next: ["next", ...[...steps].map((step) => `  ${step}`)],
+    next: ["next", ...stepsOf(parts, survey).map((step) => `  ${step}`)],
     search: working && { args: [relative(project, working.file!), "--runs", String(working.tableRuns)], hasLongRuns: true },
     hasFailed: working === undefined && (ofStores[0] ?? ofService)!.outcome === "fails",
   };

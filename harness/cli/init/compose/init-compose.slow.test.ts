@@ -134,7 +134,8 @@ describe("other projects", () => {
     expect(own.read("stack/scenarios/services-queue.yaml")).toContain(`:\${SEEDQUAKE_PASSWORD}@queue`);
     expect(said).not.toContain("seedquake race");
     expect(said.match(/are a guess/g)).toHaveLength(3);
-    expect(said).toMatch(/left out: cache, queue, shop.*recognized Redis.*pull --ignore-buildable db &&/);
+    expect(said).toMatch(/left out: cache, queue, shop.*recognized Redis.*pull --ignore-buildable db cache queue &&/);
+    expect(said.match(/ pull --|save it under/g)).toHaveLength(2);
     expect(own.read("stack/scenarios/services.yaml")).toContain(`postgres:\${POSTGRES_PASSWORD}@db/shop`);
     expect(own.read("stack/scenarios/services-cache.yaml")).toMatch(/services: \[cache\].*\nconnect: redis:..cache\n/s);
   });

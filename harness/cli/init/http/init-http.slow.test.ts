@@ -55,6 +55,14 @@ describe("a stack with an HTTP service", () => {
     expect(said).toMatch(/release-site: is killed and restarts +[\d.]+ s/);
   });
 
+  it("is not suggested for a run if it fails to start", async () => {
+    write("broken/compose.yaml", 'services: { web: { image: own, command: "false", ports: ["8000:80"] } }');
+    await writeArchive(join(folder, "broken/images.tar"), [webImage("own")]);
+    const { said } = await init("broken");
+    expect(said).toMatch(/still needed: .* next .*`init` again/);
+    expect(said).not.toContain("seedquake run");
+  });
+
   it("is not assumed behind a port with another protocol", async () => {
     write("other/compose.yaml", 'services: { db: { image: own, command: "nc -ll -p 8080 -e cat", ports: [8080] } }');
     await writeArchive(join(folder, "other/images.tar"), [{ name: "own", layers: [shellFiles()] }]);

@@ -54,6 +54,7 @@ function textOf({ archive, folder }: Survey, { settings }: Selection, candidate:
 function notesOf(survey: Survey, kept: readonly string[], outcome: Part["outcome"]): string[] {
   const left = [...new Set(survey.services.map(({ name }) => name))].filter((name) => !kept.includes(name));
   const remedy = survey.stack.platform === "compose" ? "add it to `services`" : "remove it from `ignore`";
+  const storage = survey.stack.platform === "compose" ? "volume" : "PersistentVolumeClaim";
   const notes: string[] = [];
   if (outcome === "blocked")
     notes.push("the URL is not checked, since the service cannot start yet; run `init` again after the steps below");
@@ -67,7 +68,7 @@ function notesOf(survey: Survey, kept: readonly string[], outcome: Part["outcome
     notes.push(`left out, as tools or because they cannot run here: ${left.join(", ")}; if the service needs one, ${remedy}`);
   for (const name of volatileStores(survey, kept))
     notes.push(
-      `${name} is under \`unharmed\`, since it has no volume and would come back empty; to test its restarts, give it one`,
+      `${name} is under \`unharmed\`, since it has no ${storage} and would come back empty; to test its restarts, give it one`,
     );
   return notes;
 }
@@ -93,18 +94,18 @@ export async function initHttp(survey: Survey, all: readonly Candidate[], option
   const kept = keptFor(first.service, survey);
   const unharmed = volatileStores(survey, kept).filter((name) => name !== first.service);
   const selection = stack.select(kept, folder, unharmed);
-  const [imageProblem] = selection.images.flatMap(({ name }) => images.problems.get(name) ?? []);
-  const problems = [selection.problem ?? [], imageProblem ?? []].flat();
+  const lacksImages = selection.images.some(({ name }) => images.problems.has(name));
   const isUsers = usersText(file) !== undefined;
   let confirmed: Confirmed | undefined;
-  if (problems.length === 0 && !isUsers) {
+  if (selection.problem === undefined && !lacksImages && !isUsers) {
     announceStart(kept, options);
     const candidates = all.filter(({ service }) => kept.includes(service));
     confirmed = await confirm(candidates, (one) => textOf(survey, selection, one), observerFor(file, options.limitMs));
   }
   const isHttp = confirmed?.isHttp ?? all.some(({ isLikely }) => isLikely);
   if (!isHttp && !existsSync(file)) return undefined;
-  const untried = selection.problem !== undefined ? "fails" : imageProblem !== undefined ? "blocked" : "works";
+  const problems = [selection.problem ?? [], images.explain(selection.images) ?? []].flat();
+  const untried = selection.problem !== undefined ? "fails" : lacksImages ? "blocked" : "works";
   const outcome = confirmed?.outcome ?? untried;
   const chosen = confirmed?.chosen ?? first;
   const written = write(file, textOf(survey, selection, chosen), survey, outcome);
@@ -124,7 +125,8 @@ export async function initHttp(survey: Survey, all: readonly Candidate[], option
       ...problems.map((problem) => `still needed: ${problem}`),
       ...(isUsers ? [] : findings),
     ],
-    steps: imageProblem === undefined ? [] : selection.pull,
+    toPull: lacksImages ? kept : [],
+    steps: [],
     outcome,
     tableRuns: Math.min(maxRuns, struck.length),
   };

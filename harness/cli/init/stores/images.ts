@@ -9,6 +9,8 @@ export interface FoundImages {
   readonly settings: ReadonlyMap<string, ImageSettings>;
   /** Why each of the others cannot be used. */
   readonly problems: ReadonlyMap<string, string>;
+  /** Returns the problem of the first of these images that has one. It leaves out advice that it has already given. */
+  explain(images: readonly WantedImage[]): string | undefined;
 }
 
 export async function lookForImages(wanted: readonly WantedImage[], archive: string | undefined): Promise<FoundImages> {
@@ -23,5 +25,15 @@ export async function lookForImages(wanted: readonly WantedImage[], archive: str
       problems.set(name, error.message);
     }
   }
-  return { settings, problems };
+  const given = new Set<string>();
+  const explain = (images: readonly WantedImage[]): string | undefined => {
+    const image = images.find(({ name }) => problems.has(name));
+    if (image === undefined) return undefined;
+    const problem = problems.get(image.name)!;
+    const advice = problem.split("; ").at(-1)!;
+    if (given.has(advice)) return `the image ${image.name}, as above`;
+    given.add(advice);
+    return problem;
+  };
+  return { settings, problems, explain };
 }

@@ -115,17 +115,21 @@ class StoreSetUp {
 }
 
 /** The steps without which the store cannot start, and the problems that need an explanation. */
-function obstaclesOf(setUp: StoreSetUp, draft: Draft, images: FoundImages): { steps: string[]; problems: string[] } {
+function obstaclesOf(
+  setUp: StoreSetUp,
+  draft: Draft,
+  images: FoundImages,
+): Pick<Part, "steps" | "toPull"> & { problems: string[] } {
   const { stack, store } = setUp;
   const selection = setUp.selectionOf(draft);
-  const [imageProblem] = selection.images.flatMap((image) => images.problems.get(image.name) ?? []);
+  const imageProblem = images.explain(selection.images);
   const { install } = findDrivers(store.entry.client, [...stack.folders, process.cwd()]);
   const isUnset = store.unset !== undefined && !process.env[store.unset];
   return {
+    toPull: imageProblem === undefined ? [] : draft.kept,
     steps: [
-      ...(imageProblem === undefined ? [] : selection.pull),
       ...(install === undefined ? [] : [install]),
-      ...(isUnset ? [`set ${store.unset} to the password, in the environment`] : []),
+      ...(isUnset ? [`set ${store.unset} to the password of ${store.servers[0]}, in the environment`] : []),
     ],
     problems: [selection.problem ?? [], imageProblem ?? []].flat(),
   };
@@ -146,7 +150,7 @@ async function initStore(survey: Survey, store: Recognized, file: string, option
   const { images } = survey;
   const setUp = new StoreSetUp(survey, store);
   const guess = setUp.guess(images);
-  const { steps, problems } = obstaclesOf(setUp, guess, images);
+  const { toPull, steps, problems } = obstaclesOf(setUp, guess, images);
   const [isBlocked, isUsers] = [steps.length + problems.length > 0, usersText(file) !== undefined];
   const settled = isBlocked || isUsers ? undefined : await observeStore(setUp, guess, file, options);
   const { draft = guess, outcome } = settled ?? {};
@@ -166,6 +170,7 @@ async function initStore(survey: Survey, store: Recognized, file: string, option
       ...(isUsers ? [] : lines),
     ],
     file,
+    toPull,
     steps,
     outcome: setUp.selectionOf(draft).problem !== undefined ? "fails" : (outcome ?? (isBlocked ? "blocked" : "works")),
     // The primary stays down only in the fourth run of the standard disruptions.

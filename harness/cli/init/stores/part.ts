@@ -27,7 +27,9 @@ export interface Part {
   /** It is undefined if there is no scenario to run. */
   readonly file: string | undefined;
   readonly lines: readonly string[];
-  /** The user must do these before a run. */
+  /** If an image is missing, these are the services whose images it needs. */
+  readonly toPull: readonly string[];
+  /** The user must also do these before a run. */
   readonly steps: readonly string[];
   /** A scenario is "blocked" until its steps are done. One that the user has written is taken to work. */
   readonly outcome: "works" | "fails" | "late" | "blocked";

@@ -121,3 +121,10 @@ it("uses the application's connection string, and the password of an init contai
   const writer = service("db", "redis", "printf 'requirepass %s' $PASSWORD", { isPreparation: true, env: { PASSWORD: "pw" } });
   expect(stringsOf([writer, service("db", "redis")])).toEqual(["redis://:pw@db"]);
 });
+
+it("gives each unknown password its own variable", () => {
+  const passwords = { a: "hunter22", b: "hunter33", c: "hunter22" };
+  const services = Object.entries(passwords).map(([name, one]) => service(name, "redis", `redis-server --requirepass ${one}`));
+  const variables = stringsOf(services, { secrets: [passwords] }).map((text) => /\{(.*)\}/.exec(text)![1]);
+  expect(variables).toEqual(["SEEDQUAKE_PASSWORD", "SEEDQUAKE_PASSWORD_2", "SEEDQUAKE_PASSWORD"]);
+});

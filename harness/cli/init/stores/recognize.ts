@@ -20,6 +20,11 @@ export interface Recognized {
 
 export type Surroundings = Pick<Stack, "roles" | "variables" | "variablesFor" | "secrets" | "privateSettings">;
 
+interface Context extends Surroundings {
+  /** It collects the passwords of all stores that no variable holds, each with the variable that the user must set. */
+  readonly unset: Map<string, string>;
+}
+
 interface Server extends Suggested {
   readonly service: DescribedService;
 }
@@ -113,8 +118,8 @@ function proxiesOf(group: Group, proxies: readonly DescribedService[]): Group {
 }
 
 /** encodeURIComponent also hides the dollar sign, which would begin a variable. */
-function passwordText(password: string, { user = "", isPrivate }: Server, group: Group, surroundings: Surroundings): string {
-  const { variables, secrets, privateSettings = [] } = surroundings;
+function passwordText(password: string, { user = "", isPrivate }: Server, group: Group, surroundings: Context): string {
+  const { variables, secrets, unset, privateSettings = [] } = surroundings;
   const names = variables.flatMap(([name, value]) => (value === password ? name : []));
   const likely = names.filter((one) => /PASS|SECRET|AUTH|PWD|TOKEN/i.test(one));
   // Another service, such as a web interface, may have the same password by chance.
@@ -123,7 +128,9 @@ function passwordText(password: string, { user = "", isPrivate }: Server, group:
   const texts = [...secrets, ...privateSettings].flatMap((file) => Object.values(file));
   const isSecret = isPrivate || [...texts, ...texts.map((text) => percentDecode(text))].some((text) => text.includes(password));
   if (name === undefined && !isSecret) return encodeURIComponent(password);
-  return `\${${name ?? names[0] ?? passwordVariable}}`;
+  if (names.length === 0 && !unset.has(password))
+    unset.set(password, unset.size === 0 ? passwordVariable : `${passwordVariable}_${unset.size + 1}`);
+  return `\${${name ?? names[0] ?? unset.get(password)}}`;
 }
 
 /** A chart may generate the user's name too. */
@@ -134,7 +141,7 @@ function userText(user: string, { variables, secrets }: Surroundings): string {
 }
 
 /** `related`: the servers of the same protocol that it uses, as Sentinels use those that they monitor. */
-function describe(group: Group, related: Group, proxies: Group, surroundings: Surroundings): Recognized {
+function describe(group: Group, related: Group, proxies: Group, surroundings: Context): Recognized {
   const { client, scheme } = group[0]!;
   // A replica often lacks the credentials that its primary sets.
   const source = [...group, ...related].find((server) => server.password !== undefined) ?? group[0]!;
@@ -147,7 +154,7 @@ function describe(group: Group, related: Group, proxies: Group, surroundings: Su
     servers: [...new Set([...group, ...related].map(({ service }) => service.name))],
     proxies: proxies.map(({ service }) => service.name),
     containers: [...group, ...related, ...proxies].map(({ service }) => service),
-    unset: secret.includes(passwordVariable) ? passwordVariable : undefined,
+    unset: secret.includes(passwordVariable) ? surroundings.unset.get(password!) : undefined,
   };
 }
 
@@ -173,12 +180,13 @@ export function recognize(
   const keepsData = (group: Group): number => Number(group.some(({ service }) => service.hasVolume));
   const ranked = groups.toSorted((a, b) => usersOf(a) - usersOf(b) || b.length - a.length || keepsData(b) - keepsData(a));
   let free = services.filter((service) => isProxy(service) && !service.isUnfit && !servesApplication(service, services, servers));
+  const unset = new Map<string, string>();
   return ranked.map((group) => {
     // A proxy leads to the primary, and not to a Sentinel.
     const proxies = group[0]!.scheme.endsWith("+sentinel") ? [] : proxiesOf(group, free);
     free = free.filter((proxy) => !proxies.some(({ service }) => service === proxy));
     const related = groups.filter((other) => other[0]!.client === group[0]!.client && isUser(group, other)).flat();
     const variables = surroundings.variablesFor?.([...group, ...related].map(({ service }) => service.name));
-    return describe(group, related, proxies, { ...surroundings, ...(variables && { variables }) });
+    return describe(group, related, proxies, { ...surroundings, unset, ...(variables && { variables }) });
   });
 }

@@ -22,7 +22,7 @@ const failed = { isReady: false };
 
 /** All nodes of the first start run, and depend on `a`. The services whose names begin with "proxy" were taken for proxies. */
 async function settled(hosts: string[], ...starts: Observation[]) {
-  const kept = Object.keys(starts[0]!.scan);
+  const kept = Object.keys(starts[0]!.scan).filter((node) => !node.startsWith("service-"));
   const stack: Subject["stack"] = { hostsOf: (servers) => [...servers], nodesOf: (name) => [name] };
   const subject: Subject = {
     stack,
@@ -150,4 +150,9 @@ it("leaves out an application whose name is that of the database", () => {
     service("cache", { ports: [6379] }),
   ];
   expect(neededBy(["db"], services)).toEqual(["db", "backup"]);
+});
+
+it("does not say that a Service listens", async () => {
+  const { said } = await settled(["a"], seeing({ a: [{ port: 6379 }], "service-a": [{ port: 6379 }] }, failed));
+  expect(said).not.toContain("service-a");
 });

@@ -74,9 +74,10 @@ function describeTakeover({ scan, hasTakeover, isLate }: Observation): string[] 
   return [`note: ${why}; if one should happen, add failover to \`supports\``];
 }
 
-function failureLines({ scan, problem: [first, ...rest] = [] }: Observation): string[] {
+/** The scan also has the Services of Kubernetes, which are not among `nodes`. */
+function failureLines({ scan, problem: [first, ...rest] = [] }: Observation, nodes: readonly string[]): string[] {
   const listening = Object.entries(scan).flatMap(([node, { ports }]) =>
-    ports.length === 0
+    ports.length === 0 || !nodes.includes(node)
       ? []
       : `${node} listens on ${ports.map(({ port, isTls }) => `${port}${isTls ? " (TLS)" : ""}`).join(", ")}`,
   );
@@ -114,7 +115,9 @@ export async function settle(subject: Subject, guess: Draft, observe: Observer):
       const lines = [...describeRoles(observation), ...describeTakeover(observation)];
       return { draft: { ...next, kept, hasFailover }, lines, outcome: "works" };
     }
-    if (tried.has(keyOf(next)) || tried.size === maxStarts) return { draft, lines: failureLines(observation), outcome: "fails" };
+    const nodes = draft.kept.flatMap((name) => stack.nodesOf(name));
+    if (tried.has(keyOf(next)) || tried.size === maxStarts)
+      return { draft, lines: failureLines(observation, nodes), outcome: "fails" };
     draft = next;
   }
 }
