@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { forReaders, isGivenAsCredential, Secrets } from "./secrets.ts";
+import { forReaders, isGivenAsCredential, Secrets, withNames } from "./secrets.ts";
 
 const key = 'k3y "with"/odd+signs-0123456789';
 const secrets = new Secrets([{ KEY: key, URL: "postgres://shop:hunter2@db/shop" }, { KEY: "another-value" }]);
@@ -89,4 +89,11 @@ it.each([
   ['"DB_HOST": "warehouse"', false],
 ])("tells whether %s has a name as a credential", (settings, expected) => {
   expect(isGivenAsCredential("warehouse", settings)).toBe(expected);
+});
+
+it("restores a name that contains a secret, but no secret", () => {
+  const { mask } = new Secrets([{ DB: "warehouse", DB_PASS: "my-warehouse-0-x" }]);
+  const text = "my-warehouse-1 my-warehouse warehouse my-my-warehouse-0-x";
+  const names = ["my-warehouse", "warehouse"];
+  expect(withNames(mask(text), names, mask)).toBe("my-warehouse-1 my-warehouse $DB my-$DB_PASS");
 });

@@ -137,6 +137,17 @@ export class Secrets {
   }
 }
 
+/** Restores names that reports show anyway, such as those of pods, if a secret is only a part of them. The secret alone stays masked. */
+export function withNames(masked: string, names: readonly string[], mask: Mask): string {
+  let text = masked;
+  for (const name of names) {
+    const garbled = mask(name);
+    if (garbled === name || /^\$\w+$/.test(garbled)) continue;
+    text = text.replace(new RegExp(`(?<!\\w)${inRegExp(garbled)}(?!\\w)`, "g"), () => name);
+  }
+  return text;
+}
+
 /** Whether a variable that is named like a secret has this value, or a URL has it as its password. */
 function isCredential(text: string, files: readonly Variables[]): boolean {
   return files

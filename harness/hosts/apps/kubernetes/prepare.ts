@@ -2,7 +2,7 @@
 
 import { type KubernetesSettings, mainPathOf } from "../../../scenario/values/kubernetes.ts";
 import { notTested, warning } from "../../../text/notes.ts";
-import { Secrets } from "../../../text/secrets.ts";
+import { Secrets, withNames } from "../../../text/secrets.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import type { App } from "../../common/define.ts";
 import { reportImages, reportInputs } from "../../common/inputs.ts";
@@ -114,7 +114,9 @@ export async function prepareKubernetes(
     const images = Object.fromEntries(wanted.map(({ name }, i) => [name, found.images[i]!]));
     const platform = new PodPlatform(settings, images);
     checkContainers(platform);
-    const notes = [...notesOf(manifests, roles), ...claimNotesOf(platform), ...found.notes].map(mask);
+    const names = roles.flatMap((role) => [role.name, ...(role.names ?? [])]);
+    const masked = [...notesOf(manifests, roles), ...claimNotesOf(platform), ...found.notes].map(mask);
+    const notes = masked.map((note) => withNames(note, names, mask));
     return { platform: { settings: { kubernetes: settings }, images, hash: manifests.hash }, roles, notes, usedImages };
   } catch (error) {
     if (!(error instanceof NotInstalledError) || settings.install === undefined)

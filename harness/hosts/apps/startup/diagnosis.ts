@@ -4,7 +4,7 @@ import { nothingSucceeded } from "../../../check/checkers/liveness.ts";
 import type { Recording } from "../../../check/checkers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { shortened } from "../../../text/data.ts";
-import type { Mask } from "../../../text/secrets.ts";
+import { type Mask, withNames } from "../../../text/secrets.ts";
 import type { Machine } from "../../machine/machine.ts";
 import { LastLines, LastResponse } from "./last-output.ts";
 
@@ -14,6 +14,12 @@ export class Diagnosis {
   /** By client. */
   private readonly responses = new Map<NodeId, LastResponse>();
   private readonly nodes = new Map<NodeId, { readonly machine: Machine; readonly output: LastLines }>();
+  private readonly relays: readonly NodeId[];
+
+  /** `relays` stand for the Services of Kubernetes, and run no program. */
+  constructor(relays: readonly NodeId[]) {
+    this.relays = relays;
+  }
 
   /** Keeps the output of a server, or of a client that is a program. */
   watch(machine: Machine): void {
@@ -41,7 +47,8 @@ export class Diagnosis {
     const errorLines =
       failed === undefined ? [] : [`the last error of ${failed.client}: ${shortened(mask(failed.reason!), maxErrorLength)}`];
     // The raw response is the hardest to read, so it comes last.
-    return [mask(problem), ...errorLines, ...this.outputLines(), ...this.responseLines(mask, failed?.client)];
+    const lines = [mask(problem), ...errorLines, ...this.outputLines(), ...this.responseLines(mask, failed?.client)];
+    return lines.map((line) => withNames(line, [...this.nodes.keys()], mask));
   }
 
   private responseLines(mask: Mask, client = [...this.responses.keys()][0] ?? ""): string[] {
@@ -53,7 +60,7 @@ export class Diagnosis {
   private outputLines(): string[] {
     const byOutput = new Map<string, NodeId[]>();
     for (const [id, { machine, output }] of this.nodes) {
-      if (machine.ctx.spares.includes(id)) continue;
+      if (machine.ctx.spares.includes(id) || this.relays.includes(id)) continue;
       const key = output.select().join("\n");
       if (key === "" && !machine.ctx.servers.includes(id)) continue;
       byOutput.set(key, [...(byOutput.get(key) ?? []), id]);

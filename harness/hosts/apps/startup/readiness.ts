@@ -41,7 +41,7 @@ export class Readiness {
   readonly sessions = new Map<NodeId, unknown>();
   readonly clients: readonly NodeId[];
   readonly restarts = new Restarts();
-  readonly diagnosis = new Diagnosis();
+  readonly diagnosis: Diagnosis;
   /** Gets each machine that is watched. */
   onMachine: ((machine: Machine) => void) | undefined;
   /** Set while something other than the clients keeps the app from being ready. */
@@ -62,6 +62,7 @@ export class Readiness {
 
   constructor(clients: readonly NodeId[], containers?: ContainerRun, relays: readonly NodeId[] = []) {
     this.relays = relays;
+    this.diagnosis = new Diagnosis(relays);
     this.containers = containers;
     this.longestStartMs = containers?.longestStartMs ?? longestStartMs;
     this.clients = clients;
