@@ -32,3 +32,10 @@ it("shows a page as one line of safe text", () => {
   const body = "<html><style>a { b: c }</style><h1>No\x1b\n\u202edatabase</h1> today";
   expect(describeResponse({ status: 500, headers: {}, body }, 11)).toBe("HTTP 500: No database...");
 });
+
+it.each([
+  ["<title>502 Bad Gateway</title><h1>502 Bad Gateway</h1><hr>nginx", "Bad Gateway nginx"],
+  ["<title>No database</title><h1>Sorry</h1>", "No database Sorry"],
+])("repeats neither the status nor the title of %s", (body, text) => {
+  expect(describeResponse({ status: 502, headers: {}, body }, 99)).toBe(`HTTP 502: ${text}`);
+});

@@ -147,11 +147,18 @@ export class ResponseReader {
   }
 }
 
+/** An error page often has its status in its title, and that title again as a heading. */
+function textOfPage(page: string, status: number): string {
+  const markup = /<(?:style|script)\b.*?(?:<\/(?:style|script)>|$)|<[^>]*>?/is;
+  const parts = page.split(markup).flatMap((part) => part.trim() || []);
+  const text = parts.filter((part, i) => part !== parts[i - 1]).join(" ");
+  return text.replace(new RegExp(`^${status} `), "");
+}
+
 /** Returns the status with the target of a redirect, or else with the start of the body's text. */
 export function describeResponse({ status, headers, body }: Response, maxLength: number): string {
   const { location } = headers;
   if (location !== undefined) return `HTTP ${status} to ${excerpt(location, maxLength)}`;
-  const markup = /<(style|script)\b.*?(?:<\/\1>|$)|<[^>]*>?/gis;
-  const text = excerpt(/^\s*</.test(body) ? body.replace(markup, " ") : body, maxLength);
+  const text = excerpt(/^\s*</.test(body) ? textOfPage(body, status) : body, maxLength);
   return text === "" ? `HTTP ${status}` : `HTTP ${status}: ${text}`;
 }
