@@ -96,6 +96,13 @@ it("marks the rows of a silence, even if another run has none", () => {
   expect(rows[1]!.resumption).toMatch(/, but web stopped talking to db$/);
 });
 
+it("says what the times exclude, and when a failed recreation happens in practice", () => {
+  const footnoteOf = (row: Disruption) => disruptionTable(valid.scenario, [row])!.footnote;
+  expect(footnoteOf(kill)).toBe("times exclude computation and container start-up");
+  expect(footnoteOf({ ...kill, name: "db:recreate" })).toContain("new address");
+  expect(footnoteOf({ ...smooth, name: "db:recreate" })).not.toContain("new address");
+});
+
 describe("an exceeded limit", () => {
   const slow: Disruption = { ...smooth, seed: 7, resumption: { kind: "resumed", afterUs: 900_000 } };
   const campaign = campaignWith(mergeRows([cutOff, { ...rollout, seed: 5 }, slow]), { limits });

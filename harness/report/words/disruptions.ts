@@ -52,6 +52,9 @@ type Replayed = Pick<Scenario, "file" | "case" | "strategy"> & Partial<Pick<Scen
 const hasNoWrites = ({ workload }: Replayed): boolean => workload?.name === "requests";
 
 const startNote = "times exclude container start-up";
+const serviceTimesNote = "times exclude computation and container start-up";
+const addressNote =
+  "recreated means at a new address, unless it is fixed (Docker often reuses the old one, but may not when several containers start together)";
 const unreachedNote = "without faults, the requests were not seen to reach this service";
 const shortRestNote = "not tested: late outages, because the workload has too few writes";
 const marks = { inferred: "*", spared: "†", unreached: "*" } as const;
@@ -92,13 +95,16 @@ export function disruptionTable(scenario: Replayed, disruptions: readonly Disrup
 const isUnreached = ({ unreached }: Disruption): boolean => unreached !== undefined;
 
 function serviceTable(scenario: Replayed, disruptions: readonly Disruption[]): DisruptionTable {
+  const rows = disruptions.map((row) => serviceRowOf(scenario, row));
+  const hasBadRecreation = disruptions.some(({ name }, i) => name.endsWith(":recreate") && rows[i]!.result === "bad");
   const footnotes = [
     ...(disruptions.some(isUnreached) ? [`${marks.unreached} ${unreachedNote}`] : []),
-    ...(disruptions.some(hasStartedServer) ? [startNote] : []),
+    ...(hasBadRecreation ? [addressNote] : []),
+    ...(disruptions.some(hasStartedServer) ? [serviceTimesNote] : []),
   ];
   return {
     head: { label: "disruption", resumption: "requests resume after", lost: "failed requests" },
-    rows: disruptions.map((row) => serviceRowOf(scenario, row)),
+    rows,
     ...(footnotes.length > 0 && { footnote: footnotes.join("; ") }),
     isOfService: true,
   };
