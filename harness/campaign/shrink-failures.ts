@@ -153,7 +153,8 @@ export class Shrinker {
     const { dispatch, prepared, isLocal, limitMs } = this;
     const { futures, analyses, onUnshrunk } = this.options;
     const open = groups.filter(({ first }) => !this.done.has(first.seed));
-    if (open.length > 0) this.options.onTable?.(disruptionsIn(parts));
+    const delaysResult = open.some(({ first }) => prepared.scenario.services === undefined || this.budgetOf(first) > 0);
+    if (delaysResult) this.options.onTable?.(disruptionsIn(parts));
     const untilMs = limitMs === undefined ? undefined : performance.timeOrigin + performance.now() + limitMs;
     const common = { kind: "failure", scenario: prepared.scenario, futures, analyses, untilMs, isLocal } as const;
     const all: Confirmed[] = [];

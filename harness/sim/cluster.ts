@@ -139,7 +139,6 @@ export class Cluster extends FaultableCluster {
       const words = typeof described === "string" ? { what: described } : { what: inWords(described), item: described };
       recorder.record("", 0, { kind: "fault", id, fault, phase, ...words, ...(step && { step }) });
     }
-    if (this.monitor === undefined) return;
     if (phase === "begin") this.faultPeriods.set(id, { fromUs: this.nowUs, toUs: Number.POSITIVE_INFINITY });
     else if (this.faultPeriods.get(id)?.toUs === Number.POSITIVE_INFINITY) this.endPeriod(id);
   }

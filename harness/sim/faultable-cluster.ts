@@ -48,7 +48,7 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   /** A world with files replaces it. */
   hasDamagedFiles: (node: NodeId) => boolean = () => false;
   readonly monitor: NodeId | undefined;
-  /** When each fault began and ended; kept only for a monitor. One whose node is still away ends at Infinity. */
+  /** When each fault began and ended. One whose node is still away ends at Infinity. */
   readonly faultPeriods = new Map<FaultId, { readonly fromUs: number; toUs: number }>();
   /** By fault: when the last process that got SIGTERM from it ended, in µs. */
   readonly terminatedUs = new Map<FaultId, number>();

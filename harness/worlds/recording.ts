@@ -39,6 +39,7 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
     events: cluster.events,
     messages: { sent: cluster.messages, ...cluster.fates },
     healAtUs: plan.healAtUs,
+    ...(settled?.failing && { faultsEndUs: endOfLastFault(plan, cluster) }),
     endUs: cluster.nowUs,
     settled,
     stop: cluster.stop,
@@ -58,6 +59,12 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
     silent: cluster.silentChecks,
     mutationSeen: cluster.mutationSeen,
   };
+}
+
+function endOfLastFault({ healAtUs }: Plan, { faultPeriods, firstEffectsUs }: Cluster): number {
+  const endsUs = [...faultPeriods].flatMap(([id, { toUs }]) => (firstEffectsUs.has(id) ? toUs : []));
+  const lastUs = Math.max(...endsUs);
+  return Number.isFinite(lastUs) ? lastUs : healAtUs;
 }
 
 /** In any other system, an operation with the same field belongs to its workload. */

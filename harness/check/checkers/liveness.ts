@@ -34,7 +34,7 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
     name: "liveness",
     demands: "After all faults have ended, every client gets a response within the settle time.",
     judge(recording) {
-      const { history, settled, exceeded, endUs } = recording;
+      const { history, settled, exceeded, endUs, faultsEndUs } = recording;
       if (settled === undefined || settled.unanswered.length === 0) return valid;
       const failing = describeFailing(settled, recording);
       if (settled.failing?.needsNoFault) return { verdict: "unknown", sentence: failing!, code: "not-answered" };
@@ -52,6 +52,7 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
             sentence,
             code: "liveness",
             atUs: endUs,
+            ...(faultsEndUs !== undefined && { data: { faultsEndUs } }),
             ...(node && { data: { node, ...(advice !== undefined && { advice }) } }),
           },
         };
@@ -64,13 +65,13 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
   };
 }
 
-function describeFailing({ failing }: Settled, { history, healAtUs }: Recording): string | undefined {
+function describeFailing({ failing }: Settled, { history, healAtUs, faultsEndUs = healAtUs }: Recording): string | undefined {
   if (failing === undefined) return undefined;
   const { reason = "", invokedAtUs } = history.findLast(({ id }) => id === failing.id)!;
   const counts = `${failing.failed} of the last ${failing.of} requests failed`;
   if (failing.needsNoFault) return describeCalmFailures(`${counts}, but they also fail without any fault`, reason);
-  const waited = formatUs(Math.floor((invokedAtUs - healAtUs) / 1_000_000) * 1_000_000);
-  return `${counts}, ${waited} after everything had healed; ${describeLastError(reason)}`;
+  const waited = formatUs(Math.floor((invokedAtUs - faultsEndUs) / 1_000_000) * 1_000_000);
+  return `${counts}, ${waited} after the last fault had ended; ${describeLastError(reason)}`;
 }
 
 /** Continues a clause about requests to a service that fail without faults. */

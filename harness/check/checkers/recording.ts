@@ -250,6 +250,8 @@ export interface Recording {
   readonly skipsWorkload?: true;
   /** When all faults ended. */
   readonly healAtUs: number;
+  /** If requests to a service keep failing: when the last fault with an effect ended, which may be long before the heal. */
+  readonly faultsEndUs?: number;
   readonly endUs: number;
   /** Absent if the run did not come to the heal. */
   readonly settled?: Settled | undefined;

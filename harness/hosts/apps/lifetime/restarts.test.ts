@@ -1,6 +1,9 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
+import { Secrets } from "../../../text/secrets.ts";
+import { maskedCrash } from "../../machine/printed.ts";
+import { cannotRecover, starts } from "../../machine/restart-invariant.ts";
 import { restartPolicyOf } from "../compose/restart-policy.ts";
-import { Restarts } from "./restarts.ts";
+import { Restarts, stayingDown } from "./restarts.ts";
 
 type Service = Parameters<typeof restartPolicyOf>[0];
 
@@ -47,4 +50,13 @@ it("begins anew when a fault starts the container", () => {
 it("repeats a start that seedquake made too early, and judges the next one", () => {
   expect(delaysOf({}, { isPremature: true })).toEqual([1_000]);
   expect(delaysOf({ restart: "on-failure:1" }, { isPremature: true })).toEqual([100, 1_000, 2_000]);
+});
+
+it("quotes a crash with the names of services, and without credentials", () => {
+  const { mask } = new Secrets([{ USER: "postgres", PASSWORD: "warehouse" }], undefined, ["postgres", "warehouse"]);
+  const crash = maskedCrash({ message: "an Error", printed: "postgres rejects warehouse", sourceLine: undefined }, mask);
+  const failure = stayingDown(restartPolicyOf({}), { code: 1, crash }, undefined, mask);
+  const fail = vi.fn();
+  starts.monitor({} as never, fail as never).facts![cannotRecover]!(failure as never, { node: "web" } as never);
+  expect(fail.mock.calls[0]![0]).toContain("printed: postgres rejects $PASSWORD");
 });

@@ -1,5 +1,6 @@
 /** Decides what follows the exit of a container, in a scenario that tests a service. */
 
+import { forReaders, type Mask } from "../../../text/secrets.ts";
 import type { RestartPolicy } from "../../machine/containers.ts";
 import { causeOf, silentExit } from "../../machine/crash.ts";
 import { printedAt } from "../../machine/printed.ts";
@@ -76,9 +77,17 @@ export class Restarts {
   }
 }
 
+/** It keeps public names in the text of a crash, unless shortening has hidden a secret from the mask. */
+function quoteOf(exit: Exit, mask: Mask | undefined): string | undefined {
+  const masked = printedAt(exit);
+  const original = exit.crash?.unmasked?.printed;
+  if (mask === undefined || original === undefined || mask(original) !== masked) return masked;
+  return forReaders(mask)(original);
+}
+
 /** Describes an exit after which the container stays down. `lastLine`: what it has printed last. */
-export function stayingDown(policy: RestartPolicy, exit: Exit, lastLine: string | undefined): RecoveryFailure {
-  const quoted = printedAt(exit);
+export function stayingDown(policy: RestartPolicy, exit: Exit, lastLine: string | undefined, mask?: Mask): RecoveryFailure {
+  const quoted = quoteOf(exit, mask);
   const printed = quoted === undefined || quoted === silentExit(exit.code) ? lastLine : quoted;
   const output = printed === undefined ? "it printed nothing" : `it last printed: ${printed}`;
   const limit = policy.maxRestarts !== undefined && exit.code !== 0 ? ", and has used up those restarts" : "";

@@ -84,6 +84,17 @@ it("says never in the row of a server that stays down", { tags: "gate" }, async 
   expect(status).toBe(1);
 });
 
+it("counts from the end of the last fault, and prints no table directly before the result", async () => {
+  const { said } = await run(
+    web(""),
+    { faults: ["tolerated"], supports: ["persistence"] },
+    "run s.yaml --workers 1 --shrink none",
+  );
+  expect(said).toMatch(/failed, 1\d\ds after the last fault had ended/);
+  expect(said).toMatch(/Since the last fault ended at \d{4}\.\d+ ms/);
+  expect(said).not.toContain("all rows so far");
+});
+
 it("shrinks an outage to its fault", async () => {
   const { status, said } = await run(web(""), {}, "run s.yaml --workers 1");
   expect(said).toMatch(/32 of the last 32 requests failed/);
@@ -144,4 +155,10 @@ it("fails the replay of a row that exceeds a limit", async () => {
   const { status, said } = await run(web("dial(); $bad = 9", "$status = 503 if $bad-- > 0"), limited, "replay s.yaml --seed 1");
   expect(said).toMatch(/over limit: /);
   expect(status, said).toBe(1);
+});
+
+it("names the crash of a child whose wrapper passes its exit code on", async () => {
+  const { command } = web(crash) as { command: string[] };
+  const { said } = await run({ image: "perl", command: ["sh", "-c", '"$$@"; exit $$?', "sh", ...command] });
+  expect(said).toMatch(/web dies of SIGSEGV[^;]* and stays down, because/);
 });

@@ -13,6 +13,8 @@ import { Stability } from "./stability.ts";
 const startingUs = 10_000_000;
 /** A container that lasts this long is in no crash loop, so its exits are only downtime. In µs. */
 const longestProbationUs = 20_000_000;
+/** A wrapper such as npm or a shell exits within this time after its child, in µs. */
+const wrapperExitUs = 5_000_000;
 
 export class ServiceLife extends ServerLife {
   override readonly stability = new Stability(longestProbationUs);
@@ -27,6 +29,7 @@ export class ServiceLife extends ServerLife {
   private sequel: Sequel | undefined;
   /** By this time, in µs, it and all other services had got through their starts. */
   private settledUs: number | undefined;
+  private crashedChild: { readonly exit: Exit; readonly atUs: number } | undefined;
 
   get staysDown(): boolean {
     return this.finalExit !== undefined;
@@ -57,11 +60,17 @@ export class ServiceLife extends ServerLife {
     this.noteStart();
   }
 
+  override onChildCrash(name: string, exit: Exit): void {
+    super.onChildCrash(name, exit);
+    this.crashedChild = { exit, atUs: this.run.cluster.nowUs };
+  }
+
   override onContainerExit(exit: ContainerExit): "restart" | "failed" {
     const isOrdered = exit.wasTerminating && exit.stopReason === undefined;
     const policy = exit.isSidecar ? { ...this.policy, after: "any exit" as const } : this.policy;
-    const next = this.decide(exit, isOrdered, policy);
-    super.onContainerExit(exit);
+    const explained = this.withCrashOfChild(exit);
+    const next = this.decide(explained, isOrdered, policy);
+    super.onContainerExit(this.sequel === undefined ? exit : explained);
     return next ?? "restart";
   }
 
@@ -69,11 +78,12 @@ export class ServiceLife extends ServerLife {
     // Only a control run can tell a worker that quits from a job that takes long.
     const mayBeJob = ended.code === 0 && !ended.hasListened && !this.hasServed;
     const isFinished = ended.isDone === true || (mayBeJob && this.policy.after !== "any exit");
-    const next = this.decide(ended, ended.wasTerminating || isFinished, this.policy);
+    const explained = this.withCrashOfChild(ended);
+    const next = this.decide(explained, ended.wasTerminating || isFinished, this.policy);
     const { restartDelayMs } = this;
     if (restartDelayMs !== undefined && !mayBeJob) this.restartsAtUs = this.run.cluster.nowUs + 1_000 * restartDelayMs;
     this.quitting = isFinished ? stayingDown(this.policy, ended, this.lastLine) : undefined;
-    const usual = super.onExit(ended);
+    const usual = super.onExit(this.sequel === undefined ? ended : explained);
     return next ?? usual;
   }
 
@@ -90,6 +100,14 @@ export class ServiceLife extends ServerLife {
 
   private get policy(): RestartPolicy {
     return this.machine.restartPolicy!;
+  }
+
+  /** A wrapper passes on the exit code of its child, and its last line is the same for every crash. */
+  private withCrashOfChild<Ended extends EndedProcess>(ended: Ended): Ended {
+    const child = this.crashedChild;
+    if (ended.crash !== undefined || ended.code === 0 || child?.exit.code !== ended.code) return ended;
+    const isRecent = this.run.cluster.nowUs - child.atUs <= Math.min(wrapperExitUs, 1_000 * ended.uptimeMs);
+    return isRecent ? { ...ended, crash: child.exit.crash } : ended;
   }
 
   private noteStart(): void {
@@ -129,7 +147,7 @@ export class ServiceLife extends ServerLife {
     const context = { isStarting, hasLaterFault, missesPeer: this.missesPeer(this.startedUs), excuse: this.excuseFor(ended) };
     this.sequel = this.restarts.onExit(policy, ended, context);
     if (this.sequel.delayMs !== undefined) return undefined;
-    const failure = stayingDown(policy, ended, this.lastLine);
+    const failure = stayingDown(policy, ended, this.lastLine, this.machine.mask);
     // A kill may interrupt this handler before the exit.
     ctx.whenApplied(() => {
       this.finalExit ??= failure;

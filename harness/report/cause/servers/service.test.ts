@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { crash, type Fields, invoke, log, many, operation, runOf } from "../../testing/server-stories.ts";
 import type { Cause } from "../model.ts";
+import { stepAt } from "./clue.ts";
 import { serviceCause } from "./service.ts";
 
 const stop = { node: "proxy", atUs: 1e7, when: "" };
@@ -60,4 +61,12 @@ it("opens the shell behind the proxy, on a server that is silent or else logs er
   const request = { kind: "deliver", node: "hung", from: "proxy", tcp: "data", channel: "message", message: {} };
   expect(nodeOf([])).toBe("web");
   expect(nodeOf([request, request])).toBe("hung");
+});
+
+it("leaves out what other servers log after a container has exited for good", () => {
+  const exit = { kind: "fact", node: "web", name: "exits", exit: { code: 1 } };
+  const violation = { check: "starts", code: "cannot-start", data: { node: "web" } };
+  const run = runOf([log("shutting down"), exit, log("redo starts")], [], { violation });
+  const steps = run.trace.map((record) => stepAt(record, record.kind, "operation"));
+  expect(serviceCause(run, { ...general, steps }).steps).toEqual(steps.slice(0, 2));
 });

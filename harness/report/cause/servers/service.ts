@@ -78,11 +78,12 @@ function logSection(run: TracedRun, ranked: readonly Line[][]): Section {
   return { title: "Unusual log lines", lines };
 }
 
-function requestSection({ history }: TracedRun, healUs: number): Section {
-  const ended = history.filter((one) => one.invokedAtUs >= healUs && Number.isFinite(endOf(one)));
+function requestSection({ history, violation }: TracedRun, healUs: number): Section {
+  const fromUs = Number(violation!.data?.["faultsEndUs"] ?? healUs);
+  const ended = history.filter((one) => one.invokedAtUs >= fromUs && Number.isFinite(endOf(one)));
   const failed = ended.filter(hasFailed).length;
   return {
-    title: `Since the heal at ${ms(healUs)} ms, ${failed} of ${count(ended.length, "request")} failed`,
+    title: `Since the last fault ended at ${ms(fromUs)} ms, ${failed} of ${count(ended.length, "request")} failed`,
     lines: errorLines({ failed, errors: errorsOf(ended).slice(0, max.errors) }),
   };
 }
@@ -113,9 +114,22 @@ function asSentence(text: string): string {
   return text.endsWith(".") ? text : `${text}.`;
 }
 
-/** Keeps the faults and the platform's events of the `general` story. It returns that story itself unless requests fail at the end. */
+/** What the others log after a container's last exit cannot explain that exit. */
+function withoutLaterLines(run: TracedRun, general: Cause): Cause {
+  const own = run.trace.filter(({ node }) => node === run.violation!.data?.["node"]);
+  const exit = own.findLast((record) => record.kind === "fact" && record.exit !== undefined);
+  if (exit === undefined) return general;
+  const later = serverLines(run).flatMap(({ record }) => (record.atUs > exit.atUs ? record : []));
+  const hasRestarted = own.some(({ kind, n }) => kind === "restart" && n > exit.n);
+  const hasReturned = hasRestarted || later.some(({ node }) => node === exit.node);
+  const dropped = new Set(later.map(({ n }) => n));
+  return hasReturned ? general : { ...general, steps: general.steps.filter(({ n }) => !dropped.has(n)) };
+}
+
+/** If requests fail at the end, it keeps only the faults and the platform's events of the `general` story. */
 export function serviceCause(run: TracedRun, general: Cause): Cause {
   const { violation, trace, history, disruption } = run;
+  if (violation?.code === "cannot-start") return withoutLaterLines(run, general);
   const healUs = trace.find(({ kind }) => kind === "heal")?.atUs;
   const fromUs = disruption?.fromUs ?? trace[firstFaultIn(run) - 1]?.atUs ?? 0;
   const failures = history.filter((one) => hasFailed(one) && endOf(one) >= fromUs);
