@@ -58,7 +58,7 @@ export function notesOf(
     ...(isPass ? durationNotes(metrics) : []),
     ...(isPass && results.valid > 0 ? assertionNotes(scenario, metrics) : []),
     ...connectWarnings(metrics.search),
-    ...(isPass ? droppedRequestWarnings(metrics.search?.disruptions, world.containers) : []),
+    ...droppedRequestWarnings(metrics.search?.disruptions, world.containers),
     ...delays.warnings,
     ...(areApart ? [] : statistics),
     ...(results.notes ?? []),

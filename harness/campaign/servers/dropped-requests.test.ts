@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { ContainerTraits } from "../../worlds/world.ts";
-import { rowWith } from "../testing/store.ts";
+import { campaignOf, rowWith, runWith, scenarioWith, searchWith } from "../testing/store.ts";
 import { droppedRequestWarnings } from "./dropped-requests.ts";
 
 const rollout = rowWith({ name: "web:restart", service: "web", requests: { sent: 210, failed: 4 } });
@@ -20,8 +20,16 @@ it("names only what the pods lack", () => {
   ]);
 });
 
-it("says nothing of a kill, a single replica or a clean rollout", () => {
+it("quotes the commonest error, also if the scenario fails", () => {
+  const requests = { sent: 210, failed: 4, errors: [{ reason: "read ECONNRESET", count: 3 }] };
+  const search = searchWith({ disruptions: [{ ...rollout, requests }] });
+  const { notes } = campaignOf(scenarioWith(""), [{ ...runWith({ search }), verdict: "invalid" }]);
+  expect(notes).toContain("warning: the rolling restart of web dropped 4 of 210 requests (3 x read ECONNRESET)");
+});
+
+it("says nothing of a kill, a lasting outage, a single replica or a clean rollout", () => {
   const rows = [
+    rowWith({ ...rollout, resumption: { kind: "never", waitedUs: 1 } }),
     rowWith({ ...rollout, name: "web:kill" }),
     rowWith({ ...rollout, requests: { sent: 210, failed: 4, failedAfterFault: 2 } }),
     rowWith({ ...rollout, requests: { sent: 210, failed: 0 } }),

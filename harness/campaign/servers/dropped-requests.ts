@@ -1,17 +1,24 @@
 /** Warns that a rolling restart has dropped requests, which violates no check. */
 
 import { type Disruption, judgedFailures, samplesOf, worstBy } from "../../check/disruptions.ts";
+import { cut, visible } from "../../text/data.ts";
 import { warning } from "../../text/notes.ts";
 import type { World } from "../../worlds/world.ts";
 
+const maxErrorLength = 100;
+
 /** Only what the manifests lack is named, since the requests do not show which pod has failed them. */
 function describeDrops(row: Disruption, containers: World["containers"]): string[] {
+  // A lasting outage is a violation, and has other causes.
+  if (row.resumption.kind === "never") return [];
   const { requests } = worstBy(samplesOf(row), judgedFailures) ?? {};
   const shouldServe = requests !== undefined && requests.failedAfterFault === undefined;
   if (row.name !== `${row.service}:restart` || !shouldServe || requests.failed === 0) return [];
   const lacks = containers?.get(row.servers[0]!)?.lacksForRollout ?? [];
   const hint = lacks.length === 0 ? "" : `, perhaps because its pods have no ${lacks.join(" and no ")}`;
-  return [`the rolling restart of ${row.service} dropped ${requests.failed} of ${requests.sent} requests${hint}`];
+  const [commonest] = requests.errors ?? [];
+  const quote = commonest === undefined ? "" : ` (${commonest.count} x ${cut(visible(commonest.reason), maxErrorLength)})`;
+  return [`the rolling restart of ${row.service} dropped ${requests.failed} of ${requests.sent} requests${quote}${hint}`];
 }
 
 /** Returns at most one note, for all services. */
