@@ -35,7 +35,7 @@ export interface Commands extends Pick<ExecutableOptions, "env" | "volumes" | "c
 }
 
 /** The usual CPU time of a system call together with the program's own computing before it, in µs. Most calls cause no event. */
-const workPerCallUs = 100;
+export const workPerCallUs = 100;
 
 let obstacle: { readonly text: string | undefined } | undefined;
 let straceFd: number | undefined;
@@ -79,7 +79,7 @@ export function commandsOf(host: NodeHost, launch: ExecutableLaunch): Commands {
 export function launchExecutable(host: ProcessHost, launch: ExecutableLaunch): ExecutableProcess {
   const commands = commandsOf(host, launch);
   host.files.home = launch.directory;
-  return startExecutable(host, { ...commands, argv: commands.main, onLine: launch.onLine });
+  return startExecutable(host, { ...commands, argv: commands.main, onLine: launch.onLine, onCall: undefined });
 }
 
 /** Creates the process of a node, which ends with the run. `container`: see `register`. */
@@ -92,6 +92,7 @@ export function startExecutable(host: ProcessHost, options: ExecutableOptions, c
       activity?.addWork(workPerCallUs);
       if (activity !== undefined && thread.process.table.threads.length > 1) activity.hasThreads = true;
       strace?.(thread, call, result);
+      options.onCall?.(thread, call, result);
     },
     onWarning: (text) => notice(`in the role ${host.ctx.role}, ${text}`),
     onChildCrash: (path, { message }) =>

@@ -4,6 +4,7 @@ import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
 import { maskOf } from "../../common/env-files.ts";
+import type { CallObserver } from "../../executables/runner.ts";
 import type { ContainerControl, RestartPolicy } from "../../machine/containers.ts";
 import type { MachineOptions } from "../../machine/options.ts";
 import type { ProcessHost } from "../../machine/process.ts";
@@ -18,6 +19,7 @@ import type { ControlPlane } from "./control-plane.ts";
 import { containerHost, podHost } from "./kubelet/container-host.ts";
 import { Pod, type PodSite } from "./kubelet/pod.ts";
 import type { PodSpec, Service } from "./manifests/model.ts";
+import { LatePorts } from "./network/late-ports.ts";
 import { ServiceProxy } from "./network/service-proxy.ts";
 import { PodPlatform } from "./platform.ts";
 import { emptyPodDisk, type PodSlot } from "./pod-slot.ts";
@@ -42,18 +44,20 @@ function processCreatorOf(
   host: ProcessHost,
   slot: PodSlot,
   { platform, spec, env, version }: PodRelease,
+  latePorts: LatePorts | undefined,
 ): ReturnType<PodSite["create"]> {
   const sandbox = slot.createSandbox(host, { spec, images: platform.images, env });
   const ofPod = slot.suffix;
   const suffix = version === "old" ? " (old)" : "";
   noteInput(`the manifests${suffix}`, platform.manifests.hash);
+  const onCall: CallObserver = (_thread, { entry }) => latePorts?.onCall(entry.name);
   return (container, onExit) => {
     const { name, kind, image } = container;
     const source =
       spec.containers.length > 1 ? ({ kind: "output", container: name, isInit: kind === "init" } as const) : undefined;
     const own = containerHost(host, source, onExit);
     noteInput(`the image ${image}${suffix}`, platform.images.digestOf(image));
-    return startExecutable(own, sandbox.optionsOf(container, own), name + ofPod);
+    return startExecutable(own, { ...sandbox.optionsOf(container, own), onCall }, name + ofPod);
   };
 }
 
@@ -63,6 +67,7 @@ function launchPod(host: ProcessHost, plane: ControlPlane, release: PodRelease):
   const { kind, name, backoffLimit } = slot.workload;
   let address: string | undefined;
   const own = podHost(host, () => address);
+  const latePorts = plane.view.testsService ? new LatePorts(own, plane.addressing, plane.view) : undefined;
   const pod: Pod = new Pod(own, {
     predecessor: slot.predecessor && { pod: slot.kubelet as Pod, onEnded: () => slot.removePredecessor() },
     spec,
@@ -70,11 +75,14 @@ function launchPod(host: ProcessHost, plane: ControlPlane, release: PodRelease):
     nowUs: plane.view.nowUs,
     obstacle: () => plane.obstacleOf(slot),
     create() {
-      const createProcess = processCreatorOf(own, slot, release);
+      const createProcess = processCreatorOf(own, slot, release, latePorts);
       address = host.address(host.id);
       return createProcess;
     },
-    publish: (state) => slot.publish(own.address(host.id), state),
+    publish(state) {
+      latePorts?.onReadiness(state.isServing && !state.isTerminating);
+      slot.publish(own.address(host.id), state);
+    },
     onFailure(container, exit) {
       if (++slot.failures <= backoffLimit || kind !== "Job" || !host.ctx.isCalm) return;
       const sentence = `the Job ${name} has reached its backoffLimit: its container ${container.name} ${describeResult(exit)}`;

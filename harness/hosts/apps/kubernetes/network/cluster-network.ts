@@ -16,6 +16,9 @@ export class ClusterNetwork extends AddressTable {
   readonly endpoints: Endpoints;
   readonly dns: ClusterDns;
   private readonly manifests: Pick<Manifests, "services" | "workloads" | "namespace">;
+  private readonly nowUs: () => number;
+  /** By the address and port of a pod: see `refuseUntil`. */
+  private readonly opensAtUs = new Map<string, number>();
 
   constructor(
     manifests: ClusterNetwork["manifests"],
@@ -24,6 +27,7 @@ export class ClusterNetwork extends AddressTable {
   ) {
     super(first, view);
     this.manifests = manifests;
+    this.nowUs = () => view.nowUs();
     this.endpoints = new Endpoints(view);
     this.dns = new ClusterDns(manifests, this.endpoints, view);
   }
@@ -65,6 +69,7 @@ export class ClusterNetwork extends AddressTable {
     const targets = this.targetsOf(service, port);
     if (targets.length === 0) return refusal;
     const [endpoint, target] = targets[(service.isSticky ? hashOfName(from.id) : from.draw()) % targets.length]!;
+    if (this.nowUs() < (this.opensAtUs.get(`${endpoint.address}:${target}`) ?? 0)) return refusal;
     const node = [...this.addresses].find(([, one]) => one === endpoint.address)?.[0] ?? endpoint.node;
     return super.route(from, endpoint.address, target) ?? { node, port: target, address: endpoint.address };
   }
@@ -75,6 +80,17 @@ export class ClusterNetwork extends AddressTable {
     return this.endpoints
       .usableOf(service)
       .flatMap((one) => (targets?.has(one.node) ? [[one, targets.get(one.node)!] as const] : []));
+  }
+
+  /** The TCP ports of a pod to which Services lead once it is ready. */
+  targetPortsOf(node: NodeId): number[] {
+    const ports = this.manifests.services.flatMap((service) => (service.publishesUnready ? [] : service.ports));
+    return ports.flatMap(({ protocol, targets }) => (protocol === "TCP" ? (targets.get(node) ?? []) : []));
+  }
+
+  /** Until then, this port of a pod refuses the connections that come through a ClusterIP. Probes still reach it. */
+  refuseUntil(address: string, port: number, untilUs: number): void {
+    this.opensAtUs.set(`${address}:${port}`, untilUs);
   }
 
   private onApiContact({ id }: Caller): void {
