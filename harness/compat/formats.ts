@@ -183,6 +183,8 @@ const lastFormatWith = {
   unaskedReplay: 8,
   /** Containers without a volume are judged as a store, and never as a service. */
   onlyStores: 8,
+  /** The root of a pod's volume keeps its first owner and mode. */
+  fixedVolumeRoots: 8,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

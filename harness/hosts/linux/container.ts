@@ -106,6 +106,8 @@ export interface Container {
   readonly mountPoints?: readonly MountPoint[] | undefined;
   /** The file locks of the other running containers. Undefined if it shares no volume. */
   readonly otherLocks?: (() => readonly Locks[]) | undefined;
+  /** Whether the sync of an unchanged file takes almost no time, as on Linux. Otherwise it takes as long as any other. */
+  readonly hasQuickSyncs?: boolean;
   /** Whether the path is in a volume or a bind mount, which programs expect on another device than the root. */
   isMounted(path: string): boolean;
   isReadOnly(path: string): boolean;

@@ -113,7 +113,7 @@ class ServiceNode {
     for (const line of skipped?.printed ?? []) host.print(line);
     for (const what of skipped?.unsupported ?? []) missingOptionsOf(host.id, `the role ${host.ctx.role}`).onUnsupported?.(what);
     const isHarmed = this.app.platform?.unharmed.includes(spec.node) !== true;
-    const placement = containers.placementOf(spec, host, isHarmed);
+    const placement = { ...containers.placementOf(spec, host, isHarmed), hasQuickSyncs: containers.view.testsService };
     const options = this.processOptions(containers.named(spec), host, placement, (node) => containers.isStopped(node));
     const process = startExecutable(host, { ...options, checkpoint: skipped?.checkpoint });
     containers.onLaunch(spec, process, host);

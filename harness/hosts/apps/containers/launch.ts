@@ -10,7 +10,7 @@ import type { ProcessHost } from "../../machine/process.ts";
 import type { ContainerSpec } from "./spec.ts";
 
 /** Where the files of one container are. */
-export interface Placement extends Pick<Container, "root" | "names" | "isStopped" | "sandbox" | "otherLocks"> {
+export interface Placement extends Pick<Container, "root" | "names" | "isStopped" | "sandbox" | "otherLocks" | "hasQuickSyncs"> {
   /** Its mounts that are not simply a part of its tree. */
   readonly mounts: readonly ContainerMount[];
 }

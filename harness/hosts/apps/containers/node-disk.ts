@@ -34,6 +34,7 @@ const pathIn = ({ rootId }: Attachment, id: string): string => id.slice(rootId.l
 
 export class NodeDisk implements StoredFiles {
   attached: Names | undefined;
+  isAttachedChangeable = false;
   /** What its machines are created with. */
   readonly image: Image;
   private readonly base: StoredFiles;

@@ -96,11 +96,9 @@ export class PodSlot {
     this.hasPod = true;
     this.spec = options.spec;
     const identity = identityOf(options.spec, this.workload, this.pods, host.address(node));
-    return new PodSandbox(
-      host,
-      { ...options, identity, disk: this.disk, names: network.dns, suffix: this.suffix, claims: this.claims },
-      isNewPod,
-    );
+    const { disk, suffix, claims } = this;
+    const ofSlot = { identity, disk, suffix, claims, names: network.dns, hasQuickSyncs: view.testsService };
+    return new PodSandbox(host, { ...options, ...ofSlot }, isNewPod);
   }
 
   publish(address: string, { isServing, isTerminating }: { readonly isServing: boolean; readonly isTerminating: boolean }): void {

@@ -24,6 +24,7 @@ export interface SandboxOptions {
   readonly suffix: string;
   /** The folder of each claim on the disk, by the name of the claim. A pod adds its new ones. */
   readonly claims: Map<string, string>;
+  readonly hasQuickSyncs: boolean;
   /** What the scenario adds to every container. */
   readonly env: Readonly<Record<string, unknown>>;
 }
@@ -46,6 +47,17 @@ function createFolders(files: Files, root: string, subPath: string): void {
   }
 }
 
+/** The kubelet gives a volume to the `fsGroup` whenever it mounts it. Here only the root changes, unless a fault of the disk prevents that. */
+function restoreGroup(files: Files, root: string, fsGroup: number): void {
+  try {
+    const { mode, gid } = files.must(root);
+    const shared = mode | 0o2770;
+    if (gid !== fsGroup || mode !== shared) files.chmod(root, shared, { gid: fsGroup });
+  } catch (error) {
+    if (!(error instanceof DiskError || error instanceof FileError)) throw error;
+  }
+}
+
 export class PodSandbox implements Sandbox {
   readonly parts = new Map<object, unknown>();
   readonly sharedMemory: Files;
@@ -59,18 +71,20 @@ export class PodSandbox implements Sandbox {
     this.options = options;
     this.sharedMemory = tmpfsAt(sharedMemoryFolder, host).files;
     const { spec, disk } = options;
+    disk.isAttachedChangeable = !host.ctx.legacy.fixedVolumeRoots;
     const owner = spec.fsGroup === undefined ? { mode: 0o777, gid: 0 } : { mode: 0o2777, gid: spec.fsGroup };
     for (const [name, volume] of spec.volumes) {
       if (volume.kind === "files") continue;
       const folder = this.folderOf(name);
       if (isInMemory(volume)) this.inMemory.set(name, tmpfsAt(`/${folder}`, host).files);
       else if (!disk.isAttached(folder) || (isNewPod && volume.kind === "emptyDir")) disk.attach(folder, noFiles, owner);
+      else if (spec.fsGroup !== undefined && disk.isAttachedChangeable) restoreGroup(host.files, `/${folder}`, spec.fsGroup);
     }
   }
 
   /** Gives the container a new root. `host`: the machine as that container sees it. */
   optionsOf(container: PodContainer, host: ProcessHost): ExecutableOptions {
-    const { spec: pod, identity, images, disk, names, env } = this.options;
+    const { spec: pod, identity, images, disk, names, env, hasQuickSyncs } = this.options;
     const { stored, volumes, ...files } = images.filesOf(pod, container, identity);
     const startup = withVariables(images.startupOf(pod, container, identity), env);
     const written = [fileAt("/etc/hosts", this.hostLines(), host), fileAt("/dev/termination-log", [], host)];
@@ -80,6 +94,7 @@ export class PodSandbox implements Sandbox {
       mounts: [...volumes.map((mount) => this.mountOf(mount)), ...ofKubelet],
       names,
       sandbox: this,
+      hasQuickSyncs,
     };
     const spec = { ...files, name: container.name, startup, hasReadOnlyRoot: container.hasReadOnlyRoot };
     return { argv: startup.argv, env: startup.env, volumes: [], container: containerOf(spec, host, placement) };

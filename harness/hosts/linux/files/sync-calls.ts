@@ -2,7 +2,7 @@
 
 import type { Allocation } from "../../machine/disk/changes.ts";
 import type { SyncOptions } from "../../machine/disk/disk-model.ts";
-import { usualSyncUs } from "../../machine/disk/sync-time.ts";
+import { cleanSyncUs, usualSyncUs } from "../../machine/disk/sync-time.ts";
 import type { SlowSync } from "../../machine/disk/syncs.ts";
 import {
   FALLOC_FL_COLLAPSE_RANGE,
@@ -43,10 +43,11 @@ const rangeFlags = new Flags("sync_file_range", {
 });
 
 /** Only the caller waits, and only what was written before the sync began becomes durable. */
-function awaitSync({ kernel }: Task, begun: SlowSync, result: number): Blocked {
+function awaitSync({ kernel }: Task, begun: SlowSync, result: number, isQuick = false): Blocked {
+  const us = isQuick ? cleanSyncUs : usualSyncUs(kernel.host.draw());
   return {
     isOver: () => false,
-    untilMs: kernel.nowMs + begun.ms + usualSyncUs(kernel.host.draw()) / 1_000,
+    untilMs: kernel.nowMs + begun.ms + us / 1_000,
     onSignal: "wait",
     finish(): number {
       begun.finish();
@@ -57,7 +58,9 @@ function awaitSync({ kernel }: Task, begun: SlowSync, result: number): Blocked {
 
 /** Syncs a file, and then returns `result`. */
 function syncFile(task: Task, { files, entry, isVolatile }: Inode, result = 0, options: SyncOptions = {}): Result {
-  return isVolatile ? result : awaitSync(task, files.beginSync(entry, options), result);
+  if (isVolatile) return result;
+  const isQuick = task.kernel.container?.hasQuickSyncs === true && files.isClean(entry);
+  return awaitSync(task, files.beginSync(entry, options), result, isQuick);
 }
 
 /** What msync(2) with MS_SYNC does for this range of a file. */

@@ -99,7 +99,12 @@ export class Directories {
 
 /** The names of a directory, with the attached folders if it is the root. */
 export function withAttached(id: string, names: Names, { stored }: Image): Names {
-  return id === "/" && stored?.attached !== undefined ? { ...names, ...stored.attached } : names;
+  if (id !== "/" || stored?.attached === undefined) return names;
+  const all = { ...names, ...stored.attached };
+  if (stored.isAttachedChangeable !== true) return all;
+  // The record has the changed owner and mode of a folder. A replacement has another id, and does not inherit them.
+  for (const [name, entry] of Object.entries(names)) if (entry.id === all[name]!.id) all[name] = entry;
+  return all;
 }
 
 /** The names in the value of a directory's record. */

@@ -282,6 +282,11 @@ export class Files extends Namespace {
     this.syncs.sync(entry, options);
   }
 
+  /** Whether it has not changed since its last sync began. */
+  isClean(entry: Entry): boolean {
+    return this.syncs.isClean(entry);
+  }
+
   /** Like `sync`, for a caller that waits while its process goes on. `ms` is what a slow disk adds to its time. @throws FileError EIO */
   beginSync(entry: Entry, options: SyncOptions = {}): SlowSync {
     this.step("sync", entry);

@@ -27,6 +27,8 @@ export interface StoredFiles {
   file(id: string): StoredFile | undefined;
   /** Further folders in the root directory, which a platform replaces without writing to the disk. */
   readonly attached?: Readonly<Record<string, Entry>> | undefined;
+  /** Whether programs can change the owners and modes of those folders. */
+  readonly isAttachedChangeable?: boolean;
 }
 
 /** A path that ends in a slash is a folder. The default mode of a file is 644. */

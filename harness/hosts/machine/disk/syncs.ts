@@ -21,6 +21,8 @@ interface StartedSync extends Pick<SlowSync, "finish"> {
   readonly cover: Cover | undefined;
 }
 
+const nameOnDisk = (entry: Entry): string => (entry.kind === "directory" ? recordOf(entry) : entry.id);
+
 export class Syncs {
   /** Counts the writes to the disk. */
   sequence = 0;
@@ -44,6 +46,11 @@ export class Syncs {
 
   onChange(name: string): void {
     this.changesOf(name).made++;
+  }
+
+  isClean(entry: Entry): boolean {
+    const changes = this.changes.get(nameOnDisk(entry));
+    return changes === undefined || changes.made === changes.synced;
   }
 
   /** @throws FileError EIO */
@@ -74,7 +81,7 @@ export class Syncs {
   }
 
   private startSync(entry: Entry, options: SyncOptions): StartedSync {
-    const sync = this.trySync(entry.kind === "directory" ? recordOf(entry) : entry.id, this.coversWholeFiles ? {} : options);
+    const sync = this.trySync(nameOnDisk(entry), this.coversWholeFiles ? {} : options);
     if (sync === undefined) throw new FileError("EIO");
     return sync;
   }
