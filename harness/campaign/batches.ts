@@ -137,8 +137,9 @@ export class Batches {
     const { dispatch } = this.work;
     let end: number | undefined;
     yield* this.shrinkNewFailures();
-    while (end === undefined) {
-      this.fill();
+    // A failed start may be pending. It usually ends the campaign, so no seed begins beside it.
+    if (this.pending.length === 0) this.fill();
+    for (;;) {
       const batch = this.pending.shift();
       if (batch === undefined) break;
       const result = (yield* wait(batch.result)) ?? [];
@@ -148,7 +149,9 @@ export class Batches {
       end = Array.isArray(result) ? this.addRuns(batch.stretch.from, result) : this.addTally(batch.stretch.from, result);
       this.writer?.flushIfDue(performance.now());
       this.showProgress();
-      if (end === undefined) yield* this.learn();
+      if (end !== undefined) break;
+      yield* this.learn();
+      this.fill();
     }
     this.writer?.flush();
     if (dispatch.dropBatches !== undefined) yield* wait(dispatch.dropBatches());
