@@ -241,7 +241,8 @@ export class DisruptionRun {
   /** Returns the longest interruption of the writes since this time, in µs. */
   longestSince(fromUs: number, lengthOf?: (one: Interruption) => number): Interruption | undefined {
     const { load, plan } = this;
-    const writes = load.writesSince(fromUs).map((write) => withoutLatency(write, load.latencyUs));
+    const fault = this.endedFaults.find((one) => one.fromUs >= fromUs);
+    const writes = load.writesSince(fromUs).map((write) => withoutLatency(write, load.latencyUs, fault?.fromUs));
     return longestInterruption(writes, load.streak, plan.hasShards ? this.usualUs : undefined, lengthOf);
   }
 

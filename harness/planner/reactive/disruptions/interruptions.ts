@@ -67,9 +67,15 @@ export function cutAt(endUs: number, periods: readonly Interruption[]): Interrup
   return periods.flatMap(({ fromUs, toUs }) => (fromUs < endUs ? { fromUs, toUs: Math.min(toUs, endUs) } : []));
 }
 
-/** Removes the time for which a request would also have waited without faults, in µs. */
-export function withoutLatency(write: Write, latencyUs: number): Write {
+/**
+ * Removes the time for which a request would also have waited without faults, in µs.
+ * One that was open when the first fault began, at `faultUs`, counts from then.
+ */
+export function withoutLatency(write: Write, latencyUs: number, faultUs = 0): Write {
+  if (latencyUs === 0) return write;
   const { sentUs, endedUs, isOk } = write;
-  if (isOk) return { ...write, endedUs: Math.max(sentUs, endedUs - latencyUs) };
-  return endedUs - sentUs < latencyUs ? { ...write, sentUs: endedUs } : write;
+  const fromUs = endedUs < faultUs ? sentUs : Math.max(sentUs, faultUs);
+  const delayUs = endedUs - sentUs - latencyUs;
+  if (isOk) return { ...write, sentUs: fromUs, endedUs: fromUs + Math.max(0, delayUs) };
+  return { ...write, sentUs: delayUs < 0 ? endedUs : fromUs };
 }

@@ -22,7 +22,7 @@ const items = itemsOf("kill", "terminate", "recreate", "partition");
 function play(
   name: RowName,
   fails: (server: string, sinceUs: number) => boolean,
-  { spared = [] as string[], failureUs = 0, latencyUs = 0, staysUnready = false } = {},
+  { spared = [] as string[], failureUs = 0, latencyUs = 0, staysUnready = false, losesOpen = false } = {},
 ) {
   const faults: { fault: string; params: Record<string, unknown>; toUs?: number }[] = [];
   const open = new Map<Parameters<StageListener["onReturn"]>[0], number>();
@@ -46,6 +46,7 @@ function play(
     begin(fault) {
       const record: (typeof faults)[number] = { ...fault };
       faults.push(record);
+      if (losesOpen) for (const one of open.keys()) Object.assign(one, { outcome: "info" });
       return (): void => {
         record.toUs = stage.nowUs;
       };
@@ -139,6 +140,13 @@ describe("a row", () => {
     expect(figures["requests-resume"]).toBeGreaterThanOrEqual(second);
     expect(figures["requests-resume"]).toBeLessThan(1.5 * second);
     expect(play("db:kill", (server) => server === "web-1", slow).row.resumption.kind).toBe("never");
+  });
+
+  it("does not count the time for which a request was open before the fault", () => {
+    const slow = { latencyUs: 10 * second, losesOpen: true };
+    const { figures } = play("db:outage", (_server, sinceUs) => sinceUs < second, slow);
+    expect(figures["requests-resume"]).toBeGreaterThanOrEqual(second);
+    expect(figures["requests-resume"]).toBeLessThan(1.5 * second);
   });
 
   it("says what has not recovered while the requests succeed", () => {
