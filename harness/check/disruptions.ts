@@ -167,6 +167,12 @@ export function worstBy<T>(samples: readonly T[], figure: (sample: T) => number 
   return samples.find((sample) => figure(sample) === max);
 }
 
+/** Returns the sample that a limit on this figure names. Of equal ones, it has the lowest seed. */
+export function worstSample(row: Disruption, figure: (sample: Sample) => number | undefined): Sample | undefined {
+  const samples = samplesOf(row).sort((a, b) => (a.seed ?? 0) - (b.seed ?? 0));
+  return worstBy(samples, figure);
+}
+
 /** Returns the count that the limit `failed-requests` judges, or undefined in the table of a store. */
 export function judgedFailures({ requests }: Sample): number | undefined {
   return requests?.failedAfterFault ?? requests?.failed;

@@ -1,6 +1,6 @@
 /** Warns that a rolling restart has dropped requests, which violates no check. */
 
-import { type Disruption, judgedFailures, samplesOf, worstBy } from "../../check/disruptions.ts";
+import { type Disruption, judgedFailures, worstSample } from "../../check/disruptions.ts";
 import { cut, visible } from "../../text/data.ts";
 import { warning } from "../../text/notes.ts";
 import type { World } from "../../worlds/world.ts";
@@ -11,7 +11,7 @@ const maxErrorLength = 100;
 function describeDrops(row: Disruption, containers: World["containers"]): string[] {
   // A lasting outage is a violation, and has other causes.
   if (row.resumption.kind === "never") return [];
-  const { requests } = worstBy(samplesOf(row), judgedFailures) ?? {};
+  const { requests } = worstSample(row, judgedFailures) ?? {};
   const shouldServe = requests !== undefined && requests.failedAfterFault === undefined;
   if (row.name !== `${row.service}:restart` || !shouldServe || requests.failed === 0) return [];
   const lacks = containers?.get(row.servers[0]!)?.lacksForRollout ?? [];

@@ -114,6 +114,14 @@ describe("an exceeded limit", () => {
     expect(text).not.toMatch(/write|leader|primary/);
   });
 
+  it("has the lowest seed of equal samples, like the sentence about the limit", () => {
+    const rows = mergeRows([
+      { ...rollout, seed: 5 },
+      { ...rollout, seed: 7, resumption: slow.resumption },
+    ]);
+    expect(disruptionTable(campaign.scenario, rows)!.rows[0]!.excess!.title).toContain("(seed 5)");
+  });
+
   it("is in the summaries", () => {
     const text = markdown(suite, setting);
     expect(text).toContain("| disruption | requests resume after | failed requests | seed |");

@@ -1,6 +1,14 @@
 /** Words the figures of one row in the table of an HTTP service, as its limits judge them. */
 
-import { type Disruption, judgedFailures, type RequestCounts, type Sample, samplesOf, worstBy } from "../../check/disruptions.ts";
+import {
+  type Disruption,
+  judgedFailures,
+  type RequestCounts,
+  type Sample,
+  samplesOf,
+  worstBy,
+  worstSample,
+} from "../../check/disruptions.ts";
 import { downtimeUs } from "../../run/metrics/figures.ts";
 import type { FigureName, Limit } from "../../worlds/scenario.ts";
 import { describeResumption, range, seconds } from "./disruption-cells.ts";
@@ -36,7 +44,7 @@ function describeTimes(fastest: Sample, slowest: Sample): string {
 /** Its text is "0.5 s", "2.6 s after it returned" or "0.5 to 0.9 s in 3 runs". */
 export function resumptionCell(row: Disruption, limits: readonly Limit[]): Cell {
   if (row.resumption.kind === "untested") return { text: describeResumption(row) };
-  const slowest = worstBy(samplesOf(row), downtimeUs)!;
+  const slowest = worstSample(row, downtimeUs)!;
   const fastest = worstBy(samplesOf(row), (sample) => -downtimeUs(sample))!;
   const runs = row.samples === undefined ? "" : ` in ${row.samples.count} runs`;
   const isOverLimit = downtimeUs(slowest) > limitOn("requests-resume", limits);
@@ -46,7 +54,7 @@ export function resumptionCell(row: Disruption, limits: readonly Limit[]): Cell 
 
 /** Its text is "4 of 210", "0 to 4 of 210", "44 of 90 (3 after it returned)" or "all". */
 export function failuresCell(row: Disruption, limits: readonly Limit[]): Cell {
-  const worst = worstBy(samplesOf(row), judgedFailures);
+  const worst = worstSample(row, judgedFailures);
   if (worst === undefined || row.resumption.kind === "untested") return { text: "" };
   const counts = samplesOf(row).flatMap(({ requests }) => requests ?? []);
   const { failed, sent } = worstBy(counts, (one) => one.failed)!;
