@@ -70,7 +70,9 @@ export function worldOfApp(hosting?: Hosting): World {
   };
   const run: World["run"] = (setup, plan, seed, options) => {
     const recording = confirmStall(runOnce, { ...setup, faults: withDatagramFaults(setup.faults) }, plan, seed, options);
-    return hosting?.mask === undefined ? recording : masked(recording, hosting.mask);
+    if (hosting?.mask === undefined) return recording;
+    const names = setup.scenario.servers.flatMap(({ id, role }) => [id, role]);
+    return masked(recording, hosting.mask, names);
   };
   const world: World = {
     ...appCapabilities,

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { forReaders, type Mask, Secrets, type Variables } from "../../text/secrets.ts";
+import { forReaders, type Mask, Secrets, type Variables, withNames } from "../../text/secrets.ts";
 import type { World } from "../../worlds/world.ts";
 import { decodeText, parseVariables } from "./variables.ts";
 
@@ -32,10 +32,11 @@ const structure = ["kind", "type"];
 
 /**
  * Masks what checkers quote and what signatures are made of. The responses in the history stay as they are until the checkers have judged
- * them: see run/secrets.ts.
+ * them: see run/secrets.ts. Remarks keep the `names` of servers and roles.
  */
-export function masked(recording: Recording, mask: Mask): Recording {
+export function masked(recording: Recording, mask: Mask, names: readonly string[] = []): Recording {
   const shown = forReaders(mask);
+  const inRemark = (text: string): string => withNames(shown(text), names, shown);
   const deep = (value: unknown, hide: Mask): unknown => {
     if (typeof value === "string") return hide(value);
     if (Array.isArray(value)) return value.map((one) => deep(one, hide));
@@ -50,7 +51,7 @@ export function masked(recording: Recording, mask: Mask): Recording {
   return {
     ...recording,
     ...(recording.hostLimit !== undefined && { hostLimit: shown(recording.hostLimit) }),
-    ...(recording.remarks && { remarks: recording.remarks.map((remark) => ({ ...remark, text: shown(remark.text) })) }),
+    ...(recording.remarks && { remarks: recording.remarks.map((remark) => ({ ...remark, text: inRemark(remark.text) })) }),
     trace: trace.map(inRecord),
     history: history.map((one) => (one.reason === undefined ? one : { ...one, reason: shown(one.reason) })),
     stop: stop && {
