@@ -333,17 +333,17 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     if (recorded !== undefined) out(`the digest matches ${recorded.where}`);
     if (!repeats) out(doesNotRepeat);
     if (violation !== undefined) return isExpected(scenario, violation) ? exit.asExpected : exit.violation;
-    if (exceedsLimit(alone)) return expectsExcess(scenario) ? exit.asExpected : exit.violation;
-    if (scenario.expect.kind === "violation") {
-      complain(`expected a violation of ${scenario.expect.check}, found none in this run`, "violation-not-found");
-      return exit.violation;
-    }
-    return bare.verdict === "valid" && isUnsearched !== true ? exit.asExpected : exit.undecided;
+    return statusWithoutViolation(scenario, exceedsLimit(alone), bare.verdict === "valid" && isUnsearched !== true);
   });
 }
 
-function expectsExcess({ expect }: Scenario): boolean {
-  return expect.kind === "violation" && expect.check === "limits";
+function statusWithoutViolation({ expect }: Scenario, isOverLimit: boolean, isValid: boolean): number {
+  if (isOverLimit) return expect.kind === "violation" && expect.check === "limits" ? exit.asExpected : exit.violation;
+  if (expect.kind === "violation") {
+    complain(`expected a violation of ${expect.check}, found none in this run`, "violation-not-found");
+    return exit.violation;
+  }
+  return isValid ? exit.asExpected : exit.undecided;
 }
 
 function remarkLine(remark: Remark): string {
