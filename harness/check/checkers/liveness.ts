@@ -76,7 +76,7 @@ function describeFailing({ failing }: Settled, { history, healAtUs, faultsEndUs 
 
 /** Continues a clause about requests to a service that fail without faults. */
 export function describeCalmFailures(clause: string, lastError: string): string {
-  const advice = "the service must bear ten requests a second, so raise its rate limit or use another URL";
+  const advice = "the URL must serve ten requests a second without errors, so fix them, raise any rate limit, or use another URL";
   return `${clause}; ${advice}; ${describeLastError(lastError)}`;
 }
 

@@ -45,7 +45,7 @@ export class Streak {
   private readonly shortest: number;
   private deadlineUs: number;
   private extensions = 0;
-  /** After a relapse, the streak begins anew with the request of this index, and has at least until `graceEndUs`. */
+  /** After a relapse, the streak restarts with the request of this index, and has at least until `graceEndUs`. */
   private streakFrom = 0;
   private graceEndUs = 0;
 

@@ -41,7 +41,7 @@ it("doubles the wait up to a minute, unless the container has run for 10 s", () 
   expect(new Set(delaysOf({ restart: "always" }, { uptimeMs: 10_000 }))).toEqual(new Set([100]));
 });
 
-it("begins anew when a fault starts the container", () => {
+it("is reset when a fault starts the container", () => {
   const restarts = new Restarts();
   delaysOf({ restart: "on-failure:2" }, {}, restarts);
   expect(delaysOf({ restart: "on-failure:2" }, {}, restarts)).toEqual([100, 200]);

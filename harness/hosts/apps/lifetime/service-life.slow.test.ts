@@ -129,7 +129,7 @@ it.each([
 
 const minute = { requests: { operations: 100, within: "60s" } };
 
-it("begins the back-off of a pod anew with each fault", async () => {
+it("resets the back-off of a pod with each fault", async () => {
   const faults = ["1s", "50s"].map((at) => ({ ...outage, at }));
   const { said } = await runPods("Always", faults, { workload: minute }, "replay s.yaml --seed 1 --log-level debug");
   expect(said.match(/web waits 10s for its restart/g)).toHaveLength(2);

@@ -155,7 +155,7 @@ export class ServiceLife extends ServerLife {
     return "failed";
   }
 
-  /** Whoever repairs a disk also starts its container again. */
+  /** Repairing a disk also restarts its container. */
   private excuseFor(ended: EndedProcess): string | undefined {
     const node = this.circumstances(ended);
     if (this.run.isAppStarting()) return "while the stack was starting";
