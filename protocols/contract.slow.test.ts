@@ -77,20 +77,18 @@ describe.each(
     expect([...blind]).toEqual([]);
   });
 
-  it.each(mutantScenarios([protocol], read, within).map((job) => [job.mutant.name, job] as const))(
-    "is caught when %s",
-    { tags: "gate" },
-    (mutant, job) => {
-      const prepared = prepareOnce(job.scenario);
-      const key = mutantKey(name, mutant);
-      const recorded = foundAt[key] === undefined ? [] : [foundAt[key]];
-      const seeds = update ? [...recorded, ...seedsUpTo(within)] : recorded;
-      const found = seeds.find((seed) => runOnce(prepared, seed).verdict === "invalid");
-      const problem = update
-        ? `${within} runs of ${job.scenario.file} did not catch ${mutant}: ${job.mutant.breaks}`
-        : `No recorded seed of ${job.scenario.file} shows ${mutant}. If the mutant is new or runs have changed on purpose, run: npm run test:record -- -t '^${name} '`;
-      expect(found, problem).toBeDefined();
-      foundAt[key] = found!;
-    },
-  );
+  it.each(
+    mutantScenarios([protocol], read, within).map((job) => [job.mutant.name, job] as const),
+  )("is caught when %s", (mutant, job) => {
+    const prepared = prepareOnce(job.scenario);
+    const key = mutantKey(name, mutant);
+    const recorded = foundAt[key] === undefined ? [] : [foundAt[key]];
+    const seeds = update ? [...recorded, ...seedsUpTo(within)] : recorded;
+    const found = seeds.find((seed) => runOnce(prepared, seed).verdict === "invalid");
+    const problem = update
+      ? `${within} runs of ${job.scenario.file} did not catch ${mutant}: ${job.mutant.breaks}`
+      : `No recorded seed of ${job.scenario.file} shows ${mutant}. If the mutant is new or runs have changed on purpose, run: npm run test:record -- -t '^${name} '`;
+    expect(found, problem).toBeDefined();
+    foundAt[key] = found!;
+  });
 });

@@ -51,7 +51,7 @@ it("gives ten seeds in a row the same boot if that is very long", () => {
   expect([1, 10, 11, 21].map((seed) => bootSeedOf(seed, "in a row"))).toEqual([measuredSeed, measuredSeed, 2, 3]);
 });
 
-it("makes the same runs from a kept boot as from new processes, and counts that boot once", { tags: "gate" }, async () => {
+it("makes the same runs from a kept boot as from new processes, and counts that boot once", async () => {
   define(server(8_000, MAP_SHARED));
   const { status, said } = await run("ids.yaml", "--runs", "6", "--check-determinism", "--verbose");
   expect(status).toBe(0);

@@ -1,5 +1,4 @@
 /** `run` builds an app when its turn comes, and `list` builds none. */
-// @module-tag gate
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -174,7 +174,7 @@ describe("the package", () => {
       expect([status, out]).toEqual([0, expect.stringContaining("3 scenarios: 3 as expected")]);
     });
 
-    inGate("repeats what its README says", () => {
+    inFullRun("repeats what its README says", () => {
       const [, command] = /(npx seedquake replay .*)/.exec(readFileSync(join(project, "README.md"), "utf8"))!;
       const [first, ...args] = command!.split(" ");
       const { status, out } = type(project, first!, ...args);
@@ -243,7 +243,7 @@ describe("the package", () => {
       rmSync(join(project, "released"), { recursive: true });
     });
 
-    inGate("hosts an app, finds its bug, and writes a page about it", () => {
+    inFullRun("hosts an app, finds its bug, and writes a page about it", () => {
       const scenario = "node_modules/seedquake/scenarios/apps/counter";
       cpSync(join(project, scenario), join(project, "counter"), { recursive: true });
       const { status, out } = type(

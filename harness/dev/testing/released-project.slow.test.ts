@@ -1,5 +1,4 @@
 /** A project in which the first release ran two shards, saved a regression and began a trend. Today's commands go on from its files. */
-// @module-tag gate
 
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

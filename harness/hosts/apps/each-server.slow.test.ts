@@ -107,7 +107,7 @@ describe("a saved plan", () => {
 });
 
 describe("a pass", () => {
-  it("names the servers that only `ready` has asked, and claims no certainty", { tags: "gate" }, async () => {
+  it("names the servers that only `ready` has asked, and claims no certainty", async () => {
     const { status, said } = await run(scenario("first"), "--runs", "6");
     expect(said).toContain("api2, api3 got no request from any client");
     expect([status, said.includes("certainty")]).toEqual([0, false]);

@@ -121,7 +121,7 @@ it("nor when a test command fails", async () => {
   expectNoLeak(words, said, "cannot log in with $DB_PASSWORD");
 });
 
-it("a secret that is a common word changes no verdict", { tags: "gate" }, async () => {
+it("a secret that is a common word changes no verdict", async () => {
   expect((await runLeaky("throws", "Traceback")).said).toContain("died of an uncaught KeyError");
   expect((await runLeaky("aborts", "postgres", { expectedExits: ["/failed: postgres/"] })).status).toBe(0);
 });

@@ -1,4 +1,3 @@
-// @module-tag gate
 /** A server that waits for a dead peer without a timeout of its own. */
 
 import { expect, it } from "vitest";

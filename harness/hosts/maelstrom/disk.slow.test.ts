@@ -31,7 +31,7 @@ const scenario = [
 ];
 const needsStrict = "needs the strict disk model";
 
-it("a failure says if it needs the strict disk model, and the scenario passes with ext4", { tags: "gate" }, async () => {
+it("a failure says if it needs the strict disk model, and the scenario passes with ext4", async () => {
   const lines = [...scenario, "env: { THEN: sync }"];
   const { said, status } = await run(write("strict.yaml", ...lines), "--bail", "--futures", "1");
   expect([status, said]).toEqual([1, expect.stringContaining(needsStrict)]);

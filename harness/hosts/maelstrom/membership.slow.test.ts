@@ -57,7 +57,7 @@ describe("a program that supports membership", () => {
     ["exits", replace, 0, /2 accepted/],
     ["quits", replace, 1, /n0 exited with code 0/],
     ["wrong-type", replace, 1, /expected the type add_server_ok/],
-  ])("in the mode %s", { tags: "gate" }, async (mode, faults, status, message) => {
+  ])("in the mode %s", async (mode, faults, status, message) => {
     const result = await run(scenario(mode, faults), "--shrink", "none");
     expect({ ...result, said: result.said.replace(/\s+/g, " ") }).toEqual({ status, said: expect.stringMatching(message) });
   });

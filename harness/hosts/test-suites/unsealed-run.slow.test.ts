@@ -1,5 +1,4 @@
 /** Without isolation, suites that reach outside have exactly the effects of their plain tests, and their races are still found. */
-// @module-tag gate
 
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
@@ -64,7 +63,7 @@ async function race(fixture: string, set: PackageSet, command: string) {
   };
 }
 
-describe("tests that set a file of the user aside, and fail while a program is blocked", () => {
+describe("tests that set a file of the user aside, and fail while a program is blocked", { tags: "gate" }, () => {
   const [setUp, tearDown] = ["cp .env .env.bak && cp .env.test .env", "mv .env.bak .env"];
   async function raceWith(command: string, scripts: object, more: Partial<SuiteOptions> = {}) {
     const folder = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-aside-")));
@@ -150,7 +149,7 @@ describe.skipIf(lacks("postgres"))("without isolation", () => {
     expect([signals, result.coverage.operations[0]?.reason], output).toEqual([1, reason]);
   });
 
-  it("nothing that a Node.js attempt has queued leaves the process", async () => {
+  it("nothing that a Node.js attempt has queued leaves the process", { tags: "gate" }, async () => {
     const logs = Object.fromEntries(["exit", "late", "pipe", "shell"].map((name) => [`${name}.log`, "line\n"]));
     expect(await race("race-shop", packageSets.raceShop, "node --test test/outside/outside.spec.js")).toEqual({
       calls: ["/charge", "/child", "/datagram", "/kept", "/queue", "/thread"],

@@ -74,7 +74,7 @@ describe("a server that stays down", () => {
     expect(lossCount()).toBe(1);
   });
 
-  it("is no copy that its shard needs", { tags: "gate" }, async () => {
+  it("is no copy that its shard needs", async () => {
     const { said, status } = await run(scenarioOf(pairs, ...failover), "--runs", "1", "--verbose", ...reactively);
     expect(status, said).toBe(0);
     expect(said).toContain("not tested: `failover`, a leader that stays down");

@@ -189,7 +189,6 @@ export const kinds: Readonly<Record<SystemKind | "http-service", Kind>> = {
     ],
   },
   manifests: {
-    isInGate: true,
     system: { kubernetes: "../deploy", images, connect: "etcd://store-0" },
     shardedRuns: 2,
     needsImage: true,

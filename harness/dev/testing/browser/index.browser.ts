@@ -32,7 +32,7 @@ describe.skipIf(missing !== undefined)("the index", () => {
     await release(page);
   });
 
-  it("lists a suite, searches it, and leads to each failure", { tags: "gate" }, async () => {
+  it("lists a suite, searches it, and leads to each failure", async () => {
     const { page, complaints } = await open("suite");
     expect(await page.locator(".suite tbody tr").count()).toBe(examples.length);
     expect(await page.locator("h2").first().innerText()).toMatch(/^raft \d+ as expected$/);

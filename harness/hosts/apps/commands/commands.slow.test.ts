@@ -259,7 +259,7 @@ describe("assertions", () => {
     await expectResult(gate("rule 2"), 1);
   });
 
-  it("that are known hide no later failure, which then replays and gets its own entry", { tags: "gate" }, async () => {
+  it("that are known hide no later failure, which then replays and gets its own entry", async () => {
     const gate = (messages: string[], ...args: string[]) => {
       const roles = service(holds, "sleep 0.2", ...messages.map((message) => reporting(message, { condition: false })));
       return check(roles, {}, "--baseline", "known.json", ...args);

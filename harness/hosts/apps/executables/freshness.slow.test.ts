@@ -1,5 +1,3 @@
-// @module-tag gate
-
 import { existsSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";

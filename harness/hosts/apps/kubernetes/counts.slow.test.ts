@@ -12,7 +12,7 @@ const limits = {
   seed: { count: 1, virtualUs: 188_000_000, events: 20_900, roundTrips: 20_300 },
 } as const;
 
-it("runs three pods with delayed probes within its counts", { timeout: 200_000, tags: "gate" }, async () => {
+it("runs three pods with delayed probes within its counts", { timeout: 200_000 }, async () => {
   const faults = [{ recreate: "db-2", at: "1s", "back-after": "1s" }];
   const workload = { "set-full": { operations: 20, within: "20s" } };
   // A quiet cluster would be watched for longer, since that costs little.

@@ -65,7 +65,7 @@ describe("an executable", () => {
     expect(status).toBe(0);
   });
 
-  it("must not abort forever, even if its role expects aborts", { tags: "gate" }, async () => {
+  it("must not abort forever, even if its role expects aborts", async () => {
     const { said, status } = await runWith("always-aborts", kill, { executable: "./mortal", expectedExits: [134] });
     expect(said).toMatch(/ids2 cannot be restarted: it crashed \d+ times in a row, last with SIGABRT/);
     expect(status).toBe(1);

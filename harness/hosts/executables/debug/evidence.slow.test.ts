@@ -19,7 +19,7 @@ async function expectScript(script: string, faults: object[], status: number, te
 const once = (command: string): string => `[ -e /data/ran ] && exec sleep infinity; : >/data/ran; sleep 1; exec ${command}`;
 
 describe("a trace", () => {
-  it("is a crash of Python only if the interpreter has printed it", { tags: "gate" }, async () => {
+  it("is a crash of Python only if the interpreter has printed it", async () => {
     const expectHandler = (handler: string, status: number, text: string) => {
       write("program", "import sys, traceback", "try: {}['lease']", `except KeyError: ${handler}`);
       return expectScript(once(`${python} program`), pause, status, text);
@@ -54,7 +54,7 @@ describe("a programming error in a process without a port", { tags: "gate" }, ()
   });
 });
 
-it("a missing feature is blamed only if the program has not gone on", { tags: "gate" }, async () => {
+it("a missing feature is blamed only if the program has not gone on", async () => {
   const expectAfter = (next: string, status: number, text: string) => {
     write("main.c", "#include <stdio.h>", `int main(void) { syscall(276, 0, 0, 0, 0); ${next}; return 1; }`);
     build("gcc -w -std=gnu89 main.c -o program");

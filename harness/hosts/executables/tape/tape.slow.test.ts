@@ -1,7 +1,5 @@
 /** A run with the tape equals the same run on real processes. */
 
-// @module-tag gate
-
 import { copyFileSync } from "node:fs";
 import { afterEach, beforeAll, expect, it, vi } from "vitest";
 import { printing } from "../../machine/printing.ts";

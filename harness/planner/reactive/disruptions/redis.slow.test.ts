@@ -54,7 +54,7 @@ describe("a primary that stays down", () => {
 
   it("must be replaced behind a Service", () => expectFailure(manifests(), "redis://a"));
 
-  it("is replaced by a Sentinel that may promote the replica", { tags: "gate" }, async () => {
+  it("is replaced by a Sentinel that may promote the replica", async () => {
     const { status, said } = await lose(compose({ ...pair(100), sentinel }), "redis+sentinel://sentinel/m", "--runs 2");
     expect(said).toMatch(/primary stays down [\d.]+ s/);
     expect(status).toBe(0);
