@@ -18,7 +18,7 @@ const others = { kinds: 4, ofEachKind: 4 } as const;
 const maxFirstWrites = 300;
 const usualFailoverUs = 500_000;
 /** Every third run repeats one of these moves, in turn. */
-const repeatedMoves = ["reconfigure", "stall", "interrupt", "interrupt", "reconfigure", "catch-up", "interrupt", "interrupt"];
+const repeatedMoves = ["reconfigure", "stall", "interrupt", "cascade", "reconfigure", "catch-up", "cascade", "interrupt"];
 
 export function reactive(draft: Draft): void {
   const { app, context, plan, chance } = draft;
@@ -110,8 +110,9 @@ function otherFaultsOf(draft: Draft): ReactivePlan["others"] {
 }
 
 function repeatedMoveOf({ turn, app }: Draft): string {
-  const name = repeatedMoves[Math.floor(turn / 3) % repeatedMoves.length]!;
-  const applies = name === "reconfigure" ? app.meets.membership : name !== "stall" || "slow-sync" in app.targets;
-  if (applies && name !== "interrupt") return name;
-  return "recreate" in app.targets && turn % 2 === 0 ? "recreate" : "interrupt";
+  let name = repeatedMoves[Math.floor(turn / 3) % repeatedMoves.length]!;
+  if (name === "reconfigure" && !app.meets.membership) name = "cascade";
+  if (name === "stall" && !("slow-sync" in app.targets)) name = "interrupt";
+  const isInterruption = name === "interrupt" || name === "cascade";
+  return isInterruption && "recreate" in app.targets && turn % 2 === 0 ? "recreate" : name;
 }

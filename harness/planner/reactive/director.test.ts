@@ -1,6 +1,6 @@
 /** The reactive search on a protocol, whose runs are cheap. director.slow.test.ts has real servers. */
 
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { faults } from "../../faults/index.ts";
 import { occasionText } from "../../report/cause/faults/occasion.ts";
@@ -11,6 +11,8 @@ import { rootSeed } from "../../run/seeds.ts";
 import { runOnce, runTraced } from "../../run/simulate.ts";
 import { asExplicit, loadScenario, writeExplicit } from "../../scenario/index.ts";
 import { workloads } from "../../workloads/index.ts";
+import { moves } from "./moves.ts";
+import { Scene } from "./scene.ts";
 
 const catalogue = { protocols, workloads, faults };
 
@@ -95,4 +97,26 @@ test("some outages end in the middle of an election", () => {
     );
   });
   expect(interruptions.length).toBeGreaterThan(3);
+});
+
+test("a cascade interrupts two recoveries, the second one later, and lets the third complete", () => {
+  const prepared = raft("nodes: 3");
+  const waits = vi.spyOn(Scene.prototype, "awaitService");
+  const { play } = moves.cascade;
+  const cascades: { depths: (number | undefined)[]; served: boolean[] }[] = [];
+  vi.spyOn(moves.cascade, "play").mockImplementation((scene, pickOutage) => {
+    waits.mockClear();
+    play(scene, pickOutage);
+    cascades.push({
+      depths: waits.mock.calls.map(([depth]) => depth?.nth),
+      served: waits.mock.results.map(({ value }) => value !== undefined),
+    });
+  });
+  onTestFinished(() => void vi.restoreAllMocks());
+
+  const repeating = seeds(24).filter((seed) => prepared.plan(seed).reactive!.repeatedMove === "cascade");
+  for (const seed of repeating) expect(runOnce(prepared, seed).verdict).toBe("valid");
+  for (const { depths } of cascades) expect(depths[1]).toBeGreaterThan(depths[0]!);
+  const complete = cascades.filter(({ served }) => served.join() === "false,false,true");
+  expect(complete.length).toBeGreaterThan(cascades.length / 3);
 });

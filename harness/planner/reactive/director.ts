@@ -6,7 +6,7 @@ import type { Director } from "../../worlds/stage.ts";
 import { Chance } from "../common/chance.ts";
 import { disruptionDirector } from "./disruptions/director.ts";
 import { loseServer } from "./lose-server.ts";
-import { deposeLeader, type Move, moves } from "./moves.ts";
+import { deposeLeader, earlyDepths, type Move, moves } from "./moves.ts";
 import { type Outage, outages } from "./outages.ts";
 import { type ClientFacts, Requests } from "./requests.ts";
 import { Scene } from "./scene.ts";
@@ -63,7 +63,7 @@ function playMoves(scene: Scene): void {
   const { chance, plan, requests } = scene;
   const allowed = outages.filter(({ word }) => scene.allows(word));
   const isRepetitive = plan.repeatedMove !== undefined;
-  if (isRepetitive) scene.habit = { nth: chance.pick([1, 2, 2, 3]), isOfSecond: false };
+  if (isRepetitive) scene.habit = { nth: chance.pick(earlyDepths), isOfSecond: false };
   const some = allowed.filter(({ links }) => (isRepetitive ? links === "both" && chance.odds(80) : chance.odds(50)));
   // A restart of a real server may cost as much as many outages.
   const costOf = ({ word, links }: Outage): number => (links === undefined && word !== "pause" ? plan.restartCost : 1);
@@ -75,6 +75,7 @@ function playMoves(scene: Scene): void {
   const weights = new Map<Move, number>();
   for (const [name, move] of Object.entries<Move>(moves)) {
     if (move.needs !== undefined && !scene.allows(move.needs)) continue;
+    if (move.isOnlyRepeated && name !== plan.repeatedMove) continue;
     const factor = move === moves.failover || move === moves.interrupt ? 1 : chance.between(0, 2);
     const share = name === plan.repeatedMove ? repeatedWeight : factor;
     weights.set(

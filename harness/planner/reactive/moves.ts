@@ -16,6 +16,8 @@ export interface Move {
   readonly isPrelude?: true;
   /** A scenario that does not tolerate this fault has no such move, and generates no weight for it. */
   readonly needs?: string;
+  /** It occurs only in the runs that repeat it. */
+  readonly isOnlyRepeated?: true;
   /** Default: always. */
   applies?(scene: Scene): boolean;
   /** `pickOutage`: one of the run's kinds of outage that these servers may get. */
@@ -24,6 +26,8 @@ export interface Move {
 
 type PickOutage = Parameters<Move["play"]>[1];
 
+/** The rounds at which a recovery has begun but not yet spread. The second is usually a new leader's first message. */
+export const earlyDepths = [1, 2, 2, 3];
 const maxDepth = 5;
 const requestsInStall = 32;
 const writesInSplit = 3;
@@ -41,6 +45,12 @@ export const moves = {
       "an outage that ends at a message of the election or recovery that follows; its sender is often the next to be out",
     weight: 10,
     play: (scene, pick) => outage(scene, pick, depthOf(scene)),
+  },
+  cascade: {
+    description: "two recoveries in a row are interrupted, the second at a later message, and a third completes",
+    weight: 10,
+    isOnlyRepeated: true,
+    play: cascade,
   },
   restart: {
     description: "a crash with an immediate restart, mostly of the server that has just sent something",
@@ -144,6 +154,17 @@ function beginOutage(scene: Scene, pickOutage: PickOutage, target = scene.choose
 function outage(scene: Scene, pickOutage: PickOutage, depth: Depth | undefined): void {
   beginOutage(scene, pickOutage);
   work(scene, scene.awaitService(depth));
+}
+
+/** Unfinished recoveries leave conflicting states. The conflict shows only when a later recovery completes without one of those servers. */
+function cascade(scene: Scene, pickOutage: PickOutage): void {
+  const { chance } = scene;
+  const first = chance.pick(earlyDepths);
+  for (const nth of [first, chance.between(first + 1, maxDepth)]) {
+    outage(scene, pickOutage, { nth, isOfSecond: false });
+    scene.endOutage();
+  }
+  outage(scene, pickOutage, undefined);
 }
 
 /** The majority has acknowledged a write at `server`, which those that are out have missed. */
