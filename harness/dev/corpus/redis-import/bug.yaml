@@ -9,6 +9,17 @@ aimed:
   # The replica wins without knowing of the new slot. The old primary keeps that slot, and deletes the keys of the others while it is paused.
   description: Redis Cluster survives the import of a slot during a manual failover
   app: ./import.app.ts
+  nodes: 4
+  # The election ends before the others learn of the import. Both primaries then have the same epoch, and their random ids decide.
+  network:
+    links:
+      redis1 -> redis2: 20ms
+      redis1 -> redis3: 20ms
+      redis1 -> redis4: 20ms
+      redis2 -> redis4: 1ms
+      redis3 -> redis4: 1ms
+      redis4 -> redis2: 1ms
+      redis4 -> redis3: 1ms
   clients: 1
   workload: { requests: { operations: 3, within: 100ms } }
   faults: []
