@@ -44,9 +44,11 @@ export function namesInOrder(rows: readonly Pick<Disruption, "name">[]): RowName
 const firstMakeUpSeed = 1_000_001;
 /** Baselines record make-up seeds, so a disruption that a later release has added gets a later one. */
 const addedNames: readonly DisruptionName[] = ["returns-in-failover", "replica-stays-down"];
-const makeUpOrder = [...disruptionNames.filter((name) => !addedNames.includes(name)), ...addedNames];
 
-const makeUpOrderOf = (table: readonly RowName[]): readonly RowName[] => (table.every(isDisruptionName) ? makeUpOrder : table);
+function makeUpOrderOf(table: readonly RowName[]): readonly RowName[] {
+  if (!table.every(isDisruptionName)) return table;
+  return [...disruptionNames.filter((name) => !addedNames.includes(name)), ...addedNames];
+}
 
 /** Returns the seed whose run begins with this row, so that the seed alone still decides the run. Rows of services need their `table`. */
 export function makeUpSeedOf(name: RowName, table: readonly RowName[] = []): number {

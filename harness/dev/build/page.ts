@@ -9,6 +9,7 @@ export async function bundlePage(): Promise<readonly string[]> {
     outdir: "dist/harness/report/page",
     bundle: true,
     minify: true,
+    charset: "utf8",
     format: "iife",
     target: ["chrome117", "firefox119", "safari17.4"],
     jsx: "automatic",
