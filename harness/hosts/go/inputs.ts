@@ -31,7 +31,8 @@ function reportModule(folder: string): void {
 /** `listing`: the output of `listSources`. */
 export function reportGoSources(listing: string, { GOMOD, GOWORK }: GoSettings): void {
   for (const file of [GOMOD, GOWORK]) if (/go\.(?:mod|work)$/.test(file)) reportModule(dirname(file));
-  const packages: Package[] = JSON.parse(`[${listing.replace(/^\}\s*^\{/gm, "},{")}]`);
+  // Each package begins a line. One that `go` cannot find is `{}`, and the build reports it.
+  const packages: Package[] = JSON.parse(`[${listing.replaceAll("\n{", ",{")}]`);
   for (const { Dir, Standard, Module, GoFiles = [], EmbedPatterns = [] } of packages) {
     if (Dir === undefined || Standard) continue;
     const module = Module?.Replace ?? Module;
