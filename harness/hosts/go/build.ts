@@ -55,6 +55,7 @@ export const thisComputer: GoTarget = {
 };
 
 const projectRemedies: readonly (readonly [output: RegExp, advice: string])[] = [
+  [/go\.mod file not found/, "seedquake does not change your project. Run `go mod init test && go mod tidy` there first"],
   [
     /missing go\.sum entry|updates to go\.mod needed|no required module provides package/,
     "seedquake does not change your project. Run `go mod tidy` there first",

@@ -51,6 +51,16 @@ test("a package builds in a workspace, and without a module", async () => {
   expect((await buildPackage(folderWith({ "main.go": main, "main_test.go": "broken" }), wasip1)).notes).toEqual([]);
 });
 
+test.for([
+  ["go mod tidy", { "go.mod": goMod }],
+  ["go mod init test && go mod tidy", {}],
+] as const)("every unresolved import is named, with the advice to run %s", async ([command, files]) => {
+  const imports = '\n\nimport _ "example.com/one"\nimport _ "example.com/two"\n\n';
+  const building = buildPackage(folderWith({ ...files, "main.go": main.replace("\n\n", imports) }), wasip1);
+  await expect(building).rejects.toThrow(/example\.com\/one.*example\.com\/two/s);
+  await expect(building).rejects.toThrow(`Run \`${command}\` there first`);
+});
+
 test("go.mod is not updated, even where the user's flags ask for that", async () => {
   vi.stubEnv("GOFLAGS", "-mod=mod");
   const needsUpdate = `${goMod}\nreplace example.com/lib => ./lib\n`;
