@@ -120,6 +120,15 @@ describe("the cases", () => {
     expect(log.match(/npm pack/g)).toHaveLength(1);
   });
 
+  it.each([
+    { a: 0.3, b: 1.5 },
+    { a: 1.5, b: 0.3 },
+  ])("all count, whichever set ends last: %j", (seconds) => {
+    for (const [set, duration] of Object.entries(seconds))
+      write(`../shared/cases/${set}/late/check.sh`, `sleep ${duration}; echo "SHORT late"`);
+    expect(run(["--full", "cases/a/late", "cases/b/late"]).result).toBe("1: 0 passed, 2 failed");
+  });
+
   it("are selected and resumed one by one", () => {
     expect(run(["--full", "cases/a/good"]).result).toBe("0: 1 passed, 0 failed");
     const { result, log } = run(["--full", "cases/a"]);
