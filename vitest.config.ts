@@ -14,7 +14,7 @@ const named = (ending: string): string[] => ["harness", "protocols", "scenarios"
 const realTime = [
   "harness/hosts/live/**/*.slow.test.ts",
   "harness/hosts/maelstrom/**/*.slow.test.ts",
-  "harness/hosts/test-suites/**/*.slow.test.ts",
+  "harness/web/test-suites/**/*.slow.test.ts",
   "harness/campaign/queue/**/*.slow.test.ts",
   "harness/alerts/**/*.slow.test.ts",
   "harness/cli/init/live/**/*.slow.test.ts",

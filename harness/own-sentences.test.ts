@@ -106,8 +106,8 @@ const foreign: Readonly<Record<string, readonly string[]>> = {
   "hosts/go/native/protocol.ts": ["system call"],
   "hosts/images/compose/command.ts": ["failed to"],
   "hosts/images/engine-problems.ts": ["no such", "failed to", "connect to"],
-  "hosts/learner/client.ts": ["is missing", "no key", "logged in", "access denied"],
-  "hosts/learner/messages.ts": ["is missing", "must be", "cannot be", "not allowed", "not permitted", "at least", "longer than"],
+  "web/learner/client.ts": ["is missing", "no key", "logged in", "access denied"],
+  "web/learner/messages.ts": ["is missing", "must be", "cannot be", "not allowed", "not permitted", "at least", "longer than"],
   "hosts/linux/exits/missing.ts": [
     "function not implemented",
     "not supported",
@@ -123,11 +123,11 @@ const foreign: Readonly<Record<string, readonly string[]>> = {
   "hosts/nodejs/diagnostics/missing-package.ts": ["cannot find"],
   "hosts/nodejs/modules/shown.ts": ["knows its place", "lists its folder"],
   "hosts/nodejs/modules/translate.ts": ["level await", "use strict"],
-  "hosts/test-suites/problems.ts": ["no such", "no such file", "not found"],
+  "web/test-suites/problems.ts": ["no such", "no such file", "not found"],
   "hosts/wasi/crash.ts": ["out of memory"],
   "hosts/wasi/go/overlay.ts": ["return casi"],
   "hosts/wasi/guest/process.ts": ["Out of memory"],
-  "races/requests/values.ts": ["check out"],
+  "web/races/requests/values.ts": ["check out"],
   "scenario/text/syntax.ts": ["end with"],
 };
 
@@ -139,11 +139,11 @@ const stored: typeof foreign = {
   "cli/init/start/start-trial.ts": ["did not listen", "its last output was"],
   "hosts/go/native/limits.ts": ["second thread"],
   // Baselines store the names of effects, which are therefore never reworded.
-  "hosts/test-suites/findings.ts": ["lost update", "wrong value", "missing row"],
+  "web/test-suites/findings.ts": ["lost update", "wrong value", "missing row"],
   // The agents in the processes of the tests write this to their journal.
-  "hosts/test-suites/unsealed-run.ts": ["the program"],
+  "web/test-suites/unsealed-run.ts": ["the program"],
   // A campaign's notes may come from journals, where they are plain strings.
-  "races/coverage/left-out.ts": ["two nodes of", "as this case has one"],
+  "web/races/coverage/left-out.ts": ["two nodes of", "as this case has one"],
   "report/words/short-gaps.ts": ["faults that"],
   "report/explain/explanations.ts": ["Usual causes", "What to do"],
   "report/explain/pasted.ts": ["what this means: seedquake explain"],

@@ -49,8 +49,8 @@ const hosting = [
   "hosts/apps",
   "hosts/live",
   "hosts/maelstrom",
-  "hosts/test-suites",
-  "hosts/learner",
+  "web/test-suites",
+  "web/learner",
 ];
 
 /** Everything at the top of harness/ and of harness/hosts/, from the lowest layer to the highest. Each may import only those before it. */
@@ -195,7 +195,11 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
   {
     what: /from "node:/,
     instead: "an argument from one of the doors",
-    allowed: ["harness/races/checks/spending.ts", "harness/races/checks/table-roles.ts", "harness/races/compare/row-changes.ts"],
+    allowed: [
+      "harness/web/races/checks/spending.ts",
+      "harness/web/races/checks/table-roles.ts",
+      "harness/web/races/compare/row-changes.ts",
+    ],
   },
   { what: /\bprocess\.(?!hrtime|nextTick)\w/, instead: "an argument from one of the doors", allowed: [] },
   {

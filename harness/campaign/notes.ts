@@ -2,8 +2,6 @@
 
 import { inSimulation, onRealProcesses } from "../check/checkers/instruments.ts";
 import type { ServerRequests } from "../check/checkers/recording.ts";
-import { notesOnKinds } from "../races/coverage/left-out.ts";
-import type { Settings } from "../races/settings.ts";
 import type { FoundFailure } from "../run/failure/failure.ts";
 import { emptyRun } from "../run/failure/unfinished.ts";
 import { listedLines } from "../run/metrics/delay-sites.ts";
@@ -13,6 +11,8 @@ import { type CountedRemark, foldRemarks, maxRemarks, type RemarkKind, remarkKin
 import { countOf } from "../text/count.ts";
 import { notTested, unplannedExit, warning } from "../text/notes.ts";
 import { formatUs } from "../text/units.ts";
+import { notesOnKinds } from "../web/races/coverage/left-out.ts";
+import type { Settings } from "../web/races/settings.ts";
 import type { System, World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import { assertionNotes } from "./servers/assertion-notes.ts";

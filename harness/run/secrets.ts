@@ -4,12 +4,12 @@
  */
 
 import { CodedError } from "../codes.ts";
-import { credentialsOf } from "../races/requests/credentials.ts";
-import type { Recording } from "../races/requests/har.ts";
 import { worldOf } from "../scenario/catalogue.ts";
 import { type Catalogue, protocolOf } from "../scenario/index.ts";
 import { oldSystemOf } from "../scenario/values/old.ts";
 import { forReaders, type Mask, Secrets } from "../text/secrets.ts";
+import { credentialsOf } from "../web/races/requests/credentials.ts";
+import type { Recording } from "../web/races/requests/har.ts";
 import type { Plan, Scenario } from "../worlds/scenario.ts";
 
 /** A counterexample refers to a secret that no longer exists. */

@@ -3,7 +3,7 @@
 import { latestFormat, legacyOf } from "../compat/formats.ts";
 import type { Cluster, Fault } from "../faults/fault.ts";
 import type { Invariant, Protocol } from "../protocol.ts";
-import { apiUpgrade } from "../workloads/api/upgrade.ts";
+import { apiUpgrade } from "../web/api/upgrade.ts";
 import { lease, leaseWithConsecutiveTokens } from "../workloads/lease.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Scenario } from "../worlds/scenario.ts";

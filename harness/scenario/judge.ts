@@ -9,7 +9,7 @@ import type { Protocol } from "../protocol.ts";
 import { assertionsCheck } from "../sim/model/assertions.ts";
 import { upgradeCheck } from "../sim/model/rollout.ts";
 import { closest, didYouMean } from "../text/suggest.ts";
-import { api } from "../workloads/api/workload.ts";
+import { api } from "../web/api/workload.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import { intactValuesCheck } from "../workloads/servers/intact-values.ts";
 import { routineNames } from "../workloads/servers/maintenance.ts";

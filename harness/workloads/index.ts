@@ -1,6 +1,6 @@
 /** All workloads: a new one is a file and a line here. */
 
-import { api } from "./api/workload.ts";
+import { api } from "../web/api/workload.ts";
 import { jobs } from "./back-ends/jobs.ts";
 import { resources } from "./back-ends/resources.ts";
 import { stock } from "./back-ends/stock.ts";

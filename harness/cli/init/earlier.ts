@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import type { Learned } from "../../hosts/learner/learn.ts";
+import type { Learned } from "../../web/learner/learn.ts";
 import { usersText } from "./generated.ts";
 import { filesOf } from "./server.ts";
 

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { writeFiles } from "../../hosts/nodejs/testing/project.ts";
-import { testKindNames } from "../../races/test-kinds.ts";
+import { testKindNames } from "../../web/races/test-kinds.ts";
 import { namedServer } from "./init-app.ts";
 import { withoutSucceeded } from "./summary.ts";
 

@@ -2,9 +2,9 @@
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Learned, type LearnOptions, learnRequests } from "../../hosts/learner/learn.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
+import { type Learned, type LearnOptions, learnRequests } from "../../web/learner/learn.ts";
 import { loadNamed } from "../open-scenario.ts";
 import { readCodebase } from "./survey/codebase.ts";
 

@@ -1,12 +1,12 @@
 /** Formats the summary of `init`: what it found, what works, and what is still needed. */
 
 import { stripVTControlCharacters } from "node:util";
-import { noChange } from "../../hosts/learner/stuck.ts";
 import { argument } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
 import { wrapped } from "../../report/words/wrap.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { withoutLevel } from "../../text/notes.ts";
+import { noChange } from "../../web/learner/stuck.ts";
 import type { Server } from "./app-text.ts";
 import { kinds } from "./live/databases.ts";
 import { filesOf } from "./server.ts";

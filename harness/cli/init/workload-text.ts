@@ -1,9 +1,9 @@
 /** The key `workload` of the scenarios that `init` writes, for the simulation and for live runs. */
 
-import type { Learned } from "../../hosts/learner/learn.ts";
-import { severities } from "../../races/checks/severity.ts";
-import { likelyWebhooksIn } from "../../races/hazards/deliveries.ts";
-import { testKindNames } from "../../races/test-kinds.ts";
+import type { Learned } from "../../web/learner/learn.ts";
+import { severities } from "../../web/races/checks/severity.ts";
+import { likelyWebhooksIn } from "../../web/races/hazards/deliveries.ts";
+import { testKindNames } from "../../web/races/test-kinds.ts";
 
 export type Requests = Partial<Pick<Learned, "openapi" | "skip" | "working">>;
 

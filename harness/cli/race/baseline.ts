@@ -1,11 +1,11 @@
 /** Compares the findings of `race` with a baseline, which has one entry for each effect on a route. */
 
-import { causeOf } from "../../hosts/test-suites/causes.ts";
-import { areMirrored, bailKeyOf, signatureOf } from "../../hosts/test-suites/findings.ts";
-import type { RouteEffect, SuiteFinding, SuiteOptions, SuiteResult } from "../../hosts/test-suites/result.ts";
-import { isSameCause } from "../../races/checks/causes.ts";
 import type { BaselineEntry } from "../../report/baseline.ts";
 import { kindOf } from "../../run/failure/violation-shape.ts";
+import { isSameCause } from "../../web/races/checks/causes.ts";
+import { causeOf } from "../../web/test-suites/causes.ts";
+import { areMirrored, bailKeyOf, signatureOf } from "../../web/test-suites/findings.ts";
+import type { RouteEffect, SuiteFinding, SuiteOptions, SuiteResult } from "../../web/test-suites/result.ts";
 import { campaignName } from "./campaign.ts";
 import { isRaced, testName } from "./summary.ts";
 

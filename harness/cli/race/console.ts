@@ -1,9 +1,6 @@
 /** What a terminal shows of `race`: each finding with its story, then warnings, what was raced, and the verdict. */
 
 import type { Failure } from "../../campaign/campaign.ts";
-import { groupByCause } from "../../hosts/test-suites/causes.ts";
-import { signatureOf } from "../../hosts/test-suites/findings.ts";
-import type { RouteEffect, SuiteFinding, SuiteResult } from "../../hosts/test-suites/result.ts";
 import { type BaselineEntry, describeSignature } from "../../report/baseline.ts";
 import { headlineFor } from "../../report/cause/index.ts";
 import { storyLines } from "../../report/failure/story.ts";
@@ -14,6 +11,9 @@ import { inFolder } from "../../report/words/names.ts";
 import { count, visible } from "../../report/words/text.ts";
 import { usualWidth, wrapped } from "../../report/words/wrap.ts";
 import { groupNotes, warning } from "../../text/notes.ts";
+import { groupByCause } from "../../web/test-suites/causes.ts";
+import { signatureOf } from "../../web/test-suites/findings.ts";
+import type { RouteEffect, SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
 import type { ReportedFinding } from "./campaign.ts";
 import { coverageSentence, type Summary } from "./summary.ts";
 

@@ -1,7 +1,7 @@
 /** The values of the flags that say how a test suite is run. A race file stores them as they were typed. */
 
-import { type DatabaseKind, databaseKinds, type SuiteOptions } from "../../hosts/test-suites/result.ts";
 import { didYouMean } from "../../text/suggest.ts";
+import { type DatabaseKind, databaseKinds, type SuiteOptions } from "../../web/test-suites/result.ts";
 
 /** The classes of findings that fail only on request. */
 export const lesserSeverities = ["server-errors", "extra-rows", "status-differences"] as const;

@@ -3,9 +3,9 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { z } from "zod";
 import { readText } from "../../campaign/project/load.ts";
-import type { SavedRace } from "../../hosts/test-suites/result.ts";
 import { inFolder, raceFileName } from "../../report/words/names.ts";
 import { writePage } from "../../report/write.ts";
+import type { SavedRace } from "../../web/test-suites/result.ts";
 import { UsageError } from "../usage.ts";
 import { hostProblem, type Invocation, lesserSeverities, variableProblem } from "./flags.ts";
 

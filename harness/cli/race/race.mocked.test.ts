@@ -18,12 +18,12 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { findScenarioFiles } from "../../campaign/project/load.ts";
 import { main } from "../../cli.ts";
 import { checkIsolation } from "../../hosts/live/isolation/availability.ts";
-import { isNew } from "../../hosts/test-suites/findings.ts";
-import { raceTests, SandboxError } from "../../hosts/test-suites/race-tests.ts";
-import type { SuiteFinding, SuiteResult } from "../../hosts/test-suites/result.ts";
 import { logHeader } from "../../report/own-files.ts";
+import { isNew } from "../../web/test-suites/findings.ts";
+import { raceTests, SandboxError } from "../../web/test-suites/race-tests.ts";
+import type { SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
 
-vi.mock("../../hosts/test-suites/race-tests.ts", () => ({ raceTests: vi.fn(), SandboxError: class extends Error {} }));
+vi.mock("../../web/test-suites/race-tests.ts", () => ({ raceTests: vi.fn(), SandboxError: class extends Error {} }));
 vi.mock("../../hosts/live/isolation/availability.ts", () => ({ checkIsolation: vi.fn() }));
 vi.mock("node:readline", () => ({ createInterface: vi.fn() }));
 vi.setConfig({ testTimeout: 60_000 });

@@ -2,11 +2,11 @@
 
 import { dirname } from "node:path";
 import type { Failure, Suite } from "../../campaign/campaign.ts";
-import { isJudged, routesOf } from "../../hosts/test-suites/findings.ts";
-import type { SuiteFinding, SuiteResult } from "../../hosts/test-suites/result.ts";
 import type { BaselineEntry, BaselineStatus } from "../../report/baseline.ts";
 import { noPaint, type Reporter, type Setting } from "../../report/index.ts";
 import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
+import { isJudged, routesOf } from "../../web/test-suites/findings.ts";
+import type { SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
 import { folderToWrite } from "../reports-folder.ts";
 import { type BaselineFlags, BaselineGate } from "../run/baseline.ts";
 import { summarize } from "../run/ci.ts";

@@ -1,13 +1,13 @@
 /** Runs the tests for `race` and for `replay`: chooses the isolation, shows the progress, and keeps the tests' output in a log. */
 
 import { appendFileSync, readFileSync } from "node:fs";
-import { groupByCause } from "../../hosts/test-suites/causes.ts";
-import { raceTests, SandboxError } from "../../hosts/test-suites/race-tests.ts";
-import type { SuiteFinding, SuiteListener, SuiteOptions, SuiteResult } from "../../hosts/test-suites/result.ts";
 import { logHeader } from "../../report/own-files.ts";
 import { writePage } from "../../report/write.ts";
 import { countOf } from "../../text/count.ts";
 import { visible } from "../../text/data.ts";
+import { groupByCause } from "../../web/test-suites/causes.ts";
+import { raceTests, SandboxError } from "../../web/test-suites/race-tests.ts";
+import type { SuiteFinding, SuiteListener, SuiteOptions, SuiteResult } from "../../web/test-suites/result.ts";
 import { catchInterrupts } from "../run/interrupts.ts";
 import { Status } from "../run/status.ts";
 import { complain } from "../terminal.ts";

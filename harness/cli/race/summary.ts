@@ -1,12 +1,12 @@
 /** What every report of `race` says beside the failing findings: warnings, and the routes and tests that need attention. */
 
-import type { Test } from "../../hosts/test-suites/protocol.ts";
-import type { SuiteFinding, SuiteResult } from "../../hosts/test-suites/result.ts";
-import { nameOf } from "../../races/call.ts";
-import { describeAccepted } from "../../races/checks/accepted.ts";
 import { shellQuote } from "../../report/words/names.ts";
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
+import { nameOf } from "../../web/races/call.ts";
+import { describeAccepted } from "../../web/races/checks/accepted.ts";
+import type { Test } from "../../web/test-suites/protocol.ts";
+import type { SuiteFinding, SuiteResult } from "../../web/test-suites/result.ts";
 import type { Invocation } from "./flags.ts";
 
 export interface Summary {

@@ -1,9 +1,9 @@
 /** Converts the attempt that confirmed a finding to a run with a trace, from which reports draw their stories. */
 
 import { createHash } from "node:crypto";
-import type { SuiteFinding } from "../../hosts/test-suites/result.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import type { SuiteFinding } from "../../web/test-suites/result.ts";
 
 /** The name of the node that sends the statements. */
 export const appNode = "app";

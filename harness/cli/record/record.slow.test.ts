@@ -9,7 +9,7 @@ import { text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { project } from "../../hosts/live/testing/project.ts";
-import { type Recording, readRecording } from "../../races/requests/har.ts";
+import { type Recording, readRecording } from "../../web/races/requests/har.ts";
 
 const { folder, start, read, write } = project();
 let target: string;

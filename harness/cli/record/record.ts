@@ -1,7 +1,7 @@
 /** seedquake record: records the requests of a browser or a test suite for the workload `api`. */
 
 import { rmSync, writeFileSync } from "node:fs";
-import { describeRecording, readRecording } from "../../races/requests/har.ts";
+import { describeRecording, readRecording } from "../../web/races/requests/har.ts";
 import type { Add } from "../command.ts";
 import { complain, exit, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";

@@ -22,7 +22,7 @@ const cli = resolve("dist/harness/cli.js");
 /** Folders that are shipped as they are. */
 const copied = [
   "harness/cli/init/template",
-  "harness/hosts/test-suites/agents/python",
+  "harness/web/test-suites/agents/python",
   "harness/hosts/executables/stub/native",
   "harness/hosts/machine/tls/native",
   "harness/hosts/go/native/runtime",

@@ -60,10 +60,10 @@ export async function bundleProgram(): Promise<readonly string[]> {
     preload: "hosts/live/inside/preload",
     client: "hosts/live/inside/client",
     stub: "hosts/live/inside/stub",
-    observer: "hosts/learner/live/agent",
-    "race-supervisor": "hosts/test-suites/supervisor/main",
-    "race-agent": "hosts/test-suites/agents/node/main",
-    "race-setup": "hosts/test-suites/setup/node-guard",
+    observer: "web/learner/live/agent",
+    "race-supervisor": "web/test-suites/supervisor/main",
+    "race-agent": "web/test-suites/agents/node/main",
+    "race-setup": "web/test-suites/setup/node-guard",
   };
   const entryPoints = Object.entries(helpers).map(([name, path]) => ({
     in: `harness/${path}.ts`,

@@ -50,7 +50,7 @@ describe("the package", () => {
       ...entries.map(({ file }) => file),
       "dist/types/index.d.ts",
       "dist/summary.schema.json",
-      "dist/harness/hosts/test-suites/agents/python/sitecustomize.py",
+      "dist/harness/web/test-suites/agents/python/sitecustomize.py",
     ])
       expect(files).toContain(path);
     const template = files.filter((path) => path.startsWith("dist/harness/cli/init/template/"));

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Lesson, learn } from "../../hosts/learner/testing/learning.ts";
 import { writeFiles } from "../../hosts/nodejs/testing/project.ts";
+import { type Lesson, learn } from "../../web/learner/testing/learning.ts";
 import { installSet, packageSets } from "./packages.ts";
 
 const project = mkdtempSync(join(tmpdir(), "seedquake-learn-"));

@@ -53,7 +53,7 @@ export const packageSets = {
   buggyApps: fromNpm("dev/testing/fixtures/buggy-apps", ...requiredOnly),
   databaseClients: fromNpm("hosts/databases/testing/clients", ...requiredOnly),
   frameworks: fromNpm("dev/testing/fixtures/frameworks"),
-  learning: fromNpm("hosts/learner/testing", ...requiredOnly),
+  learning: fromNpm("web/learner/testing", ...requiredOnly),
   liveDrivers: fromNpm("hosts/live/databases/testing", "--omit=optional"),
   oldestDrivers: fromNpm("hosts/clients/testing/oldest-drivers", ...requiredOnly),
   publishedBugs: fromNpm("dev/corpus/systems"),

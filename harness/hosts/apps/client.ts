@@ -1,9 +1,9 @@
 /** A client of an app: a hosted process that performs operations by calling the app's `operate`. */
 
 import type { ClientContext, ClientPolicy, Context, Request } from "../../protocol.ts";
-import { startedNodeOf } from "../../races/http.ts";
 import type { MachineContext } from "../../sim/contract/machine.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
+import { startedNodeOf } from "../../web/races/http.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
 import { longTimeoutMs, operateApi, type Surroundings } from "../common/api-client/operate.ts";
 import { causes, explain } from "../common/client-errors.ts";

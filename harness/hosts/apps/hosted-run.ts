@@ -3,13 +3,13 @@
 import type { Recording } from "../../check/checkers/recording.ts";
 import { type Legacy, latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { NodeId } from "../../protocol.ts";
-import { isEnabled } from "../../races/test-kinds.ts";
 import { minBoot } from "../../run/shared-boots.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { defaultBudgets } from "../../sim/model/budgets.ts";
 import { deadlockIn } from "../../sim/model/goroutines.ts";
 import type { Healthy } from "../../sim/model/health.ts";
 import type { UrlScan } from "../../sim/model/url-scan.ts";
+import { isEnabled } from "../../web/races/test-kinds.ts";
 import { firstEffects } from "../../worlds/outages.ts";
 import { type Experiment, endsWhenReady, type Purpose, purposeOf } from "../../worlds/purpose.ts";
 import type { Plan } from "../../worlds/scenario.ts";

@@ -1,10 +1,10 @@
 /** What a terminal shows: a line for each scenario, and each failure as its story with the command that repeats it. */
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
-import { withoutVolatile } from "../../races/names.ts";
 import { describeDamage } from "../../run/damage.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { formatUs } from "../../text/units.ts";
+import { withoutVolatile } from "../../web/races/names.ts";
 import { fullName, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
 import { inspectionHint, inspectionLines } from "../failure/inspection.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import { inSimulation } from "../../check/checkers/instruments.ts";
 import type { Coverage } from "../../check/coverage.ts";
-import { notesOnKinds } from "../../races/coverage/left-out.ts";
+import { notesOnKinds } from "../../web/races/coverage/left-out.ts";
 import { suitePage } from "../html/suite-page.ts";
 import { reporters } from "../index.ts";
 import { searchLines } from "../reporters/console-tested.ts";

@@ -1,7 +1,7 @@
 /** Reads the services of a project's Compose, Kubernetes, PM2 and hosting files. */
 
 import { parseAllDocuments } from "yaml";
-import { isRecord } from "../../../races/call.ts";
+import { isRecord } from "../../../web/races/call.ts";
 import type { Codebase } from "./codebase.ts";
 
 export interface DeployedService {

@@ -7,10 +7,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { correct, writeApp } from "../../../races/testing/apps.ts";
-import { correctWithDatabase } from "../../../races/testing/database-apps.ts";
-import { initialised, tryProject } from "../../../races/testing/projects.ts";
-import { usual } from "../../../races/testing/usual-apps.ts";
+import { correct, writeApp } from "../../../web/races/testing/apps.ts";
+import { correctWithDatabase } from "../../../web/races/testing/database-apps.ts";
+import { initialised, tryProject } from "../../../web/races/testing/projects.ts";
+import { usual } from "../../../web/races/testing/usual-apps.ts";
 import { type BuggyApp, bugs, installPackages } from "../../testing/fixtures/buggy-apps/projects.ts";
 
 const [only, ...names] = process.argv.slice(2);

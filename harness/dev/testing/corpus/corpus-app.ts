@@ -1,7 +1,7 @@
 /** The form of an app in the corpus, and the results that a route can have. */
 
-import type { Severity } from "../../../races/checks/severity.ts";
-import type { SmallApp } from "../../../races/testing/apps.ts";
+import type { Severity } from "../../../web/races/checks/severity.ts";
+import type { SmallApp } from "../../../web/races/testing/apps.ts";
 
 /**
  * The class of the most serious finding in which a route takes part. Without a finding: "warning" if a warning names the route, and

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { severities } from "../../../races/checks/severity.ts";
+import { severities } from "../../../web/races/checks/severity.ts";
 import type { CorpusApp, RouteResult } from "./corpus-app.ts";
 import * as falseAlarms from "./false-alarms.ts";
 import * as inputs from "./input-races.ts";

@@ -1,6 +1,6 @@
 /** Correct apps that a comparison of orderings can mistake for wrong ones. */
 
-import { sqlite } from "../../../races/testing/database-apps.ts";
+import { sqlite } from "../../../web/races/testing/database-apps.ts";
 import type { CorpusApp } from "./corpus-app.ts";
 import { postgresClient, postgresRole } from "./snippets.ts";
 

@@ -1,7 +1,7 @@
 /** Races that only particular requests reach: with another value, from another account, or from a recording. */
 
-import { openApiOf } from "../../../races/testing/apps.ts";
-import { sqlite } from "../../../races/testing/database-apps.ts";
+import { openApiOf } from "../../../web/races/testing/apps.ts";
+import { sqlite } from "../../../web/races/testing/database-apps.ts";
 import type { CorpusApp } from "./corpus-app.ts";
 
 /** The document of a playlist. As in those that `init` writes, a link sends a track's own place back as its new place. */

@@ -1,7 +1,7 @@
 /** Requests that do not finish, because their process is killed or because they wait for ever. */
 
-import { kills } from "../../../races/testing/apps.ts";
-import { sqlite } from "../../../races/testing/database-apps.ts";
+import { kills } from "../../../web/races/testing/apps.ts";
+import { sqlite } from "../../../web/races/testing/database-apps.ts";
 import type { CorpusApp } from "./corpus-app.ts";
 
 /** A kill between two commits leaves a rental without its bike. */

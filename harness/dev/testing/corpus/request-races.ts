@@ -1,6 +1,6 @@
 /** Races between requests in one process. Each route has its bug and its fix side by side. */
 
-import { sqlite } from "../../../races/testing/database-apps.ts";
+import { sqlite } from "../../../web/races/testing/database-apps.ts";
 import type { CorpusApp } from "./corpus-app.ts";
 import { redisClient } from "./snippets.ts";
 

@@ -2,13 +2,13 @@
 
 import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
 import { prepareFile } from "../../../hosts/nodejs/testing/project.ts";
-import { severityOf } from "../../../races/checks/severity.ts";
-import { callOf } from "../../../races/runner/sequence.ts";
-import type { RaceFinding } from "../../../races/search/findings.ts";
-import { type SearchResult, searchOf } from "../../../races/search/search.ts";
-import { type SmallApp, writeApp } from "../../../races/testing/apps.ts";
 import { rerunsOf } from "../../../run/reruns.ts";
 import { record, runOnce } from "../../../run/simulate.ts";
+import { severityOf } from "../../../web/races/checks/severity.ts";
+import { callOf } from "../../../web/races/runner/sequence.ts";
+import type { RaceFinding } from "../../../web/races/search/findings.ts";
+import { type SearchResult, searchOf } from "../../../web/races/search/search.ts";
+import { type SmallApp, writeApp } from "../../../web/races/testing/apps.ts";
 import type { RouteResult } from "./corpus-app.ts";
 
 export interface Outcome {

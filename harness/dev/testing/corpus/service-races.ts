@@ -1,6 +1,6 @@
 /** Races that involve other processes: replicas, caches, locks in PostgreSQL, jobs, webhooks and outgoing calls. */
 
-import { shopThatPays, sqlite } from "../../../races/testing/database-apps.ts";
+import { shopThatPays, sqlite } from "../../../web/races/testing/database-apps.ts";
 import type { CorpusApp } from "./corpus-app.ts";
 import { postgresClient, postgresRole, redisClient } from "./snippets.ts";
 

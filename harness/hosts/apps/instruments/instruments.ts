@@ -12,9 +12,9 @@ import {
 } from "../../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../../check/checkers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
-import type { ApiResponse } from "../../../races/http.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
+import type { ApiResponse } from "../../../web/races/http.ts";
 import type { Hold, HoldState, Schedule } from "../../../worlds/schedule.ts";
 import type { Interleaver } from "../../../worlds/scripted-run.ts";
 import { Activities } from "../../common/activities.ts";

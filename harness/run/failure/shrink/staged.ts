@@ -1,6 +1,6 @@
 /** Shrinks an upgrade under the workload `api`. Its plan is long, its times mean nothing, and judging a candidate takes several runs. */
 
-import { type Call, isRead, referencesIn } from "../../../races/call.ts";
+import { type Call, isRead, referencesIn } from "../../../web/races/call.ts";
 import type { PlannedOperation } from "../../../workloads/workload.ts";
 import { reduceList, removeChunks } from "./lists.ts";
 import type { Search } from "./search.ts";

@@ -1,0 +1,137 @@
+/**
+ * as-if-serial: the app is its own specification. A run must give the responses, and leave the state, of some ordering in which the same
+ * app takes its requests one at a time.
+ */
+
+import type { Checker, Finding } from "../../../check/checkers/checker.ts";
+import type { Recording } from "../../../check/checkers/recording.ts";
+import type { Reruns } from "../../../check/checkers/reruns.ts";
+import { describeJob } from "../../../text/jobs.ts";
+import { notTested, withoutLevel } from "../../../text/notes.ts";
+import { GeneratedValues } from "../compare/generated-values.ts";
+import { judgeHazard } from "../hazards/replay.ts";
+import { isJobOf } from "../runner/background.ts";
+import { scriptOf } from "../runner/script.ts";
+import { ScriptedRunner } from "../runner/scripted-runner.ts";
+import { callOf, executionOf, isScheduled } from "../runner/sequence.ts";
+import { type SearchResult, searchOf } from "../search/search.ts";
+import { ranksFindings, type Settings } from "../settings.ts";
+import { describeAccepted } from "./accepted.ts";
+import { describeTolerated, explanationOf } from "./explanation.ts";
+import { type Observed, observe, withoutExempt } from "./observed.ts";
+import { SerialChecker } from "./serial-checker.ts";
+import { impactOf, severityOf } from "./severity.ts";
+import { asIfSerialName, describeVerdict, violationOf } from "./verdicts.ts";
+
+export const asIfSerial: Checker = {
+  name: asIfSerialName,
+  demands: "Requests give the responses, and leave the state, of some ordering in which the same app takes them one at a time.",
+  judge(recording, reruns) {
+    if (reruns === undefined)
+      return {
+        verdict: "unknown",
+        code: "too-hard-to-check",
+        sentence: "as-if-serial needs the app, and cannot judge a history alone",
+      };
+    const search = reruns.isDrawn ? searchOf(reruns) : undefined;
+    const about = { notes: search?.notes ?? [], ...(search && { coverage: search.coverage, unreached: search.unreached }) };
+    if (search !== undefined && reruns.operations.length === 0) {
+      const [why, ...notes] = search.notes;
+      return {
+        ...about,
+        verdict: "unknown",
+        code: "not-answered",
+        sentence: `no request that changes something succeeded${why === undefined ? "" : `; ${withoutLevel(why)}`}`,
+        notes,
+      };
+    }
+    const hazard = judgeHazard(recording, reruns);
+    if (hazard !== undefined) return { ...about, ...hazard, notes: [...about.notes, ...(hazard.notes ?? [])] };
+    // Other checkers report unfinished runs.
+    if (recording.settled === undefined || recording.settled.unanswered.length > 0) return { ...about, verdict: "valid" };
+    const ran = recording.observations?.jobs?.names ?? [];
+    const absent = reruns.operations
+      .map(callOf)
+      .find((call) => call.job !== undefined && !ran.some((name) => isJobOf(call, name)));
+    if (absent !== undefined) {
+      const sentence = `the plan starts ${describeJob(absent.f)}, which never ran; it needs \`also: [background]\`, and if its code has moved, the new line in \`f\``;
+      return { ...about, verdict: "unknown", code: "not-answered", sentence };
+    }
+    const key = JSON.stringify(["verdict", recording.digest, reruns.operations, reruns.isDrawn]);
+    const { finding, core } = reruns.keep(key, () => judgeRun(recording, reruns, search));
+    const places = core.map((id) => recording.history.findIndex((one) => one.id === id)).filter((place) => place >= 0);
+    return {
+      ...about,
+      ...finding,
+      notes: [...about.notes, ...(finding.notes ?? [])],
+      ...(places.length > 0 && { evidence: () => ({ culprit: places.at(-1)!, core: places }) }),
+    };
+  },
+};
+
+export function observedIn(recording: Recording, reruns: Reruns): Observed {
+  return observe(reruns.operations, executionOf(recording, reruns.firstFaultUs(recording)));
+}
+
+/** `core`: the ids in the history of the operations that show a violation. */
+function judgeRun(
+  recording: Recording,
+  reruns: Reruns,
+  search: SearchResult | undefined,
+): { readonly finding: Finding; readonly core: readonly string[] } {
+  const settings = reruns.settings as Settings;
+  const { operations } = reruns;
+  // A finding is checked without what the search has learned, as its replay will be.
+  const learned = isScheduled(operations) ? undefined : search;
+  const runner = new ScriptedRunner(reruns, search?.rewinds);
+  const evidence = new GeneratedValues(learned?.rules);
+  const checker = new SerialChecker(runner, evidence, { isThorough: true, checksRewinding: search === undefined });
+  const observed = withoutExempt(observedIn(recording, reruns), settings);
+  const verdict = runner.run(
+    checker.check(observed, function* () {
+      const execution = yield () => observedIn(reruns.again(scriptOf(settings, operations, true)), reruns).execution;
+      return withoutExempt(observe(operations, execution), settings);
+    }),
+  );
+  const known = new Set(search?.rules.map(([place]) => place));
+  const notes = [
+    ...new GeneratedValues(search?.rules).notes(),
+    ...new GeneratedValues([...evidence.rules].filter(([place]) => !known.has(place))).notes(),
+  ];
+  if (verdict.kind === "explained")
+    return {
+      finding: { verdict: "valid", notes: [...notes, ...verdict.by.tolerated.map((one) => describeTolerated(observed, one))] },
+      core: [],
+    };
+  // Jobs run freely here, and the serial orderings do not put them at every place where they may have run.
+  if (verdict.kind === "violated" && verdict.dependsOnJobs === true && !isScheduled(operations)) {
+    const note = notTested("the outcome of some runs with random timing, because it depends on when background work runs");
+    return { finding: { verdict: "valid", notes: [...notes, note] }, core: [] };
+  }
+  const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
+  if (explanation === undefined) {
+    const code = verdict.kind === "too-many-orderings" ? "too-hard-to-check" : "differs-from-itself";
+    return { finding: { verdict: "unknown", code, sentence: describeVerdict(verdict), notes }, core: [] };
+  }
+  if (verdict.kind === "violated" && ranksFindings(settings)) {
+    const impact = runner.run(impactOf(observed, verdict.attempts, checker));
+    const severity = severityOf(impact, search?.tableRoles ?? {});
+    if (severity !== "wrong-data" && settings.allow!.includes(severity)) {
+      // The search warns once for each table or operation, but a run with random timing may find another.
+      const isKnown = (table: string): boolean => search?.warnedTables.includes(table) === true;
+      const finding = {
+        f: explanation.code,
+        sentence: explanation.sentence,
+        impact: { severity, tables: impact.tables.filter((table) => !isKnown(table)) },
+      };
+      const warnings = describeAccepted([finding]).filter((note) => search?.notes.includes(note) !== true);
+      return { finding: { verdict: "valid", notes: [...notes, ...warnings] }, core: [] };
+    }
+  }
+  const { causes, witness } = explanation;
+  const core = [...causes.filter((one) => one !== witness), ...(witness === undefined ? [] : [witness])];
+  return {
+    finding: { verdict: "invalid", violation: violationOf(observed, explanation), notes },
+    core: core.map(({ operation }) => operation.id),
+  };
+}

@@ -1,0 +1,35 @@
+/** Names the kinds of test that a scenario leaves out, and those that it turns on in a world that cannot do them. */
+
+import type { Capabilities } from "../../../check/checkers/instruments.ts";
+import { notTested } from "../../../text/notes.ts";
+import type { Settings } from "../settings.ts";
+import { isEnabled, isPossible, type TestKind, testKindNames, testKinds } from "../test-kinds.ts";
+
+export interface Deployment {
+  readonly can: Capabilities;
+  /** The role that takes the requests, and how many nodes it has. */
+  readonly role: string;
+  readonly nodes: number;
+}
+
+/** The role of which this note says that it had only one node. */
+export const singleRoleIn = (note: string): string | undefined =>
+  /two nodes of ([^\s,]+).*, as this case has one$/.exec(note)?.[1];
+
+export function notesOnKinds(settings: Pick<Settings, "also">, { can, role, nodes }: Deployment): string[] {
+  const possible = testKindNames.filter((kind) => isPossible(can, kind));
+  const off = possible.filter((kind) => !isEnabled(settings, kind));
+  const impossible = testKindNames.filter((kind) => !isPossible(can, kind));
+  const recommended = testKindNames.filter((kind) => off.includes(kind) || isEnabled(settings, kind));
+  const list = (kinds: readonly TestKind[]): string => kinds.map((kind) => testKinds[kind]).join("; ");
+  const reads = isEnabled(settings, "reads") ? "overlapping reads that use no database; " : "";
+  return [
+    ...(off.length === 0 ? [] : [`${list(off)}. Give the workload also: [${recommended.join(", ")}]`]),
+    ...(!can.seeInside ? [`${list(impossible)}; ${reads}which of the app's code ran. These need the simulation`] : []),
+    ...(nodes === 1
+      ? [
+          `two nodes of ${role}${isEnabled(settings, "start-up") && possible.includes("start-up") ? " and their joint start-up" : ""}, as this case has one`,
+        ]
+      : []),
+  ].map(notTested);
+}

@@ -1,0 +1,150 @@
+/**
+ * Client retries: a response is lost, or an outgoing call fails after it took effect, and the client sends its request again. Only a
+ * repeated outgoing call is reported, since a second row is what an API without idempotency keys is expected to create.
+ */
+
+import type { Preemption, RequestStep, StepFault } from "../../../check/checkers/instruments.ts";
+import { countOf } from "../../../text/count.ts";
+import { cut, formatData } from "../../../text/data.ts";
+import { type ApiResponse, type Call, idempotencyKeyOf, isSuccess, nameOf } from "../call.ts";
+import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
+import { callOf, type Execution, plannedRequestOf, preemptionsOf, responseTo, sequenceOf } from "../runner/sequence.ts";
+import type { RacePlan } from "../search/candidates.ts";
+import type { Findings } from "../search/findings.ts";
+import { isListed, isNamed, type Settings } from "../settings.ts";
+import {
+  describeSent,
+  examine,
+  type Judgement,
+  nextIdOf,
+  type Problem,
+  subjectOf,
+  withoutFinalReads,
+  withSubject,
+} from "./hazard.ts";
+
+/** What makes the client retry: a fault at a step of its request, or the loss of the response. */
+export type Disturbance = Preemption | "lost-response";
+
+const maxCallsPerRequest = 4;
+
+/** The fault after each outgoing call that changes something. */
+export function faultsAtCalls(steps: readonly RequestStep[], fault: StepFault): Preemption[] {
+  return steps
+    .flatMap(({ kind, commits }, i) => (kind === "call" && commits ? [{ after: i + 1, fault }] : []))
+    .slice(0, maxCallsPerRequest);
+}
+
+const faultOf = (plan: RacePlan): StepFault | undefined =>
+  plan.flatMap((one) => preemptionsOf(one) ?? []).map((point) => ("fault" in point ? point.fault : undefined))[0];
+
+export const isRetryPlan = (plan: RacePlan): boolean =>
+  faultOf(plan) === "timeout" || plan.some((one) => callOf(one).retryOf !== undefined);
+
+const isRetried = (response: ApiResponse | undefined): boolean =>
+  response === undefined || response.status >= 500 || response.hasErrors === true || [408, 429].includes(response.status);
+
+/** `single`: a plan with one request under test. Tries the disturbances until one repeats an effect. */
+export function* searchRetries(
+  runner: AppRunner,
+  findings: Findings,
+  single: RacePlan,
+  disturbances: readonly Disturbance[],
+): Experiment<void> {
+  const subject = subjectOf(single);
+  const { group: _, ...call } = callOf(subject);
+  if (isListed(runner.settings.exempt, call.f)) return;
+  for (const disturbance of disturbances) {
+    const disturbed = withSubject(
+      withoutFinalReads(single),
+      disturbance === "lost-response" ? { losesResponse: true } : { preempt: [disturbance] },
+    );
+    let plan: RacePlan = [...disturbed, { ...subject, id: nextIdOf(disturbed), op: { ...call, retryOf: subject.id } }];
+    let execution = yield* execute(sequenceOf(plan));
+    if (disturbance !== "lost-response" && !isRetried(responseTo(execution, subject.id))) {
+      if (!isRetryPlan(disturbed)) continue;
+      // The client has no reason to retry, but the app may have retried its own call.
+      plan = disturbed;
+      execution = yield* execute(sequenceOf(plan));
+    }
+    if (yield* examine(runner, findings, judgeRetry, plan, execution)) return;
+  }
+}
+
+/** Identical calls count once if their method is idempotent, and so do calls with one key in their bodies. */
+export function effectCountOf(endpoint: string, rows: readonly string[] = []): number {
+  const identityOf = (row: string, i: number): unknown =>
+    /^(?:PUT|DELETE) /.test(endpoint) ? row : (JSON.stringify(idempotencyKeyOf(JSON.parse(row) as Call)) ?? i);
+  return new Set(rows.map(identityOf)).size;
+}
+
+const hostOf = (endpoint: string): string | undefined => endpoint.split(/[ /]/)[1];
+
+export function* judgeRetry({ settings, can }: AppRunner, plan: RacePlan, execution: Execution): Experiment<Judgement> {
+  const subject = subjectOf(plan);
+  const noVerdict = (why: string): string => `a retry of ${nameOf(subject.op.f)}, because ${why}`;
+  if (execution.stop !== undefined) return noVerdict(`the run ended: ${execution.stop.sentence}`);
+  if (callOf(subject).job !== undefined && !isSuccess(responseTo(execution, subject.id))) return noVerdict("it did not run");
+  const tables = execution.state?.tables ?? {};
+  const endpoints = Object.keys(tables).filter((name) => tables[name]!.kind === "call" && !isNamed(settings.ignore, name));
+  const countIn = ({ state }: Execution, endpoint: string): number => effectCountOf(endpoint, state?.tables[endpoint]?.rows);
+  if (!endpoints.some((endpoint) => countIn(execution, endpoint) > 1)) return undefined;
+
+  const { losesResponse: _, ...call } = callOf(subject);
+  const sequence = {
+    actions: [...plan.slice(0, plan.indexOf(subject)), { ...subject, op: call }].map(plannedRequestOf),
+    last: [],
+  };
+  const once = yield* execute(sequence);
+  if (!isSuccess(responseTo(once, subject.id))) return noVerdict("it did not succeed without a fault");
+  const unusual = endpoints.filter((endpoint) => countIn(once, endpoint) === 0);
+  let doubt: string | undefined;
+  for (const endpoint of endpoints.filter((one) => !unusual.includes(one))) {
+    const [found, expected] = [countIn(execution, endpoint), countIn(once, endpoint)];
+    if (found <= expected) continue;
+    const isOwn = call.job === undefined && once.activities.get(subject.id)?.steps.some(({ text }) => text === endpoint) === true;
+    // A heartbeat is sent more often only because the execution took longer.
+    if (!isOwn && can.controlTime && countIn(yield* execute(sequence, { pace: "long-wait" }), endpoint) > expected) continue;
+    // Such a call to the same service may undo the first, as voiding a charge does. Only the user knows.
+    const compensation = unusual.find((other) => hostOf(other) === hostOf(endpoint));
+    if (compensation === undefined) return repeatedEffect(settings, problemOf(plan, execution, { endpoint, found, expected }));
+    doubt = `${endpoint} got ${countOf(found, "call")} instead of ${expected}, and ${compensation} may have undone one; if it does not, list it under \`ignore\``;
+  }
+  return doubt && noVerdict(doubt);
+}
+
+/** A violation under `side-effects: exactly-once`, and otherwise a warning. */
+export function repeatedEffect({ "side-effects": sideEffects }: Settings, problem: Omit<Problem, "kind">): Problem {
+  return {
+    ...problem,
+    kind: sideEffects === "exactly-once" ? "wrong-data" : "warning",
+    sentence: `repeated side effect: ${problem.sentence}`,
+    remedy: sideEffects !== undefined ? problem.remedy : "write side-effects: exactly-once to make that a violation",
+  };
+}
+
+function problemOf(
+  plan: RacePlan,
+  execution: Execution,
+  { endpoint, found, expected }: { readonly endpoint: string; readonly found: number; readonly expected: number },
+): Omit<Problem, "kind"> {
+  const subject = subjectOf(plan);
+  const isJob = callOf(subject).job !== undefined;
+  const retry = plan.find((one) => callOf(one).retryOf === subject.id);
+  const outcome = `${describeSent(subject, execution)} got ${responseTo(execution, subject.id)?.status ?? "no response"}`;
+  const cause = {
+    timeout: isJob
+      ? `an outgoing call of ${describeSent(subject, execution)} timed out`
+      : `${outcome} after an outgoing call timed out`,
+    kill: `${outcome} because its process was killed after an outgoing call`,
+    disconnect: `${outcome} after a connection broke`,
+    none: `the response to ${describeSent(subject, execution)} was lost`,
+  }[faultOf(plan) ?? "none"];
+  const keys = (execution.state!.tables[endpoint]!.idempotencyKeys ?? []).slice(-2).map((key) => cut(formatData(key), 50));
+  const withKeys = keys.length < 2 ? "" : `, with the idempotency keys ${keys.join(" and ")}`;
+  return {
+    sentence: `${cause}, and the ${retry === undefined ? "app" : "client"} retried; ${endpoint} got ${countOf(found, "call")} instead of ${expected}${withKeys}`,
+    causes: retry === undefined ? [subject] : [subject, retry],
+    remedy: `give the call an idempotency key that is the same in every attempt${isJob ? "" : ", or recognize the retry by a key from the client"}`,
+  };
+}

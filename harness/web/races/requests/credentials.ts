@@ -1,0 +1,46 @@
+/** Finds the passwords, tokens and keys that the requests of a HAR file carry. */
+
+import type { Variables } from "../../../text/secrets.ts";
+import { isIdempotencyKey } from "../call.ts";
+import type { Exchange } from "./har.ts";
+
+const namesCredential =
+  /authorization|pass(?:word|wd|phrase|code)|^(?:pass|pwd?|pin|otp|auth|key|sid)$|secret|token|jwt|credential|signature|session.?(?:id|key)|(?:api|access|private|auth|subscription).?key|[-_]auth$|[cx]srf/i;
+
+/** One variable for each distinct value, named after its header or field: HAR_AUTHORIZATION, HAR_PASSWORD. */
+export function credentialsOf(exchanges: readonly Exchange[]): Variables[] {
+  const names = new Map<string, string>();
+  const visit = (value: unknown, name: string): void => {
+    if (Array.isArray(value)) for (const item of value) visit(item, name);
+    else if (typeof value === "object" && value !== null) for (const [key, field] of Object.entries(value)) visit(field, key);
+    else if (typeof value === "string" && namesCredential.test(name) && !isIdempotencyKey(name)) {
+      const secret = /authorization/i.test(name) ? value.replace(/^\w+ +/, "") : value;
+      if (!names.has(secret)) names.set(secret, `HAR_${name.toUpperCase().replace(/\W/g, "_")}`);
+    }
+  };
+  for (const { request } of exchanges) {
+    const { headers = {}, url, text = "" } = request;
+    visit(headers, "");
+    const [, basic] = /^Basic +(\S+)/i.exec(headers["authorization"] ?? "") ?? [];
+    if (basic !== undefined)
+      visit(
+        Buffer.from(basic, "base64")
+          .toString()
+          .replace(/^[^:]*:/, ""),
+        "password",
+      );
+    for (const [name, value] of new URLSearchParams(url.split(/\?(.*)/s)[1])) visit(value, name);
+    for (const [name, value] of fieldsOf(text)) visit(value, name);
+  }
+  return [...names].map(([value, name]) => ({ [name]: value }));
+}
+
+/** The fields of a body in JSON, in multipart/form-data or URL-encoded. */
+function fieldsOf(text: string): Iterable<readonly [string, unknown]> {
+  try {
+    return [["", JSON.parse(text)]];
+  } catch {
+    const parts = [...text.matchAll(/; name="([^"]*)"\r\n\r\n(.*)\r\n--/g)];
+    return parts.length > 0 ? parts.map(([, name, value]) => [name!, value] as const) : new URLSearchParams(text);
+  }
+}
