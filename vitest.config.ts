@@ -20,7 +20,7 @@ const realTime = [
   "harness/cli/init/live/**/*.slow.test.ts",
   "harness/cli/record/**/*.slow.test.ts",
   "harness/cli/replay/**/*.slow.test.ts",
-  "harness/hosts/databases/*/real.slow.test.ts",
+  "harness/hosts/simulated-databases/*/real.slow.test.ts",
 ];
 
 const heavy = heavyFiles(readDurations(import.meta.dirname));

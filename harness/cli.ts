@@ -5,13 +5,13 @@ import { realpathSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { Command, CommanderError } from "commander";
 import { startThreadEarly } from "./campaign/executors/threads.ts";
-import { describeForeignError } from "./campaign/project/foreign-code.ts";
-import { writeStacks } from "./campaign/project/written-stacks.ts";
 import type { Add } from "./cli/command.ts";
 import { ourPackage } from "./cli/package.ts";
 import { complain, exit, missingParts, paint, takeProblems } from "./cli/terminal.ts";
 import { UsageError } from "./cli/usage.ts";
 import { usageErrorOf } from "./cli/wrong-words.ts";
+import { describeForeignError } from "./project/foreign-code.ts";
+import { writeStacks } from "./project/written-stacks.ts";
 import { argument } from "./report/words/names.ts";
 import { didYouMean } from "./text/suggest.ts";
 

@@ -83,7 +83,7 @@ it("finds each way of reading another file's sentence, and no pattern for foreig
 
 /** By file: phrases that it looks for in the text of other programs or of users, and that seedquake only happens to write too. */
 const foreign: Readonly<Record<string, readonly string[]>> = {
-  "campaign/project/user-imports.ts": ["export default"],
+  "project/user-imports.ts": ["export default"],
   "campaign/queue/connection.ts": ["DB index is out of range", "wrong version number", "before secure"],
   "cli/init/app-text.ts": ["export default"],
   "cli/init/init-app.ts": ["export default define"],
@@ -98,7 +98,7 @@ const foreign: Readonly<Record<string, readonly string[]>> = {
   "hosts/clients/etcd/gateway.ts": ["invalid auth token"],
   "hosts/clients/etcd/status.ts": ["auth token"],
   "hosts/common/api-client/operate.ts": ["is not"],
-  "hosts/databases/postgres/service.ts": ["is not available"],
+  "hosts/simulated-databases/postgres/service.ts": ["is not available"],
   "hosts/executables/tape/limits.ts": ["Max open files"],
   "hosts/go/build.ts": ["go mod tidy"],
   "hosts/go/native/limits.ts": ["out of memory"],
@@ -108,7 +108,7 @@ const foreign: Readonly<Record<string, readonly string[]>> = {
   "hosts/images/engine-problems.ts": ["no such", "failed to", "connect to"],
   "web/learner/client.ts": ["is missing", "no key", "logged in", "access denied"],
   "web/learner/messages.ts": ["is missing", "must be", "cannot be", "not allowed", "not permitted", "at least", "longer than"],
-  "hosts/linux/exits/missing.ts": [
+  "hosts/syscalls/exits/missing.ts": [
     "function not implemented",
     "not supported",
     "invalid argument",

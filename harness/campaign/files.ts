@@ -2,10 +2,10 @@
 
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { catalogueFor, findScenarioFiles, inOrder, readAny } from "../project/load.ts";
 import type { Campaign } from "./campaign.ts";
 import { ThisThread } from "./executors/this-thread.ts";
 import { campaignOptions, type InProcessOptions } from "./in-process.ts";
-import { catalogueFor, findScenarioFiles, inOrder, readAny } from "./project/load.ts";
 import { runCampaign } from "./run-campaign.ts";
 
 /**

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
+import { catalogueFrom, readCases } from "../project/load.ts";
 import { runFiles } from "./files.ts";
 import { runInProcess } from "./in-process.ts";
-import { catalogueFrom, readCases } from "./project/load.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-in-process-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,5 +1,6 @@
 /** Runs a suite: one campaign after the other, of which the next begins while the failures of the last are shrunk. */
 
+import { reportedHash } from "../project/join-catalogues.ts";
 import { type Catalogue, fullName, type Scenario } from "../scenario/index.ts";
 import { describeChanges } from "../sim/model/inputs.ts";
 import { elapsedIn } from "./batches.ts";
@@ -9,7 +10,6 @@ import { withAnalyses } from "./findings/analyses.ts";
 import { inTurn } from "./in-turn.ts";
 import { conflictOf } from "./journal/inputs.ts";
 import type { CampaignOptions, Progress } from "./loop.ts";
-import { reportedHash } from "./project/join-catalogues.ts";
 import { pollMs, runCampaign } from "./run-campaign.ts";
 import { withSimulationCosts } from "./simulation-costs.ts";
 import { runBatch } from "./unfinished-runs.ts";

@@ -4,6 +4,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
+import type * as loading from "../project/load.ts";
 import { lastLinesOf } from "../report/failure/last-lines.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Executor } from "./executors/executor.ts";
@@ -11,7 +12,6 @@ import type * as pool from "./executors/pool.ts";
 import type * as taskRunner from "./executors/task-runner.ts";
 import type * as thisThread from "./executors/this-thread.ts";
 import type { CampaignOptions } from "./loop.ts";
-import type * as loading from "./project/load.ts";
 import type * as campaigns from "./run-campaign.ts";
 import { appThat, projectOf, protocolThat, scenarioOf } from "./testing/toys.ts";
 
@@ -21,7 +21,7 @@ const { Pool } = (await import(url("harness/campaign/executors/pool.js"))) as ty
 const { ThisThread } = (await import(url("harness/campaign/executors/this-thread.js"))) as typeof thisThread;
 const { TaskRunner } = (await import(url("harness/campaign/executors/task-runner.js"))) as typeof taskRunner;
 const { runCampaign } = (await import(url("harness/campaign/run-campaign.js"))) as typeof campaigns;
-const { catalogueFor, readScenario } = (await import(url("harness/campaign/project/load.js"))) as typeof loading;
+const { catalogueFor, readScenario } = (await import(url("harness/project/load.js"))) as typeof loading;
 
 const sleep = (ms: number): string => `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${ms})`;
 const files = {

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { runInProcess } from "../campaign/in-process.ts";
-import { catalogueFor } from "../campaign/project/load.ts";
 import { type } from "../dev/testing/command.ts";
+import { catalogueFor } from "../project/load.ts";
 import { compareWithBaseline, isFailureEntry, updateBaseline } from "../report/baseline.ts";
 import { loadScenario } from "../scenario/index.ts";
 

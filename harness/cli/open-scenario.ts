@@ -3,8 +3,8 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { globSync } from "tinyglobby";
-import { catalogueFor, findScenarioFiles, LoadError, readScenario, textIfReadable } from "../campaign/project/load.ts";
-import { withoutSupportingFiles } from "../campaign/project/supporting-files.ts";
+import { catalogueFor, findScenarioFiles, LoadError, readScenario, textIfReadable } from "../project/load.ts";
+import { withoutSupportingFiles } from "../project/supporting-files.ts";
 import { argument } from "../report/words/names.ts";
 import { type Catalogue, isCase, type Scenario } from "../scenario/index.ts";
 import { closest } from "../text/suggest.ts";

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { composeProject } from "../hosts/apps/containers/testing/compose-project.ts";
+import { composeProject } from "../hosts/containers/common/testing/compose-project.ts";
 import { installedFiles, shellFiles } from "../hosts/images/testing/build.ts";
 
 const layers = () => [shellFiles(), installedFiles(["redis-server"]), [{ name: "data", type: "directory" as const }]];

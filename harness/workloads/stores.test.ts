@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { catalogueFor, readScenario } from "../campaign/project/load.ts";
 import { inMacrotask } from "../hosts/nodejs/drain.ts";
+import { catalogueFor, readScenario } from "../project/load.ts";
 import { prepare } from "../run/prepare.ts";
 import { runOnce } from "../run/simulate.ts";
 

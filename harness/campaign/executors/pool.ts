@@ -2,10 +2,10 @@
 
 import { getHeapStatistics } from "node:v8";
 import { threadData } from "../../hosts/common/thread-data.ts";
+import { describeForeignError } from "../../project/foreign-code.ts";
 import type { SearchFigures } from "../../run/metrics/search.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { describeForeignError } from "../project/foreign-code.ts";
 import {
   type Executor,
   type LongRun,

@@ -2,11 +2,11 @@
 
 import { threadCpuMs } from "../../hosts/live/supervisor/thread-cpu.ts";
 import { inMacrotask } from "../../hosts/nodejs/drain.ts";
+import { withoutExit } from "../../project/foreign-code.ts";
 import type { Run } from "../../run/run.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { type ContractViolation, lateViolations } from "../../sim/index.ts";
 import { metering, type SimulationCosts } from "../../worlds/reasons.ts";
-import { withoutExit } from "../project/foreign-code.ts";
 import type { Executor, OnCosts } from "./executor.ts";
 import { type BatchTask, type ResultOf, reasonOf, type Task, type TaskObserver, TaskRunner } from "./task-runner.ts";
 

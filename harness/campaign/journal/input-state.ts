@@ -2,8 +2,8 @@
 
 import { createHash, randomBytes, scryptSync } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
+import { isFile, isOutput, shownPath } from "../../project/inputs.ts";
 import type { Inputs } from "../../scenario/inputs.ts";
-import { isFile, isOutput, shownPath } from "../project/inputs.ts";
 
 /** A file may hold nothing but a password, so there is one slow, salted hash of all, and none of each. */
 export interface InputState {

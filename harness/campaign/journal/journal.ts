@@ -4,9 +4,9 @@ import { createHash } from "node:crypto";
 import { appendFileSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { LoadError, writeText } from "../../project/load.ts";
 import type { UsedImage } from "../../scenario/user-files.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { LoadError, writeText } from "../project/load.ts";
 import type { InputState } from "./input-state.ts";
 import type { CampaignJournal, Entry, Shard } from "./slices.ts";
 

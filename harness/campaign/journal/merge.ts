@@ -1,6 +1,6 @@
 /** Merges the journals of several machines, after checking that they belong to the same suite. Pure. */
 
-import { LoadError } from "../project/load.ts";
+import { LoadError } from "../../project/load.ts";
 import { findImageMismatch, type ImageHolder } from "./images.ts";
 import type { Asked, JournalFile } from "./journal.ts";
 import { askedOtherwise } from "./journal.ts";

@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { CodedError } from "../../codes.ts";
+import { catalogueFor, readScenarios } from "../../project/load.ts";
 import type { Run } from "../../run/run.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import type { Catalogue, Scenario } from "../../scenario/index.ts";
@@ -12,7 +13,6 @@ import type { Executor } from "../executors/executor.ts";
 import { describeTransfer, findImageMismatch, listImages } from "../journal/images.ts";
 import { conflictOf } from "../journal/inputs.ts";
 import { campaignKey, withoutHash } from "../journal/journal.ts";
-import { catalogueFor, readScenarios } from "../project/load.ts";
 import { runBatch } from "../unfinished-runs.ts";
 import type { Announcement, Installation, Sample } from "./messages.ts";
 

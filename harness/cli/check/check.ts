@@ -1,8 +1,6 @@
 /** seedquake check: checks recorded histories. */
 
 import { Option } from "commander";
-import { withinTime } from "../../campaign/project/foreign-code.ts";
-import { HistoryFileError, importModel, isModelFile, readHistory } from "../../campaign/project/histories.ts";
 import { anomalyEvidence } from "../../check/checkers/consistency.ts";
 import { judgementOf, linearizability } from "../../check/checkers/linearizable.ts";
 import { type ChosenFields, formatNames, initialState, type OrderedBy, type Role, roles } from "../../check/formats/index.ts";
@@ -10,6 +8,8 @@ import { unjudgedOperations } from "../../check/formats/recording.ts";
 import { HistoryError, type LinearizabilityBudget, type Model } from "../../check/index.ts";
 import { judgeRecorded } from "../../check/judge-recorded.ts";
 import { modelName, models } from "../../check/models/registry.ts";
+import { withinTime } from "../../project/foreign-code.ts";
+import { HistoryFileError, importModel, isModelFile, readHistory } from "../../project/histories.ts";
 import type { RecordedHistory as PageHistory } from "../../report/html/recorded-page.ts";
 import { visible } from "../../text/data.ts";
 import type { Add } from "../command.ts";

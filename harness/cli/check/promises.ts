@@ -1,6 +1,5 @@
 /** Selects the consistency check that `seedquake check` runs instead of linearizability, by --model and --consistency. */
 
-import { isModelFile } from "../../campaign/project/histories.ts";
 import { type ConsistencyResult, show } from "../../check/anomaly.ts";
 import type { FileOperation, Reading, RecordedHistory } from "../../check/formats/index.ts";
 import { parseValue } from "../../check/formats/initial.ts";
@@ -18,6 +17,7 @@ import { checkSequential, checkStaleness } from "../../check/weak/orders.ts";
 import { checkConvergence, checkCounterBounds } from "../../check/weak/replicas.ts";
 import { checkSessions, sessionGuarantees } from "../../check/weak/sessions.ts";
 import type { Request } from "../../check/weak/shared.ts";
+import { isModelFile } from "../../project/histories.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import { UsageError } from "../usage.ts";
 import { checkEcho, checkFinalCounts, checkGrowingSet, maelstromWorkloads } from "./maelstrom.ts";

@@ -1,6 +1,6 @@
 /** seedquake fmt: formats scenario files. */
 
-import { readText, writeText } from "../../campaign/project/load.ts";
+import { readText, writeText } from "../../project/load.ts";
 import { argument } from "../../report/words/names.ts";
 import { formatScenario } from "../../scenario/index.ts";
 import type { Add } from "../command.ts";

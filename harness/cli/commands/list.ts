@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
-import { catalogueForListing, namedBy, readScenarios } from "../../campaign/project/load.ts";
-import { findEarlyErrors, outlineFiles } from "../../campaign/project/outlines.ts";
+import { catalogueForListing, namedBy, readScenarios } from "../../project/load.ts";
+import { findEarlyErrors, outlineFiles } from "../../project/outlines.ts";
 import type { Protocol } from "../../protocol.ts";
 import { visible } from "../../report/words/text.ts";
 import { wrapped } from "../../report/words/wrap.ts";

@@ -1,7 +1,7 @@
 /** seedquake schema: prints the JSON Schema of scenarios or of summary.json. */
 
 import { Argument } from "commander";
-import { catalogueFrom } from "../../campaign/project/load.ts";
+import { catalogueFrom } from "../../project/load.ts";
 import { summaryJsonSchema } from "../../report/reporters/summary-schema.ts";
 import { withReferences } from "../../scenario/docs/references.ts";
 import { jsonSchema } from "../../scenario/index.ts";

@@ -2,7 +2,7 @@
 
 import { Option } from "commander";
 import { ThisThread } from "../../campaign/executors/this-thread.ts";
-import { readText } from "../../campaign/project/load.ts";
+import { readText } from "../../project/load.ts";
 import { rootSeed } from "../../run/seeds.ts";
 import { asExplicit, fullName, type StrategyName, writeCase, writeExplicit } from "../../scenario/index.ts";
 import type { Add } from "../command.ts";

@@ -1,6 +1,6 @@
 /** seedquake why: describes a scenario in plain English. */
 
-import { catalogueFor, readCases, readScenario } from "../../campaign/project/load.ts";
+import { catalogueFor, readCases, readScenario } from "../../project/load.ts";
 import { fullName, why } from "../../scenario/index.ts";
 import { type Add, registry } from "../command.ts";
 import { openScenario, scenarioDoc } from "../open-scenario.ts";

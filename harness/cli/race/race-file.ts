@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { z } from "zod";
-import { readText } from "../../campaign/project/load.ts";
+import { readText } from "../../project/load.ts";
 import { inFolder, raceFileName } from "../../report/words/names.ts";
 import { writePage } from "../../report/write.ts";
 import type { SavedRace } from "../../web/test-suites/result.ts";

@@ -3,7 +3,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Shard } from "../../campaign/journal/slices.ts";
-import { readText } from "../../campaign/project/load.ts";
+import { readText } from "../../project/load.ts";
 import { isForeign, raceShardName } from "../../report/own-files.ts";
 import { writePage } from "../../report/write.ts";
 import { notTested } from "../../text/notes.ts";

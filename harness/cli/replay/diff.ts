@@ -2,7 +2,7 @@
 
 import { Option } from "commander";
 import { withExecutor } from "../../campaign/executors/open.ts";
-import { catalogueFor, readCases, readScenario } from "../../campaign/project/load.ts";
+import { catalogueFor, readCases, readScenario } from "../../project/load.ts";
 import { compared, diffLines, type Side } from "../../report/failure/diff.ts";
 import { folderName, inFolder, traceLines } from "../../report/index.ts";
 import { ensureWritable, writePage } from "../../report/write.ts";

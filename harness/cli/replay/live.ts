@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { withExecutor } from "../../campaign/executors/open.ts";
-import { catalogueFor } from "../../campaign/project/load.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
+import { catalogueFor } from "../../project/load.ts";
 import { inFolder, reportedRun, timeline } from "../../report/index.ts";
 import { doesNotRepeat, type ReportedRun } from "../../report/reported-run.ts";
 import { visible } from "../../report/words/text.ts";

@@ -3,9 +3,9 @@
 import { Option } from "commander";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
-import { type RecordedDigest, readRecorded } from "../../campaign/project/load.ts";
 import { failureOfUnfinished, runBatch, unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
+import { type RecordedDigest, readRecorded } from "../../project/load.ts";
 import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { doesNotRepeat } from "../../report/reported-run.ts";

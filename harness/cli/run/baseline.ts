@@ -7,9 +7,9 @@ import { withHiddenStalls } from "../../campaign/findings/hidden-stalls.ts";
 import { withEvidence, withSearches } from "../../campaign/findings/known-bugs.ts";
 import { withLaterFailures } from "../../campaign/findings/later-failures.ts";
 import { withRemeasured } from "../../campaign/findings/remeasure.ts";
-import { readText, writeText } from "../../campaign/project/load.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";
 import { currentCause } from "../../compat/unmasked-causes.ts";
+import { readText, writeText } from "../../project/load.ts";
 import {
   type BaselineEntry,
   baselineText,

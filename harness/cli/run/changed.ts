@@ -2,9 +2,9 @@
 
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
-import { covers, inputsOf, shownPath } from "../../campaign/project/inputs.ts";
 import { isEnvFile } from "../../hosts/common/env-files.ts";
 import { isWithin, realPathOf } from "../../hosts/common/paths.ts";
+import { covers, inputsOf, shownPath } from "../../project/inputs.ts";
 import { type InputPath, type Inputs, joinInputs, type SystemKind } from "../../scenario/inputs.ts";
 import type { OwnFiles } from "../../scenario/user-files.ts";
 import { changedFiles, readWorkTree, type WorkTree } from "./git.ts";

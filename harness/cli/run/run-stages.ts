@@ -1,8 +1,8 @@
 /** Prepares and runs the stages of a suite in turn, and adds up their results. */
 
 import type { Campaign, SkippedScenario, Suite } from "../../campaign/campaign.ts";
-import { reportedHash } from "../../campaign/project/join-catalogues.ts";
 import type { StaleJournal, SuiteOptions } from "../../campaign/suite.ts";
+import { reportedHash } from "../../project/join-catalogues.ts";
 import type { ScenarioHead } from "../../worlds/scenario.ts";
 import type { Interrupts } from "./interrupts.ts";
 import type { PreparedStage, Stages } from "./stages.ts";

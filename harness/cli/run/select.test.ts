@@ -5,8 +5,8 @@ import { mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync, symlinkSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type InputsByFile, inputsOf } from "../../campaign/project/inputs.ts";
-import { bundleUserModules } from "../../campaign/project/user-modules.ts";
+import { type InputsByFile, inputsOf } from "../../project/inputs.ts";
+import { bundleUserModules } from "../../project/user-modules.ts";
 import { summaryReporter } from "../../report/reporters/summary.ts";
 import { scenario, setting, suite } from "../../report/testing/sample.ts";
 import { joinInputs } from "../../scenario/inputs.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { isSavedRegression } from "../../campaign/project/outlines.ts";
+import { isSavedRegression } from "../../project/outlines.ts";
 import { readSummary, type Summary } from "../../report/reporters/summary-schema.ts";
 import { fullName, isCase, isNamed } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";

@@ -1,11 +1,11 @@
 /** Divides a suite into stages, so that an app is built only when its scenarios are about to run. */
 
 import type { SkippedScenario } from "../../campaign/campaign.ts";
-import { type InputsByFile, inputsOf } from "../../campaign/project/inputs.ts";
-import { joinCatalogues } from "../../campaign/project/join-catalogues.ts";
-import { catalogueFor, readScenarios } from "../../campaign/project/load.ts";
-import { findEarlyErrors, groupByBuild, type Outlines, outlineFiles } from "../../campaign/project/outlines.ts";
 import { uncheckedWarning } from "../../campaign/verdict.ts";
+import { type InputsByFile, inputsOf } from "../../project/inputs.ts";
+import { joinCatalogues } from "../../project/join-catalogues.ts";
+import { catalogueFor, readScenarios } from "../../project/load.ts";
+import { findEarlyErrors, groupByBuild, type Outlines, outlineFiles } from "../../project/outlines.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Catalogue, StrategyName } from "../../scenario/index.ts";
 import { joinInputs } from "../../scenario/inputs.ts";

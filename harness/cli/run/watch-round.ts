@@ -1,7 +1,7 @@
 /** What the process of one round tells `run --watch`. Only that process loads the scenarios. */
 
-import type { InputsByFile } from "../../campaign/project/inputs.ts";
 import { recordInputs } from "../../hosts/common/inputs.ts";
+import type { InputsByFile } from "../../project/inputs.ts";
 import { type Inputs, joinInputs } from "../../scenario/inputs.ts";
 
 export type RoundMessage =

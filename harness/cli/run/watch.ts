@@ -6,8 +6,8 @@ import { existsSync, type FSWatcher, readdirSync, realpathSync, statSync, watch 
 import { basename, dirname, join, resolve } from "node:path";
 import { setTimeout as after } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { covers, type InputsByFile, inputsOf, isOutput } from "../../campaign/project/inputs.ts";
 import { ancestorsOf, isWithin, realPathOf, reportFolders } from "../../hosts/common/paths.ts";
+import { covers, type InputsByFile, inputsOf, isOutput } from "../../project/inputs.ts";
 import { type InputPath, type Inputs, joinInputs } from "../../scenario/inputs.ts";
 import { countOf } from "../../text/count.ts";
 import { openScenarios } from "../open-scenario.ts";

@@ -3,9 +3,9 @@
 import { join } from "node:path";
 import { type Executor, UnfinishedRunError } from "../../campaign/executors/executor.ts";
 import type { FindTask } from "../../campaign/executors/task-runner.ts";
-import { bundleUserModules } from "../../campaign/project/user-modules.ts";
 import { type Cell, type CellName, cellsOf, firstSeedOf, mutantLabel } from "../../campaign/studies/compare.ts";
 import type { MutantJob } from "../../campaign/studies/mutants.ts";
+import { bundleUserModules } from "../../project/user-modules.ts";
 import { plot, table } from "../../report/studies/compare.ts";
 import { writePage } from "../../report/write.ts";
 import { shrinkBudget } from "../../run/failure/shrink/shrink.ts";

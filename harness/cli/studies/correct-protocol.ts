@@ -1,7 +1,7 @@
 /** Checks that the correct protocol passes the scenario that is used to find its mutants. Otherwise a failure may not be the mutant's. */
 
-import { readCases } from "../../campaign/project/load.ts";
 import { codeOf } from "../../campaign/verdict.ts";
+import { readCases } from "../../project/load.ts";
 import { replayCommand } from "../../report/index.ts";
 import { fullName, type Scenario } from "../../scenario/index.ts";
 import { noteProblem, out } from "../terminal.ts";

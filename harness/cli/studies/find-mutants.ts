@@ -2,6 +2,7 @@
 
 import { existsSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { caseFor, harshScenario, type MutantJob, mutantScenarios, mutantsAgainst } from "../../campaign/studies/mutants.ts";
 import {
   catalogueFor,
   catalogueForListing,
@@ -11,9 +12,8 @@ import {
   LoadError,
   readCases,
   readText,
-} from "../../campaign/project/load.ts";
-import { titlesOfUserProtocols } from "../../campaign/project/user-imports.ts";
-import { caseFor, harshScenario, type MutantJob, mutantScenarios, mutantsAgainst } from "../../campaign/studies/mutants.ts";
+} from "../../project/load.ts";
+import { titlesOfUserProtocols } from "../../project/user-imports.ts";
 import type { Mutant, Protocol } from "../../protocol.ts";
 import { type Catalogue, fullName, protocolOf, readSuite, type Scenario } from "../../scenario/index.ts";
 import { closest } from "../../text/suggest.ts";

@@ -2,8 +2,8 @@
 
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, parse, resolve } from "node:path";
-import { LoadError, readCases, readScenario } from "../../campaign/project/load.ts";
 import { harshScenario } from "../../campaign/studies/mutants.ts";
+import { LoadError, readCases, readScenario } from "../../project/load.ts";
 import { type Catalogue, ownPaths, type Scenario } from "../../scenario/index.ts";
 import { isYaml, openScenario } from "../open-scenario.ts";
 import { UsageError } from "../usage.ts";

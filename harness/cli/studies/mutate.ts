@@ -3,7 +3,6 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { InvalidArgumentError, Option } from "commander";
-import { catalogueFor, readReport } from "../../campaign/project/load.ts";
 import {
   actLines,
   endlessTrial,
@@ -19,6 +18,7 @@ import {
 } from "../../campaign/studies/mutate.ts";
 import { unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, extent } from "../../campaign/verdict.ts";
+import { catalogueFor, readReport } from "../../project/load.ts";
 import { folderName, inFolder, replayCommand } from "../../report/index.ts";
 import { scoreJson, scoreLines, scoreMarkdown, scoreSentence, scoreVersion } from "../../report/studies/mutate.ts";
 import { writePage } from "../../report/write.ts";

@@ -2,8 +2,8 @@
 
 import { Option } from "commander";
 import type { Campaign } from "../../campaign/campaign.ts";
-import { readText } from "../../campaign/project/load.ts";
 import { search } from "../../campaign/studies/threshold.ts";
+import { readText } from "../../project/load.ts";
 import { folderName, inFolder, reportedFailures } from "../../report/index.ts";
 import { replayOf } from "../../report/reported-run.ts";
 import {

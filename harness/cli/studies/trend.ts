@@ -1,7 +1,7 @@
 /** seedquake trend: writes the figures of the last run as this commit's line in a file, and compares them with the line before. */
 
 import { existsSync } from "node:fs";
-import { readText, writeText } from "../../campaign/project/load.ts";
+import { readText, writeText } from "../../project/load.ts";
 import { readTrend, trendDifferences, trendLine, trendText, withLine } from "../../report/studies/trend.ts";
 import { countOf } from "../../text/count.ts";
 import type { Add } from "../command.ts";

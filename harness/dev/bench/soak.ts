@@ -6,8 +6,8 @@
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { openExecutor } from "../../campaign/executors/open.ts";
-import { catalogueFor, findScenarioFiles, readCases } from "../../campaign/project/load.ts";
 import { runCampaign } from "../../campaign/run-campaign.ts";
+import { catalogueFor, findScenarioFiles, readCases } from "../../project/load.ts";
 import { enumerates } from "../../run/seeds.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import { fullName, type Scenario } from "../../scenario/index.ts";

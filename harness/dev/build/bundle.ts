@@ -146,7 +146,7 @@ const unmappedLibraries: Plugin = {
 };
 
 /**
- * Writes where each line of the bundle comes from, for the places that traces and stacks name (campaign/project/written-stacks.ts). Each line can be
+ * Writes where each line of the bundle comes from, for the places that traces and stacks name (project/written-stacks.ts). Each line can be
  * decoded on its own: a stack needs a few, and the whole source map would take Node the better part of a second.
  */
 function writeLineTable(): void {

@@ -2,9 +2,9 @@
 
 import { executableCallGroups } from "../../hosts/executables/calls/table.ts";
 import { goCalls } from "../../hosts/go/native/calls.ts";
-import { callGroups } from "../../hosts/linux/calls.ts";
-import type { Features, Support, SystemCall } from "../../hosts/linux/support.ts";
-import { systemPaths } from "../../hosts/linux/tree/system-paths.ts";
+import { callGroups } from "../../hosts/syscalls/calls.ts";
+import type { Features, Support, SystemCall } from "../../hosts/syscalls/support.ts";
+import { systemPaths } from "../../hosts/syscalls/tree/system-paths.ts";
 
 type Table = Readonly<Record<string, Support & Pick<SystemCall, "features">>>;
 

@@ -3,11 +3,11 @@
 import { readFileSync } from "node:fs";
 import { z } from "zod";
 import { type Legacy, latestFormat, legacyOf } from "../../compat/formats.ts";
-import { kindRemedies } from "../../hosts/apps/kubernetes/manifests/objects.ts";
-import { fieldRemedies } from "../../hosts/apps/kubernetes/manifests/problems.ts";
-import { inertKinds, schemas } from "../../hosts/apps/kubernetes/manifests/schema.ts";
 import type { BuiltInClient, Target } from "../../hosts/clients/client.ts";
 import { builtInClients } from "../../hosts/clients/index.ts";
+import { kindRemedies } from "../../hosts/containers/kubernetes/manifests/objects.ts";
+import { fieldRemedies } from "../../hosts/containers/kubernetes/manifests/problems.ts";
+import { inertKinds, schemas } from "../../hosts/containers/kubernetes/manifests/schema.ts";
 import { project, remedies } from "../../hosts/images/compose/model.ts";
 
 const code = (text: string): string => `\`${text}\``;

@@ -5,9 +5,9 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { isThere, replay, startRedis, trafficOf } from "../../hosts/databases/redis/testing/real.ts";
 import { inMacrotask } from "../../hosts/nodejs/drain.ts";
 import { prepareFile, writeFiles } from "../../hosts/nodejs/testing/project.ts";
+import { isThere, replay, startRedis, trafficOf } from "../../hosts/simulated-databases/redis/testing/real.ts";
 import { runOnce, runTraced } from "../../run/simulate.ts";
 import { installSet, packageSets } from "./packages.ts";
 
@@ -15,7 +15,7 @@ const project = mkdtempSync(join(tmpdir(), "seedquake-clients-"));
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
 beforeAll(() => {
-  cpSync(join(import.meta.dirname, "../../hosts/databases/testing/clients"), project, { recursive: true });
+  cpSync(join(import.meta.dirname, "../../hosts/simulated-databases/testing/clients"), project, { recursive: true });
   installSet(packageSets.databaseClients, project);
   // Prisma would ask for news, and download an engine that only its migrations need.
   const env = { ...process.env, CHECKPOINT_DISABLE: "1", PRISMA_SCHEMA_ENGINE_BINARY: process.execPath };

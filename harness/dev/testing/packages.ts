@@ -51,14 +51,14 @@ function nodeOf(version: string): PackageSet {
 export const packageSets = {
   apps: fromNpm("dev/testing/fixtures/packages/apps", ...requiredOnly),
   buggyApps: fromNpm("dev/testing/fixtures/buggy-apps", ...requiredOnly),
-  databaseClients: fromNpm("hosts/databases/testing/clients", ...requiredOnly),
+  databaseClients: fromNpm("hosts/simulated-databases/testing/clients", ...requiredOnly),
   frameworks: fromNpm("dev/testing/fixtures/frameworks"),
   learning: fromNpm("web/learner/testing", ...requiredOnly),
   liveDrivers: fromNpm("hosts/live/databases/testing", "--omit=optional"),
   oldestDrivers: fromNpm("hosts/clients/testing/oldest-drivers", ...requiredOnly),
   publishedBugs: fromNpm("dev/corpus/systems"),
   raceShop: fromNpm("dev/testing/fixtures/race-shop", "--legacy-peer-deps"),
-  sqliteDrivers: fromNpm("hosts/databases/sqlite/testing", "--legacy-peer-deps"),
+  sqliteDrivers: fromNpm("hosts/simulated-databases/sqlite/testing", "--legacy-peer-deps"),
   telemetry: fromNpm("dev/testing/fixtures/telemetry"),
   // Start its tools with `venv/bin/python -m`: the other scripts there name the folder in which they were installed.
   python: {

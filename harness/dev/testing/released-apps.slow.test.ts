@@ -4,8 +4,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { catalogueFor, readAny } from "../../campaign/project/load.ts";
 import { inMacrotask } from "../../hosts/nodejs/drain.ts";
+import { catalogueFor, readAny } from "../../project/load.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runTraced } from "../../run/simulate.ts";
 

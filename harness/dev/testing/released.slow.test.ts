@@ -7,7 +7,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { catalogueFor, findScenarioFiles, inOrder, readAny } from "../../campaign/project/load.ts";
+import { catalogueFor, findScenarioFiles, inOrder, readAny } from "../../project/load.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runOnce } from "../../run/simulate.ts";
 import { isExample } from "../../scenario/example-folders.ts";

@@ -6,7 +6,6 @@ import { dirname, join, posix, relative, resolve } from "node:path";
 import type { AppRole } from "../common/define.ts";
 import { reportPaths } from "../common/inputs.ts";
 import { modeOfCopy } from "../common/real-files.ts";
-import type { BundledRole } from "../databases/service.ts";
 import { encodeFiles, type StartFiles } from "../machine/disk/image.ts";
 import { findReplacements } from "../nodejs/add-ons/replace.ts";
 import { setupOfRole } from "../nodejs/diagnostics/observations.ts";
@@ -21,6 +20,7 @@ import {
   toSimulatedPath,
 } from "../nodejs/modules/bundle.ts";
 import { listRoleFiles } from "../nodejs/modules/role-files.ts";
+import type { BundledRole } from "../simulated-databases/service.ts";
 import type { HostedRole } from "./hosted-app.ts";
 
 /** `path`: that of the app's file. @throws BundleError */

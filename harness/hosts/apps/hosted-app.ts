@@ -3,8 +3,8 @@
 import type { PlatformSettings } from "../../scenario/values/platform.ts";
 import type { PlainTarget } from "../clients/attach.ts";
 import type { HostName } from "../common/hosts.ts";
-import type { BuiltMigrations } from "../databases/service.ts";
 import type { ListedImage } from "../images/archive.ts";
+import type { BuiltMigrations } from "../simulated-databases/service.ts";
 import type { HostedGoProgram } from "./go/prepare.ts";
 
 /** How long a client waits for a response, in ms, unless the app overrides it. */

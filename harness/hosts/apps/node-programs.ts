@@ -3,7 +3,7 @@
 import { basename } from "node:path/posix";
 import { tracing } from "../executables/debug/tracer.ts";
 import type { LinuxProcess, Thread } from "../executables/tasks/tasks.ts";
-import { TcpSocket } from "../linux/sockets/tcp.ts";
+import { TcpSocket } from "../syscalls/sockets/tcp.ts";
 import { executableOf, type NodeContainer } from "./node-containers.ts";
 import type { OpenRun } from "./open-run.ts";
 

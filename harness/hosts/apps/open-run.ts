@@ -2,8 +2,8 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
+import type { ContainerRun } from "../containers/common/platform.ts";
 import type { Machine } from "../machine/machine.ts";
-import type { ContainerRun } from "./containers/platform.ts";
 
 /** A run in progress. */
 export interface OpenRun {

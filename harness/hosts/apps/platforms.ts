@@ -1,12 +1,12 @@
 /** Chooses the container platform that an app's settings name. */
 
 import type { PlatformSettings } from "../../scenario/values/platform.ts";
-import { Composition } from "./compose/composition.ts";
-import { connectableServices } from "./compose/connectable.ts";
-import type { Connectable, Platform } from "./containers/platform.ts";
+import type { Connectable, Platform } from "../containers/common/platform.ts";
+import { Composition } from "../containers/compose/composition.ts";
+import { connectableServices } from "../containers/compose/connectable.ts";
+import { connectablePods } from "../containers/kubernetes/connectable.ts";
+import { PodPlatform } from "../containers/kubernetes/platform.ts";
 import type { HostedApp } from "./hosted-app.ts";
-import { connectablePods } from "./kubernetes/connectable.ts";
-import { PodPlatform } from "./kubernetes/platform.ts";
 
 /** @throws ImageError */
 export function platformOf({ settings: { compose, kubernetes }, images }: NonNullable<HostedApp["platform"]>): Platform {

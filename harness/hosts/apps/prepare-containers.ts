@@ -5,11 +5,11 @@ import { platformSchema, platformSettingsOf, withPlatformPaths } from "../../sce
 import type { App } from "../common/define.ts";
 import { reportImages, reportPaths } from "../common/inputs.ts";
 import { isContainer } from "../common/native-roles.ts";
+import { containerRole, type PreparedContainers, portableImages } from "../containers/common/images.ts";
+import { prepareCompose } from "../containers/compose/prepare.ts";
+import { prepareKubernetes } from "../containers/kubernetes/prepare.ts";
 import { ImageError } from "../images/error.ts";
 import { BundleError } from "../nodejs/modules/bundle.ts";
-import { prepareCompose } from "./compose/prepare.ts";
-import { containerRole, type PreparedContainers, portableImages } from "./containers/images.ts";
-import { prepareKubernetes } from "./kubernetes/prepare.ts";
 
 async function prepareImageRoles({ roles }: App, archives: string[] | undefined): Promise<PreparedContainers> {
   const own = Object.entries(roles).flatMap(([name, role]) => (isContainer(role) && "image" in role ? { ...role, name } : []));

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { catalogueFor } from "../../campaign/project/load.ts";
+import { catalogueFor } from "../../project/load.ts";
 import { writeFiles } from "../nodejs/testing/project.ts";
 import { prepareApp } from "./prepare.ts";
 

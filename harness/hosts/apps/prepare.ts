@@ -22,8 +22,7 @@ import {
 } from "../common/native-roles.ts";
 import { needsOf } from "../common/needs.ts";
 import { markFilesLoaded } from "../common/real-files.ts";
-import type { BundledRole, Service, UpgradeSite } from "../databases/service.ts";
-import { embeddedSqlite } from "../databases/sqlite/index.ts";
+import type { PreparedContainers } from "../containers/common/images.ts";
 import { unsupportedPlatform } from "../executables/limits.ts";
 import { readDefinition } from "../nodejs/describe.ts";
 import { inMacrotask } from "../nodejs/drain.ts";
@@ -37,6 +36,8 @@ import {
 } from "../nodejs/modules/bundle.ts";
 import { listRoleFiles } from "../nodejs/modules/role-files.ts";
 import { loadProgram } from "../nodejs/program.ts";
+import type { BundledRole, Service, UpgradeSite } from "../simulated-databases/service.ts";
+import { embeddedSqlite } from "../simulated-databases/sqlite/index.ts";
 import { bundleRole, emptyFiles, envFilesOf, packFiles } from "./bundle-role.ts";
 import {
   appFields,
@@ -49,7 +50,6 @@ import {
   warnOfOthers,
 } from "./check-fields.ts";
 import type { AppSite } from "./connect/prepare.ts";
-import type { PreparedContainers } from "./containers/images.ts";
 import { findMissing } from "./executables/availability.ts";
 import { type GoBuilds, prepareGoRole } from "./go/prepare.ts";
 import { defaultClientMs, type HostedApp, type HostedNative, type HostedRole } from "./hosted-app.ts";

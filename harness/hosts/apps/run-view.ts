@@ -5,10 +5,10 @@ import type { Cluster } from "../../sim/index.ts";
 import { startOf } from "../../worlds/first-start.ts";
 import { checksHealthThroughout } from "../../worlds/health-checks.ts";
 import type { Setup } from "../../worlds/world.ts";
+import type { RunView } from "../containers/common/platform.ts";
 import { activity } from "../machine/activity.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { BundledApp } from "./bundled-app.ts";
-import type { RunView } from "./containers/platform.ts";
 import { staysAway } from "./lifetime/servers.ts";
 
 function testsDisks({ scenario, faults }: Setup): boolean {

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, inflateRawSync } from "node:zlib";
 import { beforeAll, expect, it } from "vitest";
-import { maxDataBytes } from "../linux/limits.ts";
+import { maxDataBytes } from "../syscalls/limits.ts";
 import { commandProject, reporting } from "./commands/testing/project.ts";
 
 const { folder, write, build, read, check, writeCommands, startWith } = commandProject();

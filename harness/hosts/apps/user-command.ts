@@ -2,7 +2,7 @@
 
 import type { ExecutableProcess } from "../executables/process.ts";
 import type { SpawnedExit } from "../executables/tasks/spawned.ts";
-import { UserInput, UserOutput } from "../linux/user-streams.ts";
+import { UserInput, UserOutput } from "../syscalls/user-streams.ts";
 import { commandTimer } from "./commands/jobs.ts";
 import { executableOf, type NodeContainer } from "./node-containers.ts";
 import type { OpenRun } from "./open-run.ts";

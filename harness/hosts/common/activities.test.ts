@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { cut } from "../databases/cut.ts";
-import { clausesOf } from "../databases/sql-clauses.ts";
+import { cut } from "../simulated-databases/cut.ts";
+import { clausesOf } from "../simulated-databases/sql-clauses.ts";
 import { changesData } from "./activities.ts";
 
 const columns = '"orders"."total" AS "total", '.repeat(20);

@@ -1,7 +1,7 @@
 /** What the simulation cannot do for an executable. Reaching a limit ends the run without a verdict. */
 
 import { readFileSync } from "node:fs";
-import { orLive } from "../linux/limit-error.ts";
+import { orLive } from "../syscalls/limit-error.ts";
 import { requiredFeatures } from "./processor/cpuid.ts";
 
 /** For each machine, with those that have ended and have not been waited for. */

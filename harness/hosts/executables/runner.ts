@@ -1,17 +1,17 @@
 /** Runs one thread up to its next system call or fault, and handles that. */
 
-import { systemCalls } from "../linux/abi/amd64.ts";
-import { PROT_READ, PROT_WRITE } from "../linux/abi/memory.ts";
-import { RLIMIT_STACK } from "../linux/abi/process.ts";
-import { SA_RESTART, SEGV_ACCERR, SI_KERNEL, SIGSEGV, SIGSYS, SIGTRAP } from "../linux/abi/signals.ts";
-import { continuationOf, Dispatcher, invoke, recordProgress } from "../linux/dispatch.ts";
-import { FailedCalls } from "../linux/exits/failed-calls.ts";
-import { errorNumber, Failure } from "../linux/failure.ts";
-import type { Kernel } from "../linux/kernel.ts";
-import { LimitError } from "../linux/limit-error.ts";
-import { limitOf } from "../linux/process-calls.ts";
-import type { Arguments, Blocked, Handler } from "../linux/task.ts";
 import { printing } from "../machine/printing.ts";
+import { systemCalls } from "../syscalls/abi/amd64.ts";
+import { PROT_READ, PROT_WRITE } from "../syscalls/abi/memory.ts";
+import { RLIMIT_STACK } from "../syscalls/abi/process.ts";
+import { SA_RESTART, SEGV_ACCERR, SI_KERNEL, SIGSEGV, SIGSYS, SIGTRAP } from "../syscalls/abi/signals.ts";
+import { continuationOf, Dispatcher, invoke, recordProgress } from "../syscalls/dispatch.ts";
+import { FailedCalls } from "../syscalls/exits/failed-calls.ts";
+import { errorNumber, Failure } from "../syscalls/failure.ts";
+import type { Kernel } from "../syscalls/kernel.ts";
+import { LimitError } from "../syscalls/limit-error.ts";
+import { limitOf } from "../syscalls/process-calls.ts";
+import type { Arguments, Blocked, Handler } from "../syscalls/task.ts";
 import { executableCalls } from "./calls/table.ts";
 import { yieldTurn } from "./calls/thread-calls.ts";
 import { tracing } from "./debug/tracer.ts";

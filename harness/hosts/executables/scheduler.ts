@@ -1,9 +1,9 @@
 /** Decides by the seed which thread of a machine runs next. All of them share one processor and one clock. */
 
-import { toleranceMs } from "../linux/clock.ts";
-import type { Kernel } from "../linux/kernel.ts";
 import { printing } from "../machine/printing.ts";
 import { maxSleepMs } from "../machine/process.ts";
+import { toleranceMs } from "../syscalls/clock.ts";
+import type { Kernel } from "../syscalls/kernel.ts";
 import { PageCache } from "./memory/page-cache.ts";
 import type { Runner } from "./runner.ts";
 import type { ProcessTable, Thread } from "./tasks/tasks.ts";

@@ -1,9 +1,9 @@
 /** Describes system calls in the manner of strace(1). */
 
 import { constants } from "node:os";
-import { decodeText } from "../linux/abi/text.ts";
-import { Failure } from "../linux/failure.ts";
-import type { Blocked } from "../linux/task.ts";
+import { decodeText } from "../syscalls/abi/text.ts";
+import { Failure } from "../syscalls/failure.ts";
+import type { Blocked } from "../syscalls/task.ts";
 import type { Call, Thread } from "./tasks/tasks.ts";
 
 const takesPathFirst = /^(?:open|creat|l?stat|statfs|access|readlink|mkdir|rmdir|unlink|rename|chdir|chmod|truncate)$/;

@@ -2,7 +2,7 @@
 
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path/posix";
-import { S_IFIFO } from "../linux/abi/files.ts";
+import { S_IFIFO } from "../syscalls/abi/files.ts";
 import { ImageError, quoted } from "./error.ts";
 import { FileTree, type TreeNode } from "./file-tree.ts";
 import { type Chunks, readTar, type TarOptions } from "./tar.ts";

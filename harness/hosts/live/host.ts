@@ -7,9 +7,9 @@ import { appCapabilities, programsIn, type System, type World } from "../../worl
 import { masked, maskOf, readEnvFile } from "../common/env-files.ts";
 import { selectorOf } from "../common/facts.ts";
 import type { Clients } from "../common/maelstrom/client.ts";
-import type { PendingMigration } from "../databases/upgrades/pending.ts";
 import { scanProject } from "../nodejs/coverage/scan.ts";
 import { collectObservations, isObserving } from "../nodejs/diagnostics/observations.ts";
+import type { PendingMigration } from "../simulated-databases/upgrades/pending.ts";
 import { ProxiedCluster } from "./cluster.ts";
 import { liveDatabases } from "./databases/index.ts";
 import { NativeClientNode } from "./native-client.ts";

@@ -6,7 +6,7 @@ import type { Version } from "../../sim/model/rollout.ts";
 import type { MigrationOutcome } from "../../worlds/upgrades/rollouts.ts";
 import type { Permit } from "../common/api-client/permits.ts";
 import type { RunInfo } from "../common/define.ts";
-import type { PendingMigration } from "../databases/upgrades/pending.ts";
+import type { PendingMigration } from "../simulated-databases/upgrades/pending.ts";
 import type { GateNews, GateOrder, StatementNews, Timings } from "./gate/messages.ts";
 
 /** Where the program of a role with `entry` lies. Paths without a leading slash count from the project's folder. */

@@ -286,7 +286,7 @@ export function lineOfError(error: unknown): string | undefined {
   return (places.find(({ isPackage }) => !isPackage) ?? places[0])?.text;
 }
 
-const ours = /\/harness\/(?:hosts\/(?:common|nodejs|apps|databases)|sim)\/(?!.*\.test\.)/;
+const ours = /\/harness\/(?:hosts\/(?:common|nodejs|apps|containers|simulated-databases)|sim)\/(?!.*\.test\.)/;
 
 /** Under a debugger, the first line of a module has seedquake's wrapper, then this comment, and then the user's code. */
 export const endOfWrapper = "/* end of wrapper */";

@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { catalogueFor, readAny } from "../../campaign/project/load.ts";
 import { inMacrotask } from "../../hosts/nodejs/drain.ts";
+import { catalogueFor, readAny } from "../../project/load.ts";
 import { prepare } from "../../run/prepare.ts";
 
 it("adds one lost segment at most to a network that loses 0.1 %, and makes no outage longer than its for", async () => {

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { composeProject } from "../../hosts/apps/containers/testing/compose-project.ts";
+import { composeProject } from "../../hosts/containers/common/testing/compose-project.ts";
 import { installedFiles, shellFiles } from "../../hosts/images/testing/build.ts";
 import { secondsOf } from "../words/strips.ts";
 import { pageIn } from "./document.ts";

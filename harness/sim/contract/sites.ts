@@ -76,7 +76,8 @@ export function filesOfPaths(): ReadonlyMap<string, string> {
 }
 
 /** The simulated builtins of Node, which refuse what they cannot do. */
-const builtins = /\/harness\/hosts\/(?:common|nodejs|apps|databases)\/(?!testing\/)(?:[a-z]+\/)?(?![\w-]+\.test\.)[\w-]+\.[jt]s$/;
+const builtins =
+  /\/harness\/hosts\/(?:common|nodejs|apps|containers|simulated-databases)\/(?!testing\/)(?:[a-z]+\/)?(?![\w-]+\.test\.)[\w-]+\.[jt]s$/;
 
 /** The first line of an error's stack that is neither in the simulator nor, if there is another one, in a package. */
 export function siteOf(error: unknown): string | undefined {

@@ -1,6 +1,6 @@
 /** Reads the tables of the app's SQL database while requests are learned. */
 
-import { sqlPath } from "../../hosts/databases/sqlite/sql-request.ts";
+import { sqlPath } from "../../hosts/simulated-databases/sqlite/sql-request.ts";
 import { type Client, isOk } from "./client.ts";
 
 type Rows = readonly (readonly (string | null)[])[];

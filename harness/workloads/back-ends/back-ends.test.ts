@@ -3,9 +3,9 @@
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { catalogueFor, readScenario } from "../../campaign/project/load.ts";
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { inMacrotask } from "../../hosts/nodejs/drain.ts";
+import { catalogueFor, readScenario } from "../../project/load.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runOnce } from "../../run/simulate.ts";
 import type { Op, Workload } from "../workload.ts";

@@ -1,7 +1,7 @@
 /** A compose file, as `init` needs it to find its service and its stores. */
 
 import { dirname, relative } from "node:path";
-import { variablesOfServices } from "../../../hosts/apps/compose/connectable.ts";
+import { variablesOfServices } from "../../../hosts/containers/compose/connectable.ts";
 import type { Project } from "../../../hosts/images/compose/model.ts";
 import { type ComposeFile, readCompose } from "../../../hosts/images/compose/read.ts";
 import { groupIntoRoles, imageNameOf, instancesOf } from "../../../hosts/images/compose/topology.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { controller, object, podSpec, read } from "../../../hosts/apps/kubernetes/manifests/testing/samples.ts";
 import { storeClients } from "../../../hosts/clients/index.ts";
+import { controller, object, podSpec, read } from "../../../hosts/containers/kubernetes/manifests/testing/samples.ts";
 import type { Project } from "../../../hosts/images/compose/model.ts";
 import { inletsIn as composeInlets } from "../compose/inlets.ts";
 import { inletsIn } from "../kubernetes/inlets.ts";

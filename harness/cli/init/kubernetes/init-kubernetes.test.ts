@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { parse } from "yaml";
-import { controller, job, object, podSpec } from "../../../hosts/apps/kubernetes/manifests/testing/samples.ts";
+import { controller, job, object, podSpec } from "../../../hosts/containers/kubernetes/manifests/testing/samples.ts";
 import { initKubernetes } from "./init-kubernetes.ts";
 import { kubernetesInputsOf } from "./inputs.ts";
 

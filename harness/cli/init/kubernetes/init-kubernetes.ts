@@ -1,11 +1,11 @@
 /** `init` for a Helm chart or manifests: writes scenarios for the service and the stores among their workloads. */
 
 import { dirname, relative } from "node:path";
-import type { Manifests, PodSpec, StandIn } from "../../../hosts/apps/kubernetes/manifests/model.ts";
-import { readManifests } from "../../../hosts/apps/kubernetes/manifests/read.ts";
-import { describeStandIn } from "../../../hosts/apps/kubernetes/manifests/stand-ins/stand-ins.ts";
-import { wantedImagesOf } from "../../../hosts/apps/kubernetes/prepare.ts";
 import { storeClients } from "../../../hosts/clients/index.ts";
+import type { Manifests, PodSpec, StandIn } from "../../../hosts/containers/kubernetes/manifests/model.ts";
+import { readManifests } from "../../../hosts/containers/kubernetes/manifests/read.ts";
+import { describeStandIn } from "../../../hosts/containers/kubernetes/manifests/stand-ins/stand-ins.ts";
+import { wantedImagesOf } from "../../../hosts/containers/kubernetes/prepare.ts";
 import { argument } from "../../../report/words/names.ts";
 import { type KubernetesSettings, mainPathOf, withKubernetesPaths } from "../../../scenario/values/kubernetes.ts";
 import type { Started } from "../generated.ts";

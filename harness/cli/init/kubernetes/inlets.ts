@@ -1,6 +1,6 @@
 /** Lists the ways by which a request can reach the pods of manifests. */
 
-import type { Manifests, Route, Service, Workload } from "../../../hosts/apps/kubernetes/manifests/model.ts";
+import type { Manifests, Route, Service, Workload } from "../../../hosts/containers/kubernetes/manifests/model.ts";
 import { httpChecksOf } from "../http/health-checks.ts";
 import type { DescribedService, Inlet } from "../stores/stack.ts";
 

@@ -1,7 +1,13 @@
 /** Describes the containers of manifests as the built-in clients need them for their suggestions. */
 
 import { posix } from "node:path";
-import type { Manifests, PodContainer, PodSpec, Service, Workload } from "../../../hosts/apps/kubernetes/manifests/model.ts";
+import type {
+  Manifests,
+  PodContainer,
+  PodSpec,
+  Service,
+  Workload,
+} from "../../../hosts/containers/kubernetes/manifests/model.ts";
 import type { ImageSettings } from "../../../hosts/images/archive.ts";
 import { environmentOf } from "../stores/environment.ts";
 import type { Address, Check, DescribedService } from "../stores/stack.ts";

@@ -1,6 +1,6 @@
 /** Gets a server running by trial and repair: starts it, reads why it failed, changes the configuration, and tries again. */
 
-import { enginePackage as sqliteEngine } from "../../../hosts/databases/sqlite/wasm.ts";
+import { enginePackage as sqliteEngine } from "../../../hosts/simulated-databases/sqlite/wasm.ts";
 import { type Codebase, isDatabaseFile } from "../survey/codebase.ts";
 import { ormOf } from "../survey/models.ts";
 import type { ProjectSurvey } from "../survey/survey.ts";

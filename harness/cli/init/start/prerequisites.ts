@@ -2,10 +2,10 @@
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { engineDependency } from "../../../hosts/databases/engine-package.ts";
-import { pglite } from "../../../hosts/databases/postgres/engine/pglite.ts";
-import { schemaEngine } from "../../../hosts/databases/postgres/prisma-schema.ts";
-import { enginePackage as sqliteWasm } from "../../../hosts/databases/sqlite/wasm.ts";
+import { engineDependency } from "../../../hosts/simulated-databases/engine-package.ts";
+import { pglite } from "../../../hosts/simulated-databases/postgres/engine/pglite.ts";
+import { schemaEngine } from "../../../hosts/simulated-databases/postgres/prisma-schema.ts";
+import { enginePackage as sqliteWasm } from "../../../hosts/simulated-databases/sqlite/wasm.ts";
 import { ourPackage } from "../../package.ts";
 import { type Codebase, parseObject } from "../survey/codebase.ts";
 import { findPrisma } from "../survey/stores.ts";

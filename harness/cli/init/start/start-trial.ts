@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { newStatementFilter } from "../../../hosts/databases/sql-activity.ts";
 import { type Observation, observeInto, type ProblemCause } from "../../../hosts/nodejs/diagnostics/observations.ts";
+import { newStatementFilter } from "../../../hosts/simulated-databases/sql-activity.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { extendedAppText } from "../app-text.ts";

@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { command, environment } from "../../../dev/testing/command.ts";
-import { composeProject } from "../../../hosts/apps/containers/testing/compose-project.ts";
+import { composeProject } from "../../../hosts/containers/common/testing/compose-project.ts";
 import { unsupportedPlatform } from "../../../hosts/executables/limits.ts";
 import { hasPrograms } from "../../../hosts/executables/testing/id-servers.ts";
 

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { composeProject } from "../../../hosts/apps/containers/testing/compose-project.ts";
+import { composeProject } from "../../../hosts/containers/common/testing/compose-project.ts";
 import { framed } from "../../../hosts/executables/gdb/packets.ts";
 import { unsupportedPlatform } from "../../../hosts/executables/limits.ts";
 import { hasPrograms, idProject } from "../../../hosts/executables/testing/id-servers.ts";

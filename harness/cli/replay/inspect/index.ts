@@ -1,8 +1,8 @@
 /** Makes a run for the tools that look inside it. */
 
-import { readRecorded } from "../../../campaign/project/load.ts";
 import { inspectRuns, type OpenRun } from "../../../hosts/apps/open-run.ts";
 import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
+import { readRecorded } from "../../../project/load.ts";
 import { secretsOf } from "../../../run/secrets.ts";
 import { scenarioOfSeed } from "../../../run/seeds.ts";
 import { runTraced } from "../../../run/simulate.ts";

@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { describe, expect, it } from "vitest";
-import { composeProject, script } from "../../../hosts/apps/containers/testing/compose-project.ts";
+import { composeProject, script } from "../../../hosts/containers/common/testing/compose-project.ts";
 import { lacks } from "../../../hosts/live/databases/testing/servers.ts";
 import { project } from "../../../hosts/live/testing/project.ts";
 import { scratchFolder } from "./testing/scratch.ts";

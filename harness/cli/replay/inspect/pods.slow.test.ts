@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { composeProject } from "../../../hosts/apps/containers/testing/compose-project.ts";
+import { composeProject } from "../../../hosts/containers/common/testing/compose-project.ts";
 import { unsupportedPlatform } from "../../../hosts/executables/limits.ts";
 import { hasPrograms } from "../../../hosts/executables/testing/id-servers.ts";
 import { shellFiles } from "../../../hosts/images/testing/build.ts";

@@ -1,7 +1,7 @@
 /** The first run of an inspection. It finds the run that a plain replay would show, and says if that is not the one that was saved. */
 
-import type { RecordedDigest } from "../../../campaign/project/load.ts";
 import { inspectRuns, type OpenRun } from "../../../hosts/apps/open-run.ts";
+import type { RecordedDigest } from "../../../project/load.ts";
 import { changesNote, changesSince, describeSearch, searchNearby } from "../../../run/failure/nearby.ts";
 import { prepare } from "../../../run/prepare.ts";
 import type { Prepared } from "../../../run/prepared.ts";

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readlinkSync } from "node:fs";
 import { join, relative } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { composeProject, script } from "../../../hosts/apps/containers/testing/compose-project.ts";
+import { composeProject, script } from "../../../hosts/containers/common/testing/compose-project.ts";
 import { lacks } from "../../../hosts/live/databases/testing/servers.ts";
 import { project } from "../../../hosts/live/testing/project.ts";
 

@@ -9,10 +9,10 @@ import { protocols } from "../../../../protocols/index.ts";
 import type { Campaign } from "../../../campaign/campaign.ts";
 import { ThisThread } from "../../../campaign/executors/this-thread.ts";
 import { withEvidence } from "../../../campaign/findings/known-bugs.ts";
-import { readCases } from "../../../campaign/project/load.ts";
 import { runCampaign } from "../../../campaign/run-campaign.ts";
 import { harshScenario } from "../../../campaign/studies/mutants.ts";
 import { faults } from "../../../faults/index.ts";
+import { readCases } from "../../../project/load.ts";
 import type { Context, Protocol } from "../../../protocol.ts";
 import {
   type BaselineEntry,

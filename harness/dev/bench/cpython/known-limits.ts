@@ -4,8 +4,8 @@
  */
 
 import { executableCalls } from "../../../hosts/executables/calls/table.ts";
-import type { Support } from "../../../hosts/linux/support.ts";
-import { systemPaths } from "../../../hosts/linux/tree/system-paths.ts";
+import type { Support } from "../../../hosts/syscalls/support.ts";
+import { systemPaths } from "../../../hosts/syscalls/tree/system-paths.ts";
 
 /** A pattern for the ids of tests, a system call or a path, and possibly one of the call's flags or options. */
 const labels: readonly (readonly [tests: RegExp, subject: string, feature?: string])[] = [

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { CallObserver } from "../../../hosts/executables/runner.ts";
 import { simulate } from "../../../hosts/executables/testing/hosted.ts";
-import type { Kernel } from "../../../hosts/linux/kernel.ts";
+import type { Kernel } from "../../../hosts/syscalls/kernel.ts";
 
 export const python = "/usr/bin/python3";
 export const driver = readFileSync("harness/dev/bench/cpython/driver.py", "utf8");

@@ -2,10 +2,10 @@
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { Executor } from "../../../campaign/executors/executor.ts";
-import { findScenarioFiles, readCases } from "../../../campaign/project/load.ts";
 import { runCampaign } from "../../../campaign/run-campaign.ts";
 import { harshScenario } from "../../../campaign/studies/mutants.ts";
 import { thoroughnessOf } from "../../../campaign/thoroughness.ts";
+import { findScenarioFiles, readCases } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { runOnce } from "../../../run/simulate.ts";
 import { isExample } from "../../../scenario/example-folders.ts";

@@ -19,7 +19,7 @@ import {
   type QuietCampaign,
   statedPercent,
 } from "../../../campaign/forecast.ts";
-import { catalogueFrom } from "../../../campaign/project/load.ts";
+import { catalogueFrom } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { runOnce } from "../../../run/simulate.ts";
 import { registry } from "../common.ts";

@@ -7,10 +7,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { parse } from "yaml";
 import { protocols } from "../../../../protocols/index.ts";
-import { readCases } from "../../../campaign/project/load.ts";
 import { harshScenario } from "../../../campaign/studies/mutants.ts";
 import { freshRuns, suggest } from "../../../campaign/studies/suggest/suggest.ts";
 import { faults } from "../../../faults/index.ts";
+import { readCases } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { isPromised } from "../../../run/prepared.ts";
 import type { Run } from "../../../run/run.ts";

@@ -6,7 +6,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { catalogueFrom } from "../../../campaign/project/load.ts";
+import { catalogueFrom } from "../../../project/load.ts";
 import type { Context, Node, NodeId } from "../../../protocol.ts";
 import { median } from "../../../report/studies/mutants.ts";
 import { prepare } from "../../../run/prepare.ts";

@@ -4,8 +4,8 @@ import { execFile, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { openExecutor } from "../../../campaign/executors/open.ts";
-import { catalogueFrom } from "../../../campaign/project/load.ts";
 import { runCampaign } from "../../../campaign/run-campaign.ts";
+import { catalogueFrom } from "../../../project/load.ts";
 import { loadScenario } from "../../../scenario/index.ts";
 import { judged, registry, row } from "../common.ts";
 

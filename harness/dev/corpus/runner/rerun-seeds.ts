@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type * as Load from "../../../campaign/project/load.ts";
+import type * as Load from "../../../project/load.ts";
 import type * as Prepare from "../../../run/prepare.ts";
 import type { Run } from "../../../run/run.ts";
 import type * as Simulate from "../../../run/simulate.ts";
@@ -20,7 +20,7 @@ export type Outcome = Pick<Run, "seed" | "goals" | "violation" | "unknown">;
 
 const [checkout, tasksFile, outcomesFile] = process.argv.slice(2) as [string, string, string];
 const urlOf = (path: string): string => pathToFileURL(join(checkout, "dist", path)).href;
-const { catalogueFor, readScenario } = (await import(urlOf("harness/campaign/project/load.js"))) as typeof Load;
+const { catalogueFor, readScenario } = (await import(urlOf("harness/project/load.js"))) as typeof Load;
 const { prepare } = (await import(urlOf("harness/run/prepare.js"))) as typeof Prepare;
 const { runOnce } = (await import(urlOf("harness/run/simulate.js"))) as typeof Simulate;
 

@@ -3,10 +3,10 @@
 import { readFileSync, statSync } from "node:fs";
 import { dirname, posix, relative, resolve } from "node:path";
 import type { App, AppRole } from "../../common/define.ts";
+import type { InitialFiles } from "../../containers/common/platform.ts";
 import { realFileOf } from "../../images/store.ts";
 import { toSimulatedPath } from "../../nodejs/modules/bundle.ts";
 import { listRoleFiles } from "../../nodejs/modules/role-files.ts";
-import type { InitialFiles } from "../containers/platform.ts";
 import type { NodeFiles } from "./certificates.ts";
 
 /** The bundle of all public authorities has about a quarter of this. */

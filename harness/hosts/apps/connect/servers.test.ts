@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { redis } from "../../clients/redis/client.ts";
+import { hostsOfProject } from "../../containers/compose/connectable.ts";
 import { parseProject } from "../../images/compose/model.ts";
-import { hostsOfProject } from "../compose/connectable.ts";
 import { findDrivers } from "./drivers.ts";
 import { findServers } from "./servers.ts";
 

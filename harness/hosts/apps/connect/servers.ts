@@ -2,8 +2,8 @@
 
 import { didYouMean } from "../../../text/suggest.ts";
 import { ConnectError, type Host } from "../../clients/connection-string.ts";
-import { containerRole } from "../containers/images.ts";
-import type { Connectable } from "../containers/platform.ts";
+import { containerRole } from "../../containers/common/images.ts";
+import type { Connectable } from "../../containers/common/platform.ts";
 import type { HostedApp, HostedNativeRole } from "../hosted-app.ts";
 
 type Role = HostedApp["roles"][number];

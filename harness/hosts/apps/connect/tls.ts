@@ -7,7 +7,7 @@ import type { ConnectionString } from "../../clients/connection-string.ts";
 import type { Tls } from "../../clients/tls.ts";
 import type { App } from "../../common/define.ts";
 import { threadData } from "../../common/thread-data.ts";
-import type { InitialFiles } from "../containers/platform.ts";
+import type { InitialFiles } from "../../containers/common/platform.ts";
 import type { HostedApp } from "../hosted-app.ts";
 import { type NodeFiles, resolveTls } from "./certificates.ts";
 import { filesOfNode, filesOfRole, readSmallFile } from "./node-files.ts";

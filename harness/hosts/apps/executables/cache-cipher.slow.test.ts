@@ -3,7 +3,7 @@
 import { readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { composeProject, script } from "../containers/testing/compose-project.ts";
+import { composeProject, script } from "../../containers/common/testing/compose-project.ts";
 
 const own = composeProject();
 const setups = join(own.folder, "cache/setups");

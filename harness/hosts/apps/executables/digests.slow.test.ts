@@ -52,7 +52,7 @@ describe("pinned digests of executables", () => {
   it("a compose file of three services under power cuts", async ({ skip }) => {
     const programs = ["/bin/busybox", "/usr/bin/redis-server", "/usr/bin/redis-cli", "/usr/bin/setpriv"];
     skip(hashOf(...programs, libc) !== "c1d76dc67331", "another BusyBox, Redis, library or version of Node.js");
-    cpSync(join(import.meta.dirname, "../containers/testing/example"), folder, { recursive: true });
+    cpSync(join(import.meta.dirname, "../../containers/common/testing/example"), folder, { recursive: true });
     const layers = [shellFiles(), installedFiles(["redis-server", "redis-cli", "setpriv"])];
     await writeArchive(join(folder, "images.tar"), [{ name: "example:1", layers }]);
     expect(await digestOf("counter.yaml")).toBe("7dd4f5d7e48f9af4");

@@ -7,9 +7,9 @@ import { isWithin } from "../../common/paths.ts";
 import { findChange } from "../../common/real-files.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
 import { realProcessorName } from "../../executables/limits.ts";
-import type { Contents } from "../../linux/files/read-only-file.ts";
-import type { RealVolume } from "../../linux/tree/real-volume.ts";
 import { home } from "../../machine/disk/folders.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
+import type { RealVolume } from "../../syscalls/tree/real-volume.ts";
 
 /** The hashes of files, by their paths on the simulated machine. */
 export type FileHashes = Readonly<Record<string, string>>;

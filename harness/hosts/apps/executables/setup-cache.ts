@@ -8,8 +8,8 @@ import { CacheCipher } from "../../common/disk-cache/cipher.ts";
 import { CacheEntry } from "../../common/disk-cache/entry.ts";
 import { findChange } from "../../common/real-files.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
-import type { RealVolume, Visits } from "../../linux/tree/real-volume.ts";
 import { decodeFiles, decodeImage, encodeFiles, encodeImage, type Image } from "../../machine/disk/image.ts";
+import type { RealVolume, Visits } from "../../syscalls/tree/real-volume.ts";
 import type { FileHashes } from "./inputs.ts";
 
 /** The limit for all disks together. */

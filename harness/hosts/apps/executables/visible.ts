@@ -9,8 +9,8 @@ import { filesLoadedMs } from "../../common/real-files.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
 import { findExecutable, installationOf } from "../../executables/files/locate.ts";
 import { systemFolders } from "../../executables/files/system-folders.ts";
-import { RealVolume, type Visits } from "../../linux/tree/real-volume.ts";
 import { home } from "../../machine/disk/folders.ts";
+import { RealVolume, type Visits } from "../../syscalls/tree/real-volume.ts";
 import { systemPath } from "../native/node.ts";
 import { openWatcherOf } from "./inputs.ts";
 

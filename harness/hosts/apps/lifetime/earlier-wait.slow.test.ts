@@ -1,8 +1,8 @@
 /** A replica of the installed Redis that never finds its primary after a restart. */
 
 import { expect, it } from "vitest";
+import { composeProject } from "../../containers/common/testing/compose-project.ts";
 import { installedFiles, shellFiles } from "../../images/testing/build.ts";
-import { composeProject } from "../containers/testing/compose-project.ts";
 
 const layers = () => [shellFiles(), installedFiles(["redis-server"]), [{ name: "data", type: "directory" as const }]];
 const { read, describe, seedquake } = composeProject(() => [

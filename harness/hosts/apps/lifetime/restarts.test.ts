@@ -1,8 +1,8 @@
 import { expect, it, vi } from "vitest";
 import { Secrets } from "../../../text/secrets.ts";
+import { restartPolicyOf } from "../../containers/compose/restart-policy.ts";
 import { maskedCrash } from "../../machine/printed.ts";
 import { cannotRecover, starts } from "../../machine/restart-invariant.ts";
-import { restartPolicyOf } from "../compose/restart-policy.ts";
 import { Restarts, stayingDown } from "./restarts.ts";
 
 type Service = Parameters<typeof restartPolicyOf>[0];

@@ -1,9 +1,9 @@
 /** The verdicts on a web server that keeps one connection to its database. */
 
 import { expect, it } from "vitest";
+import { composeProject } from "../../containers/common/testing/compose-project.ts";
+import { object } from "../../containers/kubernetes/manifests/testing/samples.ts";
 import { installedFiles, shellFiles } from "../../images/testing/build.ts";
-import { composeProject } from "../containers/testing/compose-project.ts";
-import { object } from "../kubernetes/manifests/testing/samples.ts";
 
 const { write, describe, seedquake } = composeProject(() => [{ name: "perl", layers: [shellFiles(), installedFiles(["perl"])] }]);
 

@@ -1,10 +1,10 @@
 /** Keeps track of the real processes behind the machines of a run, and ends them. */
 
 import type { NodeId } from "../../../protocol.ts";
-import type { MissingOptions } from "../../linux/exits/missing.ts";
 import type { Process } from "../../machine/process.ts";
 import { noticeItem } from "../../nodejs/diagnostics/notices.ts";
 import { afterRun } from "../../nodejs/leftovers.ts";
+import type { MissingOptions } from "../../syscalls/exits/missing.ts";
 
 /** The container is "" unless the node is a pod. */
 type NodeProcess = readonly [node: NodeId, process: Process, container: string];

@@ -1,13 +1,13 @@
 /** What the runs of containers depend on beyond the description of their app, which leaves out secrets and mounted files. */
 
 import { statSync } from "node:fs";
+import type { Platform } from "../../containers/common/platform.ts";
+import { openedUserFiles } from "../../containers/common/stored-tree.ts";
+import { Composition } from "../../containers/compose/composition.ts";
+import type { PodIdentity } from "../../containers/kubernetes/manifests/model.ts";
+import { PodPlatform } from "../../containers/kubernetes/platform.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
-import { readRange } from "../../linux/tree/real-volume.ts";
-import { Composition } from "../compose/composition.ts";
-import type { Platform } from "../containers/platform.ts";
-import { openedUserFiles } from "../containers/stored-tree.ts";
-import type { PodIdentity } from "../kubernetes/manifests/model.ts";
-import { PodPlatform } from "../kubernetes/platform.ts";
+import { readRange } from "../../syscalls/tree/real-volume.ts";
 
 /** Real paths, each with the hash of its contents. */
 export type MountedFiles = readonly (readonly [path: string, hash: string | undefined])[];

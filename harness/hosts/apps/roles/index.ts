@@ -3,8 +3,8 @@
 import type { Context, Options } from "../../../protocol.ts";
 import type { MachineContext } from "../../../sim/contract/machine.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
-import type { Server } from "../../databases/service.ts";
 import type { StartFiles } from "../../machine/disk/image.ts";
+import type { Server } from "../../simulated-databases/service.ts";
 import type { BundledApp, Environment } from "../bundled-app.ts";
 import type { HostedApp, HostedNative } from "../hosted-app.ts";
 import type { DatabaseRelease, Release, RoleRelease } from "../upgrades/release.ts";

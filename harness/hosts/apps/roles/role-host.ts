@@ -2,9 +2,9 @@
 
 import type { MachineContext } from "../../../sim/contract/machine.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
-import type { Server } from "../../databases/service.ts";
+import type { Platform } from "../../containers/common/platform.ts";
+import type { Server } from "../../simulated-databases/service.ts";
 import type { Environment } from "../bundled-app.ts";
-import type { Platform } from "../containers/platform.ts";
 import type { RoleRelease } from "../upgrades/release.ts";
 
 /** One role of one version of an app, with its files loaded. It has either `releaseOn` or `server`. */

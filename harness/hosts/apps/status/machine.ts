@@ -2,11 +2,11 @@
 
 import type { Context, NodeId } from "../../../protocol.ts";
 import type { App } from "../../common/define.ts";
+import { onClientExit } from "../../containers/common/client-problems.ts";
 import { Machine } from "../../machine/machine.ts";
 import type { Segment } from "../../machine/network/tcp.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { type NodeMachineOptions, type NodeProcess, withNode } from "../../nodejs/node-process.ts";
-import { onClientExit } from "../containers/client-problems.ts";
 
 /** No service or role can have this name. */
 export const statusClientId = "(status)";

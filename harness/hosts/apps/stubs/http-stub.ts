@@ -3,10 +3,10 @@
  */
 
 import type { HttpStubOptions } from "../../common/define.ts";
-import type { Service } from "../../databases/service.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { noteInvented } from "../../nodejs/diagnostics/invented.ts";
 import { BundleError } from "../../nodejs/modules/bundle.ts";
+import type { Service } from "../../simulated-databases/service.ts";
 import { type Responses, serveHttpStub } from "./http-stub-server.ts";
 
 export const httpStubService: Service<HttpStubOptions, Responses> = {

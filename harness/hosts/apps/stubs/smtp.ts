@@ -3,8 +3,8 @@
 import type { Socket } from "node:net";
 import { smtpPorts } from "../../common/hosts.ts";
 import { builtinOf, serveRecord } from "../../common/stub-record.ts";
-import type { Service } from "../../databases/service.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
+import type { Service } from "../../simulated-databases/service.ts";
 import { decodeMail, type MailText } from "./mail-text.ts";
 
 interface Mail extends MailText {

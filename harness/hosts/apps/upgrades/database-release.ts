@@ -1,10 +1,10 @@
 /** Loads the migrations of a database from the files of its build. */
 
 import { readFileSync } from "node:fs";
-import type { BuiltMigrations } from "../../databases/service.ts";
 import { usualFolders } from "../../machine/disk/folders.ts";
 import { decodeFiles, type Image, makeImage } from "../../machine/disk/image.ts";
 import type { Program } from "../../nodejs/program.ts";
+import type { BuiltMigrations } from "../../simulated-databases/service.ts";
 import type { DatabaseRelease } from "./release.ts";
 
 /** `folder`: a URL beside those files. */

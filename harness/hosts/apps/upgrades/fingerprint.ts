@@ -1,9 +1,9 @@
 /** Identifies what a setup program does, so that an upgrade runs it only if it has changed. */
 
 import { createHash } from "node:crypto";
-import type { BundledRole } from "../../databases/service.ts";
 import { decodeFiles } from "../../machine/disk/image.ts";
 import type { PackedProgram } from "../../nodejs/modules/bundle.ts";
+import type { BundledRole } from "../../simulated-databases/service.ts";
 
 /** A hash of its arguments, of the project's code that it names, and of the project's files on its disk other than the role's entry. */
 export function fingerprintOfSetup({ program, disk, entry }: BundledRole, args: readonly string[] = []): string {

@@ -3,13 +3,13 @@
 import type { Context, NodeId } from "../../../protocol.ts";
 import type { MachineOrder } from "../../../sim/contract/machine.ts";
 import type { MigrationOutcome } from "../../../worlds/upgrades/rollouts.ts";
-import type { PendingMigration } from "../../databases/upgrades/pending.ts";
-import { SqlSession } from "../../databases/upgrades/sql-session.ts";
 import { usualFolders } from "../../machine/disk/folders.ts";
 import { makeImage } from "../../machine/disk/image.ts";
 import { Machine } from "../../machine/machine.ts";
 import { type AppProcess, currentProcess } from "../../nodejs/app-process.ts";
 import { type NodeMachineOptions, withNode } from "../../nodejs/node-process.ts";
+import type { PendingMigration } from "../../simulated-databases/upgrades/pending.ts";
+import { SqlSession } from "../../simulated-databases/upgrades/sql-session.ts";
 
 export interface MigrationJob {
   readonly database: NodeId;

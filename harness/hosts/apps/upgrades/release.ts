@@ -4,13 +4,18 @@ import type { Context, Options } from "../../../protocol.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
 import { notTested } from "../../../text/notes.ts";
 import type { System, VersionComparison, VersionContext } from "../../../worlds/world.ts";
-import type { Server } from "../../databases/service.ts";
-import { comparisonOf, type PendingMigration, pendingMigration, type SchemaSource } from "../../databases/upgrades/pending.ts";
+import type { ContainerRun, Platform } from "../../containers/common/platform.ts";
 import type { Image } from "../../machine/disk/image.ts";
 import type { MachineOptions } from "../../machine/options.ts";
 import type { Launcher } from "../../machine/process.ts";
 import type { NodeMachineOptions } from "../../nodejs/node-process.ts";
-import type { ContainerRun, Platform } from "../containers/platform.ts";
+import type { Server } from "../../simulated-databases/service.ts";
+import {
+  comparisonOf,
+  type PendingMigration,
+  pendingMigration,
+  type SchemaSource,
+} from "../../simulated-databases/upgrades/pending.ts";
 
 /** What a run adds to the machines of all roles. */
 export interface RunOptions

@@ -1,6 +1,6 @@
 /** A compose project whose image has the installed Redis. */
 
-import { composeProject } from "../../apps/containers/testing/compose-project.ts";
+import { composeProject } from "../../containers/common/testing/compose-project.ts";
 import { installedFiles, shellFiles } from "../../images/testing/build.ts";
 
 export function redisProject() {

@@ -1,11 +1,11 @@
 /** The contexts of asynchronous I/O, and their requests in flight. See io_setup(2). */
 
-import type { Iocb } from "../../linux/abi/aio.ts";
-import { words } from "../../linux/abi/structures.ts";
-import { fail } from "../../linux/failure.ts";
-import type { Kernel } from "../../linux/kernel.ts";
-import type { OpenFile } from "../../linux/open-file.ts";
-import type { EventCounter } from "../../linux/polling/eventfd.ts";
+import type { Iocb } from "../../syscalls/abi/aio.ts";
+import { words } from "../../syscalls/abi/structures.ts";
+import { fail } from "../../syscalls/failure.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
+import type { OpenFile } from "../../syscalls/open-file.ts";
+import type { EventCounter } from "../../syscalls/polling/eventfd.ts";
 import type { AddressSpace } from "../memory/address-space.ts";
 import { Ring } from "./ring.ts";
 

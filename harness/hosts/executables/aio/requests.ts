@@ -3,18 +3,18 @@
  * Linux, only a transfer with O_DIRECT happens after io_submit(2) has returned, and such transfers may overtake each other.
  */
 
-import * as aio from "../../linux/abi/aio.ts";
-import * as abi from "../../linux/abi/files.ts";
-import { lengthOf, readBuffers } from "../../linux/abi/vectors.ts";
-import { errorNameOf, errorNumber, fail } from "../../linux/failure.ts";
-import { DiskFile } from "../../linux/files/disk-file.ts";
-import { syncOpenFile } from "../../linux/files/sync-calls.ts";
-import { read, write } from "../../linux/files/transfer-calls.ts";
-import type { FileWatcher } from "../../linux/open-file.ts";
-import { EventCounter } from "../../linux/polling/eventfd.ts";
-import { withSynonyms } from "../../linux/polling/waiting.ts";
-import { Choices, Flags } from "../../linux/support.ts";
-import type { Result } from "../../linux/task.ts";
+import * as aio from "../../syscalls/abi/aio.ts";
+import * as abi from "../../syscalls/abi/files.ts";
+import { lengthOf, readBuffers } from "../../syscalls/abi/vectors.ts";
+import { errorNameOf, errorNumber, fail } from "../../syscalls/failure.ts";
+import { DiskFile } from "../../syscalls/files/disk-file.ts";
+import { syncOpenFile } from "../../syscalls/files/sync-calls.ts";
+import { read, write } from "../../syscalls/files/transfer-calls.ts";
+import type { FileWatcher } from "../../syscalls/open-file.ts";
+import { EventCounter } from "../../syscalls/polling/eventfd.ts";
+import { withSynonyms } from "../../syscalls/polling/waiting.ts";
+import { Choices, Flags } from "../../syscalls/support.ts";
+import type { Result } from "../../syscalls/task.ts";
 import type { Thread } from "../tasks/tasks.ts";
 import type { Context, Request } from "./contexts.ts";
 

@@ -3,9 +3,9 @@
  * it is empty, and some programs take events without a system call. So the kernel owns the tail, and reads the head before each use.
  */
 
-import { AIO_RING_MAGIC } from "../../linux/abi/aio.ts";
-import { PROT_READ, PROT_WRITE } from "../../linux/abi/memory.ts";
-import { integers } from "../../linux/abi/structures.ts";
+import { AIO_RING_MAGIC } from "../../syscalls/abi/aio.ts";
+import { PROT_READ, PROT_WRITE } from "../../syscalls/abi/memory.ts";
+import { integers } from "../../syscalls/abi/structures.ts";
 import type { AddressSpace } from "../memory/address-space.ts";
 import { pageEnd } from "../memory/layout.ts";
 import type { Backing } from "../memory/regions.ts";

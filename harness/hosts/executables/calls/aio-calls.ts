@@ -1,11 +1,11 @@
 /** The system calls of Linux's asynchronous I/O. See io_setup(2), io_submit(2) and io_getevents(2). */
 
-import { iocbKeyOffset } from "../../linux/abi/aio.ts";
-import { wordIn, words } from "../../linux/abi/structures.ts";
-import { errorNumber, Failure, fail } from "../../linux/failure.ts";
-import { waitUntilReady } from "../../linux/polling/waiting.ts";
-import { type CallTable, full, partial } from "../../linux/support.ts";
-import type { Arguments, Result } from "../../linux/task.ts";
+import { iocbKeyOffset } from "../../syscalls/abi/aio.ts";
+import { wordIn, words } from "../../syscalls/abi/structures.ts";
+import { errorNumber, Failure, fail } from "../../syscalls/failure.ts";
+import { waitUntilReady } from "../../syscalls/polling/waiting.ts";
+import { type CallTable, full, partial } from "../../syscalls/support.ts";
+import type { Arguments, Result } from "../../syscalls/task.ts";
 import { type Context, Contexts } from "../aio/contexts.ts";
 import { commands, submit, transferFlags } from "../aio/requests.ts";
 import type { Thread } from "../tasks/tasks.ts";

@@ -1,12 +1,12 @@
 /** The system calls that map memory. See mmap(2), mremap(2), madvise(2) and brk(2). */
 
-import { O_ACCMODE, O_RDWR, O_WRONLY, PAGE_SIZE } from "../../linux/abi/files.ts";
-import * as mman from "../../linux/abi/memory.ts";
-import { fail } from "../../linux/failure.ts";
-import { Device, zeroDevice } from "../../linux/files/device.ts";
-import { syncMappedRange } from "../../linux/files/sync-calls.ts";
-import { absent, type CallTable, Choices, each, Flags, full, partial } from "../../linux/support.ts";
-import type { Result } from "../../linux/task.ts";
+import { O_ACCMODE, O_RDWR, O_WRONLY, PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import * as mman from "../../syscalls/abi/memory.ts";
+import { fail } from "../../syscalls/failure.ts";
+import { Device, zeroDevice } from "../../syscalls/files/device.ts";
+import { syncMappedRange } from "../../syscalls/files/sync-calls.ts";
+import { absent, type CallTable, Choices, each, Flags, full, partial } from "../../syscalls/support.ts";
+import type { Result } from "../../syscalls/task.ts";
 import type { AddressSpace } from "../memory/address-space.ts";
 import { anonymousBacking, backingOfFile } from "../memory/backings.ts";
 import { layout, pageEnd, pageStart } from "../memory/layout.ts";

@@ -1,6 +1,7 @@
 /** The system calls that create, replace, end and wait for threads and processes. See clone(2), execve(2) and wait(2). */
 
-import { AT_EMPTY_PATH, AT_FDCWD } from "../../linux/abi/files.ts";
+import { remark } from "../../machine/activity.ts";
+import { AT_EMPTY_PATH, AT_FDCWD } from "../../syscalls/abi/files.ts";
 import {
   __WALL,
   __WNOTHREAD,
@@ -31,16 +32,15 @@ import {
   WNOHANG,
   WNOWAIT,
   WUNTRACED,
-} from "../../linux/abi/process.ts";
-import { CLD_CONTINUED, CLD_STOPPED, SIGCHLD, SIGCONT } from "../../linux/abi/signals.ts";
-import { integers } from "../../linux/abi/structures.ts";
-import { errorNumber, fail } from "../../linux/failure.ts";
-import { rusageBytes } from "../../linux/process-calls.ts";
-import { Socket } from "../../linux/sockets/socket.ts";
-import { absent, type CallTable, Choices, Flags, full, partial } from "../../linux/support.ts";
-import { giveOptional, type Result } from "../../linux/task.ts";
-import { pathAt } from "../../linux/tree/tree.ts";
-import { remark } from "../../machine/activity.ts";
+} from "../../syscalls/abi/process.ts";
+import { CLD_CONTINUED, CLD_STOPPED, SIGCHLD, SIGCONT } from "../../syscalls/abi/signals.ts";
+import { integers } from "../../syscalls/abi/structures.ts";
+import { errorNumber, fail } from "../../syscalls/failure.ts";
+import { rusageBytes } from "../../syscalls/process-calls.ts";
+import { Socket } from "../../syscalls/sockets/socket.ts";
+import { absent, type CallTable, Choices, Flags, full, partial } from "../../syscalls/support.ts";
+import { giveOptional, type Result } from "../../syscalls/task.ts";
+import { pathAt } from "../../syscalls/tree/tree.ts";
 import { maxProcesses } from "../limits.ts";
 import { readTextList } from "../memory/text-lists.ts";
 import { commands, registers } from "../stub/protocol.ts";

@@ -1,12 +1,12 @@
 /** The system calls for System V semaphores. See semget(2), semop(2) and semctl(2). */
 
-import { IPC_CREAT, IPC_EXCL, IPC_PRIVATE, IPC_RMID, IPC_SET, IPC_STAT } from "../../linux/abi/memory.ts";
-import * as abi from "../../linux/abi/semaphores.ts";
-import { integers, msOfTimespec, words } from "../../linux/abi/structures.ts";
-import { credentialsOf } from "../../linux/container.ts";
-import { errorNumber, fail } from "../../linux/failure.ts";
-import { type CallTable, Choices, partial, recent } from "../../linux/support.ts";
-import type { Result } from "../../linux/task.ts";
+import { IPC_CREAT, IPC_EXCL, IPC_PRIVATE, IPC_RMID, IPC_SET, IPC_STAT } from "../../syscalls/abi/memory.ts";
+import * as abi from "../../syscalls/abi/semaphores.ts";
+import { integers, msOfTimespec, words } from "../../syscalls/abi/structures.ts";
+import { credentialsOf } from "../../syscalls/container.ts";
+import { errorNumber, fail } from "../../syscalls/failure.ts";
+import { type CallTable, Choices, partial, recent } from "../../syscalls/support.ts";
+import type { Result } from "../../syscalls/task.ts";
 import { type Operation, SemaphoreSet, Semaphores } from "../tasks/semaphores.ts";
 import type { Thread } from "../tasks/tasks.ts";
 

@@ -1,6 +1,6 @@
 /** The system calls for shared memory that has no path. See memfd_create(2) and sysvipc(7). */
 
-import { O_CLOEXEC, O_EXCL, O_RDWR } from "../../linux/abi/files.ts";
+import { O_CLOEXEC, O_EXCL, O_RDWR } from "../../syscalls/abi/files.ts";
 import {
   IPC_CREAT,
   IPC_EXCL,
@@ -22,14 +22,14 @@ import {
   SHM_RDONLY,
   SHM_REMAP,
   SHM_RND,
-} from "../../linux/abi/memory.ts";
-import { integers, words } from "../../linux/abi/structures.ts";
-import { fail } from "../../linux/failure.ts";
-import type { Kernel } from "../../linux/kernel.ts";
-import { memoryBytes, userId } from "../../linux/limits.ts";
-import { type CallTable, Choices, each, Flags, full, missing, otherBits, partial } from "../../linux/support.ts";
-import { sharedMemoryFolder } from "../../linux/tree/disk-volume.ts";
-import { Tree } from "../../linux/tree/tree.ts";
+} from "../../syscalls/abi/memory.ts";
+import { integers, words } from "../../syscalls/abi/structures.ts";
+import { fail } from "../../syscalls/failure.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
+import { memoryBytes, userId } from "../../syscalls/limits.ts";
+import { type CallTable, Choices, each, Flags, full, missing, otherBits, partial } from "../../syscalls/support.ts";
+import { sharedMemoryFolder } from "../../syscalls/tree/disk-volume.ts";
+import { Tree } from "../../syscalls/tree/tree.ts";
 import { AddressSpaces } from "../memory/address-space.ts";
 import { pageEnd, pageStart } from "../memory/layout.ts";
 import { MemoryFile } from "../memory/memory-file.ts";

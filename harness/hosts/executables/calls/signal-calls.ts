@@ -1,6 +1,6 @@
 /** The system calls that send, block, handle and wait for signals. See sigaction(2), kill(2) and signalfd(2). */
 
-import { O_CLOEXEC, O_NONBLOCK } from "../../linux/abi/files.ts";
+import { O_CLOEXEC, O_NONBLOCK } from "../../syscalls/abi/files.ts";
 import {
   MINSIGSTKSZ,
   SI_TKILL,
@@ -11,13 +11,13 @@ import {
   SIGRTMAX,
   SS_DISABLE,
   SS_ONSTACK,
-} from "../../linux/abi/signals.ts";
-import { integers, msOfTimespec, wordIn, words } from "../../linux/abi/structures.ts";
-import { errorNumber, fail } from "../../linux/failure.ts";
-import { userId } from "../../linux/limits.ts";
-import { OpenFile, type Status } from "../../linux/open-file.ts";
-import { type CallTable, Flags, full, partial } from "../../linux/support.ts";
-import { type Blocked, giveOptional, type Result } from "../../linux/task.ts";
+} from "../../syscalls/abi/signals.ts";
+import { integers, msOfTimespec, wordIn, words } from "../../syscalls/abi/structures.ts";
+import { errorNumber, fail } from "../../syscalls/failure.ts";
+import { userId } from "../../syscalls/limits.ts";
+import { OpenFile, type Status } from "../../syscalls/open-file.ts";
+import { type CallTable, Flags, full, partial } from "../../syscalls/support.ts";
+import { type Blocked, giveOptional, type Result } from "../../syscalls/task.ts";
 import { encodeAlternateStack, isOnAlternateStack, leaveHandler } from "../tasks/signal-frame.ts";
 import { bitOf, encodeInfo, encodeMask, readMask, type SignalInfo, siginfoBytes, unblockable } from "../tasks/signal-state.ts";
 import { discardSignals, effectOf, findSignal, sendSignal, takeSignal } from "../tasks/signals.ts";

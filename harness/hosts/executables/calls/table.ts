@@ -1,7 +1,7 @@
 /** The table of the system calls of executables: those that every kind of process has, and those for memory, threads and signals. */
 
-import { linuxCalls } from "../../linux/calls.ts";
-import type { CallTable } from "../../linux/support.ts";
+import { linuxCalls } from "../../syscalls/calls.ts";
+import type { CallTable } from "../../syscalls/support.ts";
 import type { Thread } from "../tasks/tasks.ts";
 import { aioCalls } from "./aio-calls.ts";
 import { memoryCalls } from "./memory-calls.ts";

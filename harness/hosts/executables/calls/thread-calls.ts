@@ -41,15 +41,15 @@ import {
   PR_SET_THP_DISABLE,
   PR_SET_TIMERSLACK,
   PR_SET_VMA,
-} from "../../linux/abi/process.ts";
-import { SIGRTMAX } from "../../linux/abi/signals.ts";
-import { integers, msOfTimespec, words } from "../../linux/abi/structures.ts";
-import { decodeText, encodeText } from "../../linux/abi/text.ts";
-import { type Credentials, capabilities, isPrivileged } from "../../linux/container.ts";
-import { errorNumber, fail } from "../../linux/failure.ts";
-import { absent, type CallTable, Choices, full, partial } from "../../linux/support.ts";
-import type { Result } from "../../linux/task.ts";
-import { fixedDeadline } from "../../linux/time-calls.ts";
+} from "../../syscalls/abi/process.ts";
+import { SIGRTMAX } from "../../syscalls/abi/signals.ts";
+import { integers, msOfTimespec, words } from "../../syscalls/abi/structures.ts";
+import { decodeText, encodeText } from "../../syscalls/abi/text.ts";
+import { type Credentials, capabilities, isPrivileged } from "../../syscalls/container.ts";
+import { errorNumber, fail } from "../../syscalls/failure.ts";
+import { absent, type CallTable, Choices, full, partial } from "../../syscalls/support.ts";
+import type { Result } from "../../syscalls/task.ts";
+import { fixedDeadline } from "../../syscalls/time-calls.ts";
 import { commands, stubAddress } from "../stub/protocol.ts";
 import { chooseWaiters, futexAt, wakeWaiters } from "../tasks/futex.ts";
 import type { Thread } from "../tasks/tasks.ts";

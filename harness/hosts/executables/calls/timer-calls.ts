@@ -10,14 +10,14 @@ import {
   ITIMER_REAL,
   ITIMER_VIRTUAL,
   TIMER_ABSTIME,
-} from "../../linux/abi/process.ts";
-import { SI_KERNEL, SI_TIMER, SIGALRM, SIGEV_NONE, SIGEV_SIGNAL, SIGEV_THREAD_ID, SIGRTMAX } from "../../linux/abi/signals.ts";
-import { integers, msOfTimespec, msOfTimeval, timespec, timeval, wordIn, words } from "../../linux/abi/structures.ts";
-import { fail } from "../../linux/failure.ts";
-import type { Kernel } from "../../linux/kernel.ts";
-import { type CallTable, Choices, full, partial } from "../../linux/support.ts";
-import { giveOptional } from "../../linux/task.ts";
-import { fixedDeadline } from "../../linux/time-calls.ts";
+} from "../../syscalls/abi/process.ts";
+import { SI_KERNEL, SI_TIMER, SIGALRM, SIGEV_NONE, SIGEV_SIGNAL, SIGEV_THREAD_ID, SIGRTMAX } from "../../syscalls/abi/signals.ts";
+import { integers, msOfTimespec, msOfTimeval, timespec, timeval, wordIn, words } from "../../syscalls/abi/structures.ts";
+import { fail } from "../../syscalls/failure.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
+import { type CallTable, Choices, full, partial } from "../../syscalls/support.ts";
+import { giveOptional } from "../../syscalls/task.ts";
+import { fixedDeadline } from "../../syscalls/time-calls.ts";
 import { intervalTimerId } from "../tasks/exec.ts";
 import { sendSignal } from "../tasks/signals.ts";
 import type { SignalTimer, Thread } from "../tasks/tasks.ts";

@@ -5,8 +5,8 @@ import { closeSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openPipes, readPipe } from "../../common/named-pipes.ts";
-import type { Contents } from "../../linux/files/read-only-file.ts";
 import { printing } from "../../machine/printing.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
 
 /** The message says which program is missing or has failed. */
 export class BinutilsError extends Error {}

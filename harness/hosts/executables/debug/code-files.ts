@@ -1,8 +1,8 @@
 /** The executables and libraries that are mapped into a process. */
 
-import { PROT_EXEC } from "../../linux/abi/memory.ts";
-import type { Contents } from "../../linux/files/read-only-file.ts";
 import { home } from "../../machine/disk/folders.ts";
+import { PROT_EXEC } from "../../syscalls/abi/memory.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
 import { Elf, type ElfSymbol, PF_X, SHT_DYNSYM, SHT_SYMTAB } from "../elf/elf.ts";
 import type { Region } from "../memory/regions.ts";
 import type { LinuxProcess } from "../tasks/tasks.ts";

@@ -1,10 +1,10 @@
 /** Writes a core file of a simulated process, with all of its threads, for gdb. See core(5) and elf(5). */
 
 import { closeSync, ftruncateSync, openSync, writeSync } from "node:fs";
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
-import { PROT_EXEC, PROT_WRITE } from "../../linux/abi/memory.ts";
-import { integers, words } from "../../linux/abi/structures.ts";
 import { home } from "../../machine/disk/folders.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import { PROT_EXEC, PROT_WRITE } from "../../syscalls/abi/memory.ts";
+import { integers, words } from "../../syscalls/abi/structures.ts";
 import { EM_X86_64, headerBytes, PF_R, PF_W, PF_X, PT_LOAD, PT_PHDR, segmentHeaderBytes } from "../elf/elf.ts";
 import { layout, pageEnd } from "../memory/layout.ts";
 import type { Region } from "../memory/regions.ts";

@@ -2,7 +2,7 @@
 
 import type { WaitingGoroutines } from "../../../sim/model/goroutines.ts";
 import type { CallStack } from "../../../sim/model/servers.ts";
-import { Output } from "../../linux/output.ts";
+import { Output } from "../../syscalls/output.ts";
 import { isDelay } from "../delays/thread-delays.ts";
 import type { ProcessTable, Thread } from "../tasks/tasks.ts";
 import { Crashes } from "./crash.ts";

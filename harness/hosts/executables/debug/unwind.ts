@@ -1,7 +1,7 @@
 /** Finds the calls that have led a thread to where it is. */
 
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
-import { wordIn } from "../../linux/abi/structures.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
 import { pageStart } from "../memory/layout.ts";
 import { registerNames } from "../stub/protocol.ts";
 import type { Thread } from "../tasks/tasks.ts";

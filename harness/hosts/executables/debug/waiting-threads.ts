@@ -2,8 +2,8 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import { findCycle, type GoroutineGroup, type WaitingGoroutines } from "../../../sim/model/goroutines.ts";
-import { FUTEX_PRIVATE_FLAG, FUTEX_WAIT, FUTEX_WAITERS } from "../../linux/abi/process.ts";
-import { FailedCalls } from "../../linux/exits/failed-calls.ts";
+import { FUTEX_PRIVATE_FLAG, FUTEX_WAIT, FUTEX_WAITERS } from "../../syscalls/abi/process.ts";
+import { FailedCalls } from "../../syscalls/exits/failed-calls.ts";
 import { ThreadDelays } from "../delays/thread-delays.ts";
 import type { ProcessTable, Thread } from "../tasks/tasks.ts";
 import { stackOf } from "./stacks.ts";

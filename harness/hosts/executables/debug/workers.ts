@@ -3,7 +3,7 @@
  * way until a peer is ready, so a programming error counts only in a process that is no such attempt.
  */
 
-import type { Kernel } from "../../linux/kernel.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
 import type { LinuxProcess, ProcessTable, Thread } from "../tasks/tasks.ts";
 
 /** An attempt ends sooner. */

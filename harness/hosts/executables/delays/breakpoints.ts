@@ -6,8 +6,8 @@
 
 import { basename } from "node:path/posix";
 import type { DelaySite } from "../../../sim/model/delays.ts";
-import { SI_KERNEL, SIGTRAP } from "../../linux/abi/signals.ts";
-import type { Kernel } from "../../linux/kernel.ts";
+import { SI_KERNEL, SIGTRAP } from "../../syscalls/abi/signals.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
 import { codeIn } from "../debug/code-files.ts";
 import { Warnings } from "../debug/stacks.ts";
 import type { AddressSpace } from "../memory/address-space.ts";

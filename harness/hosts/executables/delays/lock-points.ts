@@ -4,7 +4,7 @@
  */
 
 import { below, finish, mix } from "../../../sim/core/chance.ts";
-import type { Kernel } from "../../linux/kernel.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
 import { pseudoSignals } from "../stub/protocol.ts";
 import type { Report, Turn } from "../stub/stub.ts";
 import type { Thread } from "../tasks/tasks.ts";

@@ -3,10 +3,10 @@
 import { earlierDelayedCalls } from "../../../compat/formats.ts";
 import { type DelaySite, type NodeDelays, type SitePass, withoutNumbers } from "../../../sim/model/delays.ts";
 import type { CallStack } from "../../../sim/model/servers.ts";
-import { wordIn } from "../../linux/abi/structures.ts";
-import type { Kernel } from "../../linux/kernel.ts";
-import type { Blocked } from "../../linux/task.ts";
 import { stackRecorder } from "../../machine/call-stacks.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
+import type { Blocked } from "../../syscalls/task.ts";
 import { stackOf } from "../debug/stacks.ts";
 import type { Thread } from "../tasks/tasks.ts";
 

@@ -1,7 +1,7 @@
 /** Reads an ELF file for x86-64: its segments, sections and symbols. See elf(5). */
 
-import { wordIn } from "../../linux/abi/structures.ts";
-import type { Contents } from "../../linux/files/read-only-file.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
 
 const ET_EXEC = 2;
 export const ET_DYN = 3;

@@ -1,6 +1,6 @@
 /** Reads the table of functions that the runtime of Go 1.18 or later has (pclntab), also in a stripped executable. */
 
-import { wordIn } from "../../linux/abi/structures.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
 import type { Elf } from "./elf.ts";
 
 /** The table begins with one of these, which also give the sizes of an instruction and of a pointer. */

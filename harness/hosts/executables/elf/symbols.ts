@@ -1,7 +1,7 @@
 /** Names the function at an offset of a file. */
 
 import { basename } from "node:path/posix";
-import type { Contents } from "../../linux/files/read-only-file.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
 import { Elf, SHT_DYNSYM, SHT_SYMTAB } from "./elf.ts";
 
 /** Such as "flushAppendOnlyFile (redis-server+0x8a3f1)", or only the part in parentheses if the file has no symbol for it. */

@@ -1,7 +1,7 @@
 /** The vDSO: a tiny library whose symbols lead to the clock in the stub. With it, reading the time needs no trap. See vdso(7). */
 
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
-import { integers, words } from "../../linux/abi/structures.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import { integers, words } from "../../syscalls/abi/structures.ts";
 import type { StubAddresses } from "../stub/protocol.ts";
 import {
   EM_X86_64,

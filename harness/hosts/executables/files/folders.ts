@@ -1,9 +1,9 @@
 /** Looks at the files of a machine from outside its programs. */
 
-import { AT_FDCWD, S_IFDIR } from "../../linux/abi/files.ts";
-import { errorNameOf } from "../../linux/failure.ts";
-import type { Task } from "../../linux/task.ts";
-import { type Resolved, Tree } from "../../linux/tree/tree.ts";
+import { AT_FDCWD, S_IFDIR } from "../../syscalls/abi/files.ts";
+import { errorNameOf } from "../../syscalls/failure.ts";
+import type { Task } from "../../syscalls/task.ts";
+import { type Resolved, Tree } from "../../syscalls/tree/tree.ts";
 
 export interface FolderEntry {
   readonly name: string;

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { cached, ourCacheFolder } from "../../common/cache.ts";
-import type { Contents } from "../../linux/files/read-only-file.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
 
 const pieceBytes = 2 ** 22;
 /** For a smaller file, hashing is cheaper than the cache. */

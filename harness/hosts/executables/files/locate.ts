@@ -17,7 +17,7 @@ import {
 import { homedir } from "node:os";
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { isTooWide, isWithin } from "../../common/paths.ts";
-import type { Contents } from "../../linux/files/read-only-file.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
 import { Elf } from "../elf/elf.ts";
 
 const maxLinks = 40;

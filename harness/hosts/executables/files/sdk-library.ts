@@ -1,9 +1,9 @@
 /** The Antithesis SDKs prefer a library to their output file. Where a machine has it, a stand-in passes their records on to that file. */
 
 import { fileURLToPath } from "node:url";
-import type { Task } from "../../linux/task.ts";
-import { RealVolume } from "../../linux/tree/real-volume.ts";
-import { Tree } from "../../linux/tree/tree.ts";
+import type { Task } from "../../syscalls/task.ts";
+import { RealVolume } from "../../syscalls/tree/real-volume.ts";
+import { Tree } from "../../syscalls/tree/tree.ts";
 import { findPath } from "./folders.ts";
 
 export const sdkLibraryPath = "/usr/lib/libvoidstar.so";

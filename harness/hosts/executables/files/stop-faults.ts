@@ -1,9 +1,9 @@
 /** The program with which a test asks for a period without faults. It passes the request on through the file for assertions. */
 
 import { fileURLToPath } from "node:url";
-import type { Kernel } from "../../linux/kernel.ts";
-import { RealVolume } from "../../linux/tree/real-volume.ts";
-import { Tree } from "../../linux/tree/tree.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
+import { RealVolume } from "../../syscalls/tree/real-volume.ts";
+import { Tree } from "../../syscalls/tree/tree.ts";
 
 const path = "/.seedquake/stop-faults";
 export const stopFaultsFile = fileURLToPath(new URL("../stub/native/stop-faults", import.meta.url));

@@ -1,7 +1,7 @@
 /** The real files that every executable may read: programs, libraries and their settings, but nothing of a user and no key. */
 
 import { lstatSync, readdirSync } from "node:fs";
-import { RealVolume } from "../../linux/tree/real-volume.ts";
+import { RealVolume } from "../../syscalls/tree/real-volume.ts";
 
 const folders = ["/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/nix/store"];
 /** The loader's, and those to which packages in /usr have symbolic links. */

@@ -3,8 +3,8 @@
  * anyway, and the scheduler alone chooses which thread runs.
  */
 
-import { SEGV_ACCERR, SI_KERNEL, SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGSYS, SIGTRAP } from "../../linux/abi/signals.ts";
-import { wordIn } from "../../linux/abi/structures.ts";
+import { SEGV_ACCERR, SI_KERNEL, SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGSYS, SIGTRAP } from "../../syscalls/abi/signals.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
 import type { Tracer } from "../debug/tracer.ts";
 import { contextOf } from "../debug/unwind.ts";
 import { commands, pseudoSignals, registers, stubAddress } from "../stub/protocol.ts";

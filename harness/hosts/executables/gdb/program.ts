@@ -1,8 +1,8 @@
 /** What GDB reads of a process besides its registers: memory, libraries and files. Nothing here changes the run. */
 
-import { PROT_EXEC, PROT_WRITE } from "../../linux/abi/memory.ts";
-import { wordIn } from "../../linux/abi/structures.ts";
-import type { Contents } from "../../linux/files/read-only-file.ts";
+import { PROT_EXEC, PROT_WRITE } from "../../syscalls/abi/memory.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
 import { programOf } from "../debug/code-files.ts";
 import { PT_DYNAMIC, segmentHeaderBytes } from "../elf/elf.ts";
 import type { AddressSpace } from "../memory/address-space.ts";

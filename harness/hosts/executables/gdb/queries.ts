@@ -1,7 +1,7 @@
 /** Responds to the packets with which GDB reads and changes a stopped program. See "Packets" and "General Query Packets" in its manual. */
 
-import { PROT_WRITE } from "../../linux/abi/memory.ts";
-import type { Contents } from "../../linux/files/read-only-file.ts";
+import { PROT_WRITE } from "../../syscalls/abi/memory.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
 import { programOf } from "../debug/code-files.ts";
 import { auxiliaryVectorOf } from "../debug/core-file.ts";
 import { contextOf } from "../debug/unwind.ts";

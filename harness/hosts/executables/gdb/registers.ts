@@ -1,6 +1,6 @@
 /** The registers of a thread as GDB numbers them. See "i386 Features" in its manual. */
 
-import { words } from "../../linux/abi/structures.ts";
+import { words } from "../../syscalls/abi/structures.ts";
 import { registerBytes, registerNames } from "../stub/protocol.ts";
 
 interface Register {

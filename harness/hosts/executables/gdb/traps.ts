@@ -3,8 +3,8 @@
  * and a watchpoint as a page that cannot be written.
  */
 
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
-import { PROT_EXEC, PROT_READ, PROT_WRITE } from "../../linux/abi/memory.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import { PROT_EXEC, PROT_READ, PROT_WRITE } from "../../syscalls/abi/memory.ts";
 import type { AddressSpace } from "../memory/address-space.ts";
 import { pageStart } from "../memory/layout.ts";
 import { codeFileOf } from "./program.ts";

@@ -5,7 +5,7 @@ import { hash } from "node:crypto";
 import { copyFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeAll, expect, it, vi } from "vitest";
-import { PROT_WRITE } from "../../linux/abi/memory.ts";
+import { PROT_WRITE } from "../../syscalls/abi/memory.ts";
 import { writeCoreFile } from "../debug/core-file.ts";
 import { stopTracing, tracing } from "../debug/tracer.ts";
 import { RealProcess, realRoundTrips } from "../stub/real-process.ts";

@@ -1,6 +1,6 @@
 /** Records the round trips of a dynamic loader, and keeps a fork of its process when it has relocated the program. */
 
-import { wordIn, writeWord } from "../../linux/abi/structures.ts";
+import { wordIn, writeWord } from "../../syscalls/abi/structures.ts";
 import { type Batch, isBusy, responses } from "../stub/channel.ts";
 import { reportLayout } from "../stub/protocol.ts";
 import type { Interceptor, Stub } from "../stub/stub.ts";

@@ -1,6 +1,6 @@
 /** Stands in for a dynamic loader while it gets the recorded commands, and then forks the kept process. */
 
-import { wordIn, writeWord } from "../../linux/abi/structures.ts";
+import { wordIn, writeWord } from "../../syscalls/abi/structures.ts";
 import { type Batch, CommandQueue, isBusy, responses } from "../stub/channel.ts";
 import { commands, maxReportBytes, reportLayout } from "../stub/protocol.ts";
 import type { Interceptor, Stub } from "../stub/stub.ts";

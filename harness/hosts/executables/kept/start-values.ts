@@ -4,9 +4,9 @@
  * in the memory of a fork.
  */
 
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
-import { PROT_WRITE } from "../../linux/abi/memory.ts";
-import { integers, wordIn, words, writeWord } from "../../linux/abi/structures.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import { PROT_WRITE } from "../../syscalls/abi/memory.ts";
+import { integers, wordIn, words, writeWord } from "../../syscalls/abi/structures.ts";
 import { layout } from "../memory/layout.ts";
 import { type Batch, responses } from "../stub/channel.ts";
 import { commandBytes, commands } from "../stub/protocol.ts";

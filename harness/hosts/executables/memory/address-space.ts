@@ -6,7 +6,7 @@
  * the disk (page-cache.ts), and the first execution of code that the program has generated, which must be scanned (processor/scan.ts).
  */
 
-import { PAGE_SIZE, PATH_MAX } from "../../linux/abi/files.ts";
+import { PAGE_SIZE, PATH_MAX } from "../../syscalls/abi/files.ts";
 import {
   MAP_ANONYMOUS,
   MAP_FIXED,
@@ -18,11 +18,11 @@ import {
   PROT_EXEC,
   PROT_READ,
   PROT_WRITE,
-} from "../../linux/abi/memory.ts";
-import { words } from "../../linux/abi/structures.ts";
-import { type ErrorName, fail } from "../../linux/failure.ts";
-import type { Kernel } from "../../linux/kernel.ts";
-import type { Memory } from "../../linux/task.ts";
+} from "../../syscalls/abi/memory.ts";
+import { words } from "../../syscalls/abi/structures.ts";
+import { type ErrorName, fail } from "../../syscalls/failure.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
+import type { Memory } from "../../syscalls/task.ts";
 import { describeCode } from "../elf/symbols.ts";
 import { patchesOf } from "../processor/patches.ts";
 import { contextBytes, findPatches, INT } from "../processor/scan.ts";

@@ -1,11 +1,11 @@
 /** How an open file is mapped into memory. */
 
-import { S_IFREG } from "../../linux/abi/files.ts";
-import { fail } from "../../linux/failure.ts";
-import { DiskFile } from "../../linux/files/disk-file.ts";
-import { type Contents, ReadOnlyFile } from "../../linux/files/read-only-file.ts";
-import type { Kernel } from "../../linux/kernel.ts";
-import { type OpenFile, typeOf } from "../../linux/open-file.ts";
+import { S_IFREG } from "../../syscalls/abi/files.ts";
+import { fail } from "../../syscalls/failure.ts";
+import { DiskFile } from "../../syscalls/files/disk-file.ts";
+import { type Contents, ReadOnlyFile } from "../../syscalls/files/read-only-file.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
+import { type OpenFile, typeOf } from "../../syscalls/open-file.ts";
 import type { Group } from "../stub/group.ts";
 import { MemoryFile } from "./memory-file.ts";
 import { PageCache } from "./page-cache.ts";

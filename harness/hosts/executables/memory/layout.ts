@@ -1,6 +1,6 @@
 /** Where things are in the memory of a program. The simulator chooses every address, so the real kernel's randomization never shows. */
 
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
 
 export const layout = {
   /** Linux maps nothing below this. */

@@ -4,10 +4,10 @@
  * unchanged for a while.
  */
 
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
-import { changedRange, type Inode, MappedFiles, type Mappings } from "../../linux/files/mapped-files.ts";
-import type { Contents } from "../../linux/files/read-only-file.ts";
-import type { Kernel } from "../../linux/kernel.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import { changedRange, type Inode, MappedFiles, type Mappings } from "../../syscalls/files/mapped-files.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
 import type { Group } from "../stub/group.ts";
 import { pageEnd, pageStart } from "./layout.ts";
 import { MemoryFile } from "./memory-file.ts";

@@ -1,6 +1,6 @@
 /** The regions of an address space, as Linux has its VMAs. */
 
-import type { Contents } from "../../linux/files/read-only-file.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
 import type { MemoryFile } from "./memory-file.ts";
 
 /** What is mapped, unless it is private anonymous memory. */

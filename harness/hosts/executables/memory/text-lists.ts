@@ -1,8 +1,8 @@
 /** Reads the arguments or the environment that a program passes to execve. */
 
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
-import { wordIn } from "../../linux/abi/structures.ts";
-import { decodeText } from "../../linux/abi/text.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
+import { decodeText } from "../../syscalls/abi/text.ts";
 import type { AddressSpace } from "./address-space.ts";
 import { pageStart } from "./layout.ts";
 

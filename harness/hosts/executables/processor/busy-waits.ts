@@ -3,8 +3,8 @@
  * Such a loop lets other threads run by itself, so its PAUSE need not trap.
  */
 
-import { wordIn } from "../../linux/abi/structures.ts";
-import type { Kernel } from "../../linux/kernel.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
 import type { AddressSpace } from "../memory/address-space.ts";
 import type { Thread } from "../tasks/tasks.ts";
 

@@ -1,6 +1,6 @@
 /** Carries out an instruction that scan.ts has replaced, as the simulated processor would. */
 
-import type { Kernel } from "../../linux/kernel.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
 import { registerNames, registers } from "../stub/protocol.ts";
 import type { Stub } from "../stub/stub.ts";
 import { cpuid, enabledRegisterSets } from "./cpuid.ts";

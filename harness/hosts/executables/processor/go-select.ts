@@ -6,10 +6,10 @@
 
 import { join } from "node:path";
 import { cached, ourCacheFolder } from "../../common/cache.ts";
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
-import { PROT_EXEC, PROT_READ } from "../../linux/abi/memory.ts";
-import { integers, words } from "../../linux/abi/structures.ts";
-import type { Contents } from "../../linux/files/read-only-file.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import { PROT_EXEC, PROT_READ } from "../../syscalls/abi/memory.ts";
+import { integers, words } from "../../syscalls/abi/structures.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
 import type { Elf } from "../elf/elf.ts";
 import { findGoFunction } from "../elf/go-functions.ts";
 import { hashOfContents } from "../files/hashes.ts";

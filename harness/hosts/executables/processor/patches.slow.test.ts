@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { contentsOf } from "../../linux/files/read-only-file.ts";
+import { contentsOf } from "../../syscalls/files/read-only-file.ts";
 import { Elf, SHF_EXECINSTR } from "../elf/elf.ts";
 import { patchesOf } from "./patches.ts";
 import { findPatches } from "./scan.ts";

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { cached, ourCacheFolder } from "../../common/cache.ts";
-import type { Contents } from "../../linux/files/read-only-file.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
 import { Elf, PF_X, SHF_EXECINSTR, SHT_DYNSYM, symbolLayout } from "../elf/elf.ts";
 import { hashOfContents } from "../files/hashes.ts";
 import { findPatches } from "./scan.ts";

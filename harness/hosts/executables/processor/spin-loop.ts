@@ -6,7 +6,7 @@
  * the same state however often it has gone round. Stepping through any other code changes nothing.
  */
 
-import { wordIn } from "../../linux/abi/structures.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
 import { registerBytes, registerNames, registers } from "../stub/protocol.ts";
 import type { Stub } from "../stub/stub.ts";
 import { decode, iced } from "./decoder.ts";

@@ -1,7 +1,7 @@
 /** A file in the real machine's memory (a memfd), which the simulator reads and writes, and which several stubs can map. */
 
 import { closeSync, fstatSync, ftruncateSync, readSync, writeSync } from "node:fs";
-import { O_RDWR } from "../../linux/abi/files.ts";
+import { O_RDWR } from "../../syscalls/abi/files.ts";
 import { StubError } from "./channel.ts";
 import type { RealProcess } from "./real-process.ts";
 

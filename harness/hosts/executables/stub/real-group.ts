@@ -1,6 +1,6 @@
 /** The real processes and files behind a `Group`. */
 
-import { wordIn } from "../../linux/abi/structures.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
 import { type Batch, type Channel, operations, responses } from "./channel.ts";
 import { commandBytes } from "./protocol.ts";
 import { RealFile } from "./real-file.ts";

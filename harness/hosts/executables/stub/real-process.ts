@@ -1,9 +1,9 @@
 /** The real process of a stub, which the simulator commands through two pipes without returning to the event loop. */
 
 import { closeSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
-import { systemCalls } from "../../linux/abi/amd64.ts";
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
-import { wordIn } from "../../linux/abi/structures.ts";
+import { systemCalls } from "../../syscalls/abi/amd64.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
 import { type Batch, CommandQueue, responses, StubError } from "./channel.ts";
 import { commands, fpBytes, nextDescriptor, pieceBytes, registerBytes, reportLayout, reportLength } from "./protocol.ts";
 

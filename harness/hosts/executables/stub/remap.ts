@@ -1,8 +1,16 @@
 /** Makes the fork of a process map copies of its files in memory. Otherwise it would still share them with its parent. */
 
 import { closeSync, openSync, readFileSync, readSync } from "node:fs";
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
-import { MAP_FIXED, MAP_NORESERVE, MAP_PRIVATE, MAP_SHARED, PROT_EXEC, PROT_READ, PROT_WRITE } from "../../linux/abi/memory.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import {
+  MAP_FIXED,
+  MAP_NORESERVE,
+  MAP_PRIVATE,
+  MAP_SHARED,
+  PROT_EXEC,
+  PROT_READ,
+  PROT_WRITE,
+} from "../../syscalls/abi/memory.ts";
 import { StubError } from "./channel.ts";
 import type { RealFile } from "./real-file.ts";
 import type { RealProcess } from "./real-process.ts";

@@ -1,11 +1,11 @@
 /** The simulator's side of one stub: queues its commands, and reads its responses. */
 
 import { type Stats, statSync } from "node:fs";
-import { systemCalls } from "../../linux/abi/amd64.ts";
-import { O_RDONLY, O_RDWR } from "../../linux/abi/files.ts";
-import { SIGTRAP } from "../../linux/abi/signals.ts";
-import { wordIn } from "../../linux/abi/structures.ts";
 import { activity } from "../../machine/activity.ts";
+import { systemCalls } from "../../syscalls/abi/amd64.ts";
+import { O_RDONLY, O_RDWR } from "../../syscalls/abi/files.ts";
+import { SIGTRAP } from "../../syscalls/abi/signals.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
 import { type Channel, CommandQueue, responses, StubError } from "./channel.ts";
 import type { Group } from "./group.ts";
 import {

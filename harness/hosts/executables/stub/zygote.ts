@@ -2,7 +2,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { getSystemErrorName } from "node:util";
-import { wordIn } from "../../linux/abi/structures.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
 import { Affinity } from "./affinity.ts";
 import { StubError } from "./channel.ts";
 import { channelDescriptors, type StubAddresses } from "./protocol.ts";

@@ -1,6 +1,6 @@
 /** The same pages of mapped files are read after most system calls, and seldom differ much. So a tape holds only what has changed. */
 
-import { changedRange } from "../../linux/files/mapped-files.ts";
+import { changedRange } from "../../syscalls/files/mapped-files.ts";
 import type { Batch } from "../stub/channel.ts";
 import { argumentOf } from "../stub/real-group.ts";
 

@@ -3,8 +3,8 @@
  * from there, and goes on for real. The simulator cannot tell the difference.
  */
 
-import { wordIn } from "../../linux/abi/structures.ts";
 import { printing } from "../../machine/printing.ts";
+import { wordIn } from "../../syscalls/abi/structures.ts";
 import { maxBusySeconds } from "../limits.ts";
 import { type Batch, type Channel, CommandQueue, isBusy, operations, responses, StubError } from "../stub/channel.ts";
 import { commands, maxReportBytes, registers, reportLayout, tickMs } from "../stub/protocol.ts";

@@ -1,7 +1,7 @@
 /** The state of a process that has just executed a program. Its memory is new then, so the state is plain data. */
 
-import { SIG_IGN } from "../../linux/abi/signals.ts";
-import { type Credentials, credentialsOf } from "../../linux/container.ts";
+import { SIG_IGN } from "../../syscalls/abi/signals.ts";
+import { type Credentials, credentialsOf } from "../../syscalls/container.ts";
 import { execute } from "./exec.ts";
 import type { Thread } from "./tasks.ts";
 

@@ -1,15 +1,15 @@
 /** Replaces the program of a process. See execve(2). */
 
 import { basename } from "node:path/posix";
-import { AT_FDCWD, O_RDONLY, S_IFREG, S_ISGID, S_ISUID } from "../../linux/abi/files.ts";
-import { SIG_IGN, SIGCHLD } from "../../linux/abi/signals.ts";
-import { decodeText } from "../../linux/abi/text.ts";
-import { type Credentials, credentialsOf } from "../../linux/container.ts";
-import { errorNameOf, fail } from "../../linux/failure.ts";
-import type { Contents } from "../../linux/files/read-only-file.ts";
-import type { OpenFile } from "../../linux/open-file.ts";
-import { randomBytesOf } from "../../linux/task.ts";
-import { Tree } from "../../linux/tree/tree.ts";
+import { AT_FDCWD, O_RDONLY, S_IFREG, S_ISGID, S_ISUID } from "../../syscalls/abi/files.ts";
+import { SIG_IGN, SIGCHLD } from "../../syscalls/abi/signals.ts";
+import { decodeText } from "../../syscalls/abi/text.ts";
+import { type Credentials, credentialsOf } from "../../syscalls/container.ts";
+import { errorNameOf, fail } from "../../syscalls/failure.ts";
+import type { Contents } from "../../syscalls/files/read-only-file.ts";
+import type { OpenFile } from "../../syscalls/open-file.ts";
+import { randomBytesOf } from "../../syscalls/task.ts";
+import { Tree } from "../../syscalls/tree/tree.ts";
 import { Contexts } from "../aio/contexts.ts";
 import { Elf, isElf } from "../elf/elf.ts";
 import { KeptProcesses } from "../kept/kept-processes.ts";

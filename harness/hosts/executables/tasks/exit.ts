@@ -1,6 +1,6 @@
 /** The end of threads and processes. See exit(2) and wait(2). */
 
-import { CLD_EXITED, CLD_KILLED, SA_NOCLDWAIT, SI_USER, SIG_IGN, SIGCHLD } from "../../linux/abi/signals.ts";
+import { CLD_EXITED, CLD_KILLED, SA_NOCLDWAIT, SI_USER, SIG_IGN, SIGCHLD } from "../../syscalls/abi/signals.ts";
 import { Contexts } from "../aio/contexts.ts";
 import { PageCache } from "../memory/page-cache.ts";
 import { wakeAfterExit } from "./futex.ts";

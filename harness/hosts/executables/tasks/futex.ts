@@ -1,8 +1,8 @@
 /** Waking the threads that wait on a futex. See futex(2). */
 
-import { FUTEX_BITSET_MATCH_ANY, FUTEX_OWNER_DIED, FUTEX_TID_MASK, FUTEX_WAITERS } from "../../linux/abi/process.ts";
-import { integers, wordIn } from "../../linux/abi/structures.ts";
-import { Failure, fail } from "../../linux/failure.ts";
+import { FUTEX_BITSET_MATCH_ANY, FUTEX_OWNER_DIED, FUTEX_TID_MASK, FUTEX_WAITERS } from "../../syscalls/abi/process.ts";
+import { integers, wordIn } from "../../syscalls/abi/structures.ts";
+import { Failure, fail } from "../../syscalls/failure.ts";
 import type { FutexKey, Thread } from "./tasks.ts";
 
 /** ROBUST_LIST_LIMIT. */

@@ -1,11 +1,11 @@
 /** What execve does to memory: maps an executable and its interpreter, and builds the first stack. See execve(2) and getauxval(3). */
 
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
-import { PROT_EXEC, PROT_READ, PROT_WRITE } from "../../linux/abi/memory.ts";
-import { words, writeWord } from "../../linux/abi/structures.ts";
-import { encodeText } from "../../linux/abi/text.ts";
-import type { Credentials } from "../../linux/container.ts";
-import { stackBytes } from "../../linux/limits.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import { PROT_EXEC, PROT_READ, PROT_WRITE } from "../../syscalls/abi/memory.ts";
+import { words, writeWord } from "../../syscalls/abi/structures.ts";
+import { encodeText } from "../../syscalls/abi/text.ts";
+import type { Credentials } from "../../syscalls/container.ts";
+import { stackBytes } from "../../syscalls/limits.ts";
 import { type Elf, ET_DYN, PF_R, PF_W, PF_X, PT_GNU_STACK, PT_PHDR, type Segment, segmentHeaderBytes } from "../elf/elf.ts";
 import { makeVdso } from "../elf/vdso.ts";
 import type { AddressSpace } from "../memory/address-space.ts";

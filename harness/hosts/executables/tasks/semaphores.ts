@@ -3,10 +3,10 @@
  * that have waited for it, so no other thread can come in between.
  */
 
-import { SEMMNI, SEMVMX } from "../../linux/abi/semaphores.ts";
-import { errorNumber, fail } from "../../linux/failure.ts";
-import type { Kernel } from "../../linux/kernel.ts";
-import type { Blocked } from "../../linux/task.ts";
+import { SEMMNI, SEMVMX } from "../../syscalls/abi/semaphores.ts";
+import { errorNumber, fail } from "../../syscalls/failure.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
+import type { Blocked } from "../../syscalls/task.ts";
 import type { LinuxProcess, Thread } from "./tasks.ts";
 
 /** struct sembuf. */

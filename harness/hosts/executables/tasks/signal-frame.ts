@@ -3,9 +3,9 @@
  * on the simulated processor, whatever the real one is.
  */
 
-import { SA_NODEFER, SA_ONSTACK, SA_RESETHAND, SIG_DFL, SS_DISABLE, SS_ONSTACK } from "../../linux/abi/signals.ts";
-import { integers, wordIn, words, writeWord } from "../../linux/abi/structures.ts";
-import { fail } from "../../linux/failure.ts";
+import { SA_NODEFER, SA_ONSTACK, SA_RESETHAND, SIG_DFL, SS_DISABLE, SS_ONSTACK } from "../../syscalls/abi/signals.ts";
+import { integers, wordIn, words, writeWord } from "../../syscalls/abi/structures.ts";
+import { fail } from "../../syscalls/failure.ts";
 import { enabledRegisterSets } from "../processor/cpuid.ts";
 import { fpBytes, redZoneBytes, registerBytes, registers } from "../stub/protocol.ts";
 import { bitOf, encodeInfo, encodeMask, type SignalInfo, siginfoBytes, unblockable } from "./signal-state.ts";

@@ -1,9 +1,9 @@
 /** What a process keeps about signals: masks, actions, and the signals that are pending. See signal(7). */
 
-import { SI_TIMER, SIGKILL, SIGRTMIN, SIGSTOP } from "../../linux/abi/signals.ts";
-import { integers, words } from "../../linux/abi/structures.ts";
-import { userId } from "../../linux/limits.ts";
-import type { Memory } from "../../linux/task.ts";
+import { SI_TIMER, SIGKILL, SIGRTMIN, SIGSTOP } from "../../syscalls/abi/signals.ts";
+import { integers, words } from "../../syscalls/abi/structures.ts";
+import { userId } from "../../syscalls/limits.ts";
+import type { Memory } from "../../syscalls/task.ts";
 
 /** The fields of siginfo_t. */
 export interface SignalInfo {

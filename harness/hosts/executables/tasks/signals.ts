@@ -17,7 +17,7 @@ import {
   SIGTTOU,
   SIGURG,
   SIGWINCH,
-} from "../../linux/abi/signals.ts";
+} from "../../syscalls/abi/signals.ts";
 import { bitOf, type SignalInfo } from "./signal-state.ts";
 import { initPid, type LinuxProcess, Thread } from "./tasks.ts";
 

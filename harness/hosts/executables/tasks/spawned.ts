@@ -1,13 +1,13 @@
 /** A further program that is started from outside on a running machine, as `docker exec` starts one. */
 
 import { createHash } from "node:crypto";
-import { SI_USER, SIGKILL } from "../../linux/abi/signals.ts";
-import type { Credentials } from "../../linux/container.ts";
-import { FailedCalls, type Transfer } from "../../linux/exits/failed-calls.ts";
-import type { OpenFile } from "../../linux/open-file.ts";
-import type { Output } from "../../linux/output.ts";
-import type { Blocked } from "../../linux/task.ts";
 import type { Exit } from "../../machine/process.ts";
+import { SI_USER, SIGKILL } from "../../syscalls/abi/signals.ts";
+import type { Credentials } from "../../syscalls/container.ts";
+import { FailedCalls, type Transfer } from "../../syscalls/exits/failed-calls.ts";
+import type { OpenFile } from "../../syscalls/open-file.ts";
+import type { Output } from "../../syscalls/output.ts";
+import type { Blocked } from "../../syscalls/task.ts";
 import { sendSignal } from "./signals.ts";
 import { type LinuxProcess, supervisorPid } from "./tasks.ts";
 

@@ -1,14 +1,14 @@
 /** The state of the processes and threads of a machine. */
 
-import { PROT_EXEC, PROT_READ, PROT_WRITE } from "../../linux/abi/memory.ts";
-import { SI_USER, SIGPIPE } from "../../linux/abi/signals.ts";
-import { readBuffers } from "../../linux/abi/vectors.ts";
-import { CallFiles } from "../../linux/call-files.ts";
-import type { Timer } from "../../linux/clock.ts";
-import type { Descriptors } from "../../linux/descriptors.ts";
-import type { Entry } from "../../linux/dispatch.ts";
-import type { Kernel } from "../../linux/kernel.ts";
-import type { Arguments, Blocked, ProcessState, Task, ThreadState } from "../../linux/task.ts";
+import { PROT_EXEC, PROT_READ, PROT_WRITE } from "../../syscalls/abi/memory.ts";
+import { SI_USER, SIGPIPE } from "../../syscalls/abi/signals.ts";
+import { readBuffers } from "../../syscalls/abi/vectors.ts";
+import { CallFiles } from "../../syscalls/call-files.ts";
+import type { Timer } from "../../syscalls/clock.ts";
+import type { Descriptors } from "../../syscalls/descriptors.ts";
+import type { Entry } from "../../syscalls/dispatch.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
+import type { Arguments, Blocked, ProcessState, Task, ThreadState } from "../../syscalls/task.ts";
 import type { AddressSpace } from "../memory/address-space.ts";
 import { commands } from "../stub/protocol.ts";
 import { PendingSignals, readMask, type SignalAction, type SignalInfo, unblockable } from "./signal-state.ts";

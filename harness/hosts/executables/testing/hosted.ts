@@ -5,12 +5,12 @@ import { join } from "node:path";
 import type { NodeId } from "../../../protocol.ts";
 import { Cluster } from "../../../sim/cluster.ts";
 import { roots } from "../../../sim/core/chance.ts";
-import { SIGTERM } from "../../linux/abi/signals.ts";
-import { type Container, credentialsFor } from "../../linux/container.ts";
-import { RealVolume } from "../../linux/tree/real-volume.ts";
 import { usualFolders } from "../../machine/disk/folders.ts";
 import { makeImage } from "../../machine/disk/image.ts";
 import { Machine } from "../../machine/machine.ts";
+import { SIGTERM } from "../../syscalls/abi/signals.ts";
+import { type Container, credentialsFor } from "../../syscalls/container.ts";
+import { RealVolume } from "../../syscalls/tree/real-volume.ts";
 import { systemVolumes } from "../files/system-folders.ts";
 import { type ExecutableOptions, ExecutableProcess } from "../process.ts";
 

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { basename, join, posix } from "node:path";
 import type { CodeBlock, CodeFile, CodeFunction } from "../../../sim/model/servers.ts";
 import { Elf, SHT_SYMTAB } from "../../executables/elf/elf.ts";
-import { contentsOf } from "../../linux/files/read-only-file.ts";
+import { contentsOf } from "../../syscalls/files/read-only-file.ts";
 
 /** Plain data. Blocks are numbered through all functions of `files`, in order. */
 export interface CoverageLayout {

@@ -1,6 +1,6 @@
 /** The system calls for memory, signals and processes, as a Go role has them. Its runtime does most of this by itself. */
 
-import { O_ACCMODE, O_RDONLY, O_WRONLY, PAGE_SIZE } from "../../linux/abi/files.ts";
+import { O_ACCMODE, O_RDONLY, O_WRONLY, PAGE_SIZE } from "../../syscalls/abi/files.ts";
 import {
   MAP_32BIT,
   MAP_FIXED,
@@ -19,14 +19,14 @@ import {
   MS_INVALIDATE,
   MS_SYNC,
   PROT_WRITE,
-} from "../../linux/abi/memory.ts";
-import { SIGRTMAX } from "../../linux/abi/signals.ts";
-import { fail } from "../../linux/failure.ts";
-import { DiskFile } from "../../linux/files/disk-file.ts";
-import { syncMappedRange } from "../../linux/files/sync-calls.ts";
-import { absent, type CallTable, each, Flags, missing, partial } from "../../linux/support.ts";
-import type { Result } from "../../linux/task.ts";
-import { pathAt } from "../../linux/tree/tree.ts";
+} from "../../syscalls/abi/memory.ts";
+import { SIGRTMAX } from "../../syscalls/abi/signals.ts";
+import { fail } from "../../syscalls/failure.ts";
+import { DiskFile } from "../../syscalls/files/disk-file.ts";
+import { syncMappedRange } from "../../syscalls/files/sync-calls.ts";
+import { absent, type CallTable, each, Flags, missing, partial } from "../../syscalls/support.ts";
+import type { Result } from "../../syscalls/task.ts";
+import { pathAt } from "../../syscalls/tree/tree.ts";
 import type { Mapping } from "./mappings.ts";
 import type { GoTask } from "./task.ts";
 

@@ -2,8 +2,8 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { readSync, writeSync } from "node:fs";
-import { wordIn, writeWord } from "../../linux/abi/structures.ts";
-import { maxDataBytes } from "../../linux/limits.ts";
+import { wordIn, writeWord } from "../../syscalls/abi/structures.ts";
+import { maxDataBytes } from "../../syscalls/limits.ts";
 import { batchBytes, callers, callHeaderBytes, channelDescriptors, commandHeaderBytes, commands } from "./protocol.ts";
 
 /** A call of the process. */

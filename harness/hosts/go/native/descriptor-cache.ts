@@ -3,9 +3,9 @@
  * simulator keeps it up to date with the command `describe`.
  */
 
-import { O_ACCMODE, O_WRONLY } from "../../linux/abi/files.ts";
-import type { DescriptorWatcher } from "../../linux/descriptors.ts";
-import type { FileWatcher, OpenFile } from "../../linux/open-file.ts";
+import { O_ACCMODE, O_WRONLY } from "../../syscalls/abi/files.ts";
+import type { DescriptorWatcher } from "../../syscalls/descriptors.ts";
+import type { FileWatcher, OpenFile } from "../../syscalls/open-file.ts";
 import { descriptorFlags, readAhead } from "./protocol.ts";
 
 /** `unread`: all bytes that wait to be read, if the process may take them from its cache. */

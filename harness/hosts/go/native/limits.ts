@@ -1,6 +1,6 @@
 /** What the simulation cannot do for a Go server. Reaching a limit ends the run without a verdict, and says what to do instead. */
 
-import { describeMissing } from "../../linux/exits/missing.ts";
+import { describeMissing } from "../../syscalls/exits/missing.ts";
 import { maxBusySeconds, maxMappings, maxMemoryBytes } from "./protocol.ts";
 
 /** How many calls a process may make while no virtual time passes. Only raw calls get there, since the others end its time slice. */

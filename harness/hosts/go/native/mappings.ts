@@ -1,8 +1,8 @@
 /** Keeps the files that a Go process has mapped equal to their copies in its memory. See runtime/memory.go. */
 
-import { PAGE_SIZE } from "../../linux/abi/files.ts";
-import { changedRange, type Inode, type Mappings } from "../../linux/files/mapped-files.ts";
 import { Extents, type Range } from "../../machine/disk/extents.ts";
+import { PAGE_SIZE } from "../../syscalls/abi/files.ts";
+import { changedRange, type Inode, type Mappings } from "../../syscalls/files/mapped-files.ts";
 
 export interface Mapping {
   readonly address: number;

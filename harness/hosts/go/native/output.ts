@@ -1,8 +1,8 @@
 /** What a Go process prints, with what its runtime prints wherever descriptor 2 leads. */
 
-import { Output } from "../../linux/output.ts";
 import { panicIn } from "../../machine/go-panic.ts";
 import { formOf } from "../../machine/printed.ts";
+import { Output } from "../../syscalls/output.ts";
 
 const maxRuntimeLength = 2_000_000;
 

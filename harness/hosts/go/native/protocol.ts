@@ -6,8 +6,8 @@
  * data. A command is four 64-bit words (its kind and three arguments) and its data. The Go side gets these constants from `goConstants`.
  */
 
-import { architecture, systemCalls } from "../../linux/abi/amd64.ts";
-import { maxDataBytes, maxDescriptors } from "../../linux/limits.ts";
+import { architecture, systemCalls } from "../../syscalls/abi/amd64.ts";
+import { maxDataBytes, maxDescriptors } from "../../syscalls/limits.ts";
 import { operations } from "../delays/edits.ts";
 
 export const callHeaderBytes = 64;

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster } from "../../../sim/cluster.ts";
-import { EXT4_SUPER_MAGIC } from "../../linux/abi/files.ts";
+import { EXT4_SUPER_MAGIC } from "../../syscalls/abi/files.ts";
 import type { GoProgram } from "./process.ts";
 import { buildProbes, buildRealProbes, simulate } from "./testing/hosted.ts";
 

@@ -1,6 +1,6 @@
 /** Builds a Go package as an executable that runs only inside the simulation. */
 
-import { architecture } from "../../linux/abi/amd64.ts";
+import { architecture } from "../../syscalls/abi/amd64.ts";
 import type { GoTarget } from "../build.ts";
 import { overlayFor } from "../overlay.ts";
 import { CommandError, GoBuildError } from "../toolchain.ts";

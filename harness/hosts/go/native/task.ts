@@ -1,13 +1,13 @@
 /** A Go process as the system calls see it: one thread, whose memory the simulator reaches through the channel. */
 
 import { basename } from "node:path/posix";
-import { PATH_MAX } from "../../linux/abi/files.ts";
-import { Descriptors } from "../../linux/descriptors.ts";
-import { fail } from "../../linux/failure.ts";
-import { MappedFiles } from "../../linux/files/mapped-files.ts";
-import type { Kernel } from "../../linux/kernel.ts";
-import { maxDataBytes, maxThreadNameBytes } from "../../linux/limits.ts";
-import type { Memory, ProcessState, Task, ThreadState } from "../../linux/task.ts";
+import { PATH_MAX } from "../../syscalls/abi/files.ts";
+import { Descriptors } from "../../syscalls/descriptors.ts";
+import { fail } from "../../syscalls/failure.ts";
+import { MappedFiles } from "../../syscalls/files/mapped-files.ts";
+import type { Kernel } from "../../syscalls/kernel.ts";
+import { maxDataBytes, maxThreadNameBytes } from "../../syscalls/limits.ts";
+import type { Memory, ProcessState, Task, ThreadState } from "../../syscalls/task.ts";
 import type { Channel } from "./channel.ts";
 import { DescriptorCache } from "./descriptor-cache.ts";
 import { CopiedMappings } from "./mappings.ts";

@@ -1,7 +1,7 @@
 /** Reads the values by which an SQL statement selects its rows, from its whole text and its parameters. */
 
 import type { Condition } from "../../../check/checkers/instruments.ts";
-import { type Dialect, identifierOf, scan } from "../../databases/sql-scanner.ts";
+import { type Dialect, identifierOf, scan } from "../../simulated-databases/sql-scanner.ts";
 
 const maxConditions = 200;
 

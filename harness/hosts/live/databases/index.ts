@@ -1,6 +1,6 @@
 /** The databases whose statements can be held and whose contents can be restored, by the name of their service. */
 
-import { PostgresStore } from "../../databases/postgres/store.ts";
+import { PostgresStore } from "../../simulated-databases/postgres/store.ts";
 import type { LiveDatabase } from "./database.ts";
 import { liveMongodb } from "./mongodb/database.ts";
 import { liveMysql } from "./mysql/database.ts";

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { loadModule, scanSync } from "libpg-query";
 import { expect, it } from "vitest";
-import { scan, shapeOf } from "../../databases/sql-scanner.ts";
+import { scan, shapeOf } from "../../simulated-databases/sql-scanner.ts";
 import { Messages, maxMessageBytes } from "./messages.ts";
 import { type MysqlCatalog, tablesOf } from "./mysql/catalog.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { migratorOf } from "../../../sim/model/rollout.ts";
 import type { WriteNews } from "../../common/api-client/permits.ts";
 import type { App } from "../../common/define.ts";
-import type { PendingMigration } from "../../databases/upgrades/pending.ts";
+import type { PendingMigration } from "../../simulated-databases/upgrades/pending.ts";
 import { DatabaseGate } from "../gate/gate.ts";
 import type { AppFiles, NodeNews, Question, RunSpec } from "../orders.ts";
 import { withStubPrograms } from "../stubs.ts";

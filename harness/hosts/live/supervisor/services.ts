@@ -7,7 +7,7 @@ import { existsSync, realpathSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { dirname, join } from "node:path";
 import type { PostgresOptions, RedisOptions } from "../../common/define.ts";
-import { readMigrations } from "../../databases/postgres/migrations.ts";
+import { readMigrations } from "../../simulated-databases/postgres/migrations.ts";
 import { loginRewriter } from "../databases/postgres/login.ts";
 import { createDataFolder, saveTemplate } from "./data-folder.ts";
 import type { Rewrite } from "./links.ts";

@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import type { Version } from "../../../sim/model/rollout.ts";
-import type { PendingMigration } from "../../databases/upgrades/pending.ts";
+import type { PendingMigration } from "../../simulated-databases/upgrades/pending.ts";
 import type { DatabaseGate } from "../gate/gate.ts";
 import type { News, NodeNews, Order } from "../orders.ts";
 import { Child, type Launch } from "./child.ts";

@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MigrationOutcome } from "../../../worlds/upgrades/rollouts.ts";
-import type { PendingMigration } from "../../databases/upgrades/pending.ts";
-import { SqlSession } from "../../databases/upgrades/sql-session.ts";
+import type { PendingMigration } from "../../simulated-databases/upgrades/pending.ts";
+import { SqlSession } from "../../simulated-databases/upgrades/sql-session.ts";
 import { dial } from "../inside/guard.ts";
 
 /** `port`: the server's own. `onStatement` gets the text of each statement when it is sent. */

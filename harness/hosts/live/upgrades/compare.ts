@@ -1,8 +1,8 @@
 /** What an upgrade between two versions of an app involves on real processes, and which combinations are refused. */
 
 import type { VersionComparison } from "../../../worlds/world.ts";
-import { readMigrations } from "../../databases/postgres/migrations.ts";
-import { comparisonOf, type PendingMigration, pendingMigration } from "../../databases/upgrades/pending.ts";
+import { readMigrations } from "../../simulated-databases/postgres/migrations.ts";
+import { comparisonOf, type PendingMigration, pendingMigration } from "../../simulated-databases/upgrades/pending.ts";
 import type { AppFiles } from "../orders.ts";
 import type { RoleOutline } from "../outline.ts";
 

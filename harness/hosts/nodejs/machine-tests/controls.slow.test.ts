@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { catalogueFor, readAny } from "../../../campaign/project/load.ts";
+import { catalogueFor, readAny } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { runOnce } from "../../../run/simulate.ts";
 import { inMacrotask } from "../drain.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { catalogueFor, readCases } from "../../../campaign/project/load.ts";
+import { catalogueFor, readCases } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { runTraced } from "../../../run/simulate.ts";
 import { inMacrotask } from "../drain.ts";

@@ -2,7 +2,7 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { catalogueFor, readCases } from "../../../campaign/project/load.ts";
+import { catalogueFor, readCases } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import { runOnce, runTraced } from "../../../run/simulate.ts";

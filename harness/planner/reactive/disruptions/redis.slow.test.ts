@@ -1,7 +1,7 @@
 /** The verdicts of the standard disruptions on the installed Redis. */
 
 import { describe, expect, it } from "vitest";
-import { composeProject } from "../../../hosts/apps/containers/testing/compose-project.ts";
+import { composeProject } from "../../../hosts/containers/common/testing/compose-project.ts";
 import { installedFiles, shellFiles } from "../../../hosts/images/testing/build.ts";
 
 const layers = () => [shellFiles(), installedFiles(["redis-server"]), [{ name: "data", type: "directory" as const }]];

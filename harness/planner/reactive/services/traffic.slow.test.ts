@@ -1,7 +1,7 @@
 /** Tests the notes on the traffic of a stack with BusyBox, each with a correct twin. */
 
 import { describe, expect, it } from "vitest";
-import { composeProject, script } from "../../../hosts/apps/containers/testing/compose-project.ts";
+import { composeProject, script } from "../../../hosts/containers/common/testing/compose-project.ts";
 
 const own = composeProject();
 

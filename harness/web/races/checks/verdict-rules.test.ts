@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { onRealProcesses } from "../../../check/checkers/instruments.ts";
 import { Activities } from "../../../hosts/common/activities.ts";
-import { describeRun } from "../../../hosts/databases/sqlite/statements.ts";
+import { describeRun } from "../../../hosts/simulated-databases/sqlite/statements.ts";
 import { withoutSkippedKeys } from "../compare/renumbering.ts";
 import { type Example, spendingRuleIn } from "../testing/effects.ts";
 import { executionOf, learnFrom, mismatchBetween, type Sketch, type SketchedRequest } from "../testing/executions.ts";

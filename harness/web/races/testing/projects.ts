@@ -1,11 +1,11 @@
 /** Runs the scenario that `init` writes for one of the twelve small projects, and counts the CPU time that this takes. */
 
 import { join } from "node:path";
-import { catalogueFor, readCases } from "../../../campaign/project/load.ts";
 import { findServer, initApp } from "../../../cli/init/init-app.ts";
 import { readCodebase } from "../../../cli/init/survey/codebase.ts";
 import { type BuggyApp, copyProject } from "../../../dev/testing/fixtures/buggy-apps/projects.ts";
 import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
+import { catalogueFor, readCases } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { runOnce } from "../../../run/simulate.ts";
 import { discover, lostOperations } from "./discovering.ts";

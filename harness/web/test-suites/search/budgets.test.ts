@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Activity, Snapshot } from "../../../check/checkers/instruments.ts";
 import { Activities } from "../../../hosts/common/activities.ts";
-import { clausesOf } from "../../../hosts/databases/sql-clauses.ts";
+import { clausesOf } from "../../../hosts/simulated-databases/sql-clauses.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
 import type { Call } from "../../races/call.ts";
 import { CodePaths } from "./code-paths.ts";

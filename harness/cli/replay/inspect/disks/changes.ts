@@ -1,14 +1,14 @@
 /** Finds what a node has changed on its disk. Its data folder and its volumes count as a whole, since a server's tools need all of their files. */
 
-import { attachedPathOf } from "../../../../hosts/apps/containers/node-disk.ts";
-import type { ForeignMount } from "../../../../hosts/apps/containers/platform.ts";
 import { dataFolder } from "../../../../hosts/apps/native/node.ts";
-import { S_IFDIR, S_IFIFO, S_IFLNK, S_IFREG, S_IFSOCK } from "../../../../hosts/linux/abi/files.ts";
-import { typeOfEntry } from "../../../../hosts/linux/files/disk-file.ts";
+import { attachedPathOf } from "../../../../hosts/containers/common/node-disk.ts";
+import type { ForeignMount } from "../../../../hosts/containers/common/platform.ts";
 import { Contents } from "../../../../hosts/machine/disk/contents.ts";
 import { type Range, wholeFile } from "../../../../hosts/machine/disk/extents.ts";
 import { Files } from "../../../../hosts/machine/disk/files.ts";
 import type { Entry } from "../../../../hosts/machine/disk/image.ts";
+import { S_IFDIR, S_IFIFO, S_IFLNK, S_IFREG, S_IFSOCK } from "../../../../hosts/syscalls/abi/files.ts";
+import { typeOfEntry } from "../../../../hosts/syscalls/files/disk-file.ts";
 import type { Disk, Log } from "../../../../protocol.ts";
 import type { DiskContents } from "../../../../sim/contract/machine.ts";
 import type { Saved, SavedFile, SavedFolder } from "./tree.ts";

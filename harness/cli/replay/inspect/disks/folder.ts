@@ -18,7 +18,7 @@ import {
   writeSync,
 } from "node:fs";
 import { basename, dirname, relative } from "node:path/posix";
-import { encodeText } from "../../../../hosts/linux/abi/text.ts";
+import { encodeText } from "../../../../hosts/syscalls/abi/text.ts";
 import { UsageError } from "../../../usage.ts";
 import type { Saved, SavedFile, SavedFolder } from "./tree.ts";
 

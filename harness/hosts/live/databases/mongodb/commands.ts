@@ -1,7 +1,7 @@
 /** Reads from the messages of a MongoDB connection which command is sent, and what came of it. */
 
 import type { Statement } from "../../../../sim/model/trace.ts";
-import { cut } from "../../../databases/cut.ts";
+import { cut } from "../../../simulated-databases/cut.ts";
 import type { Document } from "./bson.ts";
 import { documentOf, errorOf, opcodeOf, opcodes } from "./wire.ts";
 

@@ -1,7 +1,7 @@
 /** Reads the schema of a MariaDB server, and derives from it the tables that a statement may read and write. */
 
 import { createHash } from "node:crypto";
-import { identifierOf, scan } from "../../../databases/sql-scanner.ts";
+import { identifierOf, scan } from "../../../simulated-databases/sql-scanner.ts";
 import type { Query } from "./client.ts";
 
 export interface Column {

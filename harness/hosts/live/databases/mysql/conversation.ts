@@ -1,7 +1,7 @@
 /** Cuts a MySQL connection into statements and their responses. */
 
-import { clausesOf } from "../../../databases/sql-clauses.ts";
-import { shapeOf } from "../../../databases/sql-scanner.ts";
+import { clausesOf } from "../../../simulated-databases/sql-clauses.ts";
+import { shapeOf } from "../../../simulated-databases/sql-scanner.ts";
 import { conditionsOf } from "../conditions.ts";
 import type { ClientPiece, Conversation, Outcome, ServerPiece } from "../database.ts";
 import { Messages } from "../messages.ts";

@@ -3,8 +3,8 @@
 import { chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { MysqlOptions } from "../../../common/define.ts";
-import { migrationFiles } from "../../../databases/postgres/migration-files.ts";
-import { downMarker } from "../../../databases/postgres/sql-script.ts";
+import { migrationFiles } from "../../../simulated-databases/postgres/migration-files.ts";
+import { downMarker } from "../../../simulated-databases/postgres/sql-script.ts";
 import { createDataFolder } from "../../supervisor/data-folder.ts";
 import { findProgram } from "../../supervisor/programs.ts";
 import { type RealService, type ServiceSite, serverOwner } from "../../supervisor/services.ts";

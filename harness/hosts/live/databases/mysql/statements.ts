@@ -2,8 +2,8 @@
 
 import { isUtf8 } from "node:buffer";
 import type { Statement } from "../../../../sim/model/trace.ts";
-import { cut } from "../../../databases/cut.ts";
-import { scan } from "../../../databases/sql-scanner.ts";
+import { cut } from "../../../simulated-databases/cut.ts";
+import { scan } from "../../../simulated-databases/sql-scanner.ts";
 import {
   type BinaryType,
   commands,

@@ -2,8 +2,8 @@
 
 import { isUtf8 } from "node:buffer";
 import { letterOf, message, messageLength, problemOf, stringsOf, valuesAt } from "../../../common/postgres-wire.ts";
-import { StatementReader } from "../../../databases/postgres/statements.ts";
-import { shapeOf } from "../../../databases/sql-scanner.ts";
+import { StatementReader } from "../../../simulated-databases/postgres/statements.ts";
+import { shapeOf } from "../../../simulated-databases/sql-scanner.ts";
 import { conditionsOf } from "../conditions.ts";
 import type { ClientPiece, Conversation, ServerPiece } from "../database.ts";
 import { Messages } from "../messages.ts";

@@ -1,7 +1,7 @@
 /** Rewrites the startup message of a client, so that PostgreSQL accepts any user and database name. */
 
 import { message } from "../../../common/postgres-wire.ts";
-import { implicitRoleSuffix } from "../../../databases/postgres/engine/roles.ts";
+import { implicitRoleSuffix } from "../../../simulated-databases/postgres/engine/roles.ts";
 import { postgresClient } from "./client.ts";
 
 const superuser = "postgres";

@@ -1,6 +1,6 @@
 /** Finds the relations and functions that SQL names, with PostgreSQL's own parser. */
 
-import { identifierOf, maxShapeLength, scan, shapeOf } from "../../../databases/sql-scanner.ts";
+import { identifierOf, maxShapeLength, scan, shapeOf } from "../../../simulated-databases/sql-scanner.ts";
 
 /** All are without their schemas. */
 export interface Names {

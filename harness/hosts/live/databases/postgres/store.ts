@@ -1,7 +1,7 @@
 /** The store of a PostgreSQL database, for a caller that runs queries asynchronously. */
 
-import type { Queries } from "../../../databases/postgres/store-catalog.ts";
-import { type State, StoreQueries } from "../../../databases/postgres/store-queries.ts";
+import type { Queries } from "../../../simulated-databases/postgres/store-catalog.ts";
+import { type State, StoreQueries } from "../../../simulated-databases/postgres/store-queries.ts";
 import type { ServerStore } from "../server-store.ts";
 import type { Results } from "./client.ts";
 

@@ -1,9 +1,9 @@
 /** Cuts connections to Redis into commands, and executes the commands of the store. */
 
 import type { Contents } from "../../../common/store.ts";
-import { cut } from "../../../databases/cut.ts";
-import { encode, RequestReader } from "../../../databases/redis/resp.ts";
-import { textOf } from "../../../databases/redis/tables.ts";
+import { cut } from "../../../simulated-databases/cut.ts";
+import { encode, RequestReader } from "../../../simulated-databases/redis/resp.ts";
+import { textOf } from "../../../simulated-databases/redis/tables.ts";
 import { OwnConnection } from "../connection.ts";
 import type { ClientPiece, Conversation, Inspector, Outcome, ServerPiece } from "../database.ts";
 import { type ServerStore, withStableTables } from "../server-store.ts";

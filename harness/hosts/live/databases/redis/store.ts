@@ -1,7 +1,7 @@
 /** Reads the keys of a real Redis server as tables, and restores them from their dumps. */
 
 import type { Contents, Store } from "../../../common/store.ts";
-import { KeyTables, parseText, textOf } from "../../../databases/redis/tables.ts";
+import { KeyTables, parseText, textOf } from "../../../simulated-databases/redis/tables.ts";
 import type { ServerStore } from "../server-store.ts";
 import type { Commands, Value } from "./replies.ts";
 

@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { expect } from "vitest";
 import type { Store } from "../../../common/store.ts";
-import type { Ask } from "../../../databases/postgres/store.ts";
+import type { Ask } from "../../../simulated-databases/postgres/store.ts";
 
 /** Among them are built-in types, keywords, and the aliases that the store uses. */
 const names = ["line", "point", "r", "_row", '"order"', `"it's ""odd"""`, "__proto__", "other.line", "other.r"];

@@ -1,0 +1,154 @@
+/** The pods and Services of one version of an app. */
+
+import type { NodeId } from "../../../protocol.ts";
+import type { KubernetesSettings } from "../../../scenario/values/kubernetes.ts";
+import type { Variables } from "../../../text/secrets.ts";
+import { Secrets } from "../../../text/secrets.ts";
+import type { ContainerTraits, VersionComparison, VersionContext } from "../../../worlds/world.ts";
+import type { ListedImage } from "../../images/archive.ts";
+import { ImageError } from "../../images/error.ts";
+import type { Addressing } from "../../machine/network/addressing.ts";
+import type { Platform, RunView } from "../common/platform.ts";
+import { ControlPlane } from "./control-plane.ts";
+import type { Manifests, PodSpec, Probe, Service, Workload } from "./manifests/model.ts";
+import { readManifests, readUpgrade } from "./manifests/read.ts";
+import { domainOf, labelOf } from "./network/cluster-dns.ts";
+import { PodImages } from "./pod-images.ts";
+import { identityOf } from "./pod-slot.ts";
+import { changesOf, type Upgrade, upgradeOf } from "./upgrade.ts";
+import { compareManifests } from "./versions.ts";
+
+/** What a container gets after its stop signal at least, and a sidecar after that. In ms. */
+const stopMarginMs = 5_000;
+
+/** The node that stands for a ClusterIP, if `connect` names it. */
+export function proxyNodeOf({ name, namespace }: Service, manifests: Pick<Manifests, "namespace">): NodeId {
+  return namespace === manifests.namespace ? `service-${name}` : `service-${name}-${namespace}`;
+}
+
+/** A name, and its forms with fewer labels of the cluster's domain. */
+function formsOf(domain: string): string[] {
+  const labels = domain.split(".");
+  return [0, 2, 3, 4].map((count) => labels.slice(0, labels.length - count).join("."));
+}
+
+/** The aliases say which pod a server means by a name or an address. Connections follow the state of the cluster instead. */
+function addressingOf({ workloads, services }: Manifests): Addressing {
+  const pods = workloads.flatMap(({ pods }) => pods);
+  const aliases = new Map<string, NodeId>();
+  for (const service of services) {
+    const [only, second] = service.pods;
+    const names = [...formsOf(domainOf(service)), ...(service.address === undefined ? [] : [service.address])];
+    if (only !== undefined && second === undefined) for (const name of names) aliases.set(name, only);
+    for (const pod of pods.filter(({ node }) => service.pods.includes(node))) {
+      const label = labelOf(pod, service);
+      if (label !== undefined) for (const name of formsOf(`${label}.${domainOf(service)}`)) aliases.set(name, pod.node);
+    }
+  }
+  // The replacements of each pod get the addresses that follow its first.
+  return { aliases, addresses: new Map(pods.map(({ node }, i) => [node, `10.${244 + (i >> 8)}.${i % 256}.2`])) };
+}
+
+/** How long the probe takes at most to have a container killed that hangs from its start, in ms. */
+function hangMsOf(probe: Probe | undefined, podGraceMs: number): number {
+  if (probe === undefined) return 0;
+  const { initialDelayMs, periodMs, timeoutMs, failureThreshold, graceMs = podGraceMs } = probe;
+  return initialDelayMs + (failureThreshold + 1) * Math.max(periodMs, timeoutMs) + graceMs;
+}
+
+function traitsOf({ containers, graceMs, volumes }: PodSpec, workload: Workload, place: number): ContainerTraits {
+  const { minReadyMs, strategy } = workload;
+  const probes = containers.flatMap(({ startupProbe, livenessProbe }) => [startupProbe, livenessProbe]);
+  return {
+    service: workload.name,
+    hasSurge: strategy.kind === "rolling" && strategy.maxSurge > 0,
+    lacksForRollout: [
+      ...(containers.some(({ preStop }) => preStop) ? [] : ["preStop delay" as const]),
+      ...(containers.some((one) => one.readinessProbe ?? one.startupProbe) ? [] : ["readiness probe" as const]),
+    ],
+    names: containers.flatMap(({ kind, name }) => (kind === "init" ? [] : name)),
+    longestStopUs: 1_000 * (graceMs + stopMarginMs),
+    hasVolume: [...volumes.values()].some(({ kind }) => kind === "claim"),
+    isReplacedAtStop: true,
+    rolloutPlace: place,
+    minReadyUs: 1_000 * minReadyMs,
+    longestHangUs: 1_000 * Math.max(...probes.map((probe) => hangMsOf(probe, graceMs))),
+  };
+}
+
+export class PodPlatform implements Platform {
+  readonly manifests: Manifests;
+  readonly images: PodImages;
+  readonly addressing: Addressing;
+  readonly secrets: readonly Variables[];
+  readonly unharmed: readonly NodeId[];
+  readonly auxiliary: readonly NodeId[];
+  readonly relays: readonly NodeId[];
+  readonly allowedFaults = new Map<NodeId, readonly string[]>();
+  readonly traits: ReadonlyMap<NodeId, ContainerTraits>;
+  private readonly settings: KubernetesSettings;
+  /** By the installed version. */
+  private readonly upgrades = new WeakMap<PodPlatform, Upgrade>();
+
+  /** `images`: by name. @throws ImageError */
+  constructor(settings: KubernetesSettings, images: Readonly<Record<string, ListedImage>>) {
+    const manifests = readManifests(settings);
+    const { workloads, services } = manifests;
+    this.manifests = manifests;
+    this.settings = settings;
+    this.images = new PodImages(images);
+    this.addressing = addressingOf(manifests);
+    this.secrets = manifests.secrets;
+    const spared = workloads.filter((workload) => isSpared(workload, settings));
+    this.auxiliary = spared.flatMap(({ pods }) => pods.map(({ node }) => node));
+    this.relays = services.map((service) => proxyNodeOf(service, manifests));
+    this.unharmed = [...this.auxiliary, ...this.relays];
+    // A StatefulSet rolls out from its highest ordinal down.
+    const inOrder = workloads.flatMap((workload) => workload.pods.toReversed().map((pod) => ({ pod, workload })));
+    this.traits = new Map(inOrder.map(({ pod, workload }, place) => [pod.node, traitsOf(pod, workload, place)]));
+  }
+
+  initialFiles(): ReturnType<Platform["initialFiles"]> {
+    const filesOf = (pod: PodSpec, workload: Workload) => {
+      const identity = identityOf(pod, workload, 1, this.addressing.addresses.get(pod.node)!);
+      return [pod.node, pod.containers.map((container) => this.images.filesOf(pod, container, identity))] as const;
+    };
+    return new Map(this.manifests.workloads.flatMap((workload) => workload.pods.map((pod) => filesOf(pod, workload))));
+  }
+
+  createRun(view: RunView): ControlPlane {
+    return new ControlPlane(this.manifests, this.addressing, view);
+  }
+
+  compareWith(old: Platform, { legacy, hasOtherEnv }: VersionContext): VersionComparison | string {
+    if (!(old instanceof PodPlatform)) return {};
+    const notes = compareManifests(old.manifests, this.manifests);
+    if (typeof notes === "string") return notes;
+    if (legacy.reinstalledPods) return { notes };
+    try {
+      const changes = changesOf(old, this.upgradeFrom(old, true), hasOtherEnv);
+      if (typeof changes === "string") return changes;
+      return { ...changes, unchanged: [...changes.unchanged!, ...this.relays], notes: [...notes, ...changes.notes!] };
+    } catch (error) {
+      if (!(error instanceof ImageError)) throw error;
+      return new Secrets([...old.secrets, ...this.secrets]).mask(error.message);
+    }
+  }
+
+  /** Loading the scenario has rendered it, so a run starts no Helm. @throws ImageError */
+  upgradeFrom(old: PodPlatform, isFresh = false): Upgrade {
+    const { settings, upgrades, manifests, images } = this;
+    if (settings.chart === undefined) return { manifests, images, notes: [] };
+    if (isFresh || !upgrades.has(old)) upgrades.set(old, upgradeOf(this, readUpgrade(settings, old.settings, isFresh)));
+    return upgrades.get(old)!;
+  }
+
+  serviceOf(node: NodeId): Service | undefined {
+    return this.manifests.services.find((service) => proxyNodeOf(service, this.manifests) === node);
+  }
+}
+
+/** Whether only a fault with their name strikes its pods. */
+export function isSpared({ kind, name }: Workload, { unharmed = [] }: KubernetesSettings): boolean {
+  return kind === "Job" || unharmed.includes(name);
+}

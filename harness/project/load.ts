@@ -1,0 +1,277 @@
+/** Finds scenario files, reads them, and imports the registry of protocols. */
+
+import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join, relative, sep } from "node:path";
+import { globSync } from "tinyglobby";
+import { TextDecoding } from "../check/formats/bytes.ts";
+import { FormatError } from "../check/formats/index.ts";
+import { CodedError } from "../codes.ts";
+import { faults } from "../faults/index.ts";
+import type { Protocol } from "../protocol.ts";
+import {
+  type Catalogue,
+  isCase,
+  loadScenarios,
+  type OwnFiles,
+  type Regression,
+  readSuite,
+  regressionScenarios,
+  ScenarioError,
+} from "../scenario/index.ts";
+import { didYouMean } from "../text/suggest.ts";
+import { workloads } from "../workloads/index.ts";
+import type { Scenario } from "../worlds/scenario.ts";
+import { importModule } from "./import-module.ts";
+import { placesOf } from "./places.ts";
+import { withoutSupportingFiles } from "./supporting-files.ts";
+import { importUserModules } from "./user-imports.ts";
+import { bundleUserModules } from "./user-modules.ts";
+
+/** Our faults and workloads, with the protocols of the given module, and the user's own that were bundled. @throws UserModuleError */
+export async function catalogueFrom(registry: string, own?: OwnFiles, makesRuns = true): Promise<Catalogue> {
+  const { protocols } = (await importModule(registry)) as { readonly protocols: readonly Protocol[] };
+  const ours = { protocols, faults, workloads, readBeside };
+  return own === undefined ? ours : importUserModules(ours, own, makesRuns);
+}
+
+function readBeside(scenarioFile: string, written: string): { readonly name: string; readonly text: string } | string {
+  const [name = "", ...others] = placesOf(scenarioFile, written).map((place) =>
+    relative(process.cwd(), place).replaceAll(sep, "/"),
+  );
+  const found = [name, ...others].find((place) => existsSync(place));
+  if (found === undefined) return `there is no file ${written}; looked for it at ${[name, ...others].join(" and at ")}`;
+  try {
+    return { name: found, text: readText(found) };
+  } catch (error) {
+    if (error instanceof LoadError) return error.message;
+    throw error;
+  }
+}
+
+export function textIfReadable(file: string): string | undefined {
+  try {
+    return readText(file);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * The catalogue for these scenario files. `isLive`: apps run on real processes. `makesRuns`: false if only workers will run them, so that
+ * this thread need not load their databases. @throws UserModuleError
+ */
+export async function catalogueFor(
+  registry: string,
+  files: readonly string[],
+  isLive = false,
+  makesRuns = true,
+): Promise<Catalogue> {
+  return catalogueFrom(registry, await bundleUserModules(withRegressions(files), isLive), makesRuns);
+}
+
+/** A catalogue with which these scenario files can be read, but not run. It builds no Go package. @throws UserModuleError */
+export async function catalogueForListing(registry: string, files: readonly string[]): Promise<Catalogue> {
+  return catalogueFrom(registry, await bundleUserModules(withRegressions(files), false, false), false);
+}
+
+function withRegressions(files: readonly string[]): readonly string[] {
+  return [...files, ...files.flatMap(namedBy).filter((file) => !files.includes(file))];
+}
+
+/** Something on the command line that leads to no scenario; the message is a whole sentence. */
+export class LoadError extends CodedError {}
+
+/** The YAML files that files, folders and globs lead to; sorted, each once, with forward slashes. */
+export function findScenarioFiles(paths: readonly string[]): string[] {
+  const found = new Set<string>();
+  for (const path of paths) {
+    const stat = statSync(path, { throwIfNoEntry: false });
+    if (stat?.isFile()) {
+      if (/\.[cm]?[jt]sx?$/.test(path)) {
+        throw new LoadError(
+          `${path}: expected a scenario file (.yaml), found code; name the scenario that uses it, or a folder of scenarios`,
+          "not-a-scenario",
+        );
+      }
+      found.add(path);
+      continue;
+    }
+    // The folder is no part of the pattern, as its name may contain parentheses or brackets.
+    const files = stat?.isDirectory()
+      ? globSync("**/*.{yaml,yml}", {
+          cwd: path,
+          // Packages bring files of their own, which are no scenarios.
+          ignore: ["**/node_modules/**"],
+          expandDirectories: false,
+          caseSensitiveMatch: false,
+        }).map((file) => join(path, file))
+      : /[*?[{]/.test(path)
+        ? globSync(path, { absolute: false, expandDirectories: false })
+        : [];
+    if (files.length === 0) {
+      throw new LoadError(
+        stat?.isDirectory()
+          ? `${path}: expected scenarios (*.yaml), found none in this folder`
+          : `${path}: expected a scenario file, a folder or a glob, found nothing; ${existsSync("scenarios") ? "`seedquake list` shows all scenarios" : "`seedquake init` writes a first scenario"}`,
+        "no-such-file",
+      );
+    }
+    for (const file of withoutSupportingFiles(files, textIfReadable)) found.add(file);
+  }
+  return [...found].map((file) => tidyPath(file)).sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+}
+
+function tidyPath(file: string): string {
+  const near = relative(process.cwd(), file);
+  return (near.startsWith("..") ? file : near).replaceAll(sep, "/");
+}
+
+/** Reads and checks a file's scenarios, one for each case. @throws ScenarioError for what is in it, LoadError when it cannot be read. */
+export function readCases(file: string, catalogue: Catalogue): readonly Scenario[] {
+  return loadScenarios(readText(file), file, catalogue);
+}
+
+/** UTF-8 or UTF-16, as some editors and PowerShell write it, without the byte order mark. @throws LoadError */
+export function readText(file: string): string {
+  try {
+    const decoding = new TextDecoding();
+    return decoding.decode(readFileSync(file)) + decoding.end();
+  } catch (error) {
+    if (error instanceof FormatError)
+      throw new LoadError(`${file}:${Math.max(1, error.line)}: ${error.message}`, "not-a-scenario");
+    throw new LoadError(
+      `${file}: expected a readable file, found an error (${(error as NodeJS.ErrnoException).code ?? String(error)})`,
+      "no-such-file",
+    );
+  }
+}
+
+/** Replaces the file's text, whole or not at all. @throws LoadError */
+export function writeText(file: string, text: string): void {
+  const temporary = `${file}.new`;
+  try {
+    writeFileSync(temporary, text);
+    renameSync(temporary, file);
+  } catch (error) {
+    rmSync(temporary, { force: true });
+    throw new LoadError(
+      `${file}: this file could not be written (${(error as NodeJS.ErrnoException).code ?? String(error)})`,
+      "no-such-file",
+    );
+  }
+}
+
+/** Reads one scenario: the file's only one, or the case of this name. */
+export function readScenario(file: string, catalogue: Catalogue, name?: string): Scenario {
+  const all = readCases(file, catalogue);
+  const found = name === undefined ? all : all.filter((scenario) => isCase(scenario, name));
+  const [only, ...others] = found;
+  if (only !== undefined && others.length === 0) return only;
+  const names = all.flatMap((scenario) => scenario.case ?? []);
+  if (name === undefined)
+    throw new LoadError(
+      `${file}: the file has the cases ${names.join(", ")}; choose one, for example --case ${names[0]}`,
+      "which-case",
+    );
+  const meant = names.length === 0 ? "it has no cases; remove --case" : didYouMean(name, names);
+  throw new LoadError(`${file}: there is no case "${name}" in it; ${meant}`, "unknown-name");
+}
+
+/** The regressions of a suite file, each with its file as seen from here; undefined for any other file. @throws ScenarioError */
+function suiteOf(file: string): readonly (Regression & { readonly path: string })[] | undefined {
+  const text = existsSync(file) ? readText(file) : "";
+  return readSuite(text, file)?.map((one) => ({ ...one, path: tidyPath(join(dirname(file), one.file)) }));
+}
+
+/** Like `suiteOf`, for callers that leave the reporting of errors to others. */
+export function namedBy(file: string): readonly string[] {
+  try {
+    return (suiteOf(file) ?? []).map(({ path }) => path);
+  } catch (error) {
+    if (error instanceof ScenarioError || error instanceof LoadError) return [];
+    throw error;
+  }
+}
+
+/** The files in the order in which they run: suites first, as they hold what has failed before; what one names does not run by itself as well. */
+export function inOrder(files: readonly string[]): readonly string[] {
+  const named = new Set(files.flatMap(namedBy));
+  const suites = files.filter((file) => namedBy(file).length > 0);
+  return [...suites, ...files.filter((file) => !suites.includes(file) && !named.has(file))];
+}
+
+/** The scenarios of any file: its cases, or of a suite each regression's replay and the search of its neighbourhood. */
+export function readAny(file: string, catalogue: Catalogue): readonly Scenario[] {
+  const suite = suiteOf(file);
+  if (suite === undefined) return readCases(file, catalogue);
+  return suite.flatMap((one) => regressionScenarios(one, readScenario(one.path, catalogue, one.case), file, catalogue));
+}
+
+/** Reads all that can be read, and collects the errors of the other files. */
+export function readScenarios(
+  files: readonly string[],
+  catalogue: Catalogue,
+): { scenarios: Scenario[]; errors: (ScenarioError | LoadError)[] } {
+  const scenarios: Scenario[] = [];
+  const errors: (ScenarioError | LoadError)[] = [];
+  for (const file of inOrder(files)) {
+    try {
+      scenarios.push(...readAny(file, catalogue));
+    } catch (error) {
+      if (error instanceof ScenarioError || error instanceof LoadError) errors.push(error);
+      else throw error;
+    }
+  }
+  return { scenarios, errors };
+}
+
+/** The digest that an earlier report holds for a run, and where. */
+export interface RecordedDigest {
+  readonly digest: string;
+  readonly where: string;
+  /** Beside a counterexample: the contents of its failure.json. */
+  readonly failure?: unknown;
+}
+
+/**
+ * Looks for the recorded digest of a run: beside a counterexample in its failure.json, for a seed of a scenario in the summary of
+ * the reports folder. Reports come and go, so none is no error.
+ */
+export function readRecorded(file: string, scenario: Scenario, seed: number, outDir: string): RecordedDigest | undefined {
+  if (scenario.explicit !== undefined) {
+    const where = join(dirname(file), "failure.json");
+    const failure = readJson(where) as
+      | { readonly digest?: unknown; readonly unconfirmed?: unknown; readonly failure?: { readonly digest?: unknown } }
+      | undefined;
+    const digest = failure?.digest ?? failure?.failure?.digest;
+    return typeof digest === "string" && failure?.unconfirmed !== true ? { digest, where, failure } : undefined;
+  }
+  const where = join(outDir, "summary.json");
+  const summary = readJson(where) as
+    | {
+        readonly campaigns?: readonly {
+          readonly scenario: { readonly name: string; readonly case?: string };
+          readonly failures: readonly { readonly seed: number; readonly foundDigest?: string; readonly unconfirmed?: true }[];
+        }[];
+      }
+    | undefined;
+  const campaign = summary?.campaigns?.find(
+    ({ scenario: { name, case: own } }) => name === scenario.name && own === scenario.case,
+  );
+  const digest = campaign?.failures.find((failure) => failure.seed === seed && failure.unconfirmed !== true)?.foundDigest;
+  return digest === undefined ? undefined : { digest, where };
+}
+
+/** A file of the reports folder, as data; undefined when there is none, or it is no JSON: reports come and go. */
+export function readReport(outDir: string, name: string): unknown {
+  return readJson(join(outDir, name));
+}
+
+function readJson(path: string): unknown {
+  if (!existsSync(path)) return undefined;
+  try {
+    return JSON.parse(readFileSync(path, "utf8"));
+  } catch {
+    return undefined;
+  }
+}
