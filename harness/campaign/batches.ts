@@ -2,7 +2,6 @@
 
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
-import { asBrokenSetUp } from "./broken-set-up.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "./dispatch.ts";
 import type { Tally } from "./executors/executor.ts";
 import type { BatchTask } from "./executors/task-runner.ts";
@@ -11,6 +10,7 @@ import { type Entry, longSlices, owns, type Stretch, shortSlices, stretches } fr
 import { JournalWriter } from "./journal/writer.ts";
 import type { CampaignOptions } from "./options.ts";
 import { batchSize, type Pace, paceOfQueue, paceOfThreads, type Standing } from "./pace.ts";
+import { asBrokenSetUp } from "./servers/broken-set-up.ts";
 import { type KnownStalls, knownStallsAfter } from "./servers/known-stalls.ts";
 import type { MakeUpRuns } from "./servers/make-up-runs.ts";
 import { Repetition } from "./servers/repetition.ts";

@@ -2,11 +2,11 @@
 
 import type { Scores } from "../alerts/monitoring/scores.ts";
 import type { Coverage } from "../check/coverage.ts";
-import type { Disruption } from "../check/disruptions.ts";
+import type { Disruption } from "../check/servers/disruptions.ts";
 import type { Code } from "../codes.ts";
 import type { Failure } from "../run/failure/failure.ts";
-import type { NearbySearch } from "../run/failure/nearby.ts";
 import type { CampaignMetrics } from "../run/metrics/metrics.ts";
+import type { NearbySearch } from "../run/servers/failure/nearby.ts";
 import type { CountedRemark } from "../sim/model/remarks.ts";
 import type { SimulationCosts } from "../worlds/reasons.ts";
 import type { Scenario, ScenarioHead } from "../worlds/scenario.ts";

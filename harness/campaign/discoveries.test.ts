@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { discoveriesLine } from "../report/words/sentences.ts";
-import { delaySitesOf } from "../run/metrics/delay-sites.ts";
 import type { Run } from "../run/run.ts";
+import { delaySitesOf } from "../run/servers/metrics/delay-sites.ts";
 import { FirstSeeds, maxNames } from "./discoveries.ts";
 import { campaignOf, runWith, scenarioWith, searchWith } from "./testing/store.ts";
 

@@ -4,8 +4,8 @@
  */
 
 import type { FailureTask, FoundFailure } from "../run/failure/failure.ts";
-import type { CutResult, CutTask } from "../run/failure/shrink/cut-tasks.ts";
 import type { Run } from "../run/run.ts";
+import type { CutResult, CutTask } from "../run/servers/shrink/cut-tasks.ts";
 import type { Searched } from "../run/timed-search.ts";
 import type { Catalogue } from "../scenario/index.ts";
 import type { ShrinkProgress, Tally } from "./executors/executor.ts";

@@ -4,8 +4,8 @@ import { type Code, codes } from "../codes.ts";
 import { exceedsLimit } from "../run/metrics/figures.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { enumerates } from "../run/seeds.ts";
-import { isAssertionCode } from "../sim/model/assertions.ts";
 import { upgradeCheck } from "../sim/model/rollout.ts";
+import { isAssertionCode } from "../sim/servers/assertions.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 
 /** Whether a violation is the one that the scenario expects. */

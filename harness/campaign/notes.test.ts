@@ -5,7 +5,7 @@ import { faults } from "../faults/index.ts";
 import { failure } from "../report/testing/sample.ts";
 import { prepare } from "../run/prepare.ts";
 import type { TracedRun } from "../run/run.ts";
-import type { RoleLog, ServerStatus } from "../sim/model/roles.ts";
+import type { RoleLog, ServerStatus } from "../sim/servers/roles.ts";
 import { groupNotes } from "../text/notes.ts";
 import { faultsOfClaims } from "./servers/claims.ts";
 import { clientNotes } from "./servers/client-notes.ts";

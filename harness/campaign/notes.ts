@@ -4,9 +4,9 @@ import { inSimulation, onRealProcesses } from "../check/checkers/instruments.ts"
 import type { ServerRequests } from "../check/checkers/recording.ts";
 import type { FoundFailure } from "../run/failure/failure.ts";
 import { emptyRun } from "../run/failure/unfinished.ts";
-import { listedLines } from "../run/metrics/delay-sites.ts";
 import { describeExtent, type Extent } from "../run/metrics/extent.ts";
 import type { Prepared } from "../run/prepared.ts";
+import { listedLines } from "../run/servers/metrics/delay-sites.ts";
 import { type CountedRemark, foldRemarks, maxRemarks, type RemarkKind, remarkKinds } from "../sim/model/remarks.ts";
 import { countOf } from "../text/count.ts";
 import { notTested, unplannedExit, warning } from "../text/notes.ts";

@@ -9,9 +9,9 @@ import type { System } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import type { Dispatch, Pending, Steps } from "./dispatch.ts";
 import type { Executor, ShrinkProgress } from "./executors/executor.ts";
-import { withNearbySearch } from "./findings/changed-inputs.ts";
 import { withUnconfirmed } from "./findings/unconfirmed.ts";
 import { type CampaignOptions, campaignLoop } from "./loop.ts";
+import { withNearbySearch } from "./servers/findings/changed-inputs.ts";
 import { withSimulationCosts } from "./simulation-costs.ts";
 import { runBatch, shrinkFailure, unlessHung } from "./unfinished-runs.ts";
 

@@ -1,13 +1,13 @@
 /** The second half of the campaign loop: shrinks the failures, and puts those of one bug together. */
 
 import { findingOf } from "../check/coverage.ts";
-import type { Disruption } from "../check/disruptions.ts";
+import type { Disruption } from "../check/servers/disruptions.ts";
 import type { Failure, FailureTask, FoundFailure } from "../run/failure/failure.ts";
 import { shrinkBudget } from "../run/failure/shrink/shrink.ts";
-import { addSearches, type SearchFigures } from "../run/metrics/search.ts";
-import { ServerTotals } from "../run/metrics/servers.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
+import { ServerTotals } from "../run/servers/metrics/activity.ts";
+import { addSearches, type SearchFigures } from "../run/servers/metrics/search.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "./dispatch.ts";
 import { compareFailures, distinctBugs, failuresToShrink, otherSeedsOf } from "./failure-groups.ts";
 import { restoreFailure, shrunkRunOf } from "./journal/shrunk.ts";

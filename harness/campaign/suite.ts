@@ -2,15 +2,15 @@
 
 import { reportedHash } from "../project/join-catalogues.ts";
 import { type Catalogue, fullName, type Scenario } from "../scenario/index.ts";
-import { describeChanges } from "../sim/model/inputs.ts";
+import { describeChanges } from "../sim/servers/inputs.ts";
 import { elapsedIn } from "./batches.ts";
 import type { Campaign, Suite } from "./campaign.ts";
 import type { Executor } from "./executors/executor.ts";
 import { withAnalyses } from "./findings/analyses.ts";
 import { inTurn } from "./in-turn.ts";
-import { conflictOf } from "./journal/inputs.ts";
 import type { CampaignOptions, Progress } from "./loop.ts";
 import { pollMs, runCampaign } from "./run-campaign.ts";
+import { conflictOf } from "./servers/journal/inputs.ts";
 import { withSimulationCosts } from "./simulation-costs.ts";
 import { runBatch } from "./unfinished-runs.ts";
 

@@ -6,12 +6,12 @@
 import { isUnfinished } from "../run/failure/unfinished.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
-import type { RunInputs } from "../sim/model/inputs.ts";
+import type { RunInputs } from "../sim/servers/inputs.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Executor, Tally } from "./executors/executor.ts";
 import type { BatchTask } from "./executors/task-runner.ts";
 import { isFailure } from "./expectation.ts";
-import { mergeInputs } from "./journal/inputs.ts";
+import { mergeInputs } from "./servers/journal/inputs.ts";
 import { knownStallsAfter } from "./servers/known-stalls.ts";
 import { emptyTotals } from "./totals.ts";
 import { runBatch } from "./unfinished-runs.ts";

@@ -1,7 +1,7 @@
 /** Derives what a campaign has tested from the runs in which each check, limit and claim saw something. */
 
-import { repeatedBoots } from "../run/metrics/search.ts";
 import type { Prepared } from "../run/prepared.ts";
+import { repeatedBoots } from "../run/servers/metrics/search.ts";
 import { isOfDisruptions, limitName } from "../scenario/index.ts";
 import { notTested } from "../text/notes.ts";
 import type { Limit, Scenario } from "../worlds/scenario.ts";

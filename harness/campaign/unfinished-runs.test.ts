@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import type * as loading from "../project/load.ts";
-import { lastLinesOf } from "../report/failure/last-lines.ts";
+import { lastLinesOf } from "../report/servers/failure/last-lines.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Executor } from "./executors/executor.ts";
 import type * as pool from "./executors/pool.ts";

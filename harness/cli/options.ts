@@ -3,7 +3,7 @@
 import { availableParallelism } from "node:os";
 import { InvalidArgumentError, Option } from "commander";
 import type { Shrinking } from "../campaign/shrink-failures.ts";
-import { allProfileNames } from "../planner/profiles/index.ts";
+import { allProfileNames } from "../planner/servers/profiles/index.ts";
 import { logLevels } from "../report/reporter.ts";
 import { isStrategy, type Scenario, type StrategyName, strategyNames, usualStrategy } from "../scenario/index.ts";
 import { nearCount, nearDurations } from "../text/near-miss.ts";

@@ -1,8 +1,8 @@
 /** Says where the settings of a remedy go: into a compose file, manifests, or a chart's values. */
 
 import { join } from "node:path";
+import { mainFileOf, type PlatformApp } from "../scenario/servers/platform.ts";
 import { readYaml } from "../scenario/text/yaml.ts";
-import { mainFileOf, type PlatformApp } from "../scenario/values/platform.ts";
 import { linesOf } from "./source-lines.ts";
 
 /** Charts have no standard for this, but these are the usual names. */

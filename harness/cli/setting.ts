@@ -3,12 +3,12 @@
 import { alertsDemand } from "../alerts/monitoring/checker.ts";
 import { alertsCheck } from "../alerts/monitoring/settings.ts";
 import type { Campaign } from "../campaign/campaign.ts";
-import { deadlock } from "../check/checkers/deadlock.ts";
-import { exitStatus } from "../check/checkers/exit-status.ts";
 import { contract } from "../check/checkers/invariants.ts";
 import { liveness } from "../check/checkers/liveness.ts";
-import { responses } from "../check/checkers/responses.ts";
 import { invariant } from "../check/invariants/index.ts";
+import { deadlock } from "../check/servers/deadlock.ts";
+import { exitStatus } from "../check/servers/exit-status.ts";
+import { responses } from "../check/servers/responses.ts";
 import type { Setting } from "../report/index.ts";
 import { holders } from "../run/metrics/holders.ts";
 import { worldOf } from "../scenario/catalogue.ts";

@@ -10,7 +10,7 @@ import { BaselineError } from "../report/baseline.ts";
 import { SummaryError } from "../report/reporters/summary-schema.ts";
 import { TrendError } from "../report/studies/trend.ts";
 import { ReportError } from "../report/write.ts";
-import { SecretError } from "../run/secrets.ts";
+import { SecretError } from "../run/servers/secrets.ts";
 import { problemLine, ScenarioError } from "../scenario/index.ts";
 import { complain } from "./terminal.ts";
 import { UsageError } from "./usage.ts";

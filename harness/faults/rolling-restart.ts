@@ -6,10 +6,10 @@ import type { FaultTarget } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
-import { byController, checkPace, hasOwnGrace, isControlled, orderedForRollout, paceOf, paces } from "./containers.ts";
 import { generateInOrder, nodeFault } from "./node-fault.ts";
+import { byController, checkPace, hasOwnGrace, isControlled, orderedForRollout, paceOf, paces } from "./servers/containers.ts";
+import { grace, usualGrace } from "./servers/terminate.ts";
 import { patienceUs } from "./target.ts";
-import { grace, usualGrace } from "./terminate.ts";
 
 const usual = { down: "10ms..500ms", pace: "10ms..1s" };
 const minUs = 1_000;

@@ -7,6 +7,8 @@ import type { Version } from "../sim/model/rollout.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
+import type { Cluster, Problem } from "./fault.ts";
+import { generateInOrder, generatePermutation, nodeFault } from "./node-fault.ts";
 import {
   byController,
   checkPace,
@@ -16,11 +18,9 @@ import {
   orderedForRollout,
   paceOf,
   paces,
-} from "./containers.ts";
-import type { Cluster, Problem } from "./fault.ts";
-import { generateInOrder, generatePermutation, nodeFault } from "./node-fault.ts";
+} from "./servers/containers.ts";
+import { grace } from "./servers/terminate.ts";
 import { type Chosen, checkServers, parseTarget, patienceUs, type Target, target } from "./target.ts";
-import { grace } from "./terminate.ts";
 
 const usual = { down: "10ms..200ms", pace: "50ms..500ms" };
 const minUs = 1_000;

@@ -1,12 +1,13 @@
 /** Looks up a scenario's strategy by name, and uses it to make the plan of each seed. */
 
 import type { GeneralStrategyName, Plan, ProfileName, StrategyName } from "../worlds/scenario.ts";
-import { applies, planByProfiles } from "./by-profiles.ts";
 import { Chance } from "./common/chance.ts";
 import type { PlanContext, Strategy, Transform } from "./common/context.ts";
-import { isLoadOpen, varyOperations } from "./common/operations.ts";
-import { factsOf } from "./profiles/app-facts.ts";
-import { isProfile } from "./profiles/index.ts";
+import { applies, planByProfiles } from "./servers/by-profiles.ts";
+import { isLoadOpen, varyOperations } from "./servers/operations.ts";
+import { factsOf } from "./servers/profiles/app-facts.ts";
+import { isProfile } from "./servers/profiles/index.ts";
+import { spreadDelays } from "./servers/untried-lines.ts";
 import { coverage } from "./strategies/coverage.ts";
 import { crashPoints, pointsOfARun } from "./strategies/crash-points.ts";
 import { exhaustive, exhaustiveRoot } from "./strategies/exhaustive.ts";
@@ -17,7 +18,6 @@ import { mixture } from "./strategies/mixture.ts";
 import { places } from "./strategies/places.ts";
 import { pct, pos } from "./strategies/priorities.ts";
 import { swarm } from "./strategies/swarm.ts";
-import { spreadDelays } from "./untried-lines.ts";
 
 /** Makes the plans of a scenario. */
 export interface Planner {

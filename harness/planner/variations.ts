@@ -6,8 +6,8 @@
  */
 
 import { type Fault, hindersNode, type PlannedFault } from "../faults/fault.ts";
-import { beginningOf, plannedUs, retimed } from "../worlds/postponed.ts";
 import type { Plan, Scenario } from "../worlds/scenario.ts";
+import { beginningOf, plannedUs, retimed } from "../worlds/servers/postponed.ts";
 import { Chance } from "./common/chance.ts";
 import { itemOf } from "./common/groups.ts";
 

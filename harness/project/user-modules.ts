@@ -11,14 +11,14 @@ import { InputRecords, reportInputs } from "../hosts/common/inputs.ts";
 import { ImageError } from "../hosts/images/error.ts";
 import type { ProgramMode } from "../hosts/maelstrom/prepare.ts";
 import { type OwnFiles, ownPath, textsOf } from "../scenario/index.ts";
+import type { PlatformApp } from "../scenario/servers/platform.ts";
 import { type ExportedModule, exportKey, programPaths, statedFormat } from "../scenario/user-files.ts";
-import type { PlatformApp } from "../scenario/values/platform.ts";
 import { DocumentError, documentPaths, readDocument } from "./documents.ts";
 import { ExportError } from "./git-export.ts";
 import { buildAdvice, exportOldFile, oldVersionsIn } from "./old-versions.ts";
 import { canonical, hasCode, placesOf } from "./places.ts";
-import { PlatformApps } from "./platform-apps.ts";
-import { PasswordError } from "./saved-passwords.ts";
+import { PlatformApps } from "./servers/platform-apps.ts";
+import { PasswordError } from "./servers/saved-passwords.ts";
 import type { Apps, Bundle } from "./user-bundle.ts";
 import { asProgram, bundleFiles, saveBundle, UserModuleError } from "./user-bundle.ts";
 

@@ -3,8 +3,8 @@
 import { beforeAll, expect, it, vi } from "vitest";
 import { ThisThread } from "../campaign/executors/this-thread.ts";
 import { withEvidence } from "../campaign/findings/known-bugs.ts";
-import { withRemeasured } from "../campaign/findings/remeasure.ts";
 import { runCampaign } from "../campaign/run-campaign.ts";
+import { withRemeasured } from "../campaign/servers/findings/remeasure.ts";
 import { faults } from "../faults/index.ts";
 import type { Context, Protocol, Request } from "../protocol.ts";
 import { fingerprint, recurrence } from "../run/failure/fingerprint.ts";

@@ -3,8 +3,8 @@
 import { expect, it } from "vitest";
 import type { Campaign } from "../campaign/campaign.ts";
 import { seedsToRemeasure } from "../campaign/findings/known-figures.ts";
-import type { Disruption, DisruptionName } from "../check/disruptions.ts";
-import { mergeRows } from "../run/metrics/samples.ts";
+import type { Disruption, DisruptionName } from "../check/servers/disruptions.ts";
+import { mergeRows } from "../run/servers/metrics/samples.ts";
 import type { Limit } from "../worlds/scenario.ts";
 import { baselineText, compareWithBaseline, isFailureEntry, readBaseline, updateBaseline } from "./baseline.ts";
 import { suitePage } from "./html/suite-page.ts";

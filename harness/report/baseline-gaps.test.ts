@@ -2,8 +2,8 @@
 
 import { expect, it } from "vitest";
 import { ThisThread } from "../campaign/executors/this-thread.ts";
-import { withRemeasured } from "../campaign/findings/remeasure.ts";
 import { runInProcess } from "../campaign/in-process.ts";
+import { withRemeasured } from "../campaign/servers/findings/remeasure.ts";
 import type { Protocol } from "../protocol.ts";
 import { tiny } from "../run/testing/tiny.ts";
 import { baselineText, compareWithBaseline, figuresEntryOf, isKnown, readBaseline, updateBaseline } from "./baseline.ts";

@@ -15,8 +15,8 @@ import {
   needsFigures,
 } from "../campaign/findings/known-figures.ts";
 import { isExpected } from "../campaign/verdict.ts";
-import { changesNote, describeSearch } from "../run/failure/nearby.ts";
 import { causesOf, coversCause, kindOf } from "../run/failure/violation-shape.ts";
+import { changesNote, describeSearch } from "../run/servers/failure/nearby.ts";
 import { limitName } from "../scenario/index.ts";
 import { fullName } from "../worlds/scenario.ts";
 import type { BaselineEntry } from "./baseline-file.ts";

@@ -2,7 +2,7 @@
 
 import type { Campaign, Failure } from "../campaign/campaign.ts";
 import { idOf } from "../campaign/failure-groups.ts";
-import type { Disruption } from "../check/disruptions.ts";
+import type { Disruption } from "../check/servers/disruptions.ts";
 import { faultCount } from "../run/failure/shrink/shrink.ts";
 import type { TracedRun } from "../run/run.ts";
 import { scenarioOfSeed } from "../run/seeds.ts";

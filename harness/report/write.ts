@@ -19,7 +19,6 @@ import { basename, dirname, join, resolve } from "node:path";
 import type { Campaign, Suite } from "../campaign/campaign.ts";
 import { CodedError } from "../codes.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
-import { coverageFiles, coverageFolders, coveragePage, coverageProfile } from "./coverage/files.ts";
 import { printedBy, processLogs } from "./failure/log.ts";
 import { withOthers } from "./html/index.ts";
 import type { OtherReport } from "./html/model.ts";
@@ -29,6 +28,7 @@ import { otherReport } from "./other-report.ts";
 import { isForeign } from "./own-files.ts";
 import { type ReportedRun, reportedFailures } from "./reported-run.ts";
 import type { Reporter, Setting } from "./reporter.ts";
+import { coverageFiles, coverageFolders, coveragePage, coverageProfile } from "./servers/coverage/files.ts";
 
 /** The reports folder cannot be used; the message is a whole sentence for the user. */
 export class ReportError extends CodedError {}

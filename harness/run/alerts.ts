@@ -8,10 +8,10 @@ import type { Recording } from "../check/checkers/recording.ts";
 import type { Protocol } from "../protocol.ts";
 import { type Catalogue, planGenerator } from "../scenario/index.ts";
 import { roots } from "../sim/index.ts";
-import { postponed } from "../worlds/postponed.ts";
 import { forReason } from "../worlds/reasons.ts";
-import { measureStartUp } from "./lead.ts";
+import { postponed } from "../worlds/servers/postponed.ts";
 import { type Prepared, withoutPlantedBug } from "./prepared.ts";
+import { measureStartUp } from "./servers/lead.ts";
 
 /** The seeds that detectors learn from count down from here. No campaign runs them. */
 const firstHealthySeed = -2_000_000;

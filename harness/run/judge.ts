@@ -5,14 +5,14 @@
 
 import { observedOf } from "../alerts/monitoring/observed.ts";
 import type { Checker, Evidence, Finding, Judgement } from "../check/checkers/checker.ts";
-import { deadlock } from "../check/checkers/deadlock.ts";
 import { contract, invariants } from "../check/checkers/invariants.ts";
 import { liveness, nothingSucceeded, withoutSuccess } from "../check/checkers/liveness.ts";
 import { unlessMalformed } from "../check/checkers/malformed.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
-import { responses, responsesCheck } from "../check/checkers/responses.ts";
 import { isFinalRequest } from "../check/final-requests.ts";
+import { deadlock } from "../check/servers/deadlock.ts";
+import { responses, responsesCheck } from "../check/servers/responses.ts";
 import { givesOrders } from "../planner/strategies/orders.ts";
 import { hasFaultsAfterRareEvents } from "../planner/strategies/rare-events.ts";
 import { withAdvice } from "../sim/model/remarks.ts";
@@ -23,16 +23,16 @@ import { isMaintenance } from "../workloads/servers/maintenance.ts";
 import { firstEffects, longestOutageOf, withSettleOf } from "../worlds/outages.ts";
 import type { Plan } from "../worlds/scenario.ts";
 import type { PlayedRecording } from "../worlds/world.ts";
-import { finalLosses, missedWrites } from "./disruptions.ts";
-import { failedDisruptionOf } from "./failed-disruption.ts";
-import { reachedFunctions } from "./metrics/code.ts";
-import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
 import { type Figures, figuresOf } from "./metrics/figures.ts";
 import { countKinds } from "./metrics/operation-kinds.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun, Violation } from "./run.ts";
-import { searchOf, withFailedTakeover } from "./search-figures.ts";
 import { enumerates, scenarioOfSeed } from "./seeds.ts";
+import { finalLosses, missedWrites } from "./servers/disruptions.ts";
+import { failedDisruptionOf } from "./servers/failed-disruption.ts";
+import { reachedFunctions } from "./servers/metrics/code.ts";
+import { delaySitesOf, listedLines } from "./servers/metrics/delay-sites.ts";
+import { searchOf, withFailedTakeover } from "./servers/search-figures.ts";
 import { precedesMigration, unlessUnstartable } from "./versions.ts";
 
 const noMessages = { sent: 0, delivered: 0, lost: 0, cut: 0 };

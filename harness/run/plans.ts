@@ -2,33 +2,33 @@
 
 import type { Reruns } from "../check/checkers/reruns.ts";
 import { isCrash } from "../faults/fault.ts";
-import { planCommands } from "../planner/commands.ts";
 import { Chance } from "../planner/common/chance.ts";
 import type { PlanContext, Replication } from "../planner/common/context.ts";
 import { Census, type DryRunCounts } from "../planner/common/dry-run-counts.ts";
 import { withoutTolerated } from "../planner/common/groups.ts";
-import { fromStart } from "../planner/from-start.ts";
 import { type Planner, planner, replacesFaults } from "../planner/index.ts";
-import { addMaintenance } from "../planner/maintenance.ts";
+import { planCommands } from "../planner/servers/commands.ts";
+import { fromStart } from "../planner/servers/from-start.ts";
+import { addMaintenance } from "../planner/servers/maintenance.ts";
 import { variedPlan } from "../planner/variations.ts";
 import { type Catalogue, clusterOf, planGenerator, planSource } from "../scenario/index.ts";
 import { type Observer, roots } from "../sim/index.ts";
-import type { CommandCatalog } from "../sim/model/commands.ts";
-import { withoutExcluded } from "../worlds/exclusions.ts";
-import { postponed } from "../worlds/postponed.ts";
+import type { CommandCatalog } from "../sim/servers/commands.ts";
 import { forReason } from "../worlds/reasons.ts";
 import type { Findings, Plan } from "../worlds/scenario.ts";
+import { withoutExcluded } from "../worlds/servers/exclusions.ts";
+import { postponed } from "../worlds/servers/postponed.ts";
 import type { System } from "../worlds/world.ts";
 import { aimOperations } from "./aim.ts";
-import { makeCommandCatalog, makeSingleDryRun, measureStartUp, type SingleDryRun, type StartUp } from "./lead.ts";
-import { keptOnDisk } from "./on-disk.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
 import type { Run } from "./run.ts";
 import { enumeratedEffect, rootSeed, strategyOf } from "./seeds.ts";
-import { withSharedBoot } from "./shared-boots.ts";
+import { makeCommandCatalog, makeSingleDryRun, measureStartUp, type SingleDryRun, type StartUp } from "./servers/lead.ts";
+import { keptOnDisk } from "./servers/on-disk.ts";
+import { withSharedBoot } from "./servers/shared-boots.ts";
+import { TakeoverTiming, timesTakeoverInSeed, timingSeed } from "./servers/takeover.ts";
 import { record } from "./simulate.ts";
-import { TakeoverTiming, timesTakeoverInSeed, timingSeed } from "./takeover.ts";
 
 /** What dry runs have shown: of the scenario, or of each cluster that it generates. */
 export interface DryRuns {

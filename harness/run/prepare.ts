@@ -2,23 +2,23 @@
 
 import { alertChecker } from "../alerts/monitoring/checker.ts";
 import type { Checker } from "../check/checkers/checker.ts";
-import { exitStatus } from "../check/checkers/exit-status.ts";
 import { linearizability } from "../check/checkers/linearizable.ts";
 import { promise } from "../check/invariants/index.ts";
+import { exitStatus } from "../check/servers/exit-status.ts";
 import { worldOf } from "../scenario/catalogue.ts";
 import { formatOf } from "../scenario/format.ts";
 import { type Catalogue, isBound, protocolOf, workloadOf } from "../scenario/index.ts";
-import { oldSystemOf } from "../scenario/values/old.ts";
+import { oldSystemOf } from "../scenario/servers/old.ts";
 import { parseMutation } from "../sim/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import { assertions } from "../workloads/servers/commands.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { assessor } from "./alerts.ts";
-import { withBuiltInMaintenance } from "./built-in-maintenance.ts";
 import { type DryRuns, Plans } from "./plans.ts";
 import type { Prepared } from "./prepared.ts";
-import { withSecrets } from "./secrets.ts";
 import { scenarioOfSeed } from "./seeds.ts";
+import { withBuiltInMaintenance } from "./servers/built-in-maintenance.ts";
+import { withSecrets } from "./servers/secrets.ts";
 
 export type { DryRuns };
 

@@ -3,7 +3,7 @@
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import type { Latency } from "../sim/index.ts";
-import type { CommandCatalog } from "../sim/model/commands.ts";
+import type { CommandCatalog } from "../sim/servers/commands.ts";
 import type { Plan, Scenario } from "../worlds/scenario.ts";
 import type { WorldOptions } from "../worlds/world.ts";
 import type { Prepared } from "./prepared.ts";

@@ -12,25 +12,25 @@ import type {
   WorldKind,
 } from "../check/checkers/recording.ts";
 import type { Coverage, Unreached } from "../check/coverage.ts";
-import type { Disruption, WriteCounts } from "../check/disruptions.ts";
+import type { Disruption, WriteCounts } from "../check/servers/disruptions.ts";
 import type { Code } from "../codes.ts";
 import type { SilentCheck } from "../sim/index.ts";
 import type { DiskRead } from "../sim/model/disk-reads.ts";
-import type { NodeGoroutines } from "../sim/model/goroutines.ts";
-import type { RunInputs } from "../sim/model/inputs.ts";
 import type { ChangeCounts } from "../sim/model/membership.ts";
 import type { Remark } from "../sim/model/remarks.ts";
-import type { RoleLog } from "../sim/model/roles.ts";
-import type { StateChange } from "../sim/model/server-states.ts";
-import type { ServerActivity } from "../sim/model/servers.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
+import type { ServerActivity } from "../sim/servers/activity.ts";
+import type { NodeGoroutines } from "../sim/servers/goroutines.ts";
+import type { RunInputs } from "../sim/servers/inputs.ts";
+import type { RoleLog } from "../sim/servers/roles.ts";
+import type { StateChange } from "../sim/servers/server-states.ts";
 import type { Findings, Plan } from "../worlds/scenario.ts";
-import type { DelaySitesData } from "./metrics/delay-sites.ts";
 import type { Extent } from "./metrics/extent.ts";
 import type { Figures } from "./metrics/figures.ts";
 import type { KindCounts } from "./metrics/operation-kinds.ts";
-import type { SearchFigures } from "./metrics/search.ts";
-import type { UsualLogs } from "./metrics/servers.ts";
+import type { UsualLogs } from "./servers/metrics/activity.ts";
+import type { DelaySitesData } from "./servers/metrics/delay-sites.ts";
+import type { SearchFigures } from "./servers/metrics/search.ts";
 
 export type { RecordedOperation, Violation };
 

@@ -1,7 +1,7 @@
 /** What a seed decides: the strategy that searches its schedule, and the seed for its random choices. */
 
 import { strategyRoot } from "../planner/index.ts";
-import { currentName } from "../planner/profiles/index.ts";
+import { currentName } from "../planner/servers/profiles/index.ts";
 import { keepsSavedSeed } from "../planner/variations.ts";
 import { isBound, isOfDisruptions, type StrategyName, sized, usualStrategy } from "../scenario/index.ts";
 import type { Scenario } from "../worlds/scenario.ts";

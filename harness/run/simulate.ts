@@ -2,24 +2,24 @@
 
 import { linearizability } from "../check/checkers/linearizable.ts";
 import type { Recording } from "../check/checkers/recording.ts";
-import { directorOf } from "../planner/reactive/director.ts";
+import { directorOf } from "../planner/servers/reactive/director.ts";
 import type { Mutation, MutationSeen, Observer } from "../sim/index.ts";
 import { withSettleOf } from "../worlds/outages.ts";
 import { endsWhenReady, makesDescription, purposeOf } from "../worlds/purpose.ts";
 import { forReason } from "../worlds/reasons.ts";
 import type { Findings, Plan } from "../worlds/scenario.ts";
-import type { Director } from "../worlds/stage.ts";
+import type { Director } from "../worlds/servers/stage.ts";
 import type { Heartbeat, PlayedRecording, WorldOptions } from "../worlds/world.ts";
-import { clientFactsOf } from "./client-facts.ts";
-import { withoutDistortedRows } from "./distorted-rows.ts";
-import { healthyOf, needsDescription } from "./healthy.ts";
 import { judgeRun, judgeTraced } from "./judge.ts";
 import type { Prepared } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
 import type { Run, TracedRun } from "./run.ts";
 import { rootSeed, scenarioOfSeed } from "./seeds.ts";
-import { hasSharedBoot } from "./shared-boots.ts";
-import { withSilences } from "./silences.ts";
+import { clientFactsOf } from "./servers/client-facts.ts";
+import { withoutDistortedRows } from "./servers/distorted-rows.ts";
+import { healthyOf, needsDescription } from "./servers/healthy.ts";
+import { hasSharedBoot } from "./servers/shared-boots.ts";
+import { withSilences } from "./servers/silences.ts";
 import { runWatchers } from "./watchers.ts";
 
 export type { Heartbeat } from "../worlds/world.ts";

@@ -1,13 +1,13 @@
 /** The keys that decide a scenario's verdict: check, expect, reach, out-of-reach, runs. */
 
 import { alertsCheck } from "../alerts/monitoring/settings.ts";
-import { deadlock } from "../check/checkers/deadlock.ts";
-import { exitStatus } from "../check/checkers/exit-status.ts";
 import { linearizability } from "../check/checkers/linearizable.ts";
-import { responsesCheck } from "../check/checkers/responses.ts";
+import { deadlock } from "../check/servers/deadlock.ts";
+import { exitStatus } from "../check/servers/exit-status.ts";
+import { responsesCheck } from "../check/servers/responses.ts";
 import type { Protocol } from "../protocol.ts";
-import { assertionsCheck } from "../sim/model/assertions.ts";
 import { upgradeCheck } from "../sim/model/rollout.ts";
+import { assertionsCheck } from "../sim/servers/assertions.ts";
 import { closest, didYouMean } from "../text/suggest.ts";
 import { api } from "../web/api/workload.ts";
 import { checkersOf } from "../workloads/checkers.ts";

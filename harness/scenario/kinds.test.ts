@@ -10,9 +10,9 @@ import { caseKeys, topLevelKeys } from "./keys.ts";
 import { loadScenarios } from "./load.ts";
 import { ScenarioError } from "./problems/problems.ts";
 import { scenarioSchema } from "./schema.ts";
+import { platformKeysOf } from "./servers/platform.ts";
 import { catalogue as small } from "./testing/catalogue.ts";
 import { type OwnModules, withOwn } from "./user-modules.ts";
-import { platformKeysOf } from "./values/platform.ts";
 import { whenWords } from "./words.ts";
 
 const composeKey = (connect?: string): string => JSON.stringify(platformKeysOf({ compose: "./c.yaml", connect }));

@@ -41,13 +41,17 @@ import {
   type ScenarioProblem,
 } from "./problems/problems.ts";
 import { type ScenarioFile, scenarioSchema } from "./schema.ts";
+import { compileDate, dateNotes } from "./servers/date.ts";
+import { diskModel, firstStart } from "./servers/disk.ts";
+import { checkDisruptionLimits, limitsOwnLoad } from "./servers/disruption-limits.ts";
+import { compileEnvironment } from "./servers/environment.ts";
+import { withPlatformApp } from "./servers/platform-app.ts";
+import { compileArguments, readProgramKeys } from "./servers/program.ts";
+import { checkRecreation, untestedAddresses } from "./servers/recreation.ts";
+import { compileServices } from "./servers/services.ts";
 import { readYaml, type Yaml } from "./text/yaml.ts";
 import { readTolerated, toleratedWord } from "./tolerated.ts";
 import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
-import { compileDate, dateNotes } from "./values/date.ts";
-import { diskModel, firstStart } from "./values/disk.ts";
-import { checkDisruptionLimits, limitsOwnLoad } from "./values/disruption-limits.ts";
-import { compileEnvironment } from "./values/environment.ts";
 import { compileInvariants } from "./values/invariants.ts";
 import { compileLimits } from "./values/limits.ts";
 import { changingRole } from "./values/membership.ts";
@@ -55,10 +59,6 @@ import { compileNetwork, streamTimeout } from "./values/network.ts";
 import { checkNamedFaults, compileObservation, type ObserveContext } from "./values/observe.ts";
 import { compileOptions, openOptions } from "./values/options.ts";
 import { longestOutage } from "./values/outage.ts";
-import { withPlatformApp } from "./values/platform-app.ts";
-import { compileArguments, readProgramKeys } from "./values/program.ts";
-import { checkRecreation, untestedAddresses } from "./values/recreation.ts";
-import { compileServices } from "./values/services.ts";
 import { compileOld, readImpliedUpgrade } from "./values/versions.ts";
 
 /** For a text that is not the id of a mutation. */

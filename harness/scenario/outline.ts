@@ -5,9 +5,9 @@ import { variants } from "./cases.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { headOf, readForm } from "./load.ts";
 import type { Report } from "./problems/problems.ts";
+import { mainFileOf, platformKeysOf } from "./servers/platform.ts";
 import { readYaml } from "./text/yaml.ts";
 import { ownPath } from "./user-files.ts";
-import { mainFileOf, platformKeysOf } from "./values/platform.ts";
 
 type Keys = Readonly<Record<string, unknown>>;
 

@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import type { Fault } from "../faults/fault.ts";
-import { allProfileNames } from "../planner/profiles/index.ts";
+import { allProfileNames } from "../planner/servers/profiles/index.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { duration, durations, share } from "../text/units-schema.ts";
 import { caseName } from "./cases.ts";
@@ -10,14 +10,14 @@ import type { Catalogue } from "./catalogue.ts";
 import { claim } from "./docs/claims.ts";
 import { argumentList, check, clients, count, doc, expect, network, nodes, planned, spare, zones } from "./fields.ts";
 import { caseKeys, type Key } from "./keys.ts";
+import { composeSchema, connectSchema, imagesSchema } from "./servers/compose.ts";
+import { kubernetesSchema } from "./servers/kubernetes.ts";
+import { old } from "./servers/old.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
-import { composeSchema, connectSchema, imagesSchema } from "./values/compose.ts";
 import { invariants, invariantsAlias } from "./values/invariants.ts";
-import { kubernetesSchema } from "./values/kubernetes.ts";
 import { limits } from "./values/limits.ts";
 import { everyMoment, moment } from "./values/moments.ts";
 import { alerts, observe } from "./values/observe.ts";
-import { old } from "./values/old.ts";
 import { whenWords } from "./words.ts";
 
 /** Caches schemas: creating one takes longer than using it, and many files are read with one catalogue. */

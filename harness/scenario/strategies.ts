@@ -1,6 +1,6 @@
 /** The search strategies by name, with a description of each. They are implemented in planner/strategies/. */
 
-import { isProfile } from "../planner/profiles/index.ts";
+import { isProfile } from "../planner/servers/profiles/index.ts";
 import type { GeneralStrategyName, StrategyName } from "../worlds/scenario.ts";
 
 export type { StrategyName };

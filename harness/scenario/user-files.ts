@@ -1,8 +1,8 @@
 /** The user's own files that scenarios name by path, such as "./x.ts". */
 
 import type { Inputs } from "./inputs.ts";
+import type { PlatformApp } from "./servers/platform.ts";
 import { readYaml } from "./text/yaml.ts";
-import type { PlatformApp } from "./values/platform.ts";
 
 /** All of them in one bundle. Plain data, as it is sent to every worker. */
 export interface OwnFiles {

@@ -1,11 +1,9 @@
 /** The part of a simulated cluster that faults act on. `FaultTarget` documents the methods. */
 
 import type { NodeId } from "../protocol.ts";
-import type { DamageOrder } from "./contract/machine.ts";
 import { randomForFault } from "./core/chance.ts";
 import type { EventLoop } from "./core/loop.ts";
 import type { Operator } from "./membership/operator.ts";
-import type { DelayCoverage, DelayRule } from "./model/delays.ts";
 import { eventKind } from "./model/events.ts";
 import type {
   ActionPlace,
@@ -25,10 +23,12 @@ import type {
   Versions,
 } from "./model/fault-target.ts";
 import { EarlierFaultNames, minStallUs } from "./model/fault-target.ts";
-import type { Orchestrator } from "./model/orchestrator.ts";
 import type { SimNode } from "./node/node.ts";
 import type { ClusterOptions } from "./options.ts";
 import type { ClusterParts } from "./parts.ts";
+import type { DelayCoverage, DelayRule } from "./servers/delays.ts";
+import type { DamageOrder } from "./servers/machine.ts";
+import type { Orchestrator } from "./servers/orchestrator.ts";
 
 export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   healed = false;

@@ -1,10 +1,6 @@
 /** All workloads: a new one is a file and a line here. */
 
 import { api } from "../web/api/workload.ts";
-import { jobs } from "./back-ends/jobs.ts";
-import { resources } from "./back-ends/resources.ts";
-import { stock } from "./back-ends/stock.ts";
-import { uniqueNames } from "./back-ends/unique-names.ts";
 import { bank } from "./bank.ts";
 import { counter } from "./counter.ts";
 import { addRemoveSet, broadcast, events, gCounter, kafka, records, setFull, totalQueue } from "./eventual.ts";
@@ -17,6 +13,10 @@ import { members } from "./members.ts";
 import { propose } from "./propose.ts";
 import { register } from "./register.ts";
 import { requests } from "./requests.ts";
+import { jobs } from "./servers/back-ends/jobs.ts";
+import { resources } from "./servers/back-ends/resources.ts";
+import { stock } from "./servers/back-ends/stock.ts";
+import { uniqueNames } from "./servers/back-ends/unique-names.ts";
 import { commands } from "./servers/commands.ts";
 import { exitStatus } from "./servers/exit-status.ts";
 import { watch } from "./servers/watch.ts";

@@ -5,15 +5,15 @@ import { finalRequestId, isFinalRequest } from "../check/final-requests.ts";
 import { type Legacy, legacyOf } from "../compat/formats.ts";
 import type { NodeId } from "../protocol.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
-import type { GroupHealth } from "../sim/model/health.ts";
+import type { GroupHealth } from "../sim/servers/health.ts";
 import type { Op, RunSoFar } from "../workloads/workload.ts";
-import { ComparedRound } from "./each-server/compared-round.ts";
-import type { Round, RoundOptions } from "./each-server/directed.ts";
-import { type FrequentFailures, sample } from "./each-server/sample.ts";
-import { type FinalRequestRules, finalRequestRulesOf } from "./final-request-rules.ts";
-import { type Failures, retryPauseUs } from "./retry-pauses.ts";
-import { Streak, type StreakOptions } from "./service-requests/streak.ts";
-import { noteExpiry, waitLimitUs } from "./short-wait.ts";
+import { ComparedRound } from "./servers/each-server/compared-round.ts";
+import type { Round, RoundOptions } from "./servers/each-server/directed.ts";
+import { type FrequentFailures, sample } from "./servers/each-server/sample.ts";
+import { type FinalRequestRules, finalRequestRulesOf } from "./servers/final-request-rules.ts";
+import { type Failures, retryPauseUs } from "./servers/retry-pauses.ts";
+import { Streak, type StreakOptions } from "./servers/service-requests/streak.ts";
+import { noteExpiry, waitLimitUs } from "./servers/short-wait.ts";
 import type { Setup, System } from "./world.ts";
 
 /** How long a client waits before it retries a final read that got a response. */

@@ -7,8 +7,8 @@ import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Op } from "../workloads/workload.ts";
 import { latePauseUs } from "./final-requests.ts";
-import { type Failures, retryPauseUs } from "./retry-pauses.ts";
-import { noteExpiry } from "./short-wait.ts";
+import { type Failures, retryPauseUs } from "./servers/retry-pauses.ts";
+import { noteExpiry } from "./servers/short-wait.ts";
 import type { Setup, System } from "./world.ts";
 
 /** A protocol may serve reads on some servers only. After this many failures, a client of a protocol chooses the server itself. */

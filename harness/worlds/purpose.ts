@@ -1,10 +1,10 @@
 /** Why a run is made. The purpose decides which phases it has. */
 
-import type { Healthy } from "../sim/model/health.ts";
-import type { PortScan } from "../sim/model/port-scan.ts";
-import type { UrlScan } from "../sim/model/url-scan.ts";
+import type { Healthy } from "../sim/servers/health.ts";
+import type { PortScan } from "../sim/servers/port-scan.ts";
+import type { UrlScan } from "../sim/servers/url-scan.ts";
 import type { Scenario } from "./scenario.ts";
-import type { Stage } from "./stage.ts";
+import type { Stage } from "./servers/stage.ts";
 
 /** Tries faults that the recording does not show. `healthy`: the description that the same run has made, if any. */
 export type Experiment = (stage: Stage, healthy: Healthy | undefined) => void;

@@ -4,9 +4,9 @@ import type { Op, RecordedOperation, Recording } from "../check/checkers/recordi
 import type { ClientOperation, Cluster } from "../sim/index.ts";
 import { countOf } from "../text/count.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
-import { countRequests, soleServerOf } from "./each-server/requests.ts";
 import { lostServers } from "./lost-servers.ts";
 import type { Plan } from "./scenario.ts";
+import { countRequests, soleServerOf } from "./servers/each-server/requests.ts";
 import type { Settlement } from "./settle.ts";
 import { memberCount, type Setup, type System, toleranceDuring } from "./world.ts";
 

@@ -1,15 +1,15 @@
 /** A loaded scenario: checked against the catalogue, with durations in microseconds and all defaults filled in. Plain JSON. */
 
 import type { Observation } from "../alerts/monitoring/settings.ts";
-import type { Disruption, RowName } from "../check/disruptions.ts";
 import type { PromiseShape } from "../check/invariants/promise.ts";
+import type { Disruption, RowName } from "../check/servers/disruptions.ts";
 import type { ContainerTraits, PlannedFault, PlannedMoment } from "../faults/fault.ts";
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
 import type { DiskModelName } from "../sim/contract/write-order.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
-import type { RunInputs } from "../sim/model/inputs.ts";
+import type { RunInputs } from "../sim/servers/inputs.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
-import type { Service, ServiceTraffic, Silence } from "./services.ts";
+import type { Service, ServiceTraffic, Silence } from "./servers/services.ts";
 
 /** A range of microseconds, both ends included; min = max for a single value. */
 export interface RangeUs {
@@ -105,7 +105,7 @@ export type GeneralStrategyName =
   | "crash-points"
   | "exhaustive";
 
-/** A kind of run of Linux servers. planner/profiles/index.ts lists them. */
+/** A kind of run of Linux servers. planner/servers/profiles/index.ts lists them. */
 export type ProfileName = string & {};
 
 /** The search strategies that a scenario can name. */

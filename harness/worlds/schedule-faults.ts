@@ -4,7 +4,7 @@ import { type Fault, isCrash, type Params, type PlannedFault, type PlannedMoment
 import { selectNodes } from "../faults/target.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
-import type { StepPass } from "../sim/model/disk-steps.ts";
+import type { StepPass } from "../sim/servers/disk-steps.ts";
 import type { FaultItem } from "../text/fault-words.ts";
 import type { Plan } from "./scenario.ts";
 import type { Setup } from "./world.ts";

@@ -5,10 +5,10 @@ import { legacyOf } from "../compat/formats.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Remark } from "../sim/model/remarks.ts";
 import type { Op } from "../workloads/workload.ts";
-import { finalRequestRulesOf } from "./final-request-rules.ts";
 import { type FinalRequestOptions, FinalRequests } from "./final-requests.ts";
-import { isOneIn } from "./first-start.ts";
 import { makeLastReads } from "./last-reads.ts";
+import { finalRequestRulesOf } from "./servers/final-request-rules.ts";
+import { isOneIn } from "./servers/first-start.ts";
 import type { Setup } from "./world.ts";
 
 export interface SettleOptions extends FinalRequestOptions {

@@ -9,18 +9,18 @@ import type { ContainerTraits, Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
 import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Observer } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
-import type { CommandCatalog } from "../sim/model/commands.ts";
-import type { Healthy } from "../sim/model/health.ts";
-import type { Routing } from "../sim/model/roles.ts";
-import type { CodeMap } from "../sim/model/servers.ts";
+import type { CodeMap } from "../sim/servers/activity.ts";
+import type { CommandCatalog } from "../sim/servers/commands.ts";
+import type { Healthy } from "../sim/servers/health.ts";
+import type { Routing } from "../sim/servers/roles.ts";
 import type { Variables } from "../text/secrets.ts";
 import type { MaintenanceKind } from "../workloads/servers/maintenance.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { type Policy, policies } from "./policy.ts";
 import type { PurposeOptions } from "./purpose.ts";
 import type { Findings, Format, OldVersion, Plan, Scenario } from "./scenario.ts";
-import type { ShortWait } from "./short-wait.ts";
-import type { Director } from "./stage.ts";
+import type { ShortWait } from "./servers/short-wait.ts";
+import type { Director } from "./servers/stage.ts";
 
 /** See `OldVersion`. */
 export type VersionComparison = Partial<Pick<OldVersion, "services" | "migrated" | "notes" | "unchanged" | "kept">>;

@@ -2,7 +2,7 @@
 
 import type { MonitorEntry } from "../../check/checkers/recording.ts";
 import type { Context, NodeId } from "../../protocol.ts";
-import type { MachineNode } from "../../sim/contract/machine.ts";
+import type { MachineNode } from "../../sim/servers/machine.ts";
 import type { Observation, ScrapeJob } from "./settings.ts";
 
 /** What all incarnations of the monitor share in one run. */

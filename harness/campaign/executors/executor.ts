@@ -5,7 +5,7 @@
 
 import { CodedError } from "../../codes.ts";
 import type { Run } from "../../run/run.ts";
-import type { RunInputs } from "../../sim/model/inputs.ts";
+import type { RunInputs } from "../../sim/servers/inputs.ts";
 import type { SimulationCosts } from "../../worlds/reasons.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { TotalsData } from "../totals.ts";

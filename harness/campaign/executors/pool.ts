@@ -3,9 +3,10 @@
 import { getHeapStatistics } from "node:v8";
 import { threadData } from "../../hosts/common/thread-data.ts";
 import { describeForeignError } from "../../project/foreign-code.ts";
-import type { SearchFigures } from "../../run/metrics/search.ts";
+import type { SearchFigures } from "../../run/servers/metrics/search.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
+import type { FirstRunEvent } from "../servers/first-run.ts";
 import {
   type Executor,
   type LongRun,
@@ -14,7 +15,6 @@ import {
   TaskDroppedError,
   UnfinishedRunError,
 } from "./executor.ts";
-import type { FirstRunEvent } from "./first-run.ts";
 import { beatAt, positionOf, waitOf } from "./heartbeat.ts";
 import type { ResultOf, Suspicion, Task } from "./task-runner.ts";
 import { type Thread, takeThread } from "./threads.ts";

@@ -14,7 +14,7 @@ import { recordLateViolation } from "../../sim/contract/violation.ts";
 import { ContractError, setGuards } from "../../sim/index.ts";
 import { maxRemarks } from "../../sim/model/remarks.ts";
 import type { SimulationCosts } from "../../worlds/reasons.ts";
-import { FirstRun, type FirstRunEvent } from "./first-run.ts";
+import { FirstRun, type FirstRunEvent } from "../servers/first-run.ts";
 import { beatAt, heartOf, keepLine, keepWait, wideAt } from "./heartbeat.ts";
 import type { Suspicion, Task, TaskObserver } from "./task-runner.ts";
 import { ThisThread } from "./this-thread.ts";

@@ -8,13 +8,13 @@
 
 import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import { type Fingerprint, missingShare, type Recurrence } from "../../run/failure/fingerprint.ts";
-import type { NearbySearch } from "../../run/failure/nearby.ts";
 import { sameKind } from "../../run/failure/shrink/search.ts";
 import { shrinkBudget } from "../../run/failure/shrink/shrink.ts";
 import { shapeIn } from "../../run/failure/signature.ts";
 import { isUnfinished } from "../../run/failure/unfinished.ts";
 import { causesOf, coversCause, exitCause, kindOf, violationShape } from "../../run/failure/violation-shape.ts";
 import type { Run } from "../../run/run.ts";
+import type { NearbySearch } from "../../run/servers/failure/nearby.ts";
 import type { Catalogue, Scenario } from "../../scenario/index.ts";
 import type { Campaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";

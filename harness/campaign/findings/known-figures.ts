@@ -4,7 +4,7 @@
  */
 
 import { z } from "zod";
-import { type Disruption, samplesOf, worstBy } from "../../check/disruptions.ts";
+import { type Disruption, samplesOf, worstBy } from "../../check/servers/disruptions.ts";
 import { amount, disruptionFigures, neverUs } from "../../run/metrics/figures.ts";
 import { limitName } from "../../scenario/index.ts";
 import type { FigureName, Limit, Scenario } from "../../worlds/scenario.ts";

@@ -1,7 +1,7 @@
 /** Merges the journals of several machines, after checking that they belong to the same suite. Pure. */
 
 import { LoadError } from "../../project/load.ts";
-import { findImageMismatch, type ImageHolder } from "./images.ts";
+import { findImageMismatch, type ImageHolder } from "../servers/journal/images.ts";
 import type { Asked, JournalFile } from "./journal.ts";
 import { askedOtherwise } from "./journal.ts";
 import type { Entry } from "./slices.ts";

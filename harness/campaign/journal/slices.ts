@@ -1,6 +1,6 @@
 /** Which runs of a campaign are left to do: those of a shard, without those in the journal or after the one that ended the campaign. */
 
-import type { RunInputs } from "../../sim/model/inputs.ts";
+import type { RunInputs } from "../../sim/servers/inputs.ts";
 import type { TotalsData } from "../totals.ts";
 
 /** One of several machines that share a campaign. */

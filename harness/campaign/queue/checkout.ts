@@ -10,9 +10,9 @@ import type { Run } from "../../run/run.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import type { Catalogue, Scenario } from "../../scenario/index.ts";
 import type { Executor } from "../executors/executor.ts";
-import { describeTransfer, findImageMismatch, listImages } from "../journal/images.ts";
-import { conflictOf } from "../journal/inputs.ts";
 import { campaignKey, withoutHash } from "../journal/journal.ts";
+import { describeTransfer, findImageMismatch, listImages } from "../servers/journal/images.ts";
+import { conflictOf } from "../servers/journal/inputs.ts";
 import { runBatch } from "../unfinished-runs.ts";
 import type { Announcement, Installation, Sample } from "./messages.ts";
 

@@ -5,7 +5,7 @@
 
 import type { StrategyName } from "../../scenario/index.ts";
 import type { UsedImage } from "../../scenario/user-files.ts";
-import type { RunInputs } from "../../sim/model/inputs.ts";
+import type { RunInputs } from "../../sim/servers/inputs.ts";
 import type { Tally } from "../executors/executor.ts";
 
 /** BullMQ's keys begin with it too. Each campaign has a queue of its own, named by its id. */

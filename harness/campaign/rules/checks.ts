@@ -1,10 +1,10 @@
 /** The rules on whether the goals, alerts, checks and limits of a scenario have seen anything. */
 
 import { unprovenSentence } from "../../alerts/monitoring/scores.ts";
-import { exitStatus as exitStatusChecker } from "../../check/checkers/exit-status.ts";
-import { type Disruption, isDisruptionName, samplesOf } from "../../check/disruptions.ts";
-import { describeNeeds } from "../../planner/profiles/index.ts";
-import { standardDisruptions } from "../../planner/reactive/disruptions/list.ts";
+import { type Disruption, isDisruptionName, samplesOf } from "../../check/servers/disruptions.ts";
+import { exitStatus as exitStatusChecker } from "../../check/servers/exit-status.ts";
+import { describeNeeds } from "../../planner/servers/profiles/index.ts";
+import { standardDisruptions } from "../../planner/servers/reactive/disruptions/list.ts";
 import { disruptionFigures } from "../../run/metrics/figures.ts";
 import { isPromised, type Prepared } from "../../run/prepared.ts";
 import { isOfDisruptions, limitName } from "../../scenario/index.ts";

@@ -2,11 +2,11 @@
 
 import { isCrash } from "../../faults/fault.ts";
 import { replacesFaults } from "../../planner/index.ts";
-import { describeNeeds, isProfile } from "../../planner/profiles/index.ts";
+import { describeNeeds, isProfile } from "../../planner/servers/profiles/index.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import { strategyOf } from "../../run/seeds.ts";
-import { isExcludedEverywhere } from "../../worlds/exclusions.ts";
 import type { FaultItem, When } from "../../worlds/scenario.ts";
+import { isExcludedEverywhere } from "../../worlds/servers/exclusions.ts";
 import type { CampaignTotals } from "../totals.ts";
 import type { Rule } from "./rule.ts";
 

@@ -1,8 +1,8 @@
 /** The rules on what the runs have found, and on runs that are missing or have no verdict. */
 
-import { describeFailure } from "../../run/damage.ts";
 import { limits } from "../../run/metrics/figures.ts";
 import type { Run } from "../../run/run.ts";
+import { describeFailure } from "../../run/servers/damage.ts";
 import { countOf } from "../../text/count.ts";
 import type { UnconfirmedStalls } from "../campaign.ts";
 import { codeOf, isExpected } from "../expectation.ts";

@@ -1,7 +1,7 @@
 /** The worst finding decides, and the others remain visible unless they only follow from it. */
 
 import { describe, expect, it } from "vitest";
-import type { Disruption } from "../../check/disruptions.ts";
+import type { Disruption } from "../../check/servers/disruptions.ts";
 import type { Run } from "../../run/run.ts";
 import { strategyOf } from "../../run/seeds.ts";
 import { loadScenario } from "../../scenario/index.ts";

@@ -1,6 +1,6 @@
 /** The notes on a client: the guarantee of its writes, and the check that allows a loss. */
 
-import { failoversIn } from "../../check/failovers.ts";
+import { failoversIn } from "../../check/servers/failovers.ts";
 import { isCrash } from "../../faults/fault.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import type { TracedRun } from "../../run/run.ts";

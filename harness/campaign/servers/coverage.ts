@@ -1,7 +1,7 @@
 /** The code coverage of a campaign, by file, function and block. */
 
-import type { BlockCounts } from "../../run/metrics/code.ts";
-import type { CodeFile, CodeFunction, CodeMap } from "../../sim/model/servers.ts";
+import type { BlockCounts } from "../../run/servers/metrics/code.ts";
+import type { CodeFile, CodeFunction, CodeMap } from "../../sim/servers/activity.ts";
 
 interface CoveredFunction extends CodeFunction {
   /** For each block: in how many runs it ran. */

@@ -5,14 +5,14 @@
  */
 
 import type { FailureTask } from "../../run/failure/failure.ts";
-import type { CutResult, CutTask } from "../../run/failure/shrink/cut-tasks.ts";
-import { type Cut, firstBelief, nextCut } from "../../run/failure/shrink/cuts.ts";
-import { disruptionAlone, explainedCuts } from "../../run/failure/shrink/explained.ts";
 import type { Best, Candidate, ShrinkCheckpoint } from "../../run/failure/shrink/search.ts";
 import { candidateOf, faultCount } from "../../run/failure/shrink/shrink.ts";
-import type { ServerTotals } from "../../run/metrics/servers.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import type { TracedRun } from "../../run/run.ts";
+import type { ServerTotals } from "../../run/servers/metrics/activity.ts";
+import type { CutResult, CutTask } from "../../run/servers/shrink/cut-tasks.ts";
+import { type Cut, firstBelief, nextCut } from "../../run/servers/shrink/cuts.ts";
+import { disruptionAlone, explainedCuts } from "../../run/servers/shrink/explained.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "../dispatch.ts";
 
 /** Shares of the budget: for writing the times into the plan, for that together with the cuts, and at most for the last steps, which gain little. */

@@ -1,6 +1,6 @@
 /** Warns that a rolling restart has dropped requests, which violates no check. */
 
-import { type Disruption, judgedFailures, worstSample } from "../../check/disruptions.ts";
+import { type Disruption, judgedFailures, worstSample } from "../../check/servers/disruptions.ts";
 import { cut, visible } from "../../text/data.ts";
 import { warning } from "../../text/notes.ts";
 import type { World } from "../../worlds/world.ts";

@@ -1,6 +1,6 @@
 /** What a pass leaves open about the loss of a server. */
 
-import type { SearchFigures } from "../../run/metrics/search.ts";
+import type { SearchFigures } from "../../run/servers/metrics/search.ts";
 import { warning } from "../../text/notes.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 

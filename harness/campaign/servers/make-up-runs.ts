@@ -1,8 +1,8 @@
 /** Adds runs for the standard disruptions that were skipped, because an earlier one of their run had failed or taken too long. */
 
-import { makeUpSeedOf, namesInOrder } from "../../check/disruptions.ts";
-import { mergeRows } from "../../run/metrics/samples.ts";
+import { makeUpSeedOf, namesInOrder } from "../../check/servers/disruptions.ts";
 import type { Run } from "../../run/run.ts";
+import { mergeRows } from "../../run/servers/metrics/samples.ts";
 import { isOfDisruptions } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { type Dispatch, type Steps, wait } from "../dispatch.ts";

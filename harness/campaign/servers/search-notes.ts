@@ -1,7 +1,7 @@
 /** Says how far the search of a passing app went. */
 
 import type { CampaignMetrics } from "../../run/metrics/metrics.ts";
-import { maxSteps, repeatedBoots, type SearchFigures } from "../../run/metrics/search.ts";
+import { maxSteps, repeatedBoots, type SearchFigures } from "../../run/servers/metrics/search.ts";
 import { countOf } from "../../text/count.ts";
 import { formatUs } from "../../text/units.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Disruption } from "../../check/disruptions.ts";
-import type { SearchFigures } from "../../run/metrics/search.ts";
+import type { Disruption } from "../../check/servers/disruptions.ts";
+import type { SearchFigures } from "../../run/servers/metrics/search.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { serviceGaps, unreachedWarnings } from "./service-notes.ts";
 

@@ -1,7 +1,7 @@
 /** Says what the test of an HTTP service has left open. */
 
-import { type Disruption, samplesOf } from "../../check/disruptions.ts";
-import type { SearchFigures } from "../../run/metrics/search.ts";
+import { type Disruption, samplesOf } from "../../check/servers/disruptions.ts";
+import type { SearchFigures } from "../../run/servers/metrics/search.ts";
 import { notTested, warning } from "../../text/notes.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 

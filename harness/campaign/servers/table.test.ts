@@ -1,7 +1,7 @@
 /** What a campaign makes of the rows of several runs: its table, its limits, and the runs for skipped rows. */
 
 import { describe, expect, it } from "vitest";
-import { type Disruption, madeUpBy } from "../../check/disruptions.ts";
+import { type Disruption, madeUpBy } from "../../check/servers/disruptions.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Run } from "../../run/run.ts";
 import { isLastRun } from "../tally.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ServerTotals } from "../../run/metrics/servers.ts";
+import { ServerTotals } from "../../run/servers/metrics/activity.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
 import { unaskedNotes } from "./requests.ts";

@@ -1,6 +1,6 @@
 /** What the passing runs of Linux servers did not test, from what happened in them. */
 
-import type { SearchFigures } from "../../run/metrics/search.ts";
+import type { SearchFigures } from "../../run/servers/metrics/search.ts";
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
 import type { Scenario } from "../../worlds/scenario.ts";

@@ -1,11 +1,11 @@
 /** Campaigns of Linux servers from runs that are written by hand, so that verdicts and notes can be tested without a simulation. */
 
 import { protocols } from "../../../protocols/index.ts";
-import type { Disruption } from "../../check/disruptions.ts";
+import type { Disruption } from "../../check/servers/disruptions.ts";
 import { faults } from "../../faults/index.ts";
-import type { SearchFigures } from "../../run/metrics/search.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Run } from "../../run/run.ts";
+import type { SearchFigures } from "../../run/servers/metrics/search.ts";
 import { type Catalogue, loadScenario, type Scenario } from "../../scenario/index.ts";
 import { workloads } from "../../workloads/index.ts";
 import { policies } from "../../worlds/policy.ts";

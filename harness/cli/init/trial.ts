@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { type ExecutorOptions, withExecutor } from "../../campaign/executors/open.ts";
 import { CodedError } from "../../codes.ts";
-import { lastLinesOf } from "../../report/failure/last-lines.ts";
+import { lastLinesOf } from "../../report/servers/failure/last-lines.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { Searched } from "../../run/timed-search.ts";
 import type { Scenario } from "../../worlds/scenario.ts";

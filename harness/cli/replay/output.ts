@@ -1,12 +1,12 @@
 /** What `seedquake replay` prints about the verdict of a run. */
 
 import { causeFor } from "../../report/cause/index.ts";
-import { inspectionHint } from "../../report/failure/inspection.ts";
 import { storyLines } from "../../report/failure/story.ts";
 import type { ReportedRun } from "../../report/reported-run.ts";
 import type { Setting } from "../../report/reporter.ts";
-import { excessLines, rowLines } from "../../report/reporters/console-disruptions.ts";
-import { disruptionsOfRun } from "../../report/words/disruptions.ts";
+import { inspectionHint } from "../../report/servers/failure/inspection.ts";
+import { excessLines, rowLines } from "../../report/servers/reporters/console-disruptions.ts";
+import { disruptionsOfRun } from "../../report/servers/words/disruptions.ts";
 import { visible } from "../../report/words/text.ts";
 import { usualWidth, wrapped } from "../../report/words/wrap.ts";
 import type { Run, Violation } from "../../run/run.ts";

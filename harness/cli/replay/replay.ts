@@ -6,23 +6,23 @@ import { withExecutor } from "../../campaign/executors/open.ts";
 import { failureOfUnfinished, runBatch, unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { type RecordedDigest, readRecorded } from "../../project/load.ts";
-import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { doesNotRepeat } from "../../report/reported-run.ts";
 import { runCosts } from "../../report/reporters/costs.ts";
 import { readAnalysis } from "../../report/reporters/summary-schema.ts";
+import { lastLinesOf } from "../../report/servers/failure/last-lines.ts";
 import { correlationLines, scoreLines } from "../../report/telemetry/index.ts";
 import { shrinkCommand } from "../../report/words/names.ts";
 import { withExample } from "../../report/words/sentences.ts";
 import { visible } from "../../report/words/text.ts";
 import { usualWidth } from "../../report/words/wrap.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
-import { changesNote, changesSince, describeSearch, whyUnsearched } from "../../run/failure/nearby.ts";
 import { isUnfinished } from "../../run/failure/unfinished.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
-import { withSecrets } from "../../run/secrets.ts";
 import { rootSeed } from "../../run/seeds.ts";
+import { changesNote, changesSince, describeSearch, whyUnsearched } from "../../run/servers/failure/nearby.ts";
+import { withSecrets } from "../../run/servers/secrets.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import {
   asExplicit,

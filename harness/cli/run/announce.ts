@@ -3,8 +3,8 @@
 import type { ExecutorOptions } from "../../campaign/executors/open.ts";
 import { isExpected } from "../../campaign/verdict.ts";
 import { usualWidth, wrapped } from "../../report/words/wrap.ts";
-import { describeFailure } from "../../run/damage.ts";
 import type { Violation } from "../../run/run.ts";
+import { describeFailure } from "../../run/servers/damage.ts";
 import { visible } from "../../text/data.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 

@@ -3,10 +3,10 @@
 import { existsSync } from "node:fs";
 import type { Campaign } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
-import { withHiddenStalls } from "../../campaign/findings/hidden-stalls.ts";
 import { withEvidence, withSearches } from "../../campaign/findings/known-bugs.ts";
-import { withLaterFailures } from "../../campaign/findings/later-failures.ts";
-import { withRemeasured } from "../../campaign/findings/remeasure.ts";
+import { withHiddenStalls } from "../../campaign/servers/findings/hidden-stalls.ts";
+import { withLaterFailures } from "../../campaign/servers/findings/later-failures.ts";
+import { withRemeasured } from "../../campaign/servers/findings/remeasure.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";
 import { currentCause } from "../../compat/unmasked-causes.ts";
 import { readText, writeText } from "../../project/load.ts";
@@ -22,7 +22,7 @@ import {
   updateBaseline,
 } from "../../report/baseline.ts";
 import { causesOf } from "../../run/failure/violation-shape.ts";
-import { secretsOf } from "../../run/secrets.ts";
+import { secretsOf } from "../../run/servers/secrets.ts";
 import { type Catalogue, fullName } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { UsageError } from "../usage.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { rowWith, searchWith } from "../../campaign/testing/store.ts";
-import type { Disruption } from "../../check/disruptions.ts";
+import type { Disruption } from "../../check/servers/disruptions.ts";
 import { scenario, setting } from "../../report/testing/sample.ts";
 import { EarlyRows } from "./early-rows.ts";
 

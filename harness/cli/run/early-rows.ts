@@ -1,10 +1,10 @@
 /** Prints the rows of the standard disruptions before their campaign ends, which takes minutes. */
 
-import type { Disruption } from "../../check/disruptions.ts";
+import type { Disruption } from "../../check/servers/disruptions.ts";
 import type { Setting } from "../../report/reporter.ts";
-import { rowLines } from "../../report/reporters/console-disruptions.ts";
-import { disruptionTable } from "../../report/words/disruptions.ts";
-import { addSearches, type SearchFigures } from "../../run/metrics/search.ts";
+import { rowLines } from "../../report/servers/reporters/console-disruptions.ts";
+import { disruptionTable } from "../../report/servers/words/disruptions.ts";
+import { addSearches, type SearchFigures } from "../../run/servers/metrics/search.ts";
 import { visible } from "../../text/data.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 

@@ -2,7 +2,6 @@
 
 import { existsSync } from "node:fs";
 import type { Campaign } from "../../campaign/campaign.ts";
-import { describeImageChanges, findImageMismatch, type ImageHolder } from "../../campaign/journal/images.ts";
 import { describeInputChange, stateOf } from "../../campaign/journal/input-state.ts";
 import {
   type Asked,
@@ -22,6 +21,7 @@ import {
 import type { MergeResult } from "../../campaign/journal/merge.ts";
 import type { Shard } from "../../campaign/journal/slices.ts";
 import type { CampaignOptions } from "../../campaign/loop.ts";
+import { describeImageChanges, findImageMismatch, type ImageHolder } from "../../campaign/servers/journal/images.ts";
 import { earlierCampaign, isOfAnotherVersion } from "../../compat/earlier-journals.ts";
 import { fullName, type Scenario } from "../../scenario/index.ts";
 import { type Inputs, joinInputs } from "../../scenario/inputs.ts";

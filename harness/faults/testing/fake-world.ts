@@ -1,7 +1,6 @@
 /** A world for tests of faults: nothing runs in it, every call is kept, and what was begun must have been ended. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { DelayRule } from "../../sim/model/delays.ts";
 import type {
   ActionPlace,
   Clocks,
@@ -19,6 +18,7 @@ import type {
 } from "../../sim/model/fault-target.ts";
 import { EarlierFaultNames } from "../../sim/model/fault-target.ts";
 import type { MembershipTarget } from "../../sim/model/membership.ts";
+import type { DelayRule } from "../../sim/servers/delays.ts";
 import type { Cluster } from "../fault.ts";
 
 interface Armed {

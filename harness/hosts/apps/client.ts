@@ -1,8 +1,8 @@
 /** A client of an app: a hosted process that performs operations by calling the app's `operate`. */
 
 import type { ClientContext, ClientPolicy, Context, Request } from "../../protocol.ts";
-import type { MachineContext } from "../../sim/contract/machine.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
+import type { MachineContext } from "../../sim/servers/machine.ts";
 import { startedNodeOf } from "../../web/races/http.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
 import { longTimeoutMs, operateApi, type Surroundings } from "../common/api-client/operate.ts";

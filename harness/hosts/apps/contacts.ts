@@ -1,7 +1,7 @@
 /** Attributes the packets of a client's machine to its operations. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { Route } from "../../sim/contract/machine.ts";
+import type { Route } from "../../sim/servers/machine.ts";
 import type { Segment } from "../machine/network/segment.ts";
 
 export class Contacts {

@@ -1,6 +1,6 @@
 /** Tells the work of a dry run apart: that of the boot, of idle time and of operations. */
 
-import type { Costs } from "../../sim/model/servers.ts";
+import type { Costs } from "../../sim/servers/activity.ts";
 
 /** The virtual time and the work so far, in µs, and the number of operations. */
 interface Mark {

@@ -1,7 +1,7 @@
 /** Turns a bundled app into a `System`, the form in which scenarios, runs, shrinking and reports use it. */
 
 import { fileURLToPath } from "node:url";
-import { likelyLeaderName } from "../../sim/membership/likely-leader.ts";
+import { likelyLeaderName } from "../../sim/servers/likely-leader.ts";
 import { programsIn, type System, type World } from "../../worlds/world.ts";
 import { selectorOf } from "../common/facts.ts";
 import { likelyLeaderOfServers } from "../machine/network/likely-leader.ts";

@@ -1,6 +1,6 @@
 /** The description of a bundled app, which `prepare.ts` writes and `host.ts` reads. */
 
-import type { PlatformSettings } from "../../scenario/values/platform.ts";
+import type { PlatformSettings } from "../../scenario/servers/platform.ts";
 import type { PlainTarget } from "../clients/attach.ts";
 import type { HostName } from "../common/hosts.ts";
 import type { ListedImage } from "../images/archive.ts";

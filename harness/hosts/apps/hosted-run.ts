@@ -3,12 +3,12 @@
 import type { Recording } from "../../check/checkers/recording.ts";
 import { type Legacy, latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { NodeId } from "../../protocol.ts";
-import { minBoot } from "../../run/shared-boots.ts";
+import { minBoot } from "../../run/servers/shared-boots.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { defaultBudgets } from "../../sim/model/budgets.ts";
-import { deadlockIn } from "../../sim/model/goroutines.ts";
-import type { Healthy } from "../../sim/model/health.ts";
-import type { UrlScan } from "../../sim/model/url-scan.ts";
+import { deadlockIn } from "../../sim/servers/goroutines.ts";
+import type { Healthy } from "../../sim/servers/health.ts";
+import type { UrlScan } from "../../sim/servers/url-scan.ts";
 import { isEnabled } from "../../web/races/test-kinds.ts";
 import { firstEffects } from "../../worlds/outages.ts";
 import { type Experiment, endsWhenReady, type Purpose, purposeOf } from "../../worlds/purpose.ts";

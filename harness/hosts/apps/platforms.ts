@@ -1,6 +1,6 @@
 /** Chooses the container platform that an app's settings name. */
 
-import type { PlatformSettings } from "../../scenario/values/platform.ts";
+import type { PlatformSettings } from "../../scenario/servers/platform.ts";
 import type { Connectable, Platform } from "../containers/common/platform.ts";
 import { Composition } from "../containers/compose/composition.ts";
 import { connectableServices } from "../containers/compose/connectable.ts";

@@ -1,7 +1,7 @@
 /** Checks the containers of an app, unpacks their images, and describes their roles. */
 
 import { relative, resolve } from "node:path";
-import { platformSchema, platformSettingsOf, withPlatformPaths } from "../../scenario/values/platform.ts";
+import { platformSchema, platformSettingsOf, withPlatformPaths } from "../../scenario/servers/platform.ts";
 import type { App } from "../common/define.ts";
 import { reportImages, reportPaths } from "../common/inputs.ts";
 import { isContainer } from "../common/native-roles.ts";

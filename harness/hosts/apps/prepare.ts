@@ -3,7 +3,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix, relative } from "node:path";
-import { installCommandOf, mainFileOf, type PlatformApp } from "../../scenario/values/platform.ts";
+import { installCommandOf, mainFileOf, type PlatformApp } from "../../scenario/servers/platform.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { System } from "../../worlds/world.ts";
 import type { App, AppRole, ComposeRole, ExecutableRole, GoRole, ImageRole, ServiceRole } from "../common/define.ts";

@@ -2,8 +2,8 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
-import { startOf } from "../../worlds/first-start.ts";
-import { checksHealthThroughout } from "../../worlds/health-checks.ts";
+import { startOf } from "../../worlds/servers/first-start.ts";
+import { checksHealthThroughout } from "../../worlds/servers/health-checks.ts";
 import type { Setup } from "../../worlds/world.ts";
 import type { RunView } from "../containers/common/platform.ts";
 import { activity } from "../machine/activity.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Healthy } from "../../sim/model/health.ts";
+import type { Healthy } from "../../sim/servers/health.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { PlayedRecording, Setup } from "../../worlds/world.ts";
 import { listening } from "./lifetime/abilities.ts";

@@ -3,8 +3,8 @@
 import { isFinalRequest } from "../../check/final-requests.ts";
 import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import { defaultEpochMs } from "../../sim/index.ts";
-import { linuxTimeoutUs } from "../../sim/model/health.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
+import { linuxTimeoutUs } from "../../sim/servers/health.ts";
 import { forReason } from "../../worlds/reasons.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { PlayedRecording, Setup, WorldOptions } from "../../worlds/world.ts";

@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
-import type { ServerState, StateChange } from "../../sim/model/server-states.ts";
+import type { ServerState, StateChange } from "../../sim/servers/server-states.ts";
 import type { Machine } from "../machine/machine.ts";
 
 /** A change is recorded at most this late, in µs. A look after every event would slow the run. */

@@ -18,7 +18,7 @@
  * This module has the functions of `seedquake/app`, which simulated clients load too. The types are in definitions/.
  */
 
-import type { ServerStatus } from "../../sim/model/roles.ts";
+import type { ServerStatus } from "../../sim/servers/roles.ts";
 import { type LargeValueOptions, padValues, type RunInfo } from "../../workloads/servers/large-values.ts";
 import type { App, AppOptions } from "./definitions/app.ts";
 import type { Asked, Operation } from "./definitions/contexts.ts";

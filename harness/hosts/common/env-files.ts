@@ -32,7 +32,7 @@ const structure = ["kind", "type"];
 
 /**
  * Masks what checkers quote and what signatures are made of. The responses in the history stay as they are until the checkers have judged
- * them: see run/secrets.ts. Remarks keep the `names` of servers and roles.
+ * them: see run/servers/secrets.ts. Remarks keep the `names` of servers and roles.
  */
 export function masked(recording: Recording, mask: Mask, names: readonly string[] = []): Recording {
   const shown = forReaders(mask);

@@ -1,6 +1,6 @@
 /** Calls an app's `operate` with a server and a connection. Simulated and real clients share this. */
 
-import type { Route } from "../../sim/contract/machine.ts";
+import type { Route } from "../../sim/servers/machine.ts";
 import { type App, type Asked, NotDone, type Operation } from "./define.ts";
 
 /** A connection is closed by the first of these methods that it has. `destroy` comes after `close`, because it may delete a database. */

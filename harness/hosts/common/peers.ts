@@ -1,7 +1,7 @@
 /** What a node of an app is told about the other servers of its role. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { MachineContext } from "../../sim/contract/machine.ts";
+import type { MachineContext } from "../../sim/servers/machine.ts";
 import type { AppNode } from "./define.ts";
 
 /** What a node knows of its cluster. */

@@ -3,7 +3,7 @@
 import { basename } from "node:path/posix";
 import { fileURLToPath } from "node:url";
 import { CannotHostError } from "../../sim/contract/violation.ts";
-import type { CallStack } from "../../sim/model/servers.ts";
+import type { CallStack } from "../../sim/servers/activity.ts";
 import { reasonAmong } from "../../text/log-lines.ts";
 import type { Crash } from "../machine/crash.ts";
 import { silentExit } from "../machine/crash.ts";

@@ -7,7 +7,7 @@ import {
   type GoroutineGroup,
   type NodeGoroutines,
   type WaitingGoroutines,
-} from "../../sim/model/goroutines.ts";
+} from "../../sim/servers/goroutines.ts";
 import { type GoSources, sourceOf } from "./delays/sites.ts";
 
 /** A process that can list its goroutines. */

@@ -4,7 +4,7 @@
  */
 
 import type { ClientContext, ClientPolicy, Context, NodeId, Request } from "../../protocol.ts";
-import type { MachineContext, MachineNode, MachineOrder, Route } from "../../sim/contract/machine.ts";
+import type { MachineContext, MachineNode, MachineOrder, Route } from "../../sim/servers/machine.ts";
 import { longTimeoutMs } from "../common/api-client/operate.ts";
 import type { Facts } from "../common/define.ts";
 import { findFacts } from "../common/facts.ts";

@@ -1,8 +1,8 @@
 /** The node of a server that is a real process: its exits are judged as in the simulation, and it must recover. */
 
 import type { Invariant, NodeId } from "../../protocol.ts";
-import type { MachineContext } from "../../sim/contract/machine.ts";
-import type { Ability } from "../../sim/model/health.ts";
+import type { Ability } from "../../sim/servers/health.ts";
+import type { MachineContext } from "../../sim/servers/machine.ts";
 import { reasonAmong } from "../../text/log-lines.ts";
 import { anyPort } from "../apps/lifetime/abilities.ts";
 import type { WatchedServer } from "../apps/lifetime/servers.ts";

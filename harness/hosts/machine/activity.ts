@@ -3,7 +3,7 @@
 import type { Recording } from "../../check/checkers/recording.ts";
 import { hashText } from "../../sim/core/chance.ts";
 import { maxRemarks, type Remark, type RemarkKind, remarkKinds } from "../../sim/model/remarks.ts";
-import type { ConnectionAttempt, ServerActivity } from "../../sim/model/servers.ts";
+import type { ConnectionAttempt, ServerActivity } from "../../sim/servers/activity.ts";
 
 import { parseLogLine, patternOf, restartPattern } from "../../text/log-lines.ts";
 

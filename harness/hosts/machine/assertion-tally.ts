@@ -1,6 +1,6 @@
 /** Counts the assertions of one run that did not fail. */
 
-import { maxAssertions, type ServerActivity } from "../../sim/model/servers.ts";
+import { maxAssertions, type ServerActivity } from "../../sim/servers/activity.ts";
 
 export interface TalliedAssertion {
   readonly message: string;

@@ -1,6 +1,6 @@
 /** Judges the assertions that a program reports about itself. */
 
-import { assertionsCheck } from "../../sim/model/assertions.ts";
+import { assertionsCheck } from "../../sim/servers/assertions.ts";
 import { shortened } from "../../text/data.ts";
 import { activity } from "./activity.ts";
 import type { AssertionTally, TalliedAssertion } from "./assertion-tally.ts";

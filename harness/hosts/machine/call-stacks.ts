@@ -1,8 +1,8 @@
 /** Adds to the trace of Linux servers where their programs were: at each change of a file, and at the call that a crash interrupted. */
 
 import { findStacksWith } from "../../sim/contract/sites.ts";
-import type { CallStack } from "../../sim/model/servers.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import type { CallStack } from "../../sim/servers/activity.ts";
 import type { Process } from "./process.ts";
 
 /** The simulator passes a line of source on as it is, so a stack travels in its place, as this mark and a number. */

@@ -1,6 +1,6 @@
 /** What a machine leaves to the platform whose containers it runs. */
 
-import type { StopOrder } from "../../sim/contract/machine.ts";
+import type { StopOrder } from "../../sim/servers/machine.ts";
 import type { Process, ProcessHost } from "./process.ts";
 
 /** Says after which exits a platform restarts a container. Only scenarios with `services` follow it. */

@@ -1,6 +1,6 @@
 /** Carries out the faults that strike the disk or the connections of a machine, and not its process. */
 
-import type { BreakOrder, DamageOrder, MachineContext } from "../../sim/contract/machine.ts";
+import type { BreakOrder, DamageOrder, MachineContext } from "../../sim/servers/machine.ts";
 import { damageFile } from "./disk/damage.ts";
 import type { Files } from "./disk/files.ts";
 import type { Segment, TcpStack } from "./network/tcp.ts";

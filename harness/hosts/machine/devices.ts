@@ -1,7 +1,7 @@
 /** Creates the file system and the network stacks of a machine, as the format of the run has them. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { MachineContext } from "../../sim/contract/machine.ts";
+import type { MachineContext } from "../../sim/servers/machine.ts";
 import { forwardedPorts } from "../common/hosts.ts";
 import type { DiskModel } from "./disk/disk-model.ts";
 import { Files } from "./disk/files.ts";

@@ -5,6 +5,9 @@
 
 import type { Context, NodeId } from "../../protocol.ts";
 import { leaveHandler } from "../../sim/contract/guards.ts";
+import { CannotHostError } from "../../sim/contract/violation.ts";
+import { assertInvariant } from "../../sim/core/assert.ts";
+import type { ContainerOutput } from "../../sim/model/trace.ts";
 import type {
   ContainerKill,
   CrashWitness,
@@ -12,10 +15,7 @@ import type {
   MachineNode,
   MachineOrder,
   StopOrder,
-} from "../../sim/contract/machine.ts";
-import { CannotHostError } from "../../sim/contract/violation.ts";
-import { assertInvariant } from "../../sim/core/assert.ts";
-import type { ContainerOutput } from "../../sim/model/trace.ts";
+} from "../../sim/servers/machine.ts";
 import type { Mask } from "../common/env-files.ts";
 import { findFacts } from "../common/facts.ts";
 import { activity } from "./activity.ts";

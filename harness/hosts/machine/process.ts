@@ -1,9 +1,9 @@
 /** The interface between a simulated machine and its process. Each language implements `Process`, and uses a `ProcessHost`. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { ContainerKill, MachineContext } from "../../sim/contract/machine.ts";
-import type { CallStack } from "../../sim/model/servers.ts";
 import type { ContainerOutput } from "../../sim/model/trace.ts";
+import type { CallStack } from "../../sim/servers/activity.ts";
+import type { ContainerKill, MachineContext } from "../../sim/servers/machine.ts";
 import { describeEnd, type ProcessEnd } from "../../text/exits.ts";
 import type { Crash } from "./crash.ts";
 import type { Files } from "./disk/files.ts";

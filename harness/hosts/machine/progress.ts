@@ -4,7 +4,7 @@
  * system calls had not been made.
  */
 
-import type { MachineContext } from "../../sim/contract/machine.ts";
+import type { MachineContext } from "../../sim/servers/machine.ts";
 
 /** The place of a system call: the handler that made it, and the number of effects before it. */
 export interface CallPosition {

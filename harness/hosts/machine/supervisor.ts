@@ -1,6 +1,6 @@
 /** Decides what follows when a process ends by itself: a restart, as under systemd or Kubernetes, or a violation. */
 
-import type { MachineContext } from "../../sim/contract/machine.ts";
+import type { MachineContext } from "../../sim/servers/machine.ts";
 import { shortened } from "../../text/data.ts";
 import { type Crash, causeOf } from "./crash.ts";
 import { judgeExit } from "./exit-rule.ts";

@@ -3,7 +3,7 @@
  */
 
 import type { Context, MembershipChange, NodeId, Request } from "../../protocol.ts";
-import type { MachineContext } from "../../sim/contract/machine.ts";
+import type { MachineContext } from "../../sim/servers/machine.ts";
 import { ProcessNode } from "../live/nodes.ts";
 import type { ExitNews } from "../live/orders.ts";
 import type { Remote } from "../live/remote.ts";

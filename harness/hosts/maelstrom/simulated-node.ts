@@ -1,7 +1,7 @@
 /** A Maelstrom node in the simulator: a machine whose process has its standard input and output connected to the cluster's network. */
 
 import type { Context, MembershipChange, NodeId, Request } from "../../protocol.ts";
-import type { MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";
+import type { MachineContext, MachineNode, MachineOrder } from "../../sim/servers/machine.ts";
 import { judgeExit } from "../machine/exit-rule.ts";
 import { Machine } from "../machine/machine.ts";
 import type { MachineOptions } from "../machine/options.ts";

@@ -1,9 +1,9 @@
 /** Connects the standard input and output of one program to the cluster's network, and to the services. */
 
 import type { MembershipChange, NodeId, Request } from "../../protocol.ts";
-import type { MachineContext } from "../../sim/contract/machine.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { operatorName as operator } from "../../sim/model/membership.ts";
+import type { MachineContext } from "../../sim/servers/machine.ts";
 import { shortened } from "../../text/data.ts";
 import { type Body, definiteErrors, readMessage, writeMessage } from "../common/maelstrom/messages.ts";
 import type { Service } from "./services.ts";

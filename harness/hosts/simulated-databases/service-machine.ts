@@ -1,7 +1,7 @@
 /** A machine that runs a service. Its replica is kept on the same node, so that the role's host name always leads to the primary. */
 
 import type { Context } from "../../protocol.ts";
-import type { MachineContext, MachineOrder } from "../../sim/contract/machine.ts";
+import type { MachineContext, MachineOrder } from "../../sim/servers/machine.ts";
 import { Machine } from "../machine/machine.ts";
 import { currentProcess } from "../nodejs/app-process.ts";
 import { type NodeMachineOptions, withNode } from "../nodejs/node-process.ts";

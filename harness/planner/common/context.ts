@@ -9,12 +9,12 @@
 import type { ContainerTraits, Params, Traits } from "../../faults/fault.ts";
 import type { NodeId, Order } from "../../protocol.ts";
 import type { Observer } from "../../sim/index.ts";
-import type { Costs } from "../../sim/model/servers.ts";
+import type { Costs } from "../../sim/servers/activity.ts";
 import type { MaintenanceKind } from "../../workloads/servers/maintenance.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
 import type { Policy } from "../../worlds/policy.ts";
 import type { DisruptionPlan, Plan, Scenario } from "../../worlds/scenario.ts";
-import type { ServiceTraffic } from "../../worlds/services.ts";
+import type { ServiceTraffic } from "../../worlds/servers/services.ts";
 import type { Chance } from "./chance.ts";
 import type { DryRunCounts } from "./dry-run-counts.ts";
 

@@ -6,8 +6,8 @@
 import { atBegin } from "../../faults/crash.ts";
 import { isCrash, type PlannedFault } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
-import { retimed } from "../../worlds/postponed.ts";
 import type { Plan } from "../../worlds/scenario.ts";
+import { retimed } from "../../worlds/servers/postponed.ts";
 import { Chance } from "../common/chance.ts";
 import type { PlanContext, Transform } from "../common/context.ts";
 import { itemOf, withFaults } from "../common/groups.ts";

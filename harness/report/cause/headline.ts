@@ -3,7 +3,7 @@
 import { evidenceOf } from "../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import { isOfApp } from "../../run/run.ts";
-import { describeFailedTakeover } from "../../run/search-figures.ts";
+import { describeFailedTakeover } from "../../run/servers/search-figures.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
 import { count, formatData, formatRoughDuration, visible } from "../words/text.ts";

@@ -4,11 +4,11 @@ import type { TracedRun } from "../../run/run.ts";
 import { partOf } from "../missing.ts";
 import type { ReportedRun } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
+import { serviceCause } from "../servers/cause/linux/service.ts";
 import { alertCause } from "../telemetry/alerts.ts";
 import { visible } from "../words/text.ts";
 import { causeOf } from "./cause.ts";
 import type { Cause } from "./model.ts";
-import { serviceCause } from "./servers/service.ts";
 
 export { excerptLines, excerptsOf } from "./excerpts.ts";
 export { causeLines } from "./lines.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { lastWithHeading } from "./last-lines.ts";
+import { lastWithHeading } from "../servers/failure/last-lines.ts";
 
 const shown = (...lines: string[]) => lastWithHeading(lines.map((line) => ({ line }))).map(({ line }) => line);
 

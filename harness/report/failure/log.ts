@@ -5,8 +5,8 @@ import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { judgedTrace, type ReportedRun } from "../reported-run.ts";
 import { type LogLevel, logLevels, type Paint, type RunFile, type Style } from "../reporter.ts";
+import { containerOf, printerOf } from "../servers/words/containers.ts";
 import { traceIdsOf } from "../telemetry/correlation.ts";
-import { containerOf, printerOf } from "../words/containers.ts";
 import { withEveryLine } from "../words/floods.ts";
 import { formatData, json, ms, visible } from "../words/text.ts";
 

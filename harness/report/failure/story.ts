@@ -3,14 +3,14 @@
 import { causeFor, causeLines, excerptLines, excerptsOf } from "../cause/index.ts";
 import { heading, type ReportedRun, replayOf } from "../reported-run.ts";
 import { noPaint, type Paint, type RunFile, type Setting } from "../reporter.ts";
+import { inspectionLines } from "../servers/failure/inspection.ts";
+import { lastLinesOf } from "../servers/failure/last-lines.ts";
 import { correlationLines } from "../telemetry/index.ts";
 import { adviceLines, adviceOf } from "../words/findings.ts";
 import { baselineMark } from "../words/sentences.ts";
 import { count } from "../words/text.ts";
 import { fileWidth, wrapped } from "../words/wrap.ts";
 import { allStatementLines, conflictLines, ignoreLines } from "./conflict.ts";
-import { inspectionLines } from "./inspection.ts";
-import { lastLinesOf } from "./last-lines.ts";
 import { needLines, noReturnSentence } from "./lost.ts";
 import { outlineOf } from "./outline.ts";
 import { type StoryLine, weightOfRank } from "./story-lines.ts";

@@ -2,8 +2,8 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import { parseLogLine } from "../../text/log-lines.ts";
-import { withNodeNames } from "../words/addresses.ts";
-import { isOfPlatform, printerOf } from "../words/containers.ts";
+import { withNodeNames } from "../servers/words/addresses.ts";
+import { isOfPlatform, printerOf } from "../servers/words/containers.ts";
 import { eventWords } from "../words/events.ts";
 import { withEveryLine } from "../words/floods.ts";
 import { cut, visible } from "../words/text.ts";

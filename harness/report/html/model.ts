@@ -2,14 +2,14 @@
 
 import type { Anomaly } from "../../check/anomaly.ts";
 import type { Coverage } from "../../check/coverage.ts";
-import type { RowName } from "../../check/disruptions.ts";
-import type { Strip } from "../../check/strips.ts";
+import type { RowName } from "../../check/servers/disruptions.ts";
+import type { Strip } from "../../check/servers/strips.ts";
 import type { HolderPeriod } from "../../run/metrics/holders.ts";
 import type { CampaignMetrics, RunMetrics } from "../../run/metrics/metrics.ts";
 import type { Sample } from "../../sim/model/trace.ts";
 import type { Departure } from "../cause/right-code.ts";
-import type { Comparison } from "../words/comparison.ts";
-import type { DisruptionRow, DisruptionTable } from "../words/disruptions.ts";
+import type { Comparison } from "../servers/words/comparison.ts";
+import type { DisruptionRow, DisruptionTable } from "../servers/words/disruptions.ts";
 
 /** Incremented when a field changes its meaning or is removed. */
 export const pageFormat = 1;

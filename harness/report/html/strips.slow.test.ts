@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { composeProject } from "../../hosts/containers/common/testing/compose-project.ts";
 import { installedFiles, shellFiles } from "../../hosts/images/testing/build.ts";
-import { secondsOf } from "../words/strips.ts";
+import { secondsOf } from "../servers/words/strips.ts";
 import { pageIn } from "./document.ts";
 import type { SuitePage } from "./model.ts";
 

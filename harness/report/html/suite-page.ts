@@ -2,24 +2,24 @@
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { amount } from "../../run/metrics/figures.ts";
-import { withoutStrips } from "../../run/strips.ts";
+import { withoutStrips } from "../../run/servers/strips.ts";
 import { limitName } from "../../scenario/index.ts";
 import { fullName, type Limit, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
-import { coverageFiles, coverageFolders } from "../coverage/files.ts";
-import { shareOf, shareText, writtenFiles } from "../coverage/summary.ts";
 import { type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
 import { forecastSentence, thoroughnessSentence } from "../reporters/confidence.ts";
-import { compareCases } from "../words/comparison.ts";
-import { describeServers } from "../words/disruptions.ts";
+import { coverageFiles, coverageFolders } from "../servers/coverage/files.ts";
+import { shareOf, shareText, writtenFiles } from "../servers/coverage/summary.ts";
+import { pageDisruptions } from "../servers/html/disruptions-part.ts";
+import { compareCases } from "../servers/words/comparison.ts";
+import { describeServers } from "../servers/words/disruptions.ts";
 import { operationsCell } from "../words/figures.ts";
 import { baselineStatusOf, beyondLine, figuresReason, isGood, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
 import { describeSkipped, skippedCounts } from "../words/skipped.ts";
 import { allNotes } from "../words/tested.ts";
 import { count, visible } from "../words/text.ts";
-import { pageDisruptions } from "./disruptions-part.ts";
 import { pageFormat, type SuiteFailure, type SuiteLimit, type SuitePage, type SuiteRow } from "./model.ts";
 
 export function suitePage(suite: Suite, setting: Setting): SuitePage {

@@ -3,7 +3,7 @@
 import type { Campaign } from "../../campaign/campaign.ts";
 import { groupNotes } from "../../text/notes.ts";
 import type { Setting } from "../reporter.ts";
-import { describeServers } from "../words/disruptions.ts";
+import { describeServers } from "../servers/words/disruptions.ts";
 import { inFolder } from "../words/names.ts";
 import { shortGaps } from "../words/short-gaps.ts";
 import { formatRoughDuration, visible } from "../words/text.ts";

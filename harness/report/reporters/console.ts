@@ -1,13 +1,12 @@
 /** What a terminal shows: a line for each scenario, and each failure as its story with the command that repeats it. */
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
-import { describeDamage } from "../../run/damage.ts";
 import type { TracedRun } from "../../run/run.ts";
+import { describeDamage } from "../../run/servers/damage.ts";
 import { formatUs } from "../../text/units.ts";
 import { withoutVolatile } from "../../web/races/names.ts";
 import { fullName, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
-import { inspectionHint, inspectionLines } from "../failure/inspection.ts";
 import { needsInShort, noReturnSentence } from "../failure/lost.ts";
 import { storyLines } from "../failure/story.ts";
 import { missingLines } from "../missing.ts";
@@ -22,6 +21,8 @@ import {
   type Why,
 } from "../reported-run.ts";
 import type { Live, Look, Paint, Reporter, Setting, Style } from "../reporter.ts";
+import { inspectionHint, inspectionLines } from "../servers/failure/inspection.ts";
+import { comparisonLines, disruptionLines } from "../servers/reporters/console-disruptions.ts";
 import { correlationLines, scoreLines } from "../telemetry/index.ts";
 import { operationShare } from "../words/figures.ts";
 import { inFolder } from "../words/names.ts";
@@ -48,7 +49,6 @@ import { warningLines } from "../words/tested.ts";
 import { count, percent, visible } from "../words/text.ts";
 import { usualWidth, wrapped } from "../words/wrap.ts";
 import { confidenceLines, forecastSentence, thoroughnessSentence } from "./confidence.ts";
-import { comparisonLines, disruptionLines } from "./console-disruptions.ts";
 import { isBriefPass } from "./console-pass.ts";
 import { simulationLines } from "./console-simulations.ts";
 import { searchLines } from "./console-tested.ts";

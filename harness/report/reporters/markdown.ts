@@ -7,9 +7,9 @@ import { storyLines } from "../failure/story.ts";
 import { missingLines } from "../missing.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { type Comparison, compareCases } from "../words/comparison.ts";
-import { comparisonCells, countedIn } from "../words/comparison-cells.ts";
-import { describeServers, disruptionTable } from "../words/disruptions.ts";
+import { type Comparison, compareCases } from "../servers/words/comparison.ts";
+import { comparisonCells, countedIn } from "../servers/words/comparison-cells.ts";
+import { describeServers, disruptionTable } from "../servers/words/disruptions.ts";
 import { operationsCell } from "../words/figures.ts";
 import { inFolder } from "../words/names.ts";
 import {

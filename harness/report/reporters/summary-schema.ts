@@ -1,7 +1,7 @@
 /** The schema of summary.json: checks the file when it is read, and is published as a JSON Schema. */
 
 import { z } from "zod";
-import { disruptionNames, serviceDisruptionNames } from "../../check/disruptions.ts";
+import { disruptionNames, serviceDisruptionNames } from "../../check/servers/disruptions.ts";
 import { CodedError } from "../../codes.ts";
 import type { FailureAnalysis } from "../../run/failure/failure.ts";
 import { schemaVersion } from "./summary.ts";

@@ -4,7 +4,7 @@ import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { evidenceOf } from "../../run/evidence.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
 import { strategyOf } from "../../run/seeds.ts";
-import { withoutStrips } from "../../run/strips.ts";
+import { withoutStrips } from "../../run/servers/strips.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
 import { messageOf } from "../missing.ts";

@@ -1,7 +1,7 @@
 /** Builds runs of Linux servers from a few records, and renders their stories. */
 
-import { ServerTotals } from "../../run/metrics/servers.ts";
 import type { TracedRun } from "../../run/run.ts";
+import { ServerTotals } from "../../run/servers/metrics/activity.ts";
 import { hashText } from "../../sim/core/chance.ts";
 import { parseLogLine, patternOf, restartPattern } from "../../text/log-lines.ts";
 import type { Op } from "../../workloads/workload.ts";

@@ -1,9 +1,9 @@
 /** Formats each kind of trace record, in the same way for all reports. Stories, causes, timelines and pages all take it from here. */
 
-import type { afterUnlock } from "../../sim/model/delays.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import type { afterUnlock } from "../../sim/servers/delays.ts";
+import { containerOf, isOfPlatform } from "../servers/words/containers.ts";
 import { withFewBytes } from "./bytes.ts";
-import { containerOf, isOfPlatform } from "./containers.ts";
 import { messageDetail, messageName } from "./messages.ts";
 import { count, cut, formatData, formatRoughDuration, visible } from "./text.ts";
 

@@ -17,7 +17,7 @@ export interface ResultWords {
 /** The label of the writes that seedquake itself sends after the heal. Their large values are in no scenario, so they would puzzle a reader. */
 export const finalRequestLabel = "final request";
 
-/** Whether an operation is one of those writes. Their ids come from worlds/final-requests.ts and worlds/each-server/, and have a client, a round and a number. */
+/** Whether an operation is one of those writes. Their ids come from worlds/final-requests.ts and worlds/servers/each-server/, and have a client, a round and a number. */
 export function isFinalWrite(id: string, input: Op, { model }: Words): boolean {
   const [client = "", ...rest] = finalRequestParts(id) ?? [];
   const isInRound = /^c\d+$/.test(client) && rest.length === 2;

@@ -4,18 +4,19 @@ import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { asExplicit, type Catalogue } from "../../scenario/index.ts";
 import { forReason } from "../../worlds/reasons.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { disruptionAfterShrinking } from "../failed-disruption.ts";
 import { prepare } from "../prepare.ts";
 import { asCounterexample, type Prepared } from "../prepared.ts";
 import type { Run, TracedRun, Violation } from "../run.ts";
 import { rootSeed } from "../seeds.ts";
+import { disruptionAfterShrinking } from "../servers/failed-disruption.ts";
+import { withKeptAddresses } from "../servers/failure/addresses.ts";
+import { withDiskModel } from "../servers/failure/disk-model.ts";
+import { withFirstStart } from "../servers/failure/first-start.ts";
+import { withNearest } from "../servers/failure/nearest.ts";
+import { withPatternsWithoutFaults } from "../servers/failure/without-faults.ts";
 import { planOf, runTraced, tracedOf, watchingRuns } from "../simulate.ts";
 import { stoppable } from "../stoppable.ts";
-import { withKeptAddresses } from "./addresses.ts";
-import { withDiskModel } from "./disk-model.ts";
-import { withFirstStart } from "./first-start.ts";
 import { checkRepetition, runAgain } from "./forensics.ts";
-import { withNearest } from "./nearest.ts";
 import { type Need, necessity } from "./necessity.ts";
 import { fewFutures, futuresOf, futuresOfApps, type NoReturn, noReturn } from "./no-return.ts";
 import type { Watch } from "./shrink/search.ts";
@@ -23,7 +24,6 @@ import { type ServerShrinking, type Sizes, shrink, sizes } from "./shrink/shrink
 import { signature } from "./signature.ts";
 import { withSingleVersions } from "./single-versions.ts";
 import { violationShape } from "./violation-shape.ts";
-import { withPatternsWithoutFaults } from "./without-faults.ts";
 
 /** One failure of a campaign, shrunk. */
 export interface Failure {

@@ -5,8 +5,8 @@
 
 import { finish, hashText } from "../../sim/index.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { retimed } from "../../worlds/postponed.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
+import { retimed } from "../../worlds/servers/postponed.ts";
 import type { Prepared } from "../prepared.ts";
 import type { TracedRun, Violation } from "../run.ts";
 import { runOnce, runTraced } from "../simulate.ts";

@@ -4,8 +4,8 @@
  */
 
 import { alertsCheck } from "../../alerts/monitoring/settings.ts";
-import { isAssertionCode } from "../../sim/model/assertions.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { isAssertionCode } from "../../sim/servers/assertions.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { TracedRun, Violation } from "../run.ts";
 import { violationShape } from "./violation-shape.ts";

@@ -4,7 +4,7 @@ import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";
 import { releasedSentence } from "../../compat/released-sentences.ts";
 import { finish, hashText } from "../../sim/index.ts";
-import { assertionCodes, isAssertionCode } from "../../sim/model/assertions.ts";
+import { assertionCodes, isAssertionCode } from "../../sim/servers/assertions.ts";
 import type { Violation } from "../run.ts";
 
 /** "invariant/election safety": violations of one check have one kind. */

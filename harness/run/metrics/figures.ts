@@ -1,7 +1,7 @@
 /** Measures runs in virtual time, and checks the results against a scenario's limits. */
 
 import { type Checker, valid } from "../../check/checkers/checker.ts";
-import { type Disruption, judgedFailures, type Sample } from "../../check/disruptions.ts";
+import { type Disruption, judgedFailures, type Sample } from "../../check/servers/disruptions.ts";
 import { isBound, isCount, limitName } from "../../scenario/index.ts";
 import { formatUs } from "../../text/units.ts";
 import type { FigureName, Limit } from "../../worlds/scenario.ts";

@@ -2,8 +2,8 @@
 
 import type { NodeId, Protocol, Selector } from "../../protocol.ts";
 import { Monitors } from "../../sim/index.ts";
-import { likelyLeader, likelyLeaderName } from "../../sim/membership/likely-leader.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { likelyLeader, likelyLeaderName } from "../../sim/servers/likely-leader.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 
 /** A stretch of time in which a selector pointed at one node. */

@@ -2,14 +2,14 @@
 
 import type { MessageFates, RecordedOperation, Traffic } from "../../check/checkers/recording.ts";
 import type { ChangeCounts } from "../../sim/model/membership.ts";
-import type { ServerActivity } from "../../sim/model/servers.ts";
 import type { Sample, TraceRecord } from "../../sim/model/trace.ts";
-import { type DelaySiteCounts, type DelaySitesData, DelaySiteTotals } from "./delay-sites.ts";
+import type { ServerActivity } from "../../sim/servers/activity.ts";
+import { ServerTotals, type ServerTotalsData } from "../servers/metrics/activity.ts";
+import { type DelaySiteCounts, type DelaySitesData, DelaySiteTotals } from "../servers/metrics/delay-sites.ts";
+import { addSearches, type SearchFigures } from "../servers/metrics/search.ts";
 import { addExtents, type Extent } from "./extent.ts";
 import { type Figures, figuresOf } from "./figures.ts";
 import { Histogram, type HistogramData, type Quantiles } from "./histogram.ts";
-import { addSearches, type SearchFigures } from "./search.ts";
-import { ServerTotals, type ServerTotalsData } from "./servers.ts";
 
 /** Of one run. Lengths are in microseconds. */
 export interface RunMetrics {

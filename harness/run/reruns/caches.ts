@@ -2,8 +2,8 @@
 
 import type { ResultCaches } from "../../check/checkers/reruns.ts";
 import type { NetworkConditions } from "../../sim/model/fault-target.ts";
-import { cacheOf, keptOnDisk, keptSegment } from "../on-disk.ts";
 import type { Prepared } from "../prepared.ts";
+import { cacheOf, keptOnDisk, keptSegment } from "../servers/on-disk.ts";
 import { runWatchers } from "../watchers.ts";
 
 /** The capacity of a system's LRU cache. */

@@ -1,7 +1,7 @@
 /** The scenario language as a JSON Schema (draft 7), for completion, hover texts and checks in editors. */
 
 import { z } from "zod";
-import { responsesCheck } from "../../check/checkers/responses.ts";
+import { responsesCheck } from "../../check/servers/responses.ts";
 import type { OptionSpec, Protocol } from "../../protocol.ts";
 import { patterns } from "../../text/units.ts";
 import type { Catalogue } from "../catalogue.ts";

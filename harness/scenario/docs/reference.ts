@@ -3,8 +3,8 @@
 import { z } from "zod";
 import { linksDoc } from "../../faults/links.ts";
 import { targetDoc } from "../../faults/target.ts";
-import { describeNeeds, type ProfileEntry, profiles } from "../../planner/profiles/index.ts";
-import { moves } from "../../planner/reactive/moves.ts";
+import { describeNeeds, type ProfileEntry, profiles } from "../../planner/servers/profiles/index.ts";
+import { moves } from "../../planner/servers/reactive/moves.ts";
 import { flow } from "../../text/flow.ts";
 import type { Catalogue } from "../catalogue.ts";
 import { envelope } from "../schema.ts";

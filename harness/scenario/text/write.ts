@@ -1,20 +1,20 @@
 /** Writes an explicit scenario as a file: a counterexample that can be replayed. */
 
 import type { Protocol } from "../../protocol.ts";
-import type { RunInputs } from "../../sim/model/inputs.ts";
+import type { RunInputs } from "../../sim/servers/inputs.ts";
 import { flow } from "../../text/flow.ts";
 import { formatShare, formatUs } from "../../text/units.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { type Catalogue, clusterOf, faultOf, protocolOf, worldOf } from "../catalogue.ts";
 import { isHidden } from "../explicit.ts";
 import { formatOf } from "../format.ts";
+import { explicitOld } from "../servers/old.ts";
+import { explicitPlatform } from "../servers/platform.ts";
 import { replacePathsWithNames } from "../user-modules.ts";
 import { isBound } from "../values/limits.ts";
 import { explicitMoment } from "../values/moments.ts";
 import { explicitNetwork } from "../values/network.ts";
-import { explicitOld } from "../values/old.ts";
 import { explicitOptions } from "../values/options.ts";
-import { explicitPlatform } from "../values/platform.ts";
 
 /**
  * Text that `loadScenario` reads back as the same scenario. `comment`: lines for the top of the file, such as what was violated.

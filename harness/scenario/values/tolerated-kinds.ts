@@ -7,7 +7,7 @@ import { formatUs } from "../../text/units.ts";
 import type { System } from "../../worlds/world.ts";
 import { worldOf } from "../catalogue.ts";
 import type { ScenarioFile } from "../schema.ts";
-import { containersWhere, recreatable } from "./recreation.ts";
+import { containersWhere, recreatable } from "../servers/recreation.ts";
 
 /** A fault item as a scenario would write it. The first key after `name` is the fault's word. */
 export type Item = Readonly<Record<string, unknown>> & { readonly name: string };

@@ -1,8 +1,8 @@
 /** Compiles the key `old`: finds the old system, and checks that it can run beside the new one. */
 
 import { latestFormat, legacyOf } from "../../compat/formats.ts";
-import { byController, hasController } from "../../faults/containers.ts";
 import type { Cluster } from "../../faults/fault.ts";
+import { byController, hasController } from "../../faults/servers/containers.ts";
 import { notTested } from "../../text/notes.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { OldVersion, Scenario } from "../../worlds/scenario.ts";
@@ -11,11 +11,11 @@ import { type Catalogue, worldOf } from "../catalogue.ts";
 import { type ReadItem, readItem } from "../items.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
+import { compileEnvironment } from "../servers/environment.ts";
+import { impliedUpgrade } from "../servers/old.ts";
+import { compileArguments } from "../servers/program.ts";
 import { exportKey } from "../user-files.ts";
-import { compileEnvironment } from "./environment.ts";
-import { impliedUpgrade } from "./old.ts";
 import { compileOptions } from "./options.ts";
-import { compileArguments } from "./program.ts";
 
 /** Undefined without the key, or after an error. `current` and `options` are those of the new version. */
 export function compileOld(

@@ -1,6 +1,6 @@
 /** Writes to a disk, and the ordering that a file system imposes on them before they are synced. */
 
-import type { NameChange } from "../model/servers.ts";
+import type { NameChange } from "../servers/activity.ts";
 
 /** Which guarantees a machine's file system gives in a power cut: see hosts/machine/disk/models.ts. */
 export type DiskModelName = "strict" | "ext4";

@@ -1,9 +1,9 @@
 /** What faults can do to a simulated cluster. cluster.ts implements it. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { DelayRule } from "./delays.ts";
+import type { DelayRule } from "../servers/delays.ts";
+import type { Orchestrator } from "../servers/orchestrator.ts";
 import type { MembershipTarget } from "./membership.ts";
-import type { Orchestrator } from "./orchestrator.ts";
 import type { Rollout, Version } from "./rollout.ts";
 
 /** Identifies one planned fault. Its effects are counted under this id. */

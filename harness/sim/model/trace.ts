@@ -3,9 +3,9 @@
 import type { Labels, NodeId } from "../../protocol.ts";
 import type { ProcessEnd } from "../../text/exits.ts";
 import type { FaultItem } from "../../text/fault-words.ts";
-import type { Delay } from "./delays.ts";
-import type { StepPass } from "./disk-steps.ts";
-import type { CallStack, NameChange, PathLoss } from "./servers.ts";
+import type { CallStack, NameChange, PathLoss } from "../servers/activity.ts";
+import type { Delay } from "../servers/delays.ts";
+import type { StepPass } from "../servers/disk-steps.ts";
 
 /** The fields of every record. `n` counts the records of a run from 1. `cause` is the `n` of the record that led to this one, or 0. */
 interface RecordBase {

@@ -2,9 +2,9 @@
 
 import type { Disk, DiskError, Log, Torn } from "../../protocol.ts";
 import { effectKind } from "../contract/effects.ts";
-import type { Drive } from "../contract/machine.ts";
 import type { Cover } from "../contract/write-order.ts";
 import { hashText } from "../core/chance.ts";
+import type { Drive } from "../servers/machine.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { ContextChecks } from "./context-checks.ts";
 import type { DiskWrite } from "./disk.ts";

@@ -5,21 +5,21 @@ import type { Disk, Labels, Ms, NodeId, Random, Request } from "../../protocol.t
 import { describeEnd, type ProcessEnd } from "../../text/exits.ts";
 import type { AskingContext, NodeResponse } from "../contract/client-context.ts";
 import { effectKind, logKind } from "../contract/effects.ts";
-import type { Drive, MachineContext, Route } from "../contract/machine.ts";
 import { below, finish, mix } from "../core/chance.ts";
-import type { NodeDelays } from "../model/delays.ts";
 import { channelNumber } from "../model/events.ts";
 import { operatorName } from "../model/membership.ts";
 import type { ContainerOutput, MachineEvent, StatedFact, Statement } from "../model/trace.ts";
+import type { NodeDelays } from "../servers/delays.ts";
+import type { GoroutineDelays } from "../servers/goroutine-delays.ts";
+import type { Drive, MachineContext, Route } from "../servers/machine.ts";
+import type { StepWatches } from "../servers/step-watches.ts";
 import type { Recorder } from "../trace/recorder.ts";
-import type { StepWatches } from "../trace/step-watches.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { ClockFaults } from "./clock-faults.ts";
 import { ContextChecks } from "./context-checks.ts";
 import { ContextDisk, MachineDrive } from "./context-disk.ts";
 import { ContextRandom, type RandomSource, randomKey } from "./context-random.ts";
 import type { DiskFaults } from "./disk-faults.ts";
-import type { GoroutineDelays } from "./goroutine-delays.ts";
 import type { Membership } from "./membership.ts";
 import type { SimNode } from "./node.ts";
 

@@ -2,10 +2,10 @@
 
 import type { Torn } from "../../protocol.ts";
 import { TORN } from "../../protocol.ts";
-import type { DiskContents, DiskCrash, MachineNode } from "../contract/machine.ts";
 import { type Cover, type DiskWrite, isJournaled, isOrdered, namesOf, withPredecessors } from "../contract/write-order.ts";
 import { finish, hashText, mix } from "../core/chance.ts";
 import type { DiskFault, FaultId } from "../model/fault-target.ts";
+import type { DiskContents, DiskCrash, MachineNode } from "../servers/machine.ts";
 
 export type { DiskWrite };
 

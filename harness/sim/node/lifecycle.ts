@@ -3,12 +3,12 @@
 import type { Node } from "../../protocol.ts";
 import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
-import type { ContainerKill } from "../contract/machine.ts";
 import { hashText } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { eventKind } from "../model/events.ts";
 import { type FaultId, usualGraceUs } from "../model/fault-target.ts";
 import type { Transport } from "../network/transport.ts";
+import type { ContainerKill } from "../servers/machine.ts";
 import type { FaultEffects } from "../trace/fault-effects.ts";
 import type { Watches } from "../trace/moments.ts";
 import type { Monitors } from "../trace/monitors.ts";

@@ -2,11 +2,11 @@
 
 import type { MembershipChange, NodeId, Request } from "../../protocol.ts";
 import type { Effects } from "../contract/effects.ts";
-import type { MachineNode, MachineOrder } from "../contract/machine.ts";
 import { hashText } from "../core/chance.ts";
 import type { ScheduledEvent } from "../model/events.ts";
 import type { ActionPlace, Clocks, CutCondition, CutPlace, FaultId, ProcessOnly } from "../model/fault-target.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
+import type { MachineNode, MachineOrder } from "../servers/machine.ts";
 import { NodeClock } from "./clock.ts";
 import { SimDisk } from "./disk.ts";
 

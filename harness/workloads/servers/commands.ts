@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import { type Checker, valid } from "../../check/checkers/checker.ts";
-import { assertionsCheck } from "../../sim/model/assertions.ts";
+import { assertionsCheck } from "../../sim/servers/assertions.ts";
 import { duration } from "../../text/units-schema.ts";
 import { checkTimed, generateTimed, timed, withinUs } from "../timed.ts";
 import type { Workload } from "../workload.ts";

@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
-import { exitStatus as checker } from "../../check/checkers/exit-status.ts";
+import { exitStatus as checker } from "../../check/servers/exit-status.ts";
 import { duration } from "../../text/units-schema.ts";
 import { checkTimed, withinUs } from "../timed.ts";
 import type { Workload } from "../workload.ts";

@@ -7,8 +7,8 @@ import type { Finding } from "../../check/checkers/checker.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import { isFinalRequest } from "../../check/final-requests.ts";
-import { assertionsCheck } from "../../sim/model/assertions.ts";
-import { isDriver, type UnendedCommand } from "../../sim/model/commands.ts";
+import { assertionsCheck } from "../../sim/servers/assertions.ts";
+import { isDriver, type UnendedCommand } from "../../sim/servers/commands.ts";
 
 /** What a command does when it runs alone and without faults. */
 type Habit = "ends" | "waits" | "goes on";

@@ -3,8 +3,8 @@
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { FaultId, Versions } from "../../sim/model/fault-target.ts";
-import type { Controllers } from "../../sim/model/orchestrator.ts";
 import { type Rollout, upgradeCheck, type Version } from "../../sim/model/rollout.ts";
+import type { Controllers } from "../../sim/servers/orchestrator.ts";
 import type { OldVersion } from "../scenario.ts";
 
 /** `isCertain`: no other fault can have caused the error. */

@@ -1,7 +1,7 @@
 /** Lists the URLs at which the application of a stack may respond, the outermost first. */
 
 import { hasSecretParameter } from "../../../hosts/clients/http/url.ts";
-import type { TriedUrl } from "../../../sim/model/url-scan.ts";
+import type { TriedUrl } from "../../../sim/servers/url-scan.ts";
 import { isProxy, type Recognized } from "../stores/recognize.ts";
 import { type DescribedService, type HttpCheck, type Inlet, mentions, type Stack } from "../stores/stack.ts";
 import { applicationsAmong, reachedFrom } from "./applications.ts";

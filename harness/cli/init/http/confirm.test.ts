@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { hasClass, type Reply } from "../../../sim/model/url-scan.ts";
+import { hasClass, type Reply } from "../../../sim/servers/url-scan.ts";
 import { type Candidate, urlOf } from "./candidates.ts";
 import { confirm } from "./confirm.ts";
 

@@ -1,6 +1,6 @@
 /** Chooses among the URLs of a service by what a start has shown. */
 
-import { hasClass, type Reply } from "../../../sim/model/url-scan.ts";
+import { hasClass, type Reply } from "../../../sim/servers/url-scan.ts";
 import type { Observer } from "../stores/observing.ts";
 import type { Settled } from "../stores/settle.ts";
 import { type Candidate, urlOf } from "./candidates.ts";

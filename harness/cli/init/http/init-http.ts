@@ -2,7 +2,7 @@
 
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { maxRuns } from "../../../planner/reactive/disruptions/services.ts";
+import { maxRuns } from "../../../planner/servers/reactive/disruptions/services.ts";
 import { usersText, writeAndDescribe } from "../generated.ts";
 import { observerFor } from "../stores/observing.ts";
 import { announceStart, type Part, type StoreOptions, type Survey } from "../stores/part.ts";

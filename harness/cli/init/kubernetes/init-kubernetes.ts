@@ -7,7 +7,7 @@ import { readManifests } from "../../../hosts/containers/kubernetes/manifests/re
 import { describeStandIn } from "../../../hosts/containers/kubernetes/manifests/stand-ins/stand-ins.ts";
 import { wantedImagesOf } from "../../../hosts/containers/kubernetes/prepare.ts";
 import { argument } from "../../../report/words/names.ts";
-import { type KubernetesSettings, mainPathOf, withKubernetesPaths } from "../../../scenario/values/kubernetes.ts";
+import { type KubernetesSettings, mainPathOf, withKubernetesPaths } from "../../../scenario/servers/kubernetes.ts";
 import type { Started } from "../generated.ts";
 import { initStack } from "../init-stack.ts";
 import { ignoredNotes, readIgnoring } from "../stores/ignoring.ts";

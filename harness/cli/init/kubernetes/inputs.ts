@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import type { KubernetesSettings } from "../../../scenario/values/kubernetes.ts";
+import type { KubernetesSettings } from "../../../scenario/servers/kubernetes.ts";
 import { UsageError } from "../../usage.ts";
 import { isFile, isFolder } from "../stores/paths.ts";
 

@@ -1,7 +1,7 @@
 /** Corrects the guess of how clients reach a store by what a start has shown. */
 
-import type { Observation } from "../../../run/observe.ts";
-import { hasCopy, type PortScan, type SeenNode, type SeenPort } from "../../../sim/model/port-scan.ts";
+import type { Observation } from "../../../run/servers/observe.ts";
+import { hasCopy, type PortScan, type SeenNode, type SeenPort } from "../../../sim/servers/port-scan.ts";
 import type { Entry } from "./entry.ts";
 import type { Address, Stack } from "./stack.ts";
 

@@ -3,8 +3,8 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { CodedError } from "../../../codes.ts";
-import type { Observation } from "../../../run/observe.ts";
-import type { TriedUrl } from "../../../sim/model/url-scan.ts";
+import type { Observation } from "../../../run/servers/observe.ts";
+import type { TriedUrl } from "../../../sim/servers/url-scan.ts";
 import { loadNamed } from "../../open-scenario.ts";
 import { isUserError } from "../../user-errors.ts";
 import { withWorkerUntil } from "../trial.ts";

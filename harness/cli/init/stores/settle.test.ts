@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { clientOf } from "../../../hosts/clients/index.ts";
-import type { Observation } from "../../../run/observe.ts";
-import type { SeenPort } from "../../../sim/model/port-scan.ts";
+import type { Observation } from "../../../run/servers/observe.ts";
+import type { SeenPort } from "../../../sim/servers/port-scan.ts";
 import { connectOf } from "./entry.ts";
 import { neededBy } from "./needed.ts";
 import { type Draft, type Subject, settle } from "./settle.ts";

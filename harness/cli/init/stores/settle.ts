@@ -1,7 +1,7 @@
 /** Turns a guess about a store into what a start has shown. */
 
-import type { Observation } from "../../../run/observe.ts";
-import { hasCopy } from "../../../sim/model/port-scan.ts";
+import type { Observation } from "../../../run/servers/observe.ts";
+import { hasCopy } from "../../../sim/servers/port-scan.ts";
 import { corrected, type SeenServices, seenServicesOf } from "./corrections.ts";
 import { connectOf, type Entry } from "./entry.ts";
 import { neededBy } from "./needed.ts";

@@ -3,8 +3,8 @@
 import { inspectRuns, type OpenRun } from "../../../hosts/apps/open-run.ts";
 import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
 import { readRecorded } from "../../../project/load.ts";
-import { secretsOf } from "../../../run/secrets.ts";
 import { scenarioOfSeed } from "../../../run/seeds.ts";
+import { secretsOf } from "../../../run/servers/secrets.ts";
 import { runTraced } from "../../../run/simulate.ts";
 import { type Catalogue, protocolOf, worldOf } from "../../../scenario/catalogue.ts";
 import { visible } from "../../../text/data.ts";

@@ -2,10 +2,10 @@
 
 import { inspectRuns, type OpenRun } from "../../../hosts/apps/open-run.ts";
 import type { RecordedDigest } from "../../../project/load.ts";
-import { changesNote, changesSince, describeSearch, searchNearby } from "../../../run/failure/nearby.ts";
 import { prepare } from "../../../run/prepare.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import type { TracedRun } from "../../../run/run.ts";
+import { changesNote, changesSince, describeSearch, searchNearby } from "../../../run/servers/failure/nearby.ts";
 import { runTraced } from "../../../run/simulate.ts";
 import type { Catalogue } from "../../../scenario/catalogue.ts";
 import type { Scenario } from "../../../worlds/scenario.ts";

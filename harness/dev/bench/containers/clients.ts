@@ -1,7 +1,7 @@
 /** Real clients that write as docs/reference/disruptions.md describes, but never slow down. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Write } from "../../../planner/reactive/disruptions/interruptions.ts";
+import type { Write } from "../../../planner/servers/reactive/disruptions/interruptions.ts";
 import { type Connection, clientCount } from "./system.ts";
 import { nowUs, within } from "./waiting.ts";
 

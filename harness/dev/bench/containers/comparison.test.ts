@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Disruption, Sample } from "../../../check/disruptions.ts";
+import type { Disruption, Sample } from "../../../check/servers/disruptions.ts";
 import { agreementOf, overlapUs, tableOf } from "./comparison.ts";
 import type { Measurement } from "./results.ts";
 

@@ -1,7 +1,7 @@
 /** Compares simulated rows with real measurements, by the rule in docs/internals/agreement.md. */
 
-import { type Disruption, disruptionNames, interruptionUs, samplesOf } from "../../../check/disruptions.ts";
-import type { Interruption } from "../../../planner/reactive/disruptions/interruptions.ts";
+import { type Disruption, disruptionNames, interruptionUs, samplesOf } from "../../../check/servers/disruptions.ts";
+import type { Interruption } from "../../../planner/servers/reactive/disruptions/interruptions.ts";
 import type { Measurement } from "./results.ts";
 
 const tolerance = { share: 1 / 4, minUs: 2_000_000 } as const;

@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Interruption } from "../../../planner/reactive/disruptions/interruptions.ts";
+import type { Interruption } from "../../../planner/servers/reactive/disruptions/interruptions.ts";
 import type { Engine } from "../../testing/docker/engine.ts";
 import { image, subnet } from "./system.ts";
 import { nowUs } from "./waiting.ts";

@@ -1,7 +1,7 @@
 /** The standard disruptions on real containers, as docs/reference/disruptions.md describes them. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { type DisruptionName, disruptionNames } from "../../../check/disruptions.ts";
+import { type DisruptionName, disruptionNames } from "../../../check/servers/disruptions.ts";
 import type { Clients } from "./clients.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Containers } from "./containers.ts";
@@ -23,7 +23,7 @@ const downUs = { one: 100_000, all: 1_000_000 } as const;
 const overlapMs = 1_000;
 const aloneMs = 5_000;
 const pollMs = 50;
-/** These are the times of planner/reactive/disruptions/returning-primary.ts. */
+/** These are the times of planner/servers/reactive/disruptions/returning-primary.ts. */
 const returningMs = { lead: 450, notice: 3_000 } as const;
 
 /** Returns whether the cluster is whole and takes writes within the time limit. */

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { standardDisruptions } from "../../../planner/reactive/disruptions/list.ts";
+import { standardDisruptions } from "../../../planner/servers/reactive/disruptions/list.ts";
 import { startEngine } from "../../testing/docker/engine.ts";
 import { timeRun } from "../timed-command.ts";
 import { Results } from "./results.ts";

@@ -5,9 +5,9 @@
 
 import { cpus, loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { DisruptionName } from "../../../check/disruptions.ts";
-import { longestInterruption } from "../../../planner/reactive/disruptions/interruptions.ts";
-import { standardDisruptions } from "../../../planner/reactive/disruptions/list.ts";
+import type { DisruptionName } from "../../../check/servers/disruptions.ts";
+import { longestInterruption } from "../../../planner/servers/reactive/disruptions/interruptions.ts";
+import { standardDisruptions } from "../../../planner/servers/reactive/disruptions/list.ts";
 import { Engine } from "../../testing/docker/engine.ts";
 import { Clients, streak } from "./clients.ts";
 import { Cluster } from "./cluster.ts";

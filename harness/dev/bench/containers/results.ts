@@ -2,7 +2,7 @@
 
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Disruption, DisruptionName } from "../../../check/disruptions.ts";
+import type { Disruption, DisruptionName } from "../../../check/servers/disruptions.ts";
 
 /** One disruption on real containers. */
 export interface Measurement {

@@ -3,7 +3,7 @@
 import { mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import type { Disruption } from "../../../check/disruptions.ts";
+import type { Disruption } from "../../../check/servers/disruptions.ts";
 import { row } from "../common.ts";
 import { timeRun } from "../timed-command.ts";
 import { type BenchCluster, clusters } from "./clusters.ts";

@@ -7,7 +7,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { longestInterruption, type Write } from "../../../planner/reactive/disruptions/interruptions.ts";
+import { longestInterruption, type Write } from "../../../planner/servers/reactive/disruptions/interruptions.ts";
 import type { BenchCluster, Connection, Layout } from "./clusters.ts";
 
 const [timeoutMs, paceMs, streak] = [2_000, 100, 8];

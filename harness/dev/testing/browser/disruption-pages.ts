@@ -2,8 +2,8 @@
 
 import type { Campaign } from "../../../campaign/campaign.ts";
 import { rowWith, searchWith } from "../../../campaign/testing/store.ts";
-import type { Disruption, DisruptionName } from "../../../check/disruptions.ts";
-import type { Phase, Strip } from "../../../check/strips.ts";
+import type { Disruption, DisruptionName } from "../../../check/servers/disruptions.ts";
+import type { Phase, Strip } from "../../../check/servers/strips.ts";
 import { htmlDocument } from "../../../report/html/document.ts";
 import { runPage } from "../../../report/html/run-page.ts";
 import { suitePage } from "../../../report/html/suite-page.ts";

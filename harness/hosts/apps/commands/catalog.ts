@@ -2,7 +2,7 @@
 
 import { basename } from "node:path/posix";
 import type { NodeId } from "../../../protocol.ts";
-import { type CommandCatalog, commandKinds, isPlanned, type TestCommand } from "../../../sim/model/commands.ts";
+import { type CommandCatalog, commandKinds, isPlanned, type TestCommand } from "../../../sim/servers/commands.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import type { FolderEntry } from "../../executables/files/folders.ts";
 

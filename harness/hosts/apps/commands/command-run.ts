@@ -4,7 +4,7 @@ import { finalRequestId } from "../../../check/final-requests.ts";
 import { latestFormat, legacyOf } from "../../../compat/formats.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { finish, hashText } from "../../../sim/index.ts";
-import { assertionsCheck } from "../../../sim/model/assertions.ts";
+import { assertionsCheck } from "../../../sim/servers/assertions.ts";
 import {
   type CommandCatalog,
   type CommandResults,
@@ -13,7 +13,7 @@ import {
   isPlanned,
   type TestCommand,
   type UnendedCommand,
-} from "../../../sim/model/commands.ts";
+} from "../../../sim/servers/commands.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import { parseDuration } from "../../../text/units.ts";
 import type { CommandOperation } from "../../../workloads/servers/commands.ts";

@@ -2,8 +2,8 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
-import { assertionsCheck } from "../../../sim/model/assertions.ts";
-import { isDriver, type TestCommand } from "../../../sim/model/commands.ts";
+import { assertionsCheck } from "../../../sim/servers/assertions.ts";
+import { isDriver, type TestCommand } from "../../../sim/servers/commands.ts";
 import type { ExecutableProcess } from "../../executables/process.ts";
 import type { SpawnedExit } from "../../executables/tasks/spawned.ts";
 import { remark } from "../../machine/activity.ts";

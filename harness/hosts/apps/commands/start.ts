@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
-import type { CommandCatalog } from "../../../sim/model/commands.ts";
+import type { CommandCatalog } from "../../../sim/servers/commands.ts";
 import { parseDuration } from "../../../text/units.ts";
 import type { CommandSettings } from "../../../workloads/servers/commands.ts";
 import { ExecutableProcess } from "../../executables/process.ts";

@@ -1,6 +1,6 @@
 /** An app's connection string with the values of its variables. Each thread builds this itself, because it holds the password. */
 
-import type { PlatformSettings } from "../../../scenario/values/platform.ts";
+import type { PlatformSettings } from "../../../scenario/servers/platform.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import { ConnectError, type ConnectionString, findPasswords, parseConnectionString } from "../../clients/connection-string.ts";
 import { threadData } from "../../common/thread-data.ts";

@@ -2,7 +2,7 @@
 
 import { basename, dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { mainFileOf, type PlatformSettings, type WrittenConnect } from "../../../scenario/values/platform.ts";
+import { mainFileOf, type PlatformSettings, type WrittenConnect } from "../../../scenario/servers/platform.ts";
 import { Secrets } from "../../../text/secrets.ts";
 import { routineNames } from "../../../workloads/servers/maintenance.ts";
 import type { System } from "../../../worlds/world.ts";

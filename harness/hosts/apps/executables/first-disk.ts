@@ -3,8 +3,8 @@
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
 import { setupFormatOf } from "../../../compat/formats.ts";
-import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { CannotHostError, describeOwnError } from "../../../sim/contract/violation.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import { configOf } from "../../common/native-roles.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";
 import { usualFolders } from "../../machine/disk/folders.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeChanges } from "../../../sim/model/inputs.ts";
+import { describeChanges } from "../../../sim/servers/inputs.ts";
 import { condensed } from "./inputs.ts";
 
 const filesIn = (folder: string, count: number, hash = "0") =>

@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import type { Recording } from "../../../check/checkers/recording.ts";
-import type { RunInputs } from "../../../sim/model/inputs.ts";
+import type { RunInputs } from "../../../sim/servers/inputs.ts";
 import { isWithin } from "../../common/paths.ts";
 import { findChange } from "../../common/real-files.ts";
 import { hashOfContents } from "../../executables/files/hashes.ts";

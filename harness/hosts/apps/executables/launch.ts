@@ -4,7 +4,7 @@ import { openSync, writeSync } from "node:fs";
 import { basename } from "node:path/posix";
 import type { NodeId } from "../../../protocol.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
-import type { NodeGoroutines } from "../../../sim/model/goroutines.ts";
+import type { NodeGoroutines } from "../../../sim/servers/goroutines.ts";
 import type { CommandNode } from "../../common/define.ts";
 import { argumentsOf, builtProgram, executableOf, type NativeFields, setupCommandsOf } from "../../common/native-roles.ts";
 import { unsupportedPlatform } from "../../executables/limits.ts";

@@ -1,7 +1,7 @@
 /** The code coverage of Go roles: loads their layouts, and adds the counters of each process to its run. */
 
 import { readFileSync } from "node:fs";
-import type { CodeMap } from "../../../sim/model/servers.ts";
+import type { CodeMap } from "../../../sim/servers/activity.ts";
 import { readCounters } from "../../go/coverage/counters.ts";
 import type { CoverageLayout } from "../../go/coverage/layout.ts";
 import type { GoProcessOptions } from "../../go/native/process.ts";

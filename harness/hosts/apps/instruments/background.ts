@@ -7,7 +7,7 @@ import { executionAsyncResource } from "node:async_hooks";
 import type { BackgroundControl, IdleTimer, JobRun, JobSource } from "../../../check/checkers/background.ts";
 import type { RequestStep } from "../../../check/checkers/instruments.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
-import type { Hold } from "../../../worlds/schedule.ts";
+import type { Hold } from "../../../worlds/servers/schedule.ts";
 import type { Task } from "../../machine/loop.ts";
 import { type AppProcess, currentProcess } from "../../nodejs/app-process.ts";
 import { framesNow } from "../../nodejs/places.ts";

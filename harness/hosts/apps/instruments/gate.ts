@@ -1,6 +1,6 @@
 /** Holds what requests send, receive and wait for, until the schedule lets them go on. */
 
-import type { Hold, HoldState, Schedule } from "../../../worlds/schedule.ts";
+import type { Hold, HoldState, Schedule } from "../../../worlds/servers/schedule.ts";
 import { running } from "../../machine/loop.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import { forLineOfNow, lineToKeep } from "../../nodejs/places.ts";

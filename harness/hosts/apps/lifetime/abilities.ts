@@ -1,6 +1,6 @@
 /** What a server does for good, and must do again after the faults. */
 
-import type { Ability } from "../../../sim/model/health.ts";
+import type { Ability } from "../../../sim/servers/health.ts";
 import type { Program } from "../../machine/process.ts";
 
 /** An ability that a server has now. */

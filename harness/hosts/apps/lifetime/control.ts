@@ -3,7 +3,7 @@
 import type { RecordedOperation } from "../../../check/checkers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
-import type { Healthy } from "../../../sim/model/health.ts";
+import type { Healthy } from "../../../sim/servers/health.ts";
 import { watchLasting } from "./description.ts";
 import { staysAway, type WatchedCluster, type WatchedServer } from "./servers.ts";
 import { findShortfalls, groupsOf, isEssential } from "./shortfalls.ts";

@@ -1,6 +1,6 @@
 /** Describes the processes and ports that the servers have without faults. */
 
-import { type Ability, describeGroup, type Healthy } from "../../../sim/model/health.ts";
+import { type Ability, describeGroup, type Healthy } from "../../../sim/servers/health.ts";
 import type { Scenario } from "../../../worlds/scenario.ts";
 import { vitalsOf, type WatchedCluster, type WatchedServer } from "./servers.ts";
 import { type Watch, watchCluster } from "./watch.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { waitLimitUs } from "../../../worlds/short-wait.ts";
+import { waitLimitUs } from "../../../worlds/servers/short-wait.ts";
 import { earlierWaitUs } from "./earlier-wait.ts";
 
 const s = 1_000_000;

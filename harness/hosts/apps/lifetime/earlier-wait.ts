@@ -1,6 +1,6 @@
 /** Finds how long clients have already waited for a system before the heal, which counts towards the time that it has to recover. */
 
-import { slowRecoveryUs } from "../../../sim/model/health.ts";
+import { slowRecoveryUs } from "../../../sim/servers/health.ts";
 
 /** Without requests for so long, a system may have had no occasion to recover. In µs. */
 const longestPauseUs = 10_000_000;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Recording } from "../../../check/checkers/recording.ts";
-import type { Healthy } from "../../../sim/model/health.ts";
+import type { Healthy } from "../../../sim/servers/health.ts";
 import { withRemarks } from "../../machine/activity.ts";
 import { starts } from "../../machine/restart-invariant.ts";
 import { confirmedPartOf } from "./control.ts";

@@ -2,10 +2,10 @@
 
 import { latestFormat, legacyOf } from "../../../compat/formats.ts";
 import type { NodeId } from "../../../protocol.ts";
-import { type Ability, describeGroup } from "../../../sim/model/health.ts";
+import { type Ability, describeGroup } from "../../../sim/servers/health.ts";
 import { formatUs } from "../../../text/units.ts";
 import type { Scenario } from "../../../worlds/scenario.ts";
-import { noteExpiry, waitLimitUs } from "../../../worlds/short-wait.ts";
+import { noteExpiry, waitLimitUs } from "../../../worlds/servers/short-wait.ts";
 import type { Setup, World } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import { withoutValues } from "../../machine/crash.ts";

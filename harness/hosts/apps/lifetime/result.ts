@@ -1,8 +1,8 @@
 /** What the recovery of a run has shown. */
 
 import type { NodeId } from "../../../protocol.ts";
-import type { Ability } from "../../../sim/model/health.ts";
-import type { FrequentFailures } from "../../../worlds/each-server/sample.ts";
+import type { Ability } from "../../../sim/servers/health.ts";
+import type { FrequentFailures } from "../../../worlds/servers/each-server/sample.ts";
 
 /** The server that has not recovered. */
 export interface Blame {

@@ -3,10 +3,10 @@
 import { type Legacy, latestFormat, legacyOf } from "../../../compat/formats.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
-import type { Healthy } from "../../../sim/model/health.ts";
+import type { Healthy } from "../../../sim/servers/health.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
-import { hasLongWatch, hasLongWatches, longWatchUs, sendFinalRequestsAgain } from "../../../worlds/long-watch.ts";
-import { findCalmFailures } from "../../../worlds/service-requests/without-faults.ts";
+import { hasLongWatch, hasLongWatches, longWatchUs, sendFinalRequestsAgain } from "../../../worlds/servers/long-watch.ts";
+import { findCalmFailures } from "../../../worlds/servers/service-requests/without-faults.ts";
 import { hasLastReads, isEndStillJudged } from "../../../worlds/settle.ts";
 import type { Simulation } from "../../../worlds/simulation.ts";
 import type { Setup, System } from "../../../worlds/world.ts";

@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
-import type { Ability } from "../../../sim/model/health.ts";
+import type { Ability } from "../../../sim/servers/health.ts";
 import { remark } from "../../machine/activity.ts";
 import { causeOf, withoutValues } from "../../machine/crash.ts";
 import { type Circumstances, countExit, type ExitVerdict, judgeExit } from "../../machine/exit-rule.ts";

@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
-import type { Ability } from "../../../sim/model/health.ts";
+import type { Ability } from "../../../sim/servers/health.ts";
 import type { ContainerGroup } from "../../machine/process.ts";
 import type { RecoveryFailure } from "../../machine/restart-invariant.ts";
 import { type PresentAbility, ready, running, working } from "./abilities.ts";

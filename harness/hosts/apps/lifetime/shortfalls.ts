@@ -1,6 +1,6 @@
 /** Compares the abilities that the servers have with the description of the healthy system. */
 
-import { type Ability, describeGroup, type GroupHealth, type Healthy, shortfallsOf } from "../../../sim/model/health.ts";
+import { type Ability, describeGroup, type GroupHealth, type Healthy, shortfallsOf } from "../../../sim/servers/health.ts";
 import { running } from "./abilities.ts";
 import type { WatchedServer } from "./servers.ts";
 

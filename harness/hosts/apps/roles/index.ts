@@ -1,8 +1,8 @@
 /** The roles of one version of an app, each with the host of its kind. */
 
 import type { Context, Options } from "../../../protocol.ts";
-import type { MachineContext } from "../../../sim/contract/machine.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import type { StartFiles } from "../../machine/disk/image.ts";
 import type { Server } from "../../simulated-databases/service.ts";
 import type { BundledApp, Environment } from "../bundled-app.ts";

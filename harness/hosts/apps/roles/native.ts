@@ -1,6 +1,6 @@
 /** What roles that are Go programs and roles that are executables have in common. */
 
-import type { MachineContext } from "../../../sim/contract/machine.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import type { NativeRole } from "../../common/define.ts";
 import type { NativeFields } from "../../common/native-roles.ts";
 import type { Image } from "../../machine/disk/image.ts";

@@ -1,6 +1,6 @@
 /** A role that is a Node.js program. */
 
-import type { MachineContext } from "../../../sim/contract/machine.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import type { AppNode, AppRole } from "../../common/define.ts";
 import { indexOfNode } from "../../common/hosts.ts";
 import { peersOf } from "../../common/peers.ts";

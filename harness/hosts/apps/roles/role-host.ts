@@ -1,7 +1,7 @@
 /** The interface of the kinds of role. Each kind has a file in this folder, and a line in `index.ts`. */
 
-import type { MachineContext } from "../../../sim/contract/machine.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import type { Platform } from "../../containers/common/platform.ts";
 import type { Server } from "../../simulated-databases/service.ts";
 import type { Environment } from "../bundled-app.ts";

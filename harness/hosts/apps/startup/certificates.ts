@@ -2,8 +2,8 @@
 
 import { X509Certificate } from "node:crypto";
 import { nothingSucceeded } from "../../../check/checkers/liveness.ts";
-import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { wallClockAtStartUs } from "../../../sim/index.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import { home } from "../../machine/disk/folders.ts";
 import type { Image } from "../../machine/disk/image.ts";
 import type { MachineOptions } from "../../machine/options.ts";

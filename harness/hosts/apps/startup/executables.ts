@@ -1,6 +1,6 @@
 /** What the start of a role has in common for all real executables, whatever their language. */
 
-import type { MachineContext } from "../../../sim/contract/machine.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import type { NativeRole } from "../../common/define.ts";
 import type { Image } from "../../machine/disk/image.ts";
 import type { MachineOptions } from "../../machine/options.ts";

@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
-import { type ServerStatus, serverRoles } from "../../../sim/model/roles.ts";
+import { type ServerStatus, serverRoles } from "../../../sim/servers/roles.ts";
 import { withTimeout } from "../timers.ts";
 import type { ClientProcess, StatusMachine } from "./machine.ts";
 

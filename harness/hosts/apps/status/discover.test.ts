@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { ServerRole } from "../../../sim/model/roles.ts";
+import type { ServerRole } from "../../../sim/servers/roles.ts";
 import { discover } from "./discover.ts";
 
 it("prefers the port of a store to that of a Sentinel or proxy on the same server", async () => {

@@ -1,7 +1,7 @@
 /** Finds the servers that respond to `status`, and the port of each. */
 
 import type { NodeId } from "../../../protocol.ts";
-import type { HealthyStatuses } from "../../../sim/model/roles.ts";
+import type { HealthyStatuses } from "../../../sim/servers/roles.ts";
 import type { AskStatus } from "./ask.ts";
 
 /** A replica may still be copying its data when the clients are ready. It is asked again this often, with a pause between. */

@@ -1,7 +1,7 @@
 /** Polls the servers for their roles: often while something happens, and seldom while the cluster is quiet. */
 
 import type { NodeId } from "../../../protocol.ts";
-import type { HealthyStatuses, KnownRole, RoleChange, RoleLog, Roles, ServerStatus } from "../../../sim/model/roles.ts";
+import type { HealthyStatuses, KnownRole, RoleChange, RoleLog, Roles, ServerStatus } from "../../../sim/servers/roles.ts";
 import type { AskStatus } from "./ask.ts";
 
 /** The time between two requests to a server is this share of the time since the last change, within these limits. In µs. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { PortScan, SeenPort } from "../../../sim/model/port-scan.ts";
+import type { PortScan, SeenPort } from "../../../sim/servers/port-scan.ts";
 import { type Eyes, look, type Start, watchStart } from "./port-scan.ts";
 
 it("tells a store, a Sentinel, TLS and other programs apart", async () => {

@@ -1,7 +1,7 @@
 /** Looks at every port of every server while a system starts, so that `init` can correct its guess of a connection string. */
 
 import type { NodeId } from "../../../protocol.ts";
-import type { PortScan, SeenNode, SeenPort } from "../../../sim/model/port-scan.ts";
+import type { PortScan, SeenNode, SeenPort } from "../../../sim/servers/port-scan.ts";
 import { tlsGreeting } from "../../clients/greetings.ts";
 import type { TcpStack } from "../../machine/network/tcp.ts";
 import type { AskStatus } from "./ask.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { RoleChange } from "../../../sim/model/roles.ts";
+import type { RoleChange } from "../../../sim/servers/roles.ts";
 import { starts } from "../../machine/restart-invariant.ts";
 import { awaitReplication } from "./replication.ts";
 

@@ -1,6 +1,6 @@
 /** Waits after the heal until every server leads or follows again, and blames one that does not. */
 
-import { failoversIn } from "../../../check/failovers.ts";
+import { failoversIn } from "../../../check/servers/failovers.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import {
@@ -9,10 +9,10 @@ import {
   type ReplicationProblem,
   replicationProblems,
   type ServerRole,
-} from "../../../sim/model/roles.ts";
+} from "../../../sim/servers/roles.ts";
 import { countOf } from "../../../text/count.ts";
 import { formatUs } from "../../../text/units.ts";
-import { noteExpiry, waitLimitUs } from "../../../worlds/short-wait.ts";
+import { noteExpiry, waitLimitUs } from "../../../worlds/servers/short-wait.ts";
 import type { Setup } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import { cannotRecover, recoveryFailure, starts } from "../../machine/restart-invariant.ts";

@@ -2,11 +2,11 @@
 
 import { latestFormat, legacyOf } from "../../../compat/formats.ts";
 import type { Context, NodeId } from "../../../protocol.ts";
-import { clientFactsOf } from "../../../run/client-facts.ts";
+import { clientFactsOf } from "../../../run/servers/client-facts.ts";
 import type { Cluster } from "../../../sim/index.ts";
-import type { PortScan } from "../../../sim/model/port-scan.ts";
-import type { HealthyStatuses } from "../../../sim/model/roles.ts";
-import { hasClass, type Reply, type UrlScan } from "../../../sim/model/url-scan.ts";
+import type { PortScan } from "../../../sim/servers/port-scan.ts";
+import type { HealthyStatuses } from "../../../sim/servers/roles.ts";
+import { hasClass, type Reply, type UrlScan } from "../../../sim/servers/url-scan.ts";
 import { shortened } from "../../../text/data.ts";
 import type { Setup } from "../../../worlds/world.ts";
 import type { Operation, RunInfo } from "../../common/define.ts";

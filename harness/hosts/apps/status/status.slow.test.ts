@@ -3,7 +3,7 @@
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { failoversIn } from "../../../check/failovers.ts";
+import { failoversIn } from "../../../check/servers/failovers.ts";
 import { runTraced } from "../../../run/simulate.ts";
 import { project } from "../../live/testing/project.ts";
 import { inMacrotask } from "../../nodejs/drain.ts";

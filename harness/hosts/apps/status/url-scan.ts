@@ -1,6 +1,6 @@
 /** Tries several URLs while a service starts, so that `init` needs no further start if its first choice fails. */
 
-import { hasClass, type Reply, type TriedUrl, type UrlScan } from "../../../sim/model/url-scan.ts";
+import { hasClass, type Reply, type TriedUrl, type UrlScan } from "../../../sim/servers/url-scan.ts";
 import type { Machine } from "../../machine/machine.ts";
 import type { Start } from "./port-scan.ts";
 

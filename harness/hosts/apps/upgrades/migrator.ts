@@ -1,7 +1,7 @@
 /** The machine that migrates a database during a run, as an ordinary client: first the new SQL files, then the new setup program. */
 
 import type { Context, NodeId } from "../../../protocol.ts";
-import type { MachineOrder } from "../../../sim/contract/machine.ts";
+import type { MachineOrder } from "../../../sim/servers/machine.ts";
 import type { MigrationOutcome } from "../../../worlds/upgrades/rollouts.ts";
 import { usualFolders } from "../../machine/disk/folders.ts";
 import { makeImage } from "../../machine/disk/image.ts";

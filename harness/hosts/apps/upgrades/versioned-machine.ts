@@ -1,8 +1,8 @@
 /** A machine whose process starts with the code and the files of the version that the machine has at that moment. */
 
 import type { Context } from "../../../protocol.ts";
-import type { MachineOrder } from "../../../sim/contract/machine.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
+import type { MachineOrder } from "../../../sim/servers/machine.ts";
 import { Machine } from "../../machine/machine.ts";
 import type { MachineOptions } from "../../machine/options.ts";
 import type { Exit, Launcher, Process } from "../../machine/process.ts";

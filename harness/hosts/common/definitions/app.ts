@@ -1,6 +1,6 @@
 /** The fields of an app. */
 
-import type { ServerStatus } from "../../../sim/model/roles.ts";
+import type { ServerStatus } from "../../../sim/servers/roles.ts";
 import type { Asked, Operation, OperationContext, StatusContext, UnsignedRequest, Visit } from "./contexts.ts";
 import type { ComposeOptions, KubernetesOptions } from "./platforms.ts";
 import type {

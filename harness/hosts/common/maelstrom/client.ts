@@ -2,7 +2,7 @@
 
 import type { Op } from "../../../check/checkers/recording.ts";
 import type { ClientContext, ClientPolicy, Node, NodeId, Request } from "../../../protocol.ts";
-import type { MachineContext } from "../../../sim/contract/machine.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import { shortened } from "../../../text/data.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
 import { type Body, definiteErrors } from "./messages.ts";

@@ -4,8 +4,8 @@
  */
 
 import type { ClientContext, ClientPolicy, NodeId, Request } from "../../../protocol.ts";
-import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import { shortened } from "../../../text/data.ts";
 import { type Clients, MaelstromClient } from "./client.ts";
 import { type Body, readMessage, writeMessage } from "./messages.ts";

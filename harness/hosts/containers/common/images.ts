@@ -1,8 +1,8 @@
 /** Finds the images of a platform's containers, for the description of an app. */
 
 import { relative } from "node:path";
+import type { PlatformSettings } from "../../../scenario/servers/platform.ts";
 import type { UsedImage } from "../../../scenario/user-files.ts";
-import type { PlatformSettings } from "../../../scenario/values/platform.ts";
 import { warning } from "../../../text/notes.ts";
 import type { System } from "../../../worlds/world.ts";
 import type { HostedApp, HostedNativeRole } from "../../apps/hosted-app.ts";

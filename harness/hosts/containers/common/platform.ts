@@ -2,7 +2,7 @@
 
 import type { Disk, NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
-import type { Orchestrator } from "../../../sim/model/orchestrator.ts";
+import type { Orchestrator } from "../../../sim/servers/orchestrator.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import type { ContainerTraits, VersionComparison, VersionContext } from "../../../worlds/world.ts";
 import type { Image } from "../../machine/disk/image.ts";

@@ -3,7 +3,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { dirname, posix, relative, resolve } from "node:path";
 import type { NodeId } from "../../../protocol.ts";
-import type { ComposeSettings } from "../../../scenario/values/compose.ts";
+import type { ComposeSettings } from "../../../scenario/servers/compose.ts";
 import { credentialsInSecret } from "../../../text/credentials.ts";
 import { warning } from "../../../text/notes.ts";
 import type { Variables } from "../../../text/secrets.ts";

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { dirname, posix, resolve } from "node:path";
-import type { ComposeSettings } from "../../../scenario/values/compose.ts";
+import type { ComposeSettings } from "../../../scenario/servers/compose.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import type { Project, Service } from "../../images/compose/model.ts";
 import { namesByContainer } from "../../images/compose/names.ts";

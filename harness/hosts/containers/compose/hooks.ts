@@ -1,7 +1,7 @@
 /** Runs the `post_start` and `pre_stop` hooks of a service, one after the other and beside its first process, as Compose does. */
 
-import type { StopOrder } from "../../../sim/contract/machine.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
+import type { StopOrder } from "../../../sim/servers/machine.ts";
 import type { ExecutableProcess } from "../../executables/process.ts";
 import type { SpawnedExit } from "../../executables/tasks/spawned.ts";
 import type { ProcessHost } from "../../machine/process.ts";

@@ -1,7 +1,7 @@
 /** Reports what the services of a compose file mount, and what their images are built from. */
 
 import { dirname, isAbsolute, resolve } from "node:path";
-import type { ComposeSettings } from "../../../scenario/values/compose.ts";
+import type { ComposeSettings } from "../../../scenario/servers/compose.ts";
 import { Secrets } from "../../../text/secrets.ts";
 import { reportImages, reportInputs, reportPaths } from "../../common/inputs.ts";
 import type { ComposeFile } from "../../images/compose/read.ts";

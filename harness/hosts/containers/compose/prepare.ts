@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { dirname, resolve } from "node:path";
-import type { ComposeSettings } from "../../../scenario/values/compose.ts";
+import type { ComposeSettings } from "../../../scenario/servers/compose.ts";
 import { notTested, warning } from "../../../text/notes.ts";
 import { forReaders, Secrets } from "../../../text/secrets.ts";
 import { didYouMean } from "../../../text/suggest.ts";

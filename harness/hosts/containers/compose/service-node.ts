@@ -3,9 +3,9 @@
 import { createHash } from "node:crypto";
 import { setupFormatOf } from "../../../compat/formats.ts";
 import type { NodeId } from "../../../protocol.ts";
-import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import type { BundledApp } from "../../apps/bundled-app.ts";
 import { hostOf } from "../../apps/executables/first-disk.ts";
 import { noteInput } from "../../apps/executables/inputs.ts";

@@ -1,7 +1,7 @@
 /** The Services, pods and Secrets of manifests, as a connection string refers to them. */
 
 import type { NodeId } from "../../../protocol.ts";
-import type { KubernetesSettings } from "../../../scenario/values/kubernetes.ts";
+import type { KubernetesSettings } from "../../../scenario/servers/kubernetes.ts";
 import { NotInstalledError } from "../../images/error.ts";
 import type { Connectable } from "../common/platform.ts";
 import type { Manifests } from "./manifests/model.ts";

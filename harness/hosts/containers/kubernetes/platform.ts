@@ -1,7 +1,7 @@
 /** The pods and Services of one version of an app. */
 
 import type { NodeId } from "../../../protocol.ts";
-import type { KubernetesSettings } from "../../../scenario/values/kubernetes.ts";
+import type { KubernetesSettings } from "../../../scenario/servers/kubernetes.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import { Secrets } from "../../../text/secrets.ts";
 import type { ContainerTraits, VersionComparison, VersionContext } from "../../../worlds/world.ts";

@@ -1,8 +1,8 @@
 /** The nodes of a role that are the pods of one workload, or the node that stands for a Service. */
 
-import type { MachineContext } from "../../../sim/contract/machine.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import type { BundledApp, Environment } from "../../apps/bundled-app.ts";
 import { noteInput } from "../../apps/executables/inputs.ts";
 import { startExecutable } from "../../apps/executables/launch.ts";

@@ -1,6 +1,6 @@
 /** Checks an app's manifests, unpacks their images, and describes their roles. */
 
-import { type KubernetesSettings, mainPathOf } from "../../../scenario/values/kubernetes.ts";
+import { type KubernetesSettings, mainPathOf } from "../../../scenario/servers/kubernetes.ts";
 import { notTested, warning } from "../../../text/notes.ts";
 import { Secrets, withNames } from "../../../text/secrets.ts";
 import { didYouMean } from "../../../text/suggest.ts";

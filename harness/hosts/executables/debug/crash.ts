@@ -2,7 +2,7 @@
 
 import { constants } from "node:os";
 import { basename } from "node:path/posix";
-import type { CallStack, StackFrame } from "../../../sim/model/servers.ts";
+import type { CallStack, StackFrame } from "../../../sim/servers/activity.ts";
 import { shortened } from "../../../text/data.ts";
 import { parseLogLine } from "../../../text/log-lines.ts";
 import { remark } from "../../machine/activity.ts";
@@ -248,7 +248,7 @@ export class Crashes {
     this.kernel.part(Warnings).onWarning?.(`a thread of ${process.executable.replace(/^.*\//, "")} has had ${what}`);
   }
 
-  /** Reports find these lines: see report/failure/stack-traces.ts. */
+  /** Reports find these lines: see report/servers/failure/stack-traces.ts. */
   private log(thread: Thread, message: string, stack: CallStack): void {
     const { host } = this.kernel;
     host.ctx.logEvent(`Crash in thread ${this.kernel.part(ThreadDelays).labelOf(thread)}: ${message}`, { kind: "thread-crash" });

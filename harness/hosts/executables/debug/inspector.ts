@@ -1,7 +1,7 @@
 /** What reports and debuggers may ask about the programs of a machine. No question changes the run. */
 
-import type { WaitingGoroutines } from "../../../sim/model/goroutines.ts";
-import type { CallStack } from "../../../sim/model/servers.ts";
+import type { CallStack } from "../../../sim/servers/activity.ts";
+import type { WaitingGoroutines } from "../../../sim/servers/goroutines.ts";
 import { Output } from "../../syscalls/output.ts";
 import { isDelay } from "../delays/thread-delays.ts";
 import type { ProcessTable, Thread } from "../tasks/tasks.ts";

@@ -1,7 +1,7 @@
 /** The stack of a thread, with names and source lines. */
 
 import { basename, join } from "node:path/posix";
-import type { CallStack, StackFrame } from "../../../sim/model/servers.ts";
+import type { CallStack, StackFrame } from "../../../sim/servers/activity.ts";
 import { cached, ourCacheFolder } from "../../common/cache.ts";
 import { hashOfContents } from "../files/hashes.ts";
 import type { Thread } from "../tasks/tasks.ts";

@@ -1,7 +1,7 @@
 /** Lists where the threads of a machine wait at the end of a run, and finds a cycle of pthread mutexes. */
 
 import type { NodeId } from "../../../protocol.ts";
-import { findCycle, type GoroutineGroup, type WaitingGoroutines } from "../../../sim/model/goroutines.ts";
+import { findCycle, type GoroutineGroup, type WaitingGoroutines } from "../../../sim/servers/goroutines.ts";
 import { FUTEX_PRIVATE_FLAG, FUTEX_WAIT, FUTEX_WAITERS } from "../../syscalls/abi/process.ts";
 import { FailedCalls } from "../../syscalls/exits/failed-calls.ts";
 import { ThreadDelays } from "../delays/thread-delays.ts";

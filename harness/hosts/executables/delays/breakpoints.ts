@@ -5,7 +5,7 @@
  */
 
 import { basename } from "node:path/posix";
-import type { DelaySite } from "../../../sim/model/delays.ts";
+import type { DelaySite } from "../../../sim/servers/delays.ts";
 import { SI_KERNEL, SIGTRAP } from "../../syscalls/abi/signals.ts";
 import type { Kernel } from "../../syscalls/kernel.ts";
 import { codeIn } from "../debug/code-files.ts";

@@ -1,7 +1,7 @@
 /** Finds the instructions at which a program's own source lines lock, unlock or use an atomic. */
 
 import type { Instruction } from "iced-x86";
-import { afterUnlock } from "../../../sim/model/delays.ts";
+import { afterUnlock } from "../../../sim/servers/delays.ts";
 import { printing } from "../../machine/printing.ts";
 import { demangle, type SourceFrame, sourceFramesAt } from "../debug/binutils.ts";
 import type { CodeFile } from "../debug/code-files.ts";

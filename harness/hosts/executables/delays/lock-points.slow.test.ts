@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import type { Cluster } from "../../../sim/cluster.ts";
-import { callOf } from "../../../sim/model/delays.ts";
+import { callOf } from "../../../sim/servers/delays.ts";
 import { unsupportedPlatform } from "../limits.ts";
 import { compiledPrograms } from "../testing/compiled.ts";
 import { hasPrograms } from "../testing/id-servers.ts";

@@ -1,8 +1,8 @@
 /** The delay points of one machine's programs. Asks the faults how long a thread that has reached one must wait. */
 
 import { earlierDelayedCalls } from "../../../compat/formats.ts";
-import { type DelaySite, type NodeDelays, type SitePass, withoutNumbers } from "../../../sim/model/delays.ts";
-import type { CallStack } from "../../../sim/model/servers.ts";
+import type { CallStack } from "../../../sim/servers/activity.ts";
+import { type DelaySite, type NodeDelays, type SitePass, withoutNumbers } from "../../../sim/servers/delays.ts";
 import { stackRecorder } from "../../machine/call-stacks.ts";
 import { wordIn } from "../../syscalls/abi/structures.ts";
 import type { Kernel } from "../../syscalls/kernel.ts";

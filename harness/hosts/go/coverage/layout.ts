@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { basename, join, posix } from "node:path";
-import type { CodeBlock, CodeFile, CodeFunction } from "../../../sim/model/servers.ts";
+import type { CodeBlock, CodeFile, CodeFunction } from "../../../sim/servers/activity.ts";
 import { Elf, SHT_SYMTAB } from "../../executables/elf/elf.ts";
 import { contentsOf } from "../../syscalls/files/read-only-file.ts";
 

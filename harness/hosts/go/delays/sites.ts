@@ -1,9 +1,9 @@
 /** The delay points of one Go process. Passes the questions of points.go to the faults that delay its goroutines. */
 
 import { posix } from "node:path";
-import type { MachineContext } from "../../../sim/contract/machine.ts";
-import type { DelaySite } from "../../../sim/model/delays.ts";
-import type { CallStack } from "../../../sim/model/servers.ts";
+import type { CallStack } from "../../../sim/servers/activity.ts";
+import type { DelaySite } from "../../../sim/servers/delays.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import type { SourceRoots } from "../../machine/go-panic.ts";
 import { noDelay, operations } from "./edits.ts";
 

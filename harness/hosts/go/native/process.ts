@@ -6,7 +6,7 @@
 import { basename } from "node:path";
 import { getSystemErrorName } from "node:util";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
-import type { CallStack } from "../../../sim/model/servers.ts";
+import type { CallStack } from "../../../sim/servers/activity.ts";
 import type { Crash } from "../../machine/crash.ts";
 import { silentExit } from "../../machine/crash.ts";
 import { panicIn, recoveredPanicIn } from "../../machine/go-panic.ts";

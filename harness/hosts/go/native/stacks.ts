@@ -1,6 +1,6 @@
 /** The stacks that runtime/stacks.go sends before the system calls of a Go process. */
 
-import type { CallStack, StackFrame } from "../../../sim/model/servers.ts";
+import type { CallStack, StackFrame } from "../../../sim/servers/activity.ts";
 import { type GoSources, sourceOf } from "../delays/sites.ts";
 
 /** Of the standard library, only the function that the program has called is kept. */

@@ -1,6 +1,6 @@
 /** Follows the events of the gate: records the steps of each request, and decides by a schedule which held statement is released next. */
 
-import type { HoldState, Schedule } from "../../../worlds/schedule.ts";
+import type { HoldState, Schedule } from "../../../worlds/servers/schedule.ts";
 import { Activities } from "../../common/activities.ts";
 import type { News } from "../orders.ts";
 import type { GateNews, StatementNews } from "./messages.ts";

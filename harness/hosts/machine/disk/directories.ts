@@ -3,7 +3,7 @@
  * to a large directory is stored as a revision of the record before it, and so costs the same however many names there are.
  */
 
-import type { Drive } from "../../../sim/contract/machine.ts";
+import type { Drive } from "../../../sim/servers/machine.ts";
 import type { Entry, Image } from "./image.ts";
 import { type Overlay, overlaid } from "./overlay.ts";
 

@@ -1,7 +1,7 @@
 /** The interface of a disk model: what a file system guarantees in a power cut. */
 
-import type { DiskCrash, MachineNode } from "../../../sim/contract/machine.ts";
 import type { Cover } from "../../../sim/contract/write-order.ts";
+import type { DiskCrash, MachineNode } from "../../../sim/servers/machine.ts";
 import type { Change } from "./changes.ts";
 import type { Contents } from "./contents.ts";
 import type { Range } from "./extents.ts";

@@ -3,8 +3,8 @@
  * reference lists each rule with its source.
  */
 
-import type { DiskCrash, Remains } from "../../../sim/contract/machine.ts";
 import { type Cover, type DiskWrite, isJournaled, journal } from "../../../sim/contract/write-order.ts";
+import type { DiskCrash, Remains } from "../../../sim/servers/machine.ts";
 import { type Change, endOf, isAppend, isWrite, rangeOf } from "./changes.ts";
 import type { Contents } from "./contents.ts";
 import { changeOf, withDependencies, writesTo } from "./dependencies.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { DiskContents } from "../../../sim/contract/machine.ts";
+import type { DiskContents } from "../../../sim/servers/machine.ts";
 import { partOf } from "./changes.ts";
 import { makeImage } from "./image.ts";
 import { findLosses } from "./losses.ts";

@@ -1,8 +1,8 @@
 /** Finds what a power cut did to each path, by comparing the disk before it with the disk after it. Only reports need this. */
 
-import type { DiskContents } from "../../../sim/contract/machine.ts";
 import type { DiskWrite } from "../../../sim/contract/write-order.ts";
-import type { PathLoss } from "../../../sim/model/servers.ts";
+import type { PathLoss } from "../../../sim/servers/activity.ts";
+import type { DiskContents } from "../../../sim/servers/machine.ts";
 import { type Change, endOf, isAppend, isWrite, originOf } from "./changes.ts";
 import { changeOf } from "./dependencies.ts";
 import { type Names, namesIn, recordOf, withAttached } from "./directories.ts";

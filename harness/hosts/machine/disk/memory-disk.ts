@@ -1,7 +1,7 @@
 /** A disk that is only memory: no fault reaches it, and nothing records its writes. */
 
 import type { Disk, Log } from "../../../protocol.ts";
-import type { Drive } from "../../../sim/contract/machine.ts";
+import type { Drive } from "../../../sim/servers/machine.ts";
 
 export function memoryDisk(): Disk {
   const records = new Map<string, unknown>();

@@ -5,8 +5,8 @@
 
 import { dirname } from "node:path/posix";
 import type { Disk } from "../../../protocol.ts";
-import type { Drive } from "../../../sim/contract/machine.ts";
-import type { NameChange } from "../../../sim/model/servers.ts";
+import type { NameChange } from "../../../sim/servers/activity.ts";
+import type { Drive } from "../../../sim/servers/machine.ts";
 import { Directories, type NameChanges, type Names, recordOf } from "./directories.ts";
 import type { DiskModel } from "./disk-model.ts";
 import { FileError } from "./file-error.ts";

@@ -1,6 +1,6 @@
 /** The present path of each file, for the trace. The disk knows a file only by its id, which is the path under which it was created. */
 
-import type { NameChange } from "../../../sim/model/servers.ts";
+import type { NameChange } from "../../../sim/servers/activity.ts";
 import type { Names } from "./directories.ts";
 import type { Entry, Image } from "./image.ts";
 

@@ -3,7 +3,7 @@
  * whole, so each holds what it held at some moment. Bytes that no unsynced change covers stay as they are.
  */
 
-import type { Remains } from "../../../sim/contract/machine.ts";
+import type { Remains } from "../../../sim/servers/machine.ts";
 import { type Change, endOf, isAppend, isWrite, partOf, rangeOf, type Write } from "./changes.ts";
 import { blockBytes, blockStart, blocksOf, type Extents, type Range } from "./extents.ts";
 

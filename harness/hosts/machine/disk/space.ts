@@ -1,6 +1,6 @@
 /** How much of a write fits on a disk that a fault has filled. */
 
-import type { Drive } from "../../../sim/contract/machine.ts";
+import type { Drive } from "../../../sim/servers/machine.ts";
 import { countOf } from "../../../text/count.ts";
 import type { Contents } from "./contents.ts";
 import { blockBytes } from "./extents.ts";

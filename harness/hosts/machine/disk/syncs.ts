@@ -1,7 +1,7 @@
 /** Tracks which changes of a simulated disk a sync has dealt with, and makes syncs slow or fail under faults. */
 
-import type { Drive } from "../../../sim/contract/machine.ts";
 import type { Cover } from "../../../sim/contract/write-order.ts";
+import type { Drive } from "../../../sim/servers/machine.ts";
 import { type Change, isWrite } from "./changes.ts";
 import { writesTo } from "./dependencies.ts";
 import { recordOf } from "./directories.ts";

@@ -1,7 +1,7 @@
 /** The addresses of nodes, and what a container platform adds to them. */
 
 import type { NodeId } from "../../../protocol.ts";
-import type { MachineContext } from "../../../sim/contract/machine.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 
 /** Where a connection leads. */
 export interface Destination {

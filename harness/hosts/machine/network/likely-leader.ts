@@ -1,7 +1,7 @@
 /** The selector `likely-leader` of Linux servers, which needs no facts. */
 
 import type { NodeId, Selector } from "../../../protocol.ts";
-import { likelyLeader } from "../../../sim/membership/likely-leader.ts";
+import { likelyLeader } from "../../../sim/servers/likely-leader.ts";
 import { icmpType, type Segment } from "./segment.ts";
 
 /** Looks only at what the programs of the first role send, since every kernel sends acknowledgements. */

@@ -1,7 +1,7 @@
 /** Finds the node behind a host name or an address, as one machine sees it. `ProcessHost` documents the methods. */
 
 import type { NodeId } from "../../../protocol.ts";
-import type { MachineContext } from "../../../sim/contract/machine.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import { type HostName, isLoopback, roleOfHost } from "../../common/hosts.ts";
 import { activity } from "../activity.ts";
 import { type Addressing, addressOf, type Caller, type Destination } from "./addressing.ts";

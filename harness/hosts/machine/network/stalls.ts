@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from "../../../protocol.ts";
-import type { MachineContext } from "../../../sim/contract/machine.ts";
+import type { MachineContext } from "../../../sim/servers/machine.ts";
 import { formatUs } from "../../../text/units.ts";
 import { activity, remark } from "../activity.ts";
 import { defaultTimeoutMs, type TrafficWatcher } from "./tcp.ts";

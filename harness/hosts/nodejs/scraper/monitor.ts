@@ -5,7 +5,7 @@ import { Monitor, type MonitorRun, type Scraped } from "../../../alerts/monitori
 import type { ScrapeJob } from "../../../alerts/monitoring/settings.ts";
 import type { Context, NodeId } from "../../../protocol.ts";
 import { leaveHandler } from "../../../sim/contract/guards.ts";
-import type { MachineContext, MachineOrder } from "../../../sim/contract/machine.ts";
+import type { MachineContext, MachineOrder } from "../../../sim/servers/machine.ts";
 import { EventLoop } from "../../machine/loop.ts";
 import { type Connection, type Segment, type SocketEnd, TcpStack } from "../../machine/network/tcp.ts";
 import { type HttpMessage, HttpReader } from "./http-reader.ts";

@@ -4,16 +4,16 @@ import type { TracedRun } from "../../../run/run.ts";
 import { isOfApp } from "../../../run/run.ts";
 import type { acceptanceFacts } from "../../../sim/model/membership.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { meanwhileText } from "../../servers/cause/delays.ts";
+import { occasionText } from "../../servers/cause/occasion.ts";
 import { eventWords, type OperationWords, type RecordOf } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
 import { count, formatRoughDuration } from "../../words/text.ts";
-import { meanwhileText } from "../delays.ts";
 import { groupBy } from "../group-by.ts";
 import type { CauseStep } from "../step.ts";
 import { isSearchFault, withoutFaultIds } from "../unnamed.ts";
 import { describeCrash, durationText, endOfStop } from "./crash.ts";
 import { effectsOfFaults, type FaultEffects } from "./effects.ts";
-import { occasionText } from "./occasion.ts";
 
 /** Up to `few` faults are all shown. Of more that shrinking has not shown to be needed, only the `ofMany` most relevant are. */
 const max = { few: 8, ofMany: 5, effectsAtNodes: 4, names: 3, pairs: 4 } as const;

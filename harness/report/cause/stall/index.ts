@@ -2,6 +2,7 @@
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import { isOfApp } from "../../../run/run.ts";
+import { sinceHeal } from "../../servers/cause/since-heal.ts";
 import { ms } from "../../words/text.ts";
 import { groupBy } from "../group-by.ts";
 import { lastingFaults } from "../lasting-faults.ts";
@@ -9,7 +10,6 @@ import { type Activity, activityOf } from "./activity.ts";
 import { describeMessages } from "./messages.ts";
 import { findMissingResponses } from "./missing-responses.ts";
 import { describeRepeat, findRepeats, type Repeat } from "./repeats.ts";
-import { sinceHeal } from "./since-heal.ts";
 import { describeNode } from "./standstill.ts";
 import { findSuspect } from "./suspect.ts";
 

@@ -2,11 +2,11 @@
 
 import type { RecordedOperation } from "../../../run/run.ts";
 import type { acceptanceFacts } from "../../../sim/model/membership.ts";
-import { servicesIn } from "../../words/containers.ts";
+import { endOf } from "../../servers/cause/linux/focus.ts";
+import { servicesIn } from "../../servers/words/containers.ts";
 import { messageName } from "../../words/messages.ts";
 import { ms, valuesOf, visible } from "../../words/text.ts";
 import { mentionedValues } from "../relevance.ts";
-import { endOf } from "../servers/focus.ts";
 import type { Activity } from "./activity.ts";
 import { times } from "./messages.ts";
 import type { MessagesWithoutResponse } from "./missing-responses.ts";

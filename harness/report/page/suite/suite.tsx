@@ -3,10 +3,10 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { OtherReport, SuitePage, SuiteRow } from "../../html/model.ts";
-import { describeCaveats } from "../../words/overview.ts";
+import { describeCaveats } from "../../servers/words/overview.ts";
 import { count } from "../../words/text.ts";
-import { ComparisonSection, maxDrawnCases } from "../disruptions/comparison.tsx";
-import { DisruptionsSection } from "../disruptions/table.tsx";
+import { ComparisonSection, maxDrawnCases } from "../servers/disruptions/comparison.tsx";
+import { DisruptionsSection } from "../servers/disruptions/table.tsx";
 import { CoverageSection } from "./coverage.tsx";
 import { SuiteRows } from "./suite-rows.tsx";
 

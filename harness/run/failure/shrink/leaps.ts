@@ -7,8 +7,8 @@
 import type { PlannedFault } from "../../../faults/fault.ts";
 import { Chance } from "../../../planner/common/chance.ts";
 import { itemOf } from "../../../planner/common/groups.ts";
-import { plannedUs, retimed } from "../../../worlds/postponed.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
+import { plannedUs, retimed } from "../../../worlds/servers/postponed.ts";
 import { withoutClient, withoutServers } from "./cluster.ts";
 import { removeIrrelevantParts } from "./lists.ts";
 import type { Best, Candidate, Search } from "./search.ts";

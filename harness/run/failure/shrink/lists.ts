@@ -2,7 +2,7 @@
 
 import type { PlannedFault } from "../../../faults/fault.ts";
 import type { PlannedOperation } from "../../../workloads/workload.ts";
-import { plannedUs } from "../../../worlds/postponed.ts";
+import { plannedUs } from "../../../worlds/servers/postponed.ts";
 import type { Candidate, Search } from "./search.ts";
 
 export type List = "faults" | "operations";

@@ -10,9 +10,9 @@
 
 import { alertsCheck } from "../../../alerts/monitoring/settings.ts";
 import { asExplicit, type Catalogue } from "../../../scenario/index.ts";
-import { withStartOf } from "../../../worlds/first-start.ts";
-import { postponed } from "../../../worlds/postponed.ts";
 import type { Plan, Scenario } from "../../../worlds/scenario.ts";
+import { withStartOf } from "../../../worlds/servers/first-start.ts";
+import { postponed } from "../../../worlds/servers/postponed.ts";
 import { prepare } from "../../prepare.ts";
 import { asCounterexample, type Prepared } from "../../prepared.ts";
 import type { Run } from "../../run.ts";

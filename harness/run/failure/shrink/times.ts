@@ -1,8 +1,8 @@
 /** Shrinks times: removes idle time, pins crashes to their exact place, and rounds numbers. */
 
 import type { PlannedFault } from "../../../faults/fault.ts";
-import { retimed } from "../../../worlds/postponed.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
+import { retimed } from "../../../worlds/servers/postponed.ts";
 import { round, shrinkNumber } from "./numbers.ts";
 import type { Candidate, Search } from "./search.ts";
 

@@ -3,7 +3,7 @@
 import { onRealProcesses, type Preemption, type Snapshot } from "../../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../../check/checkers/recording.ts";
 import { mergeContents, splitName } from "../../../hosts/common/store.ts";
-import { Schedule } from "../../../worlds/schedule.ts";
+import { Schedule } from "../../../worlds/servers/schedule.ts";
 import { type Call, isSuccess } from "../../races/call.ts";
 import { type AppRunner, type Experiment, overlapsIn, stoppedExecution } from "../../races/runner/runner.ts";
 import type { Execution, ExecutionOptions, RequestSequence } from "../../races/runner/sequence.ts";

@@ -10,7 +10,7 @@ import type { Entry } from "../../../../hosts/machine/disk/image.ts";
 import { S_IFDIR, S_IFIFO, S_IFLNK, S_IFREG, S_IFSOCK } from "../../../../hosts/syscalls/abi/files.ts";
 import { typeOfEntry } from "../../../../hosts/syscalls/files/disk-file.ts";
 import type { Disk, Log } from "../../../../protocol.ts";
-import type { DiskContents } from "../../../../sim/contract/machine.ts";
+import type { DiskContents } from "../../../../sim/servers/machine.ts";
 import type { Saved, SavedFile, SavedFolder } from "./tree.ts";
 
 const pieceBytes = 2 ** 20;

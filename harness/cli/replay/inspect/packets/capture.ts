@@ -5,8 +5,8 @@
 
 import { type Datagram, icmpType, type Segment } from "../../../../hosts/machine/network/segment.ts";
 import type { NodeId } from "../../../../protocol.ts";
-import { type AddressChange, addressChangesIn } from "../../../../report/words/addresses.ts";
-import { containerOf, withContainer } from "../../../../report/words/containers.ts";
+import { type AddressChange, addressChangesIn } from "../../../../report/servers/words/addresses.ts";
+import { containerOf, withContainer } from "../../../../report/servers/words/containers.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { formatUs } from "../../../../text/units.ts";
 import { addressBytes, icmpPacket, portUnreachablePacket, udpPacket } from "./ip.ts";

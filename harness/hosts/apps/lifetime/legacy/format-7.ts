@@ -1,6 +1,6 @@
 /** How format 7 grouped the servers, and what its control run changed. */
 
-import type { Healthy } from "../../../../sim/model/health.ts";
+import type { Healthy } from "../../../../sim/servers/health.ts";
 import type { Scenario } from "../../../../worlds/scenario.ts";
 import type { Grouping } from "../description.ts";
 import type { WatchedServer } from "../servers.ts";

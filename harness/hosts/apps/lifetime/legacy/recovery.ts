@@ -1,7 +1,7 @@
 /** The recovery in format 6: every server must run again, and listen if it did before in this run. */
 
 import type { Cluster } from "../../../../sim/index.ts";
-import { slowRecoveryUs } from "../../../../sim/model/health.ts";
+import { slowRecoveryUs } from "../../../../sim/servers/health.ts";
 import { formatUs } from "../../../../text/units.ts";
 import type { Setup } from "../../../../worlds/world.ts";
 import { remark } from "../../../machine/activity.ts";

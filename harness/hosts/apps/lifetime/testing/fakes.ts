@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../../../protocol.ts";
 import type { Stop } from "../../../../sim/model/budgets.ts";
-import type { Ability } from "../../../../sim/model/health.ts";
+import type { Ability } from "../../../../sim/servers/health.ts";
 import type { Program } from "../../../machine/process.ts";
 import { starts } from "../../../machine/restart-invariant.ts";
 import { listening, type PresentAbility, runningPrograms } from "../abilities.ts";

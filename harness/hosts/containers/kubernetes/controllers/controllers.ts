@@ -1,7 +1,7 @@
 /** Starts the rollouts that faults ask for, one for each workload, and keeps them going. */
 
 import type { NodeId } from "../../../../protocol.ts";
-import type { Controllers, RolloutRequest } from "../../../../sim/model/orchestrator.ts";
+import type { Controllers, RolloutRequest } from "../../../../sim/servers/orchestrator.ts";
 import type { Workload } from "../manifests/model.ts";
 import type { PodSlot } from "../pod-slot.ts";
 import { type ControllerSite, WorkloadRollout } from "./rollout.ts";

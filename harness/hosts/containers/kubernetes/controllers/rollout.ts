@@ -1,6 +1,6 @@
 /** The rollout of one workload. It carries out what `strategies.ts` decides. */
 
-import type { RolloutRequest } from "../../../../sim/model/orchestrator.ts";
+import type { RolloutRequest } from "../../../../sim/servers/orchestrator.ts";
 import { remark } from "../../../machine/activity.ts";
 import type { RunView } from "../../common/platform.ts";
 import type { Strategy, Workload } from "../manifests/model.ts";

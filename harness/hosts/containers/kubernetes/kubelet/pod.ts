@@ -1,7 +1,7 @@
 /** A pod as the process of its machine. It starts and stops its containers in order, as the kubelet's `SyncPod` does, and reports its readiness. */
 
-import type { ContainerKill, StopOrder } from "../../../../sim/contract/machine.ts";
-import type { CallStack } from "../../../../sim/model/servers.ts";
+import type { CallStack } from "../../../../sim/servers/activity.ts";
+import type { ContainerKill, StopOrder } from "../../../../sim/servers/machine.ts";
 import type { ExecutableProcess } from "../../../executables/process.ts";
 import { EventLoop } from "../../../machine/loop.ts";
 import type { ContainerGroup, Exit, Process, ProcessHost, Program } from "../../../machine/process.ts";

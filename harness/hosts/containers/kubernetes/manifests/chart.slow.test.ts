@@ -9,7 +9,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import type { KubernetesSettings } from "../../../../scenario/values/kubernetes.ts";
+import type { KubernetesSettings } from "../../../../scenario/servers/kubernetes.ts";
 import { epochUs } from "../../../../sim/node/clock.ts";
 import { NotInstalledError } from "../../../images/error.ts";
 import { findHelm } from "./helm.ts";

@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
-import { type KubernetesSettings, withKubernetesPaths } from "../../../../scenario/values/kubernetes.ts";
+import { type KubernetesSettings, withKubernetesPaths } from "../../../../scenario/servers/kubernetes.ts";
 import { defaultEpochMs } from "../../../../sim/node/clock.ts";
 import { notTested } from "../../../../text/notes.ts";
 import type { Variables } from "../../../../text/secrets.ts";

@@ -1,6 +1,6 @@
 /** Small manifests for the tests of the reader. */
 
-import type { KubernetesSettings } from "../../../../../scenario/values/kubernetes.ts";
+import type { KubernetesSettings } from "../../../../../scenario/servers/kubernetes.ts";
 import type { Manifests, PodContainer, PodIdentity, PodSpec } from "../model.ts";
 import { manifestsIn } from "../read.ts";
 

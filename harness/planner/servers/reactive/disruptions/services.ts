@@ -1,0 +1,146 @@
+/** The standard disruptions of an HTTP service, which go through each service of its stack by name. */
+
+import { type RowName, type ServiceDisruptionName, serviceDisruptionNames } from "../../../../check/servers/disruptions.ts";
+import type { NodeId } from "../../../../protocol.ts";
+import { formatUs } from "../../../../text/units.ts";
+import type { ReactivePlan } from "../../../../worlds/scenario.ts";
+import type { Service } from "../../../../worlds/servers/services.ts";
+import { linksBetween } from "../outages.ts";
+import { isPod, stopWordOf } from "../stops.ts";
+import { type Action, inapplicable, isExcluded, type RowDefinition, type Untested } from "./actions.ts";
+import type { DisruptionRun } from "./disruption-run.ts";
+import { restart, restartByHand, restartInTurn } from "./restarts.ts";
+
+/** The table of a service takes at most so many runs. */
+export const maxRuns = 5;
+/** A service is cut off for this long, in µs. After a longer time, the back-off of TCP would dominate the figure. */
+const cutOffUs = 10_000_000;
+/** A service is down for this long, in µs, which outlasts the usual retries of drivers. */
+const outageUs = 60_000_000;
+
+type PlanFacts = Pick<ReactivePlan, "containers" | "items" | "longestOutageUs">;
+
+/** These facts decide which rows a table has. */
+export interface Stack extends PlanFacts {
+  /** Faults may strike these services. */
+  readonly services: readonly Service[];
+  /** Clients send their requests to these servers, directly or through a Service. */
+  readonly fronts: readonly NodeId[];
+}
+
+interface ServiceDisruption {
+  isListed(service: Service, stack: Stack): boolean;
+  /** Returns the label without the name of the service. */
+  predicate(service: Service, plan: PlanFacts): string;
+  othersShouldServe?(service: Service, plan: PlanFacts): boolean;
+  play(run: DisruptionRun, service: Service): Action | Untested;
+}
+
+const hasReplicas = ({ nodes }: Service): boolean => nodes.length > 1;
+const hasPods = ({ nodes }: Service, plan: PlanFacts): boolean => isPod(plan, nodes[0]!);
+const isFront = ({ nodes }: Service, { fronts }: Stack): boolean => nodes.some((node) => fronts.includes(node));
+
+function isRolled(service: Service, { containers }: PlanFacts): boolean {
+  return hasReplicas(service) || containers?.[service.nodes[0]!]?.hasSurge === true;
+}
+
+const serviceDisruptions: Readonly<Record<ServiceDisruptionName, ServiceDisruption>> = {
+  restart: {
+    isListed: ({ nodes }, stack) => stopWordOf(stack, nodes[0]!) in stack.items,
+    predicate(service, plan) {
+      if (isRolled(service, plan)) return "rolling restart";
+      return hasPods(service, plan) ? "is recreated" : "stops and starts";
+    },
+    othersShouldServe: isRolled,
+    play(run, service) {
+      if (isRolled(service, run.plan)) return restartInTurn(run, service.nodes);
+      return restartOne(run, service, stopWordOf(run.plan, service.nodes[0]!));
+    },
+  },
+  kill: {
+    isListed: (_service, { items }) => "kill" in items,
+    predicate: (service) => (hasReplicas(service) ? "one is killed" : "is killed and restarts"),
+    othersShouldServe: hasReplicas,
+    play: (run, service) => restartOne(run, service, "kill"),
+  },
+  recreate: {
+    // The restart of a pod has already replaced it.
+    isListed: (service, stack) => "recreate" in stack.items && !hasPods(service, stack),
+    predicate: (service) => (hasReplicas(service) ? "each is recreated in turn" : "is recreated"),
+    othersShouldServe: hasReplicas,
+    play: (run, { nodes }) => findExcluded(run, "recreate", nodes) ?? restartByHand(run, nodes, "recreate"),
+  },
+  "cut-off": {
+    isListed: (_service, { items, services }) => "partition" in items && services.length > 1,
+    predicate: () => "is cut off",
+    play: cutOff,
+  },
+  outage: {
+    // Only the clients would notice that a front is away for long.
+    isListed: (service, stack) => "kill" in stack.items && !isFront(service, stack),
+    predicate: (_service, { longestOutageUs = outageUs }) => `is down for ${formatUs(Math.min(outageUs, longestOutageUs))}`,
+    play: keepDown,
+  },
+};
+
+/** Returns the rows of each run. The fronts come last, since most failures follow the restart of a dependency. */
+export function serviceRuns(stack: Stack): RowName[][] {
+  const ordered = stack.services.toSorted((a, b) => Number(isFront(a, stack)) - Number(isFront(b, stack)));
+  const runs = Array.from({ length: maxRuns }, (): RowName[] => []);
+  for (const [i, service] of ordered.entries()) {
+    const kinds = serviceDisruptionNames.filter((kind) => serviceDisruptions[kind].isListed(service, stack));
+    const index = Math.floor((i * maxRuns) / ordered.length);
+    runs[index]!.push(...kinds.map((kind): RowName => `${service.name}:${kind}`));
+  }
+  return runs.filter(({ length }) => length > 0);
+}
+
+/** `name` must be among the `serviceRuns` of the plan. */
+export function serviceRowOf(plan: ReactivePlan, name: RowName): RowDefinition {
+  const colon = name.lastIndexOf(":");
+  const service = plan.disruptions!.services!.find((one) => one.name === name.slice(0, colon))!;
+  const { predicate, othersShouldServe, play } = serviceDisruptions[name.slice(colon + 1) as ServiceDisruptionName];
+  return {
+    service: service.name,
+    label: () => `${service.name}: ${predicate(service, plan)}`,
+    othersShouldServe: othersShouldServe?.(service, plan) === true,
+    play: (run) => play(run, service),
+  };
+}
+
+function findExcluded(run: DisruptionRun, word: string, nodes: readonly NodeId[]): Untested | undefined {
+  const excluded = nodes.find((node) => !run.allows(word, node));
+  return excluded === undefined ? undefined : isExcluded(excluded);
+}
+
+/** It takes the busiest replica, because the others may be standbys. */
+function restartOne(run: DisruptionRun, { name, nodes }: Service, word: string): Action | Untested {
+  const { sends } = run.requests.traffic;
+  const allowed = nodes.filter((node) => run.allows(word, node));
+  const [busiest] = allowed.toSorted((a, b) => (sends.get(b) ?? 0) - (sends.get(a) ?? 0));
+  if (busiest === undefined) return isExcluded(name);
+  restart(run, word, busiest);
+  return { servers: [busiest] };
+}
+
+/** The replicas still reach each other, and clients still reach them. */
+function cutOff(run: DisruptionRun, { name, nodes }: Service): Action | Untested {
+  const others = run.list.services!.flatMap((other) => (other.name === name ? [] : other.nodes));
+  const params = { links: linksBetween(nodes, others) };
+  // A server that faults spare keeps its links, so the row would claim too much if that uses the service.
+  const { sendsOnLinks } = run.requests.traffic;
+  const isUsed = (run.list.spared ?? []).some((other) => nodes.some((node) => sendsOnLinks.has(`${other} ${node}`)));
+  if (isUsed || !run.permits("partition", params)) return inapplicable(`an exclusion keeps ${name} from being cut off`);
+  return hold(run, nodes, cutOffUs, run.begin("partition", params));
+}
+
+function keepDown(run: DisruptionRun, { nodes }: Service): Action | Untested {
+  return findExcluded(run, "kill", nodes) ?? hold(run, nodes, outageUs, run.begin("kill", { nodes, disk: "keep" }));
+}
+
+/** Calls `end` after this time, in µs. */
+function hold(run: DisruptionRun, servers: readonly NodeId[], forUs: number, end: () => void): Action {
+  run.load.writeDuringOutage(run.endOfOutage(forUs));
+  end();
+  return { servers, outageEndUs: run.stage.nowUs };
+}

@@ -1,0 +1,57 @@
+/** The story of a job that is never done shows what each process was left with. */
+
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
+import { prepareFile, writeFiles } from "../../../hosts/nodejs/testing/project.ts";
+import { runTraced } from "../../../run/simulate.ts";
+import { lastLinesOf } from "./last-lines.ts";
+
+const root = mkdtempSync(join(tmpdir(), "seedquake-stuck-"));
+const project = join(root, "project");
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+symlinkSync(resolve("node_modules"), join(root, "node_modules"), "junction");
+// As npm installs "pg-old": "npm:pg".
+cpSync(resolve("node_modules/pg"), join(project, "node_modules/pg-old"), { recursive: true });
+
+writeFiles(project, {
+  "package.json": '{ "type": "module" }',
+  "api.js": `import { createServer } from "node:http"; createServer((_, response) => response.end("[]")).listen(3000);`,
+  "worker.js": `import pg from "pg-old";
+    const pool = new pg.Pool({ host: "db" }), [a, b, c] = [await pool.connect(), await pool.connect(), await pool.connect()];
+    await Promise.all([a.query("begin"),
+      a.query("select pg_advisory_xact_lock(7)")]);
+    await c.query("begin"); await c.query("commit");
+    await b.query("select pg_advisory_lock(7)");`,
+  "mailer.js": `import { connect } from "node:net";
+    connect(25, "api").on("error", () => { console.log("giving up"); setInterval(() => console.log("idle"), 500); });`,
+  "own.app.js": `import { defineApp, postgres } from "seedquake/app";
+    export default defineApp({
+      roles: { api: { entry: "./api.js" }, worker: { entry: "./worker.js" }, mailer: { entry: "./mailer.js" }, db: postgres() },
+      operate: async () => (await fetch("http://api:3000")).json() });`,
+  "jobs.yaml": "app: ./own.app.js\nclients: 1\nworkload: { jobs: { operations: 8, within: 1s } }\nstrategy: random\n",
+});
+
+it("shows refused attempts, held connections, open transactions and output, with source lines under an npm alias", async () => {
+  const prepared = await prepareFile(join(project, "jobs.yaml"));
+  const run = await inMacrotask(() => runTraced(prepared, 1));
+  expect(run.violation).toMatchObject({ check: "done-once", code: "lost" });
+  const lines = lastLinesOf(run).map((line) => line.replace(/[\d.]+ ms/g, "T").replace(/\d+ times/, "N times"));
+  expect(lines.filter(Boolean)).toEqual([
+    "mailer at the end:",
+    "  last connection attempt to api:25 at T (mailer.js:2): refused at T",
+    "  no open connection to api",
+    "mailer printed last:",
+    "  giving up",
+    "  idle (N times)",
+    "worker at the end:",
+    "  last connection attempt to db:5432 at T (worker.js:2): still open",
+    "  3 open connections to db",
+    "  transaction open on db since T; last statement at T: select pg_advisory_xact_lock(7) (worker.js:4)",
+    "  waiting for a lock of worker since T on db: select pg_advisory_lock(7) (worker.js:6)",
+    "api printed last:",
+    "  listens on port 3000",
+  ]);
+});

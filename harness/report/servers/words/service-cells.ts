@@ -1,0 +1,78 @@
+/** Words the figures of one row in the table of an HTTP service, as its limits judge them. */
+
+import {
+  type Disruption,
+  judgedFailures,
+  type RequestCounts,
+  type Sample,
+  samplesOf,
+  worstBy,
+  worstSample,
+} from "../../../check/servers/disruptions.ts";
+import { downtimeUs } from "../../../run/metrics/figures.ts";
+import type { FigureName, Limit } from "../../../worlds/scenario.ts";
+import { cut, visible } from "../../words/text.ts";
+import { describeResumption, range, seconds } from "./disruption-cells.ts";
+
+const afterFault = "after it returned";
+const overLimitMark = " [over limit]";
+const maxErrorLength = 160;
+
+interface Cell {
+  readonly text: string;
+  /** This is the worst sample, if it exceeds the limit. */
+  readonly excess?: Sample;
+}
+
+function limitOn(name: FigureName, limits: readonly Limit[]): number {
+  return limits.find(({ figure }) => figure === name)?.most ?? Number.POSITIVE_INFINITY;
+}
+
+function cellOf(text: string, worst: Sample, isOverLimit: boolean): Cell {
+  return isOverLimit ? { text: text + overLimitMark, excess: worst } : { text };
+}
+
+function describeTimes(fastest: Sample, slowest: Sample): string {
+  const min = seconds(downtimeUs(fastest));
+  if (slowest.resumption.kind === "uninterrupted") return "no interruption";
+  if (fastest.resumption.kind === "never") return "never";
+  if (slowest.resumption.kind === "never") return `${min} s to never`;
+  const times = `${range(min, seconds(downtimeUs(slowest)))} s`;
+  return slowest.afterFaultUs === undefined ? times : `${times} ${afterFault}`;
+}
+
+/** Its text is "0.5 s", "2.6 s after it returned" or "0.5 to 0.9 s in 3 runs". */
+export function resumptionCell(row: Disruption, limits: readonly Limit[]): Cell {
+  if (row.resumption.kind === "untested") return { text: describeResumption(row) };
+  const slowest = worstSample(row, downtimeUs)!;
+  const fastest = worstBy(samplesOf(row), (sample) => -downtimeUs(sample))!;
+  const runs = row.samples === undefined ? "" : ` in ${row.samples.count} runs`;
+  const isOverLimit = downtimeUs(slowest) > limitOn("requests-resume", limits);
+  const caveat = row.caveat === undefined ? "" : `, but ${visible(row.caveat)}`;
+  return cellOf(describeTimes(fastest, slowest) + runs + caveat, slowest, isOverLimit);
+}
+
+/** Its text is "4 of 210", "0 to 4 of 210", "44 of 90 (3 after it returned)" or "all". */
+export function failuresCell(row: Disruption, limits: readonly Limit[]): Cell {
+  const worst = worstSample(row, judgedFailures);
+  if (worst === undefined || row.resumption.kind === "untested") return { text: "" };
+  const counts = samplesOf(row).flatMap(({ requests }) => requests ?? []);
+  const { failed, sent } = worstBy(counts, (one) => one.failed)!;
+  const minFailed = Math.min(...counts.map((one) => one.failed));
+  const judged = judgedFailures(worst)!;
+  const limit = limitOn("failed-requests", limits);
+  const haveAllFailed = failed > 0 && counts.every((one) => one.failed === one.sent);
+  // A reader needs the number if a limit judges it.
+  if (haveAllFailed && !Number.isFinite(limit)) return { text: "all" };
+  let text = `${range(minFailed, failed)} of ${sent}`;
+  const upTo = row.samples !== undefined && judged > 0 ? "up to " : "";
+  if (judged < failed) text += ` (${upTo}${judged} ${afterFault})`;
+  return cellOf(text, worst, judged > limit);
+}
+
+/** Returns a line such as "3 x timed out" for each kind of error. */
+export function errorLines({ failed, errors = [] }: Omit<RequestCounts, "sent">): string[] {
+  const lines = errors.map(({ count, reason }) => `${count} x ${cut(visible(reason), maxErrorLength)}`);
+  const others = errors.reduce((left, { count }) => left - count, failed);
+  return others > 0 && lines.length > 0 ? [...lines, `${others} x other errors`] : lines;
+}

@@ -1,0 +1,19 @@
+/** Whether a failure needs a container of a compose file to get another address. A new pod always gets one. */
+
+import type { Prepared } from "../../prepared.ts";
+import type { TracedRun } from "../../run.ts";
+import { runOnce } from "../../simulate.ts";
+
+/** Runs the plan of a failure with addresses that never change. Sets `needsNewAddress` if that run passes. */
+export function withKeptAddresses(prepared: Prepared, run: TracedRun): TracedRun {
+  if (run.violation === undefined) return run;
+  const hasMoved = run.trace.some(
+    (record) =>
+      record.kind === "log" &&
+      record.event?.kind === "address" &&
+      prepared.world.containers?.get(record.node)?.isReplacedAtStop === false,
+  );
+  if (!hasMoved) return run;
+  const { violation, unknown } = runOnce({ ...prepared, keepsAddresses: true }, run.seed, { plan: run.plan, reuses: "run" });
+  return violation === undefined && unknown === undefined ? { ...run, needsNewAddress: true } : run;
+}

@@ -1,0 +1,38 @@
+/** Counts how the requests to a service have failed. */
+
+import type { RecordedOperation } from "../../check/checkers/recording.ts";
+import type { Disruption, RequestError } from "../../check/servers/disruptions.ts";
+
+/** A row keeps so many kinds of error. */
+const maxErrors = 3;
+
+/** Two errors are of one kind if they differ only in ids, times or addresses. */
+function kindOf(reason: string): string {
+  const status = /(?<!\S)[1-5]\d\d(?![\w.])/.exec(reason)?.[0] ?? "";
+  return `${status} ${reason.replace(/[\w-]*\d[\w-]*/g, "#")}`;
+}
+
+/** Returns the first error of each kind among these requests, the most frequent first. */
+export function errorsOf(requests: readonly RecordedOperation[]): RequestError[] {
+  const byKind = new Map<string, RequestError>();
+  for (const request of requests) {
+    const reason = request.timedOut ? "timed out" : request.reason;
+    if (request.outcome === "ok" || reason === undefined) continue;
+    const known = byKind.get(kindOf(reason)) ?? { reason, count: 0 };
+    byKind.set(kindOf(reason), { ...known, count: known.count + 1 });
+  }
+  return [...byKind.values()].sort((a, b) => b.count - a.count);
+}
+
+/** Adds the errors to a row of a service that was tested in this period. */
+export function withRequestErrors(
+  row: Disruption,
+  period: { readonly fromUs: number; readonly toUs: number } | undefined,
+  history: readonly RecordedOperation[],
+): Disruption {
+  const { requests } = row;
+  if (period === undefined || requests === undefined || requests.failed === 0) return row;
+  const { fromUs, toUs } = period;
+  const own = history.filter(({ invokedAtUs }) => invokedAtUs >= fromUs && invokedAtUs < toUs);
+  return { ...row, requests: { ...requests, errors: errorsOf(own).slice(0, maxErrors) } };
+}

@@ -1,0 +1,57 @@
+/** Warns of the services that have stopped talking after a disruption. */
+
+import type { Disruption } from "../../check/servers/disruptions.ts";
+import { isSameLink } from "../../planner/servers/reactive/services/messages.ts";
+import type { Remark } from "../../sim/model/remarks.ts";
+import { formatUs } from "../../text/units.ts";
+import type { Plan } from "../../worlds/scenario.ts";
+import type { RegularLink, Silence } from "../../worlds/servers/services.ts";
+import type { Stage } from "../../worlds/servers/stage.ts";
+import type { PlayedRecording, WorldOptions } from "../../worlds/world.ts";
+import type { Prepared } from "../prepared.ts";
+import { measureServiceOf } from "./replication.ts";
+
+export type RecordRun = (prepared: Prepared, seed: number, options: WorldOptions & { readonly plan: Plan }) => PlayedRecording;
+
+/**
+ * Adds a remark for each silence that the faults have caused. Traffic may also end by itself, as when a
+ * cache has warmed, so a run with the same requests and no faults must still have it at that time.
+ */
+export function withSilences(prepared: Prepared, seed: number, recording: PlayedRecording, record: RecordRun): PlayedRecording {
+  const { findings, playedPlan, remarks = [] } = recording;
+  const silences = findings?.silences ?? [];
+  if (silences.length === 0 || playedPlan === undefined) return recording;
+  const healAtUs = Math.max(...silences.map(({ sinceUs }) => sinceUs));
+  // The measurement numbers its requests as the director did.
+  const operations = playedPlan.operations.filter(({ atUs }) => atUs < healAtUs).map((one, i) => ({ ...one, id: `o${i + 1}` }));
+  const plan = { ...playedPlan, operations, faults: [], healAtUs };
+  let regular: readonly RegularLink[] = [];
+  const experiment = (stage: Stage): void => {
+    regular = measureServiceOf(prepared, plan, stage)?.traffic?.regular ?? [];
+  };
+  record(prepared, seed, { plan, purpose: { kind: "measure", describes: false, experiment } });
+  const confirmed = silences.filter((silence) => regular.some((link) => isSameLink(link, silence)));
+  const disruptions = confirmed.reduce(markSilentRows, findings?.disruptions ?? []);
+  return { ...recording, findings: { ...findings, disruptions }, remarks: [...remarks, ...confirmed.map(remarkOf)] };
+}
+
+/** The silence lasts through the later rows of its run, until one disrupts the silent service itself. */
+export function markSilentRows(rows: readonly Disruption[], { from, to, after }: Silence): readonly Disruption[] {
+  let isSilent = false;
+  return rows.map((row) => {
+    isSilent = row.label === after || (isSilent && row.service !== from);
+    const { kind } = row.resumption;
+    if (!isSilent || kind === "untested" || kind === "never") return row;
+    return { caveat: `${from} stopped talking to ${to}`, ...row };
+  });
+}
+
+function remarkOf({ from, to, after, gapUs, forUs }: Silence): Remark {
+  const silent = formatUs(forUs - (forUs % 1_000_000));
+  const usual = formatUs(Math.ceil(gapUs / 100_000) * 100_000);
+  return {
+    kind: "warning",
+    text: `${from} stopped talking to ${to}, although the requests succeeded; check that it reconnects and resumes its work`,
+    example: `no data in ${silent} after "${after}", but at least every ${usual} without faults`,
+  };
+}

@@ -1,0 +1,60 @@
+/** Checks that a scenario which limits the standard disruptions also has them. */
+
+import { parseShare } from "../../text/units.ts";
+import { countsLosses } from "../../workloads/markers.ts";
+import type { Workload } from "../../workloads/workload.ts";
+import type { World } from "../../worlds/world.ts";
+import type { Report } from "../problems/problems.ts";
+import type { ScenarioFile } from "../schema.ts";
+import { usualStrategy } from "../strategies.ts";
+import { toleratedWord } from "../tolerated.ts";
+import { isOfDisruptions, isOfServices } from "../values/limits.ts";
+
+/** Whether the file has limits that are about its own load and faults, which the search then must not change. */
+export function limitsOwnLoad({ limits = {} }: ScenarioFile): boolean {
+  return Object.keys(limits).some((figure) => !isOfDisruptions({ figure }));
+}
+
+/** Reports each such limit that no run could measure. */
+export function checkDisruptionLimits(
+  file: ScenarioFile,
+  world: World,
+  workload: Workload,
+  { hasBuiltInClient, hasServices }: { readonly hasBuiltInClient: boolean; readonly hasServices: boolean },
+  report: Report,
+): void {
+  const figures = Object.keys(file.limits ?? {}).filter((figure) => isOfDisruptions({ figure }));
+  for (const figure of figures) {
+    let problem = whyNoColumn(figure, hasServices) ?? whyUnmeasurable(figure, file, world);
+    if (figure === "lost-writes") problem ??= whyUncounted(file, workload, hasBuiltInClient);
+    if (problem !== undefined) report(["limits", figure], "check-does-not-apply", problem, "key");
+  }
+}
+
+function whyNoColumn(figure: string, hasServices: boolean): string | undefined {
+  if (isOfServices(figure) === hasServices) return undefined;
+  if (hasServices) return "it is for a store, and this scenario tests a service; limit requests-resume or failed-requests";
+  return "it is for an HTTP service, which needs a URL in `connect` and the workload requests; for a store, limit writes-resume or lost-writes";
+}
+
+function whyUnmeasurable(figure: string, file: ScenarioFile, world: World): string | undefined {
+  const needs = "it bounds the standard disruptions, which";
+  if (world.policy.planner !== "profiles" || world.isLive === true)
+    return `${needs} only simulated Linux servers have; remove it${figure === "writes-resume" ? ", or limit `unavailable`" : ""}`;
+  if (file.faults?.includes(toleratedWord) !== true) return `${needs} come with \`${toleratedWord}\`; add that to "faults"`;
+  if (file.strategy !== undefined && file.strategy !== usualStrategy && file.strategy !== "disruptions")
+    return `${needs} the strategy ${file.strategy} does not have; remove "strategy", or move this limit to another case`;
+  if (file.old !== undefined || parseShare(file.require?.answered ?? "0%") !== 0)
+    return `${needs} are left out under "old" or \`require: { answered }\`; move it to another case`;
+  if (file.strategy === undefined && (limitsOwnLoad(file) || file.observe !== undefined))
+    return `${needs} are left out under other limits or "observe"; move it to another case, or write \`strategy: ${usualStrategy}\` to judge all of them under that search`;
+  return undefined;
+}
+
+function whyUncounted({ check }: ScenarioFile, workload: Workload, hasBuiltInClient: boolean): string | undefined {
+  if (!countsLosses(workload, hasBuiltInClient))
+    return `the workload ${workload.name} cannot count lost writes; use one that can, such as records, or remove it`;
+  if (workload.markerWrite !== undefined && check !== undefined && ![check].flat().includes("linearizable"))
+    return `the workload ${workload.name} counts only some lost writes; add linearizable to "check", or use a workload such as set-full`;
+  return undefined;
+}

@@ -1,0 +1,207 @@
+/** The interface between the simulator and the machine of a hosted app, beyond that of a protocol's node. */
+
+import type { Legacy } from "../../compat/formats.ts";
+import type { Context, Disk, Node, NodeId } from "../../protocol.ts";
+import type { ProcessEnd } from "../../text/exits.ts";
+import type { ContractViolation } from "../contract/violation.ts";
+import type { Cover, DiskModelName, DiskWrite } from "../contract/write-order.ts";
+import type { FileDamage } from "../model/fault-target.ts";
+import type { RosterView } from "../model/membership.ts";
+import type { ConnectionBreak, ContainerOutput, MachineEvent, Statement } from "../model/trace.ts";
+import type { PathLoss } from "./activity.ts";
+import type { NodeDelays } from "./delays.ts";
+
+/** What a fault asks of a machine. Only one with `isSupervised` gets "pause" and "resume", and a `ContainerKill`. */
+export type MachineOrder =
+  | "terminate"
+  | "start"
+  | "pause"
+  | "resume"
+  | KillOrder
+  | ContainerKill
+  | StopOrder
+  | BreakOrder
+  | DamageOrder;
+
+/** Kills the machine's process after this many effects of its last handler. */
+interface KillOrder {
+  readonly killAfter: number;
+}
+
+/** Kills one container: see `ProcessOnly`. `choice`: a random number in 0..2^32-1. */
+export interface ContainerKill {
+  readonly container: string | undefined;
+  readonly choice: number;
+}
+
+/** Like "terminate", for a container. See `terminate` of FaultTarget. */
+export interface StopOrder {
+  readonly recreates: boolean;
+  readonly usesOwnGrace: boolean;
+}
+
+/** Damages a file. `perform` calls `act` unless the node must be spared, and records what that returns. */
+export interface DamageOrder {
+  readonly damage: FileDamage;
+  /** A number in 0..2^32-1 for each purpose. */
+  draw(purpose: string): number;
+  perform(act: () => string | undefined): void;
+}
+
+/** `arriving`: the messages that were on their way from the peer at the time of the break. */
+export interface BreakOrder extends ConnectionBreak {
+  readonly arriving: readonly unknown[];
+}
+
+/** What a power cut leaves of the unsynced entries of a log, and how many of them it lost or tore. */
+export interface Remains {
+  readonly entries: readonly unknown[];
+  readonly lost: number;
+  readonly torn: number;
+}
+
+/**
+ * Decides which unsynced writes a power cut keeps whole, and which it loses. The others are then decided name by name. `tearsNext`: a fault
+ * tears the write that follows these.
+ */
+export type DiskCrash = (
+  unsynced: readonly DiskWrite[],
+  nextRandom: (i: number) => number,
+  tearsNext: boolean,
+) => { readonly kept: ReadonlySet<DiskWrite>; readonly lost: ReadonlySet<DiskWrite> } | undefined;
+
+/** The records and logs of a disk at one moment. */
+export interface DiskContents {
+  read(name: string): unknown;
+  log(name: string): readonly unknown[];
+}
+
+/** What the trace of a Linux server says about a crash. */
+export interface CrashWitness {
+  /** The site of the file call in which the process waits, if it does. */
+  waitingSite(): string | undefined;
+  lossesOf(before: DiskContents, after: DiskContents, unsynced: readonly DiskWrite[]): readonly PathLoss[];
+}
+
+export interface MachineNode extends Node {
+  /** Only in a run that is traced for a report. */
+  readonly witness?: CrashWitness | undefined;
+  /** `order` names the handler for digests and crash points; `meaning` says what to do. */
+  onOrder?(order: string, meaning?: MachineOrder): void;
+  /**
+   * A message has arrived or a timer is due while the node is paused or busy, after `applied` effects of its last handler. The kernel
+   * acts on it now. The usual handler is still called for it later.
+   */
+  onKernel?(applied: number, arrival?: { readonly from: NodeId; readonly message: unknown }): void;
+  /** Whether too many effects in one handler are a limit of the simulation. In a protocol they are a violation. */
+  readonly mayBeBusy?: boolean;
+  /** Whether the program under test runs outside the handlers, as a real process does. What they throw is then an error of seedquake. */
+  readonly isExternal?: boolean;
+  /** Whether its process has done its work for good, so that there is none to stop. */
+  readonly isFinished?: boolean;
+  /**
+   * Whether a supervisor on the machine outlives the faults of its processes. A kill or a pause is then an order, which it carries out between
+   * two handlers, since one handler has the effects of several containers.
+   */
+  readonly isSupervised?: boolean;
+  /** With `isSupervised`: whether that container runs. */
+  mayKill?(order: ContainerKill): boolean;
+  /** For a container: how long an orderly stop with its own grace period takes at most, in µs. */
+  readonly longestStopUs?: number | undefined;
+  /** Called when the machine loses power. It is no handler, so it may have no effects. */
+  onPowerCut?(): void;
+  readonly diskCrash?: DiskCrash | undefined;
+  /** Which of the unsynced writes its kernel has made durable by now. */
+  readonly writtenBack?: ((unsynced: readonly DiskWrite[], nowUs: number) => ReadonlySet<DiskWrite>) | undefined;
+  /** Decides what a power cut leaves of a file. `draw(i)` is an unsigned 32-bit number. `tearsLast`: a fault asks for that. */
+  readonly remainsOf?:
+    | ((unsynced: readonly unknown[], nextRandom: (i: number) => number, tearsLast: boolean) => Remains)
+    | undefined;
+}
+
+/** A disk as a file system uses it. Writes never fail for lack of space, as only some of them need any. */
+export interface Drive extends Disk {
+  /** The same disk for the handlers of any node, even while this one is down. No fault fails it, and its writes are durable at once. */
+  readonly direct?: Disk;
+  /** Makes a write, which may have an ordering. `hashed` is plain data that stands for it in the digest. */
+  put(write: DiskWrite, hashed: unknown): void;
+  sync(name?: string, cover?: Cover): void;
+  /** The error for a write that needs space; undefined unless the disk is full. */
+  lackOfSpace(name: string): Error | undefined;
+  readonly isTraced: boolean;
+  /** Adds to the trace what an error of `lackOfSpace` did to a call. It changes nothing in the run. */
+  traceRefusal(error: Error, says: string): void;
+  /** How long a sync takes now, in ms. */
+  syncMs(): number;
+  /** Ends a sync that the caller has waited for. Without `cover`, it covers all but the `later` writes that were made meanwhile. */
+  finishSync(name: string, later: number, cover?: Cover): void;
+  /** True if a fault fails the sync of this unsynced data. The entries for which `isLost` holds then never become durable. `path` is for the trace. */
+  failsSync(name: string, isLost: (entry: unknown) => boolean, path?: string): boolean;
+}
+
+/** The server that a client's operation is meant for. */
+export interface Route {
+  readonly server: NodeId;
+  /** The app has taken `server`, instead of choosing one itself. */
+  onUse(): void;
+  /** The operation has sent something to this node. */
+  onContact(node: NodeId): void;
+}
+
+export interface MachineContext extends Context {
+  /** For a client: the route of the operation that it has just received. */
+  beginRoute(): Route;
+  /** How many effects the running handler has recorded. */
+  readonly recorded: number;
+  /** The earlier behaviours that the format of the scenario keeps. */
+  readonly legacy: Legacy;
+  /** All servers, the spares last. Unlike `nodes()` of a client, it never changes. */
+  readonly servers: readonly NodeId[];
+  roleOf(node: NodeId): string;
+  /** Whether a server stays away after the heal. */
+  isGone(node: NodeId): boolean;
+  /** The scenario's `stream-timeout`, if it has that key. */
+  readonly streamTimeoutMs: number | undefined;
+  /** The messages of the assertions whose failure does not end the run. */
+  readonly knownAssertions?: readonly string[] | undefined;
+  /** Whether a fault has changed bytes of its files. */
+  readonly isDamaged: boolean;
+  /** Only in a scenario whose members change. */
+  readonly roster: RosterView | undefined;
+  /** The scenario's `disk`, if it has that key. */
+  readonly diskModel: DiskModelName | undefined;
+  /** What a machine adds to `now` to get the time since 1970, in ms. It is a whole number of seconds, and follows the scenario's `date`. */
+  readonly epochMs: number;
+  /** The number of the running handler's record in the trace; 0 without a trace. */
+  readonly handlerRecord: number;
+  /** Notes in the trace that the running timer does what the handler of this record scheduled. */
+  continues(record: number): void;
+  /** Like `log`. In the trace, successive lines of this kind share one record, which has no site. */
+  logInFlood(line: string, source?: ContainerOutput): void;
+  /** Like `log`, for a line that the machine has worded from `event`. Only the line is part of the digest. */
+  logEvent(line: string, event: MachineEvent): void;
+  drive(): Drive;
+  /** The process is about to take this step on its disk. A fault may begin here, and `weight` times as likely as at a usual step. */
+  beforeStep(name: string, weight: number): void;
+  /** The process begins a sync for which only the caller waits. A fault may begin here. */
+  beforeSync(): void;
+  /** Calls `work`, between whose writes to the disk no fault may then fall. */
+  inseparably(work: () => void): void;
+  readonly delays: NodeDelays;
+  /** States the fact that an HTTP request, such as "GET /notes", got a response. `body` is that of the request. */
+  answered(request: string, status: number, body?: object): void;
+  /** States the fact that the process has ended by itself. */
+  exited(exit: ProcessEnd, data?: object): void;
+  /** The process has exited with a code other than 0. Unless a fault has begun, that ends the run with a violation. */
+  exitedWithError(code: number, cause?: string): void;
+  /** Whether no fault has begun. */
+  readonly isCalm: boolean;
+  /** Ends the run with a violation of the contract, after what the handler has done so far. */
+  breach(violation: ContractViolation): void;
+  /** Calls `action` once the earlier effects of the handler have been applied, and never if a crash falls before that. */
+  whenApplied(action: () => void): void;
+  /** Says that the process which got SIGTERM has ended. */
+  terminated(): void;
+  /** States what a database did. */
+  statement(statement: Statement): void;
+}
