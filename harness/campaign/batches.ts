@@ -87,11 +87,11 @@ export class Batches {
     this.resumed = emptyTotals(prepared);
     for (const { part } of this.recorded) this.resumed.merge(part);
     this.earlierMs = elapsedIn(this.recorded);
-    this.areRunsLong = policy.batches === "single";
+    this.areRunsLong = policy.kind === "servers";
     this.seesAllRuns = shard === undefined && this.recorded.length === 0;
     this.isFruitlessEnd = this.seesAllRuns ? fruitlessEnd() : () => false;
     this.opening = isQueue && this.seesAllRuns ? fruitlessRuns : 0;
-    this.defers = policy.defersRepetition && !isQueue;
+    this.defers = policy.hasExecutables && !isQueue;
     const maxWorkUs = shrink === "none" ? maxRepeatedMs * 1_000 : Number.POSITIVE_INFINITY;
     const isChecked = this.defers && options.twice !== true;
     this.repetition = isChecked ? new Repetition(dispatch, prepared, { bail: seeds.bail, maxWorkUs }) : undefined;
@@ -116,7 +116,7 @@ export class Batches {
    */
   *dryRun(): Steps<void> {
     const { dispatch, prepared, seeds } = this.work;
-    if (prepared.world.policy.dryRuns !== "single" || prepared.scenario.explicit !== undefined) return;
+    if (prepared.world.policy.kind !== "servers" || prepared.scenario.explicit !== undefined) return;
     // A shard or a resumed campaign may have no seed left to plan.
     if (!this.seesAllRuns || this.options.interrupted?.() === true) return;
     const stretch = { from: 0, to: 1 };

@@ -13,7 +13,7 @@ import { notTested, unplannedExit, warning } from "../text/notes.ts";
 import { formatUs } from "../text/units.ts";
 import { notesOnKinds } from "../web/races/coverage/left-out.ts";
 import type { Settings } from "../web/races/settings.ts";
-import type { System, World } from "../worlds/world.ts";
+import type { World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import { assertionNotes } from "./servers/assertion-notes.ts";
 import { clientNotes, guaranteeOf } from "./servers/client-notes.ts";
@@ -38,7 +38,7 @@ export function notesOf(
   const { scenario, protocol, world } = prepared;
   const { metrics } = results;
   const isPass = results.invalid === 0 && (results.valid > 0 || results.runs === 0) && scenario.explicit === undefined;
-  const { notes: ofSystem = [], maintenance = [], builtInClient } = protocol as System;
+  const { notes: ofSystem = [], maintenance = [], builtInClient } = protocol;
   const delays = delayNotes(scenario, results);
   const statistics = [
     ...(isPass && metrics.search ? searchStatistics(metrics.search, scenario.services !== undefined) : []),

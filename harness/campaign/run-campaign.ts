@@ -5,7 +5,6 @@ import { prepare } from "../run/prepare.ts";
 import { strategyOf } from "../run/seeds.ts";
 import type { Catalogue } from "../scenario/index.ts";
 import type { Scenario } from "../worlds/scenario.ts";
-import type { System } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import type { Dispatch, Pending, Steps } from "./dispatch.ts";
 import type { Executor, ShrinkProgress } from "./executors/executor.ts";
@@ -94,7 +93,7 @@ async function driveLoop(
     const prepared = prepare(scenario, catalogue);
     // To say how much of its space was covered, this thread makes the base run too.
     if (strategyOf(scenario) === "exhaustive") {
-      await (prepared.protocol as System).load?.();
+      await prepared.system.load?.();
       await inMacrotask(() => prepared.covered(1, 1));
     }
     const campaign = await drive(campaignLoop(dispatch, prepared, options));

@@ -222,7 +222,7 @@ export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, record
       : [{ check: name, verdict: finding.verdict, ...withEvidence(sentence, finding.evidence) }];
   });
   const { world = prepared.world.runs, history, trace, samples = [], states = [] } = recording;
-  const { story } = prepared.world.policy;
+  const story = prepared.world.policy.kind;
   const unnamedFaults = plan.faults.map(({ id }) => id).filter((id) => isGeneratedId(id, prepared));
   const { repeats, inspectableRoles = [] } = prepared.world;
   const inspectableNodes = prepared.scenario.servers.filter(({ role }) => inspectableRoles.includes(role)).map(({ id }) => id);
@@ -285,7 +285,7 @@ function withEvidence(sentence: string, evidence: () => Evidence): Pick<Judgemen
 
 /** A damaged value comes first, since to the workload's checkers it is merely one that nobody wrote. */
 function historyCheckers({ checkers, workload, world }: Prepared): readonly Checker[] {
-  return world.policy.checks.includes("intact-values") ? [intactValues(workload), ...checkers] : checkers;
+  return world.policy.hasConnections ? [intactValues(workload), ...checkers] : checkers;
 }
 
 /** Any violation of safety counts, also in a run that was cut short. Liveness is judged only where all else is known to hold. */

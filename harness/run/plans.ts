@@ -18,7 +18,6 @@ import { forReason } from "../worlds/reasons.ts";
 import type { Findings, Plan } from "../worlds/scenario.ts";
 import { withoutExcluded } from "../worlds/servers/exclusions.ts";
 import { postponed } from "../worlds/servers/postponed.ts";
-import type { System } from "../worlds/world.ts";
 import { aimOperations } from "./aim.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
@@ -67,7 +66,7 @@ export class Plans {
     this.dryRuns = dryRuns;
     this.timing = new TakeoverTiming(this.forDryRuns());
     // The strategy "random" needs no counts, so for it the start alone is cheaper.
-    this.hasSingleDryRun = prepared.world.policy.dryRuns === "single" && strategyOf(prepared.scenario) !== "random";
+    this.hasSingleDryRun = prepared.world.policy.kind === "servers" && strategyOf(prepared.scenario) !== "random";
   }
 
   /** The plan of a seed: the explicit one, one that the workload has found, or a generated one. */
@@ -90,7 +89,7 @@ export class Plans {
   /** See `Prepared`. A dry run of the start alone says nothing about operations, so the whole one is made now. */
   brokenSetUp(): readonly string[] | undefined {
     const { startUp } = this.dryRuns;
-    if (this.prepared.world.policy.dryRuns !== "single" || startUp === undefined) return undefined;
+    if (this.prepared.world.policy.kind !== "servers" || startUp === undefined) return undefined;
     return startUp.brokenSetUp ?? this.singleDryRun().startUp.brokenSetUp;
   }
 
@@ -137,11 +136,11 @@ export class Plans {
       survivesWithout,
       usesTcp: world.policy.hasConnections,
       hasProcesses: world.policy.hasProcesses,
-      planner: world.policy.planner,
+      planner: world.policy.kind === "servers" ? "profiles" : "strategies",
       needsOverlap: workload.needsOverlap === true,
-      isHttpService: (protocol as System).isHttpService === true && scenario.services !== undefined,
+      isHttpService: protocol.isHttpService === true && scenario.services !== undefined,
       unharmed,
-      builtInMaintenance: (protocol as System).builtInMaintenance,
+      builtInMaintenance: protocol.builtInMaintenance,
       containers: world.containers,
       hasThreads: () => world.policy.hasGoroutines || this.singleDryRun().hasThreads,
       measurements: () => (this.hasSingleDryRun ? this.singleDryRun().measurements : undefined),
@@ -201,7 +200,7 @@ export class Plans {
 
   private addMaintenance(plan: Plan, seed: number, isDryRun = false): Plan {
     const { scenario, protocol, workload } = this.prepared;
-    const { maintenance, builtInMaintenance: kinds = {} } = protocol as System;
+    const { maintenance, builtInMaintenance: kinds = {} } = protocol;
     if (maintenance === undefined || workload.script !== undefined) return plan;
     const { traits } = this.generators.context;
     const crashes = plan.faults.filter(({ fault, moment }) => moment === undefined && isCrash(traits(fault)));

@@ -40,6 +40,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     scenario,
     format: formatOf(scenario, catalogue),
     protocol,
+    system: protocol,
     old: oldSystemOf(scenario, catalogue),
     mutant: scenario.mutant === undefined ? undefined : find(protocol.mutants, scenario.mutant, `mutant of ${protocol.name}`),
     mutation: scenario.mutation === undefined ? undefined : parseMutation(scenario.mutation),
@@ -68,7 +69,7 @@ function checkersFor(scenario: Scenario, workload: Prepared["workload"], world: 
   const checkers = checkersOf(workload)
     .filter(({ name }) => scenario.check.includes(name))
     .map((checker) => (bound && checker.bounded?.(bound.most)) ?? checker);
-  if ((workload.runsToEnd ?? world.policy.checks.includes("exit-status")) === true && !checkers.includes(exitStatus))
+  if ((workload.runsToEnd ?? world.policy.kind === "servers") === true && !checkers.includes(exitStatus))
     checkers.push(exitStatus);
   if (workload.runsCommands === true && !checkers.includes(assertions)) checkers.push(assertions);
   return checkers;

@@ -5,11 +5,13 @@ import type { Checker } from "../check/checkers/checker.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import { promiseName } from "../check/invariants/promise.ts";
 import type { Findings, Plan, Scenario } from "../worlds/scenario.ts";
-import type { Setup, World } from "../worlds/world.ts";
+import type { Setup, System, World } from "../worlds/world.ts";
 import type { Run, Violation } from "./run.ts";
 
 /** Made by `prepare`, once for many runs. */
 export interface Prepared extends Setup {
+  /** The same object as `protocol`, under a name that also fits an app or a compose file. */
+  readonly system: System;
   readonly world: World;
   /** Those of the workload's checkers that the scenario asks for. Invariants and liveness are always judged. */
   readonly checkers: readonly Checker[];

@@ -4,10 +4,10 @@ import type { Observed } from "../alerts/monitoring/observed.ts";
 import type { Scores } from "../alerts/monitoring/scores.ts";
 import type { Judgement, Violation } from "../check/checkers/checker.ts";
 import type {
+  KindName,
   MessageFates,
   RecordedOperation,
   ServerRequests,
-  StoryKind,
   Traffic,
   WorldKind,
 } from "../check/checkers/recording.ts";
@@ -146,7 +146,7 @@ export interface TracedRun extends Run {
   /** The kind of world that made it; default "protocol". */
   readonly world?: WorldKind;
   /** Default "protocol". */
-  readonly story?: StoryKind;
+  readonly story?: KindName;
   /** The ids of the faults that have no name from the user, such as "kill-1.3". */
   readonly unnamedFaults?: readonly string[];
   /** The servers that are executables or containers, if the run repeats. A replay can stop them for a debugger or a shell. */
@@ -200,6 +200,6 @@ export interface NearestRun {
 }
 
 /** Whether a run's story is about requests to an app, which includes Linux servers. */
-export function isOfApp({ story }: { readonly story?: StoryKind | undefined }): boolean {
+export function isOfApp({ story }: { readonly story?: KindName | undefined }): boolean {
   return story === "app" || story === "servers";
 }

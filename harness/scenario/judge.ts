@@ -5,7 +5,6 @@ import { linearizability } from "../check/checkers/linearizable.ts";
 import { deadlock } from "../check/servers/deadlock.ts";
 import { exitStatus } from "../check/servers/exit-status.ts";
 import { responsesCheck } from "../check/servers/responses.ts";
-import type { Protocol } from "../protocol.ts";
 import { upgradeCheck } from "../sim/model/rollout.ts";
 import { assertionsCheck } from "../sim/servers/assertions.ts";
 import { closest, didYouMean } from "../text/suggest.ts";
@@ -31,7 +30,7 @@ export function checkerNames(workloads: readonly Workload[]): readonly string[] 
 /** The checks of a scenario. By default all that its workload and protocol offer. */
 export function compileChecks(
   file: ScenarioFile,
-  protocol: Protocol,
+  protocol: System,
   workload: Workload,
   { invariants: own = [], workloads }: Catalogue,
   report: Report,
@@ -92,13 +91,13 @@ export function compileChecks(
 }
 
 /** The goals that the runs must reach, and those that they are not meant to. The protocol defines which there are. */
-export function compileGoals(file: ScenarioFile, protocol: Protocol, report: Report): Pick<Scenario, "reach" | "outOfReach"> {
+export function compileGoals(file: ScenarioFile, protocol: System, report: Report): Pick<Scenario, "reach" | "outOfReach"> {
   const { reach = [], "out-of-reach": outOfReach } = file;
   if (reach.length === 0 && outOfReach === undefined) return { reach };
   const world = worldOf(protocol);
   const maps = world.codeMaps?.();
   const functions = (maps ?? []).flatMap(({ files }) => files.flatMap((one) => one.functions.map(({ name }) => name)));
-  const maintenance = file.supports?.includes("maintenance") ? routineNames((protocol as System).builtInMaintenance) : [];
+  const maintenance = file.supports?.includes("maintenance") ? routineNames(protocol.builtInMaintenance) : [];
   const known = [...(protocol.goals ?? []), ...maintenance, ...functions];
   const checkName = (path: Path, goal: string, at?: "key"): void => {
     // The functions of a program that was not built are not known.
@@ -132,7 +131,7 @@ export function compileExpectation(
   file: ScenarioFile,
   judging: readonly string[],
   hasMutant: boolean,
-  protocol: Protocol,
+  protocol: System,
   catalogue: Catalogue,
   report: Report,
 ): ExpectedResult {

@@ -336,7 +336,7 @@ function compile(
   const implied = hasTargets ? readImpliedUpgrade(file, items, catalogue, targets, withinUs, report) : [];
   const tolerated = hasTargets ? readTolerated(file, items, catalogue, targets, withinUs, report) : undefined;
   checkRecreation(file, protocol, targets, report);
-  const hasBuiltInClient = (protocol as System).builtInClient !== undefined;
+  const hasBuiltInClient = protocol.builtInClient !== undefined;
   checkDisruptionLimits(file, world, workload, { hasBuiltInClient, hasServices: "services" in cluster }, report);
   const aimed = tolerated === undefined ? [] : [...items, ...implied, ...tolerated.items];
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);

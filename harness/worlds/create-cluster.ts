@@ -8,7 +8,7 @@ import { isMaintenance } from "../workloads/servers/maintenance.ts";
 import { membershipOf } from "./membership.ts";
 import type { Monitoring } from "./monitored.ts";
 import type { Plan } from "./scenario.ts";
-import { hasDamagedFiles, type Setup, type System, toleranceDuring, type WorldOptions } from "./world.ts";
+import { hasDamagedFiles, type Setup, toleranceDuring, type WorldOptions } from "./world.ts";
 
 /** Thrown out of the event loop in the place of the handler that `halt` names. */
 export const halted = Symbol("halted");
@@ -82,7 +82,7 @@ export function createCluster(
   });
   resolveOperations(setup, cluster);
   if (hasDamagedFiles(protocol, scenario, setup.format)) {
-    const { serviceRoles = [] } = (protocol as System).world!;
+    const { serviceRoles = [] } = protocol.world!;
     cluster.hasDamagedFiles = (node) => !serviceRoles.includes(cluster.role(node));
   }
   return cluster;

@@ -14,7 +14,7 @@ import { type FinalRequestRules, finalRequestRulesOf } from "./servers/final-req
 import { type Failures, retryPauseUs } from "./servers/retry-pauses.ts";
 import { Streak, type StreakOptions } from "./servers/service-requests/streak.ts";
 import { noteExpiry, waitLimitUs } from "./servers/short-wait.ts";
-import type { Setup, System } from "./world.ts";
+import type { Setup } from "./world.ts";
 
 /** How long a client waits before it retries a final read that got a response. */
 const rereadPauseUs = 50_000;
@@ -325,7 +325,7 @@ export class FinalRequests {
 
   /** Counts a failure, and returns the pause before its retry in µs. */
   private backOff(progress: Progress, { invokedAtUs }: ClientOperation): number {
-    if ((this.setup.protocol as System).world?.hasCompleteServers !== true || this.legacy.immediateRetries) return 0;
+    if (this.setup.protocol.world?.hasCompleteServers !== true || this.legacy.immediateRetries) return 0;
     const { nowUs } = this.cluster;
     progress.failures ??= { count: 0, sinceUs: nowUs };
     progress.failures.count++;

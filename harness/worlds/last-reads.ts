@@ -9,7 +9,7 @@ import type { Op } from "../workloads/workload.ts";
 import { latePauseUs } from "./final-requests.ts";
 import { type Failures, retryPauseUs } from "./servers/retry-pauses.ts";
 import { noteExpiry } from "./servers/short-wait.ts";
-import type { Setup, System } from "./world.ts";
+import type { Setup } from "./world.ts";
 
 /** A protocol may serve reads on some servers only. After this many failures, a client of a protocol chooses the server itself. */
 const maxDirectedTries = 3;
@@ -47,7 +47,7 @@ export function makeLastReads(
   const refusing = new Set<unknown>();
   let isLate = false;
   let deadlineUs = endUs;
-  const backsOff = (setup.protocol as System).world?.hasCompleteServers === true && !legacyOf(format).eagerClients;
+  const backsOff = setup.protocol.world?.hasCompleteServers === true && !legacyOf(format).eagerClients;
   const pauseUs = (failures: Failures, invokedAtUs: number): number => {
     if (isLate) return latePauseUs;
     return backsOff ? retryPauseUs("last read", failures, { invokedAtUs, nowUs: cluster.nowUs, deadlineUs }) : 0;

@@ -2,7 +2,7 @@
 
 import type { MembershipOptions } from "../sim/membership/limits.ts";
 import type { Plan } from "./scenario.ts";
-import { memberCount, type Setup, type System, survivalOf, toleranceDuring } from "./world.ts";
+import { memberCount, type Setup, survivalOf, toleranceDuring } from "./world.ts";
 
 /** Undefined if the scenario has no membership changes. */
 export function membershipOf(setup: Setup, plan: Plan): MembershipOptions | undefined {
@@ -19,7 +19,7 @@ export function membershipOf(setup: Setup, plan: Plan): MembershipOptions | unde
   );
   return {
     role: role.name,
-    isThroughClients: (protocol as System).world?.runs === "app",
+    isThroughClients: protocol.world?.runs === "app",
     min: role.min,
     max: role.max ?? Number.POSITIVE_INFINITY,
     tolerates: (members) => toleranceDuring(setup, plan, memberCount(scenario) - initial + members),

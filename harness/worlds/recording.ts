@@ -8,7 +8,7 @@ import { lostServers } from "./lost-servers.ts";
 import type { Plan } from "./scenario.ts";
 import { countRequests, soleServerOf } from "./servers/each-server/requests.ts";
 import type { Settlement } from "./settle.ts";
-import { memberCount, type Setup, type System, toleranceDuring } from "./world.ts";
+import { memberCount, type Setup, toleranceDuring } from "./world.ts";
 
 /** `settled`: undefined if the run has ended early. */
 export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled: Settlement | undefined): Recording {
@@ -69,13 +69,13 @@ function endOfLastFault({ healAtUs }: Plan, { faultPeriods, firstEffectsUs }: Cl
 
 /** In any other system, an operation with the same field belongs to its workload. */
 function hasMaintenance({ protocol, scenario }: Setup): boolean {
-  const { maintenance = [], world } = protocol as System;
+  const { maintenance = [], world } = protocol;
   return maintenance.length > 0 || (scenario.membership !== undefined && world?.runs === "app");
 }
 
 /** With several roles, the server that responds may be a proxy. Services, such as databases, do not count. */
 function hasOneRole({ protocol }: Setup): boolean {
-  const { serviceRoles = [] } = (protocol as System).world ?? {};
+  const { serviceRoles = [] } = protocol.world ?? {};
   return protocol.roles.filter(({ name }) => !serviceRoles.includes(name)).length === 1;
 }
 

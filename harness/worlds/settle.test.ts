@@ -179,7 +179,7 @@ describe("the failed final requests of Linux servers", () => {
     const prepared = load("clients: 1\nworkload: { set-full: { operations: 1, within: 1s } }\ncheck: [invariants]\nsettle: 20s", {
       writesFromMs,
     });
-    const protocol = { ...prepared.protocol, world: { ...simulated, hasCompleteServers: true } };
+    const protocol = { ...prepared.protocol, world: { ...simulated, hasCompleteServers: true as const } };
     return runTraced({ ...prepared, protocol, format, invariants: [] }, 1, { plan: { operations: [], faults: [], healAtUs: 0 } });
   }
 
@@ -197,7 +197,7 @@ describe("the failed last reads of Linux servers", () => {
     const prepared = load("clients: 1\nworkload: { set-full: { operations: 1, within: 1s } }\ncheck: [converges]\nsettle: 20s", {
       readsFromMs,
     });
-    const protocol = { ...prepared.protocol, world: { ...simulated, hasCompleteServers: true } };
+    const protocol = { ...prepared.protocol, world: { ...simulated, hasCompleteServers: true as const } };
     const setup = { ...prepared, protocol, format, invariants: [] };
     // This seed makes its last reads before its final requests.
     return runTraced(setup, 2, { plan: { operations: [], faults: [], healAtUs: 0 } });

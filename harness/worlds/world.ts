@@ -204,7 +204,8 @@ export interface Setup {
   readonly scenario: Scenario;
   /** See `formatOf`. */
   readonly format?: Format;
-  readonly protocol: Protocol;
+  /** The system under test, of any kind. */
+  readonly protocol: System;
   /** The system that `scenario.old` names. */
   readonly old?: System | undefined;
   readonly mutant: Mutant | undefined;

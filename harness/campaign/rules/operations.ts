@@ -61,7 +61,7 @@ export const tooFewSuccesses: Rule = ({ scenario, world, workload }, { operation
   const none = `none of ${countOf(asked, "operation")}`;
   if (scenario.require.answeredPpm > 0)
     return ok > 0 ? undefined : { code: "not-answered", reason: `${none} succeeded, so the runs show nothing` };
-  if (!world.policy.needsResponses || workload.runsCommands === true) return undefined;
+  if (world.policy.kind !== "servers" || workload.runsCommands === true) return undefined;
   // A client that waits does not get to all of its planned operations.
   const invoked = ok + fail + info;
   if (ppmOf(ok, invoked) >= minSuccessPpm && ppmOf(ok, asked) >= minPlannedSuccessPpm) return undefined;

@@ -11,7 +11,7 @@ import type { Campaign } from "../campaign.ts";
 const replicasAgree = "replicas-agree";
 
 export function clientNotes(prepared: Prepared, results: Pick<Campaign, "invalid" | "failures" | "metrics">): string[] {
-  const { builtInClient } = prepared.protocol as System;
+  const { builtInClient } = prepared.system;
   const guarantee = guaranteeOf(builtInClient, results.metrics);
   const notes = guarantee === undefined ? [] : [guarantee.note];
   if (builtInClient === undefined) return notes;

@@ -23,7 +23,7 @@ export class FirstRun {
 
   /** Called before every run. */
   begin({ scenario, world }: Prepared): void {
-    this.isCurrent = world.policy.batches === "single" && !this.seen.has(fullName(scenario));
+    this.isCurrent = world.policy.kind === "servers" && !this.seen.has(fullName(scenario));
     if (this.isCurrent) this.seen.add(fullName(scenario));
     this.lines = 0;
   }

@@ -35,7 +35,7 @@ function setUp(fateOf: (seed: number) => Fate) {
     const digest = options.shortWait === undefined ? recording.digest : "0123456789abcdef";
     return { ...recording, digest, waitsIn, settled: { unanswered: [{ client: "c1", asking: "read", sinceUs: 0 }] } };
   };
-  const world = { ...simulated, run, policy: { ...policies.protocol, batches: "single" } } as const;
+  const world = { ...simulated, run, policy: { ...policies.protocol, kind: "servers" } } as const;
   const system: System = { ...protocols.find(({ name }) => name === "abd-register")!, name: "store", invariants: [], world };
   const catalogue = { protocols: [system], workloads, faults };
   const text = "protocol: store\nnodes: 1\nclients: 1\nstrategy: random\nworkload: { register: { operations: 1, within: 10ms } }";

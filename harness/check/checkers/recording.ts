@@ -172,8 +172,11 @@ export interface EndedProgram {
   readonly metFault: boolean;
 }
 
-/** How a failure is explained: by messages and states, by those of programs, by requests and statements, or by logs, disks and stacks. */
-export type StoryKind = "protocol" | "program" | "app" | "servers";
+/**
+ * The kinds of system: a protocol's handlers, programs that speak Maelstrom's protocol, Node.js apps and real processes, and simulated
+ * Linux servers, which include Go programs and containers.
+ */
+export type KindName = "protocol" | "program" | "app" | "servers";
 
 /** Times are microseconds from the start of the run. A world leaves out what it cannot observe. */
 export interface Recording {

@@ -148,7 +148,7 @@ async function runAgain(
 ): Promise<Replayed> {
   const { repeats, policy } = worldOf(protocolOf(scenario, catalogue));
   const trace = { kind: "trace", scenario, seed, seeksNearest: explains } as const;
-  const once = policy.defersRepetition && !repeatsBatch;
+  const once = policy.hasExecutables && !repeatsBatch;
   const check = Object(recorded?.failure).violation?.check;
   const first = typeof check === "string" && !needsBatch.test(check) ? await unlessHung(executor.submit(trace)) : undefined;
   if (first !== undefined && first.digest === recorded?.digest && first.violation?.check === check)

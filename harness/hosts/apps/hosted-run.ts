@@ -15,7 +15,7 @@ import { type Experiment, endsWhenReady, type Purpose, purposeOf } from "../../w
 import type { Plan } from "../../worlds/scenario.ts";
 import { isEndStillJudged } from "../../worlds/settle.ts";
 import { Simulation } from "../../worlds/simulation.ts";
-import type { Setup, System, WorldOptions } from "../../worlds/world.ts";
+import type { Setup, WorldOptions } from "../../worlds/world.ts";
 import { warnOfFailures } from "../containers/common/client-problems.ts";
 import { endBoot } from "../executables/tape/reuse.ts";
 import { listGoroutines } from "../go/goroutines.ts";
@@ -89,7 +89,7 @@ export class HostedRun {
     this.hosting = hosting;
     this.purpose = purposeOf(setup.scenario, options);
     this.legacy = legacyOf(setup.format ?? latestFormat);
-    this.hasServers = (setup.protocol as System).world?.hasCompleteServers === true;
+    this.hasServers = setup.protocol.world?.hasCompleteServers === true;
   }
 
   run(): Recording {

@@ -12,7 +12,6 @@ import type { Observer } from "../../sim/index.ts";
 import type { Costs } from "../../sim/servers/activity.ts";
 import type { MaintenanceKind } from "../../workloads/servers/maintenance.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
-import type { Policy } from "../../worlds/policy.ts";
 import type { DisruptionPlan, Plan, Scenario } from "../../worlds/scenario.ts";
 import type { ServiceTraffic } from "../../worlds/servers/services.ts";
 import type { Chance } from "./chance.ts";
@@ -102,7 +101,7 @@ export interface PlanContext {
   /** Whether the nodes are processes, whose settings a strategy cannot vary. */
   readonly hasProcesses?: boolean;
   /** See `Policy`. */
-  readonly planner?: Policy["planner"];
+  readonly planner?: "strategies" | "profiles";
   /** See `Workload`. */
   readonly needsOverlap?: boolean;
   /** It is true if the scenario tests an HTTP service by its URL. */

@@ -108,7 +108,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const scenario = asCounterexample(prepared, explicit, violation);
     const found = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
     // Few seeds of Linux servers are repeated, so a trace with another digest calls for that check.
-    if (prepared.world.policy.batches === "single" && violation.check !== "determinism" && found.digest !== run.digest) {
+    if (prepared.world.policy.kind === "servers" && violation.check !== "determinism" && found.digest !== run.digest) {
       const first = task.isLocal === true ? run : runAgain(prepared, run.seed);
       const checked = checkRepetition(prepared, first, runAgain(prepared, run.seed));
       if (checked.violation?.check === "determinism") return failure(prepared, catalogue, { ...task, run: checked }, watch);

@@ -80,7 +80,7 @@ export function recurrence(prepared: Prepared, { shape, known }: RecurrenceTask)
   }
   const count = prepared.world.policy.analysisRuns === "few" ? maxVariations.costly : maxVariations.usual;
   // After a rebuild of an executable, the exact run says too little for the search to be cut short.
-  const eventLimit = prepared.world.policy.searchesAllVariations ? Number.POSITIVE_INFINITY : maxEvents;
+  const eventLimit = prepared.world.policy.hasExecutables ? Number.POSITIVE_INFINITY : maxEvents;
   for (let i = 1, events = 0; i <= count && events < eventLimit; i++) {
     const varied = variation(prepared, i);
     const run = runOnce(varied, varied.scenario.explicit!.seed);

@@ -3,7 +3,7 @@
 import type { ClientFacts } from "../../planner/servers/reactive/requests.ts";
 import { countsLosses } from "../../workloads/markers.ts";
 import type { Op } from "../../workloads/workload.ts";
-import type { Setup, System } from "../../worlds/world.ts";
+import type { Setup } from "../../worlds/world.ts";
 
 export function clientFactsOf({ scenario, workload, protocol }: Pick<Setup, "scenario" | "workload" | "protocol">): ClientFacts {
   const { settings } = scenario.workload;
@@ -11,7 +11,7 @@ export function clientFactsOf({ scenario, workload, protocol }: Pick<Setup, "sce
   const lastReads = (workload.checkers ?? []).flatMap((checker) => checker.lastReads?.(settings) ?? []);
   const readKinds = new Set([...lastReads, ...(workload.finalReads?.(settings, 0) ?? [])].map(({ f }) => f));
   const isRead = (op: Op): boolean => workload.onlyReads?.(op) ?? workload.model?.readOnly?.(op) ?? readKinds.has(op.f);
-  const isCounted = countsLosses(workload, (protocol as System).builtInClient !== undefined);
+  const isCounted = countsLosses(workload, protocol.builtInClient !== undefined);
   const readsOfAll = (operations: readonly Op[]): Op[] => {
     if (!isCounted) return [];
     const { clients } = scenario;
@@ -22,8 +22,8 @@ export function clientFactsOf({ scenario, workload, protocol }: Pick<Setup, "sce
   };
   return {
     clients: scenario.clients,
-    usesTcp: (protocol as System).world?.policy.hasConnections === true,
-    recyclesLog: (protocol as System).builtInMaintenance?.["recycle-log"] !== undefined,
+    usesTcp: protocol.world?.policy.hasConnections === true,
+    recyclesLog: protocol.builtInMaintenance?.["recycle-log"] !== undefined,
     markerWrite: isCounted ? workload.markerWrite : undefined,
     isRead,
     readsOfAll,

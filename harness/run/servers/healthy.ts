@@ -36,8 +36,11 @@ export function healthyOf(prepared: Prepared, record: RecordRun): Healthy | unde
       healthy: forReason("dry-run", () => record(system, measuredSeed, { plan, purpose: { kind: "describe" }, reuses: "boot" }))
         .healthy,
     });
-    const { keepsStartUp } = prepared.world.policy;
-    descriptions.set(key, keptOnDisk(system, "healthy", describe, keepsStartUp, ({ healthy }) => healthy !== undefined).healthy);
+    const { hasExecutables } = prepared.world.policy;
+    descriptions.set(
+      key,
+      keptOnDisk(system, "healthy", describe, hasExecutables, ({ healthy }) => healthy !== undefined).healthy,
+    );
   }
   return descriptions.get(key);
 }

@@ -60,7 +60,7 @@ export function measureStartUp(prepared: Prepared): StartUp {
   const plan = { operations: [], faults: [], healAtUs: 0 };
   const purpose = { kind: needsDescription(prepared) ? "describe" : "start" } as const;
   const measure = (): StartUp => startUpOf(prepared, plan, recordDryRun(prepared, { plan, purpose, reuses: "boot" }));
-  const startUp = keptOnDisk(prepared, "start", measure, prepared.world.policy.keepsStartUp, works);
+  const startUp = keptOnDisk(prepared, "start", measure, prepared.world.policy.hasExecutables, works);
   rememberHealthy(prepared, startUp.healthy);
   return startUp;
 }

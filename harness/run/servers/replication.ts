@@ -10,7 +10,6 @@ import type { Healthy } from "../../sim/servers/health.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import type { Stage } from "../../worlds/servers/stage.ts";
-import type { System } from "../../worlds/world.ts";
 import type { Prepared } from "../prepared.ts";
 import { clientFactsOf } from "./client-facts.ts";
 
@@ -82,7 +81,7 @@ export function measureFailover(
     groups,
     roles: new Map(scenario.servers.map(({ id, role }) => [id, role])),
     asked: askedServers(scenario),
-    routing: (prepared.protocol as System).routing,
+    routing: prepared.system.routing,
     stores: storesAmong(groups.flat(), counts),
     longestOutageUs: scenario.longestOutageUs,
     toleratesFailover,

@@ -28,7 +28,7 @@ export function searchOf(
   const { world, scenario } = prepared;
   if (!world.policy.hasConnections && plan.profile === undefined) return {};
   const hasReplicas = new Set(scenario.servers.map(({ role }) => role)).size < scenario.servers.length;
-  const isSearched = world.policy.planner === "profiles" || (hasReplicas && scenario.faults.some(({ isOptional }) => isOptional));
+  const isSearched = world.policy.kind === "servers" || (hasReplicas && scenario.faults.some(({ isOptional }) => isOptional));
   const { steps = { ran: [], crashed: [] }, firstEffectsUs = new Map(), healAtUs, roles, findings } = recording;
   if (!isSearched && roles === undefined) return {};
   const losses = lossesOf(prepared, plan, recording);

@@ -19,7 +19,7 @@ export const timingSeed = 1;
 
 /** Whether seed 1 is likely to begin with an outage of the leader. If it does not, a second dry run is needed. */
 export function timesTakeoverInSeed({ scenario, world }: Prepared): boolean {
-  if (world.policy.planner !== "profiles" || ![usualStrategy, "disruptions"].includes(strategyOf(scenario))) return false;
+  if (world.policy.kind !== "servers" || ![usualStrategy, "disruptions"].includes(strategyOf(scenario))) return false;
   const isolates = scenario.faults.some(({ fault, isOptional }) => fault === "partition" && isOptional === true);
   return isolates && (scenario.old ?? scenario.fewest) === undefined && scenario.require.answeredPpm === 0;
 }

@@ -7,7 +7,7 @@ import { checkDisruptionLimits } from "./disruption-limits.ts";
 
 function problemsOf(hasBuiltInClient: boolean, check?: string): string {
   const file = { faults: ["tolerated"], limits: { "lost-writes": 0 }, check } as unknown as ScenarioFile;
-  const world = { policy: { planner: "profiles" } } as World;
+  const world = { policy: { kind: "servers" } } as World;
   const problems: string[] = [];
   checkDisruptionLimits(
     file,

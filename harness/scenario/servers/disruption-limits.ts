@@ -39,7 +39,7 @@ function whyNoColumn(figure: string, hasServices: boolean): string | undefined {
 
 function whyUnmeasurable(figure: string, file: ScenarioFile, world: World): string | undefined {
   const needs = "it bounds the standard disruptions, which";
-  if (world.policy.planner !== "profiles" || world.isLive === true)
+  if (world.policy.kind !== "servers" || world.isLive === true)
     return `${needs} only simulated Linux servers have; remove it${figure === "writes-resume" ? ", or limit `unavailable`" : ""}`;
   if (file.faults?.includes(toleratedWord) !== true) return `${needs} come with \`${toleratedWord}\`; add that to "faults"`;
   if (file.strategy !== undefined && file.strategy !== usualStrategy && file.strategy !== "disruptions")

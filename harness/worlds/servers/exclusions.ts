@@ -4,7 +4,7 @@ import type { Params, PlannedFault } from "../../faults/fault.ts";
 import type { Groups } from "../../faults/sides.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { FaultItem, Scenario } from "../scenario.ts";
-import type { Setup, System } from "../world.ts";
+import type { Setup } from "../world.ts";
 
 /** The nodes and roles at which the scenario itself aims an item. */
 function namesIn({ item, fault, isOptional }: FaultItem): string[] {
@@ -26,7 +26,7 @@ export function isExcludedEverywhere(
   { protocol, scenario }: Pick<Setup, "protocol" | "scenario">,
   words: readonly string[],
 ): boolean {
-  const { allowedFaults, unharmed = [], testerRoles = [], serviceRoles = [] } = (protocol as System).world ?? {};
+  const { allowedFaults, unharmed = [], testerRoles = [], serviceRoles = [] } = protocol.world ?? {};
   if (allowedFaults === undefined || allowedFaults.size === 0) return false;
   const spared = [...testerRoles, ...serviceRoles];
   const targets = scenario.servers.filter(({ id, role }) => !unharmed.includes(id) && !spared.includes(role));
@@ -38,7 +38,7 @@ export function withoutExcluded<Planned extends Pick<PlannedFault, "id" | "fault
   { protocol, scenario, faults }: Pick<Setup, "protocol" | "scenario" | "faults">,
   planned: Planned,
 ): Planned | undefined {
-  const allowed = (protocol as System).world?.allowedFaults;
+  const allowed = protocol.world?.allowedFaults;
   if (allowed === undefined || allowed.size === 0) return planned;
   const { id, fault, params } = planned;
   const item = scenario.faults.find((one) => id === one.id || id.startsWith(`${one.id}.`));

@@ -6,7 +6,7 @@
 import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import { stream } from "../../sim/index.ts";
 import type { Scenario } from "../scenario.ts";
-import type { Setup, System } from "../world.ts";
+import type { Setup } from "../world.ts";
 
 /** One run in so many is a first start. */
 const seedsPerFirstStart = 7;
@@ -17,7 +17,7 @@ export function isOneIn(
   { protocol, format = latestFormat }: Pick<Setup, "protocol" | "format">,
   seed: number,
 ): boolean {
-  const isRandom = (protocol as System).world?.hasCompleteServers === true && !legacyOf(format).periodicSeeds;
+  const isRandom = protocol.world?.hasCompleteServers === true && !legacyOf(format).periodicSeeds;
   return (isRandom ? stream("one in", count, seed)() : seed) % count === 0;
 }
 
@@ -27,7 +27,7 @@ export function startOf(
   seed: number,
 ): Scenario["start"] {
   if (scenario.start !== undefined) return scenario.start;
-  if ((protocol as System).world?.hasCompleteServers !== true || legacyOf(format ?? latestFormat).coarseDisk) return undefined;
+  if (protocol.world?.hasCompleteServers !== true || legacyOf(format ?? latestFormat).coarseDisk) return undefined;
   return isOneIn(seedsPerFirstStart, { protocol, format: format ?? latestFormat }, seed) ? "first" : "warm";
 }
 

@@ -8,7 +8,7 @@ import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { type FinalRequestOptions, FinalRequests, type LateRequests } from "../final-requests.ts";
-import type { Setup, System } from "../world.ts";
+import type { Setup } from "../world.ts";
 import { isOneIn } from "./first-start.ts";
 
 export const longWatchUs = 60_000_000;
@@ -18,7 +18,7 @@ const seeds = { first: 3, oneIn: 8 } as const;
 
 /** Whether some runs of this system have the long watch. Its description must then cover as long a time. */
 export function hasLongWatches({ protocol, format = latestFormat }: Pick<Setup, "protocol" | "format">): boolean {
-  return (protocol as System).world?.hasCompleteServers === true && !legacyOf(format).briefWatches;
+  return protocol.world?.hasCompleteServers === true && !legacyOf(format).briefWatches;
 }
 
 /** `seed`: that of the run's randomness, which a counterexample keeps. */

@@ -7,7 +7,7 @@ import type { Cluster } from "../../sim/index.ts";
 import { usualGraceUs } from "../../sim/model/fault-target.ts";
 import { mixedGoal } from "../../sim/model/rollout.ts";
 import type { Plan, Scenario } from "../scenario.ts";
-import type { Setup, System } from "../world.ts";
+import type { Setup } from "../world.ts";
 import { mixturesOf, versionedServers } from "./mixtures.ts";
 import { type Deployment, Rollouts, type VersionChange } from "./rollouts.ts";
 
@@ -23,7 +23,7 @@ export function attachRollouts(
   if (scenario.old === undefined) return undefined;
   const others = plan.faults.filter(({ fault }) => !faults.get(fault)?.ordinary && !faults.get(fault)?.traits?.changesVersion);
   const hasOtherFaults = (): boolean => others.some(({ id }) => cluster.firstEffectsUs.has(id));
-  const containers = [...((protocol as System).world?.containers ?? [])];
+  const containers = [...(protocol.world?.containers ?? [])];
   const rollouts = new Rollouts(cluster, scenario.old, deployment, hasOtherFaults, {
     graceUs: legacyOf(format).fixedGrace ? usualGraceUs : undefined,
     longestWaitUs: Math.max(0, ...containers.map(([, one]) => one.longestStopUs + (one.minReadyUs ?? 0))),

@@ -9,7 +9,7 @@ import { hasLongWatch, hasLongWatches, longWatchUs, sendFinalRequestsAgain } fro
 import { findCalmFailures } from "../../../worlds/servers/service-requests/without-faults.ts";
 import { hasLastReads, isEndStillJudged } from "../../../worlds/settle.ts";
 import type { Simulation } from "../../../worlds/simulation.ts";
-import type { Setup, System } from "../../../worlds/world.ts";
+import type { Setup } from "../../../worlds/world.ts";
 import { remark } from "../../machine/activity.ts";
 import type { StartedApp } from "../hosting.ts";
 import { type Control, confirmedPartOf, repeatRequests, takeAway } from "./control.ts";
@@ -67,7 +67,7 @@ export class RunRecovery {
     this.app = app;
     this.boots = boots;
     this.legacy = legacyOf(setup.format ?? latestFormat);
-    this.hasServers = (setup.protocol as System).world?.hasCompleteServers === true;
+    this.hasServers = setup.protocol.world?.hasCompleteServers === true;
     if (app === undefined || this.legacy.unjudgedExits) return;
     const { waits, readiness } = app;
     const lives = new Lives(setup, cluster, () => waits && !readiness.areClientsReady);
@@ -75,7 +75,7 @@ export class RunRecovery {
     this.lives = lives;
     this.recovery = this.legacy.undescribedHealth
       ? new LegacyRecovery(setup, lives)
-      : new Recovery({ ...setup, containers: (setup.protocol as System).world?.containers }, cluster, () => lives.all);
+      : new Recovery({ ...setup, containers: setup.protocol.world?.containers }, cluster, () => lives.all);
   }
 
   /** The server that has not recovered. */
@@ -247,7 +247,7 @@ export class RunRecovery {
   /** Whether clients may wait longer than `settle`. A scenario that states another time than the default has chosen its deadline itself. */
   private mayRecoverSlowly(): boolean {
     const { settleUs } = this.setup.scenario;
-    const defaultUs = (this.setup.protocol as System).world?.settleUs ?? 0;
+    const defaultUs = this.setup.protocol.world?.settleUs ?? 0;
     if (!this.hasServers || this.lives === undefined || settleUs < defaultUs) return false;
     if (this.lives.all.some(({ stability }) => stability.starts > 1)) return true;
     const hasServed = this.cluster.operations.some(({ outcome }) => outcome === "ok");
