@@ -11,9 +11,6 @@ import { type CountedRemark, foldRemarks, maxRemarks, type RemarkKind, remarkKin
 import { countOf } from "../text/count.ts";
 import { notTested, unplannedExit, warning } from "../text/notes.ts";
 import { formatUs } from "../text/units.ts";
-import { notesOnKinds } from "../web/races/coverage/left-out.ts";
-import type { Settings } from "../web/races/settings.ts";
-import type { World } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import { assertionNotes } from "./servers/assertion-notes.ts";
 import { clientNotes, guaranteeOf } from "./servers/client-notes.ts";
@@ -63,7 +60,7 @@ export function notesOf(
     ...(areApart ? [] : statistics),
     ...(results.notes ?? []),
     ...remarkKinds.flatMap((kind) => remarkNotes(kind, results)),
-    ...(results.coverage === undefined ? [] : kindsLeftOut(scenario, world)),
+    ...(results.coverage === undefined ? [] : kindsLeftOut(prepared)),
     ...(isPass ? unaskedNotes(requests, builtInClient !== undefined) : []),
     ...(isPass ? [...(scenario.notesOnPass ?? []), ...untestedNotes(scenario, maintenance, results)] : []),
   ];
@@ -100,14 +97,12 @@ function describeRemark({ text, times, runs, seed, example }: CountedRemark): st
   return `${text} (${times === runs ? "" : `${times} times `}in ${countOf(runs, "run")}, first at seed ${seed}${example === undefined ? "" : `: ${example}`})`;
 }
 
-function kindsLeftOut({ workload, servers, policy }: Prepared["scenario"], world: World): string[] {
+function kindsLeftOut({ scenario, workload, world }: Prepared): readonly string[] {
+  const { servers, policy } = scenario;
   const role = policy.role ?? servers[0]!.role;
   const nodes = servers.filter((server) => server.role === role).length;
-  return notesOnKinds(workload.settings as Settings, {
-    can: world.policy.usesRealTime ? onRealProcesses : inSimulation,
-    role,
-    nodes,
-  });
+  const can = world.policy.usesRealTime ? onRealProcesses : inSimulation;
+  return workload.searchGaps?.(scenario.workload.settings, { can, role, nodes }) ?? [];
 }
 
 /** A campaign with a violation has no such note, as its runs may have ended before their changes did. */

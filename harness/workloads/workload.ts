@@ -3,6 +3,7 @@
 import type * as fc from "fast-check";
 import type { z } from "zod";
 import type { Checker } from "../check/checkers/checker.ts";
+import type { Capabilities } from "../check/checkers/instruments.ts";
 import type { Op, RecordedOperation } from "../check/checkers/recording.ts";
 import type { PlannedOperation, Reruns, Script } from "../check/checkers/reruns.ts";
 import type { Coverage } from "../check/coverage.ts";
@@ -37,6 +38,14 @@ export interface RunSoFar {
 export interface LostWrites {
   readonly acknowledged: readonly string[];
   readonly lost: readonly string[];
+}
+
+/** The system that a workload searches. */
+export interface Deployment {
+  readonly can: Capabilities;
+  /** The role that takes the requests, and how many nodes it has. */
+  readonly role: string;
+  readonly nodes: number;
 }
 
 /**
@@ -77,6 +86,8 @@ export interface Workload<Settings = unknown> {
    * which operations succeed, and plans that share its result overlap nothing.
    */
   search?(reruns: Reruns, onlyDiscovers?: boolean): { readonly coverage: Coverage; readonly notes: readonly string[] };
+  /** Returns notes on the kinds of test that such a search leaves out with these settings, on this system. */
+  searchGaps?(settings: Settings, deployment: Deployment): readonly string[];
   /** Whether a failing plan needs no shrinking, as such a search has made it. */
   isMinimal?(operations: readonly PlannedOperation[]): boolean;
   /** What each operation of an explicit plan must satisfy. */

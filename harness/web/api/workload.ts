@@ -10,6 +10,7 @@ import { callSchema } from "../races/call-schema.ts";
 import { asIfSerial } from "../races/checks/as-if-serial.ts";
 import { matchesSchema } from "../races/checks/matches-schema.ts";
 import { idempotent, noServerErrors } from "../races/checks/side-checks.ts";
+import { notesOnKinds } from "../races/coverage/left-out.ts";
 import { scriptOf } from "../races/runner/script.ts";
 import { isScheduled } from "../races/runner/sequence.ts";
 import { aimAtFaults, generateRequests } from "../races/search/random-timing.ts";
@@ -40,6 +41,7 @@ export const api: Workload<Settings> = {
   aim: aimAtFaults,
   findings: (reruns) => searchOf(reruns).findings.map(({ plan }) => plan),
   search: searchOf,
+  searchGaps: notesOnKinds,
   operationSchema: callSchema,
   isMinimal: isScheduled,
   usesInstruments: true,

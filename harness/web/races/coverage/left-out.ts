@@ -1,16 +1,9 @@
 /** Names the kinds of test that a scenario leaves out, and those that it turns on in a world that cannot do them. */
 
-import type { Capabilities } from "../../../check/checkers/instruments.ts";
 import { notTested } from "../../../text/notes.ts";
+import type { Deployment } from "../../../workloads/workload.ts";
 import type { Settings } from "../settings.ts";
 import { isEnabled, isPossible, type TestKind, testKindNames, testKinds } from "../test-kinds.ts";
-
-export interface Deployment {
-  readonly can: Capabilities;
-  /** The role that takes the requests, and how many nodes it has. */
-  readonly role: string;
-  readonly nodes: number;
-}
 
 /** The role of which this note says that it had only one node. */
 export const singleRoleIn = (note: string): string | undefined =>
