@@ -4,7 +4,6 @@ import { availableParallelism } from "node:os";
 import { globSync } from "tinyglobby";
 import { defineConfig } from "vitest/config";
 import { constantImports } from "./harness/dev/testing/ci/constant-imports.ts";
-import { heavyFiles, readDurations } from "./harness/dev/testing/ci/durations.ts";
 import { partOf, readParts } from "./harness/dev/testing/ci/parts.ts";
 import { LongestFirst } from "./harness/dev/testing/ci/sequencer.ts";
 
@@ -17,27 +16,24 @@ const realTime = [
   "harness/web/test-suites/**/*.slow.test.ts",
   "harness/campaign/queue/**/*.slow.test.ts",
   "harness/alerts/**/*.slow.test.ts",
-  "harness/cli/init/live/**/*.slow.test.ts",
+  "harness/cli/init/web/live-*.slow.test.ts",
   "harness/cli/record/**/*.slow.test.ts",
   "harness/cli/replay/**/*.slow.test.ts",
   "harness/hosts/simulated-databases/*/real.slow.test.ts",
 ];
-
-const heavy = heavyFiles(readDurations(import.meta.dirname));
-const isMocked = (file: string): boolean => file.endsWith(".mocked.test.ts");
 
 const groups = [
   // Needs nothing but Node, and no test takes many seconds.
   {
     name: "fast",
     include: named(".test.ts"),
-    exclude: ["**/node_modules/**", ...named(".slow.test.ts"), ...named(".mocked.test.ts"), ...heavy],
+    exclude: ["**/node_modules/**", ...named(".slow.test.ts"), ...named(".mocked.test.ts"), ...named(".heavy.test.ts")],
   },
   // vi.mock does not replace a module that an earlier file has loaded, and its mocks would reach later files.
-  { name: "fast-mocked", include: named(".mocked.test.ts"), exclude: ["**/node_modules/**", ...heavy], isolate: true },
-  // These need only Node too, but their recorded durations are too long for `npm test`.
-  { name: "heavy", include: heavy.filter((file) => !isMocked(file)) },
-  { name: "heavy-mocked", include: heavy.filter(isMocked), isolate: true },
+  { name: "fast-mocked", include: named(".mocked.test.ts"), isolate: true },
+  // These need only Node too, but take too long for `npm test`.
+  { name: "heavy", include: named(".heavy.test.ts"), exclude: ["**/node_modules/**", ...named(".mocked.heavy.test.ts")] },
+  { name: "heavy-mocked", include: named(".mocked.heavy.test.ts"), isolate: true },
   // Takes many seconds, or needs a program such as a database server.
   { name: "slow", include: named(".slow.test.ts"), exclude: ["**/node_modules/**", ...realTime] },
   { name: "slow-live", include: realTime },

@@ -68,7 +68,7 @@ it.each(versions.filter((version) => !isRunningNode(version)))("the pinned diges
 
 // Node 20 has no node:sqlite, so the fast group skips this test there.
 it("a sealed run guards node:sqlite", () => {
-  const vitest = [join(root, "node_modules/vitest/vitest.mjs"), "run", "harness/web/test-suites/supervisor/seal.test.ts"];
+  const vitest = [join(root, "node_modules/vitest/vitest.mjs"), "run", "harness/web/test-suites/supervisor/seal.heavy.test.ts"];
   const output = outputOf(nodes.at(-1)!.binary, root, [...vitest, "-t", "in Node.js never restores an SQLite database"]);
   expect(output).toMatch(/Tests +1 passed.*exit status 0$/s);
 });

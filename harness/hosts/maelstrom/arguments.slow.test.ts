@@ -1,4 +1,4 @@
-/** The key `args`, with a node in JavaScript. cli/init/go/init-go.slow.test.ts has one in Go. */
+/** The key `args`, with a node in JavaScript. cli/init/servers/init-go.slow.test.ts has one in Go. */
 
 import { expect, it } from "vitest";
 import { project } from "../live/testing/project.ts";

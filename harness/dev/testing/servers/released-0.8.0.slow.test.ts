@@ -1,0 +1,73 @@
+/**
+ * The counterexamples and the baseline that 0.8.0 to 0.10.0 wrote for servers that do not recover. The C server is rebuilt, so its runs
+ * may have other digests than they had then.
+ */
+
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { unsupportedPlatform } from "../../../hosts/go/native/target.ts";
+import { lacks } from "../../../hosts/live/databases/testing/servers.ts";
+import { type } from "../command.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "seedquake-released-"));
+cpSync(join(import.meta.dirname, "../released/0.8.0"), folder, { recursive: true });
+cpSync(join(import.meta.dirname, "../released/0.9.0"), folder, { recursive: true });
+cpSync(join(import.meta.dirname, "../released/0.10.0"), folder, { recursive: true });
+mkdirSync(join(folder, "node_modules"));
+symlinkSync(join(import.meta.dirname, "../../../.."), join(folder, "node_modules/seedquake"), "junction");
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function expectCommand(command: string, expectedStatus: number, ...texts: string[]): Promise<void> {
+  const { status, out, err } = await type(folder, ...command.split(" "));
+  const output = `${out} ${err}`.replace(/\s+/g, " ");
+  for (const text of texts) expect(output).toContain(text);
+  expect(status, output).toBe(expectedStatus);
+}
+
+function testFiles(server: string, bugs: Readonly<Record<string, readonly string[]>>): void {
+  it.each(Object.entries(bugs))("the counterexample %s still shows its bug", (name, texts) =>
+    expectCommand(`replay counterexamples/${server}.${name}.yaml --futures 1`, 1, ...texts));
+
+  it.each(Object.keys(bugs))("the baseline still matches the failure %s", (name) =>
+    expectCommand(`run ${server}.yaml --case ${name} --baseline baseline.json --workers 1 --futures 1`, 0, "1 known"));
+}
+
+describe.skipIf(unsupportedPlatform() !== undefined || lacks("gcc"))("the files of a C server:", () => {
+  beforeAll(() => void execFileSync("gcc", ["-g", "-w", "ids.c", "-o", "ids"], { cwd: folder }));
+
+  testFiles("c", {
+    hangs: ["it still does not listen on port 7000; its process is running"],
+    loops: ["ids2 cannot be restarted", "the index is stale"],
+    errors: ["although all servers had succeeded before the faults"],
+  });
+});
+
+describe("the files of a Node.js server, with their digests:", () => {
+  testFiles("node", {
+    hangs: ["liveness is violated", "6ef6d572a5ec8e1f"],
+    errors: ["liveness is violated", "5a572c365385a8fd"],
+  });
+  testFiles("unused", { hangs: ["it still does not listen on any port; its process is running", "b2e5259d1b3cd8df"] });
+});
+
+describe("the files of 0.9.0 for the same Node.js server:", () => {
+  it.each([
+    ["errors", "5087a96509535ff4"],
+    ["hangs", "a012a592d5387e6a"],
+  ])("the counterexample %s has its digest", (name, digest) =>
+    expectCommand(`replay counterexamples-0.9.0/node.${name}.yaml --futures 1`, 1, "liveness is violated", digest));
+
+  it("the baseline still matches", () =>
+    expectCommand("run node.yaml --case errors --baseline baseline-0.9.0.json --workers 1 --futures 1", 0, "1 known"));
+});
+
+describe("the files of 0.10.0 for the same Node.js server:", { tags: "gate" }, () => {
+  it("the counterexample has its digest", () =>
+    expectCommand("replay counterexamples-0.10.0/node.errors.yaml --futures 1", 1, "liveness is violated", "5087a96509535ff4"));
+
+  it("the baseline still matches", () =>
+    expectCommand("run node.yaml --case errors --baseline baseline-0.10.0.json --workers 1 --futures 1", 0, "1 known"));
+});
