@@ -13,7 +13,7 @@ const names = parts.map(({ name }) => name);
 it("gives a file to the first part that matches", () => {
   expect(partOf("harness/hosts/apps/go/store.slow.test.ts", parts)).toBe("servers");
   expect(partOf("harness/hosts/executables/new.slow.test.ts", parts)).toBe("servers");
-  expect(partOf("harness/hosts/apps/app.heavy.test.ts", parts)).toBe("apps");
+  expect(partOf("harness/hosts/apps/app.slow.test.ts", parts)).toBe("apps");
 });
 
 it("gives a file that no part names to a part that exists", () => {

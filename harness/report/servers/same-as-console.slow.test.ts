@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { unsupportedPlatform } from "../../hosts/go/native/target.ts";
-import type { Summary } from "./summary-schema.ts";
+import type { Summary } from "../reporters/summary-schema.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-remarks-"));
 for (const name of ["node_modules", "scenarios"]) mkdirSync(join(folder, name));
