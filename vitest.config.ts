@@ -3,9 +3,9 @@
 import { availableParallelism } from "node:os";
 import { globSync } from "tinyglobby";
 import { defineConfig } from "vitest/config";
+import { areaOf, areas } from "./harness/dev/testing/ci/areas.ts";
 import { constantImports } from "./harness/dev/testing/ci/constant-imports.ts";
 import { partOf, readParts } from "./harness/dev/testing/ci/parts.ts";
-import { LongestFirst } from "./harness/dev/testing/ci/sequencer.ts";
 
 const named = (ending: string): string[] => ["harness", "protocols", "scenarios"].map((folder) => `${folder}/**/*${ending}`);
 
@@ -15,6 +15,7 @@ const realTime = [
   "harness/hosts/maelstrom/**/*.slow.test.ts",
   "harness/web/test-suites/**/*.slow.test.ts",
   "harness/campaign/queue/**/*.slow.test.ts",
+  "harness/campaign/servers/queue-*.slow.test.ts",
   "harness/alerts/**/*.slow.test.ts",
   "harness/cli/init/web/live-*.slow.test.ts",
   "harness/cli/record/**/*.slow.test.ts",
@@ -52,29 +53,35 @@ const groups = [
   { name: "nodes", include: ["harness/dev/testing/nodes.ts"] },
 ];
 
-/** With SEEDQUAKE_PART, which `.ci/run --full <part>` sets, a group keeps only the files of that part. */
-function selectPart(group: (typeof groups)[number]): (typeof groups)[number] {
-  const part = process.env["SEEDQUAKE_PART"];
-  if (!part) return group;
-  const parts = readParts(import.meta.dirname);
-  const names = parts.map(({ name }) => name);
-  if (!names.includes(part)) throw new Error(`SEEDQUAKE_PART: expected one of ${names.join(", ")}, found ${part}`);
+type Group = (typeof groups)[number];
+
+/** If the environment variable has one of the names, the group keeps only the files to which `nameOf` gives that name. */
+function select(group: Group, variable: string, names: readonly string[], nameOf: (file: string) => string): Group {
+  const name = process.env[variable];
+  if (!name) return group;
+  if (!names.includes(name)) throw new Error(`${variable}: expected one of ${names.join(", ")}, found ${name}`);
   const files = globSync(group.include, { cwd: import.meta.dirname, ignore: ["**/node_modules/**"] });
-  return { ...group, include: files.filter((file) => partOf(file, parts) === part) };
+  return { ...group, include: files.filter((file) => nameOf(file) === name) };
 }
+
+// `.ci/run --area <area>` and `.ci/run --full <part>` set these variables.
+const parts = readParts(import.meta.dirname);
+const partNames = parts.map(({ name }) => name);
+const selectedGroups = groups
+  .map((group) => select(group, "SEEDQUAKE_AREA", areas, areaOf))
+  .map((group) => select(group, "SEEDQUAKE_PART", partNames, (file) => partOf(file, parts)));
 
 const plugins = [constantImports(import.meta.dirname)];
 
 export default defineConfig({
   test: {
-    projects: groups.map(selectPart).map((test) => ({ extends: true, test, plugins: test.isolate ? [] : plugins })),
+    projects: selectedGroups.map((test) => ({ extends: true, test, plugins: test.isolate ? [] : plugins })),
     tags: [{ name: "gate", description: "A slow test that `.ci/run` runs too. The others run only in `.ci/run --full`." }],
     // Loading every module again would take most of a small file's time; the setup file resets what modules keep.
     isolate: false,
     setupFiles: ["./harness/dev/testing/before-each-file.ts"],
     // Transformed sources are kept between runs: a single test file starts in half the time.
     experimental: { fsModuleCache: true },
-    sequence: { sequencer: LongestFirst },
     maxWorkers: availableParallelism(),
     // As a user's node loads it.
     server: { deps: { external: [/\/dist\/(?:harness|protocols)\//] } },

@@ -14,9 +14,13 @@ jobs:
     runs-on: ubuntu-24.04
     # The tests expect the servers of Debian 12. bubblewrap needs the privileges, and orphans need the init process.
     container: { image: "node:20-bookworm", options: --privileged --init --shm-size 2g }
-    timeout-minutes: 30
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        area: [protocols, servers, web]
     steps:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: ./.github/actions/prepare
-      - run: .ci/run
+      - run: .ci/run --area ${{ matrix.area }}

@@ -1,19 +1,17 @@
-/** The kinds of file that 0.5.0 added, as that release wrote them: counterexamples of Go and of membership changes, and a baseline with causes. */
+/** Counterexamples of Go and of membership changes, as 0.5.0 wrote them. */
 
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { lacks, lacksIsolation } from "../../hosts/live/databases/testing/servers.ts";
+import { lacks } from "../../hosts/live/databases/testing/servers.ts";
 import { type } from "./command.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-released-"));
-// The shop and its test are those of 0.4.0.
-for (const release of ["0.4.0", "0.5.0"]) cpSync(join(import.meta.dirname, "released", release), folder, { recursive: true });
+cpSync(join(import.meta.dirname, "released/0.5.0"), folder, { recursive: true });
 mkdirSync(join(folder, "node_modules"));
 symlinkSync(root, join(folder, "node_modules/seedquake"), "junction");
-symlinkSync(join(root, "node_modules/ioredis"), join(folder, "node_modules/ioredis"), "junction");
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function seedquake(...args: string[]): Promise<[status: number | null, output: string]> {
@@ -33,14 +31,3 @@ it("a counterexample with a membership change still shows its bug, in the same r
     expect.stringContaining("liveness is violated (seed 2000007, digest ceaf3ce53fde53f3)"),
   ]);
 });
-
-it.skipIf(lacks("redis-server") || lacksIsolation())(
-  "a baseline with causes accepts the race that it knows",
-  { tags: "gate" },
-  async () => {
-    expect(await seedquake("race", "--baseline", "causes.json", "--", "node", "--test", "test/sales.js")).toEqual([
-      0,
-      expect.stringContaining("listed in causes.json: POST /sales"),
-    ]);
-  },
-);

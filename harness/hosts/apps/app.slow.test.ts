@@ -74,7 +74,7 @@ async function load(file = "counter.yaml", nth = 0) {
   return prepare(readCases(path, catalogue)[nth]!, catalogue);
 }
 
-it("finds a missing sync, and reports it with the server's own requests and files", async () => {
+it("finds a missing sync, and reports it with the server's own requests and files", { tags: "gate" }, async () => {
   const prepared = await load();
   const failing = await inMacrotask(() => {
     for (let seed = 1; seed <= 10; seed++) if (runOnce(prepared, seed).violation !== undefined) return seed;

@@ -42,7 +42,7 @@ function search(lines: readonly string[], args: readonly string[], workload = "r
 
 const withKill = ["check: records-prefix", "faults: [{ kill: log, at: 600ms, back-after: 10ms }]"];
 
-it("reports a truncated value, which shrinking keeps", { tags: "gate" }, async () => {
+it("reports a truncated value, which shrinking keeps", async () => {
   const { said } = await search(["env: { MAX_LENGTH: 4096 }"], ["--runs", "20"]);
   expect(said).toContain("intact-values is violated");
   expect(said).toMatch(/the value \d+ ends after 4096 of its \d+ bytes/);

@@ -77,7 +77,7 @@ function faultsOf(when: string, node: string): object[] {
 }
 
 for (const host of Object.keys(hosts) as Host[])
-  it(`judges the endings on the host ${host}`, { tags: ["go", "live"].includes(host) ? [] : ["gate"] }, async () => {
+  it(`judges the endings on the host ${host}`, { tags: host === "executable" ? ["gate"] : [] }, async () => {
     const rows = endings.flatMap(([ENDING, WHEN, usual, others]) => {
       const result = host in others ? others[host] : usual;
       const env = { ENDING, WHEN, ...(host === "maelstrom" && { MAELSTROM: "1" }) };

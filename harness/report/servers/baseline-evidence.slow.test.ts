@@ -106,7 +106,7 @@ beforeAll(async () => {
   [staleRead, lostWrite] = [await record(readsCopies), await record(syncsLate)];
 });
 
-it("fails when the known bug is swapped for another one with the same signature", async () => {
+it("fails when the known bug is swapped for another one with the same signature", { tags: "gate" }, async () => {
   const { passes, said, fixed, failures } = await gate(dropsWrites, staleRead);
   expect(failures[0]!.signature).toBe(staleRead[0]!.signature);
   expect([passes, fixed, said]).toEqual([false, 1, expect.stringContaining("is new: the known counterexample no longer fails")]);

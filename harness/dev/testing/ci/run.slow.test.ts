@@ -20,7 +20,7 @@ function writeStandIn(path: string, rest = ""): void {
   write(
     path,
     `#!/usr/bin/env bash
-    line="$(basename "$0") $* $SEEDQUAKE_PART"; echo "$line" >> ../log
+    line="$(basename "$0") $* $SEEDQUAKE_AREA$SEEDQUAKE_PART"; echo "$line" >> ../log
     if [[ -n $EDITS && $line =~ $EDITS ]]; then echo edit >> source; fi
     if [[ -n $FAILS && $line =~ $FAILS ]]; then exit 1; fi
     ${rest}`,
@@ -63,6 +63,27 @@ describe("the gate", () => {
 
   it.each(["npm ci", "run types", "run lint", "programs", "=heavy", "=slow "])("fails with %s", (FAILS) => {
     expect(run([], { FAILS }).result).toMatch(/^1: \d passed, 1 failed/);
+  });
+});
+
+describe("an area", () => {
+  it.each(["protocols", "servers", "web"])("%s has the steps of the gate, with its own tests and programs", (area) => {
+    const { result, log } = run(["--area", area]);
+    expect(result).toBe("0: 3 passed, 0 failed");
+    expect(log.match(/^vitest .*/gm)!.map((line) => line.split(" ").at(-1))).toEqual([area, area, area]);
+    expect(log).toMatch(new RegExp(`^programs \\S+ ${area} $`, "m"));
+    expect(log).toMatch(/=slow .*--tags-filter gate/);
+    expect(log).toContain("run types");
+    expect(log.includes("install-packages")).toBe(area === "web");
+  });
+
+  it("is not taken from the environment", () => {
+    expect(run([], { SEEDQUAKE_AREA: "web" }).log).not.toMatch(/web$/m);
+    expect(run(["--full", "core"], { SEEDQUAKE_AREA: "web" }).log).not.toMatch(/webcore$/m);
+  });
+
+  it.each([[[]], [["sever"]], [["servers", "web"]], [["servers web"]]])("refuses %j", (words) => {
+    expect(run(["--area", ...words])).toMatchObject({ result: "2: ", log: "" });
   });
 });
 

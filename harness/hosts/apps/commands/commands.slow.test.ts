@@ -167,7 +167,7 @@ describe("a driver that does not end", () => {
   });
 });
 
-describe("a final command that hangs after a driver was killed", { tags: "gate" }, () => {
+describe("a final command that hangs after a driver was killed", () => {
   const commands = { timeout: "5s", operations: 1 };
 
   it("leaves no verdict, since the driver may have held a lock", async () => {

@@ -17,7 +17,7 @@ function runWith(mode: string, fault: string, role: object = { executable: "./mo
   return run("ids.yaml", "--runs", "1", "--workers", "1", "--shrink", "none", ...args);
 }
 
-const gateModes = ["hangs", "child", "slow", "fail-stop", "fails-once"];
+const gateModes = ["hangs", "slow", "fail-stop"];
 const tagsOf = (mode: string): string[] => (gateModes.includes(mode) ? ["gate"] : []);
 
 function testModes(title: string, expectedStatus: number, modes: readonly (readonly [string, string, RegExp])[]): void {

@@ -183,7 +183,7 @@ describe("a port or a process that is missing", () => {
     ["forks loses-fork", /^ids has not recovered.* does not run member 2 times/],
     ["forks", /^valid$/],
     ["dated-port", /^valid$/],
-  ])("with the traits %s", { tags: "gate" }, async (traits, expected) => {
+  ])("with the traits %s", async (traits, expected) => {
     expect((await simulateRoles({ ids: role(traits) }, kill("ids"))).outcome).toMatch(expected);
   });
 
@@ -206,7 +206,7 @@ it.each([
   ["plain", /^valid$/],
   ["dumps", /^valid$/],
   ["aborts-later", /SIGABRT/],
-])("judges a worker that gets SIGABRT from its supervisor: %s", { tags: "gate" }, async (trait, expected) => {
+])("judges a worker that gets SIGABRT from its supervisor: %s", async (trait, expected) => {
   const { outcome, remarks } = await simulateRoles({ ids: role(`supervises ${trait}`) }, "");
   expect(outcome).toMatch(expected);
   expect(remarks.includes("ended with SIGABRT by another process")).toBe(outcome === "valid");

@@ -77,7 +77,7 @@ it("repeats its own start of a server whose database is still down", async () =>
   expect(status, said).toBe(0);
 });
 
-it("says never in the row of a server that stays down", { tags: "gate" }, async () => {
+it("says never in the row of a server that stays down", async () => {
   const { status, said } = await run(web(quit(1)), { faults: ["tolerated"], supports: ["persistence"] });
   expect(said).toMatch(/db: stops and starts never/);
   expect(said).toMatch(/web exits with code 1 and stays down, because it has no `restart` policy; it last printed: lost the/);

@@ -166,7 +166,7 @@ describe("crashes while the cluster forms", () => {
 
   const tolerated = ["supports: [persistence]", "faults: [tolerated]", "env: { JOIN: robust }"];
 
-  it("get a verdict under a check that has none for a history without responses", { tags: "gate" }, async () => {
+  it("get a verdict under a check that has none for a history without responses", async () => {
     // Only the dry run has operations, and it is not judged.
     const client = 'operate: (op, { server, signal }) => ask(server, "read", signal).then(() => op.value ?? {}),';
     const system = { ...joining, client, workload: "kafka: { operations: 30, within: 2s }" };
