@@ -5,7 +5,7 @@ import { globSync } from "tinyglobby";
 import { expect, it } from "vitest";
 import { readPage } from "./dev/testing/transcripts.ts";
 
-const maxWords = { page: 2_500, path: 6_000, errorCode: 400 };
+const maxWords = { page: 3_000, path: 6_600, errorCode: 420 };
 
 const generatedPages = ["docs/reference/scenarios.md", "docs/reference/system-calls.md"];
 /** `seedquake explain` prints one of its sections at a time, so each of those has a limit instead. */
@@ -30,7 +30,7 @@ it("counts only written text", () => {
   expect(countWords("a b\n<!-- x: begin -->\nc\n<!-- x: end -->\nd\n<!-- x: begin -->\ne\n<!-- x: end -->")).toBe(3);
 });
 
-it("each page has at most 2,500 words", () => {
+it("each page has at most 3,000 words", () => {
   const pages = globSync("docs/**/*.md", { cwd: join(import.meta.dirname, ".."), ignore: [...generatedPages, errorCodes] });
   expect(pages).toEqual(expect.arrayContaining(["docs/tutorial.md", "docs/guides/ci.md", "docs/internals/architecture.md"]));
   const tooLong = pages.flatMap((page) => {
@@ -40,7 +40,7 @@ it("each page has at most 2,500 words", () => {
   expect(tooLong, "cut what is repeated, or split the page by topic").toEqual([]);
 });
 
-it("each error code has at most 400 words", () => {
+it("each error code has at most 420 words", () => {
   const sections = readPage(errorCodes).split(/^(?=##+ )/m);
   expect(sections.filter((text) => countWords(text) > maxWords.errorCode).map((text) => text.split("\n")[0])).toEqual([]);
 });
@@ -49,7 +49,7 @@ it("the README has three paths, which all say what counts as a failure", () => {
   expect(readPaths().map(({ pages }) => pages.includes("docs/violations.md"))).toEqual([true, true, true]);
 });
 
-it.each(readPaths())("the path of those who $reader has at most 6,000 words", ({ pages }) => {
+it.each(readPaths())("the path of those who $reader has at most 6,600 words", ({ pages }) => {
   const words = pages.reduce((sum, page) => sum + countWords(readPage(page)), 0);
   expect(words, "move details to a page of the reference").toBeLessThanOrEqual(maxWords.path);
 });

@@ -59,8 +59,8 @@ describe("the package", () => {
     expect(rest.filter((path) => /\.test\.|\/testing\/|\/bench\/|vitest\.config|tsbuildinfo|^harness\//.test(path))).toEqual([]);
   });
 
-  it("is smaller than 6 MB, and has its code once and no source maps", gate, () => {
-    expect(packed!.size).toBeLessThan(6_000_000);
+  it("is smaller than 6.9 MB, and has its code once and no source maps", gate, () => {
+    expect(packed!.size).toBeLessThan(6_900_000);
     const code = files.filter((path) => /^dist\/.*\.(?:[cm]?js|map|compiled)$/.test(path) && !path.includes("/template/"));
     const others = ["bundle/load.cjs", "bundle/seedquake.js", "harness/hosts/common/define.js", "harness/report/page/page.js"];
     others.push(

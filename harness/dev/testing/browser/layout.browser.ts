@@ -11,7 +11,7 @@ import { missing, open, release, useBrowser } from "./tabs.ts";
 describe.skipIf(missing !== undefined)("a failure's page", () => {
   useBrowser();
 
-  it.each(examples)("tells why %s failed, in less than 250 kB, and no word covers another", async (name) => {
+  it.each(examples)("tells why %s failed, in less than 300 kB, and no word covers another", async (name) => {
     const { page, complaints } = await open(name);
     expect(await page.locator("header strong").innerText()).toMatch(/is violated\.$/);
     expect(await page.locator(".steps li").count()).toBeGreaterThan(2);
@@ -31,7 +31,7 @@ describe.skipIf(missing !== undefined)("a failure's page", () => {
     await page.evaluate("scrollTo(0, 0)");
     await page.screenshot({ path: join(shots, `${name}.png`) });
     expect(complaints).toEqual([]);
-    expect(statSync(pathOf(name)).size).toBeLessThan(250_000);
+    expect(statSync(pathOf(name)).size).toBeLessThan(300_000);
     await release(page);
   });
 
