@@ -17,11 +17,7 @@ it("has one folder for each benchmark", () => {
   ).toEqual(names.toSorted());
 });
 
-it.each([
-  "docs/internals/measurements.md",
-  "docs/internals/agreement.md",
-  "package.json",
-])("has every benchmark that %s names", (file) => {
+it.each(["docs/internals/measurements.md", "docs/internals/agreement.md"])("has every benchmark that %s names", (file) => {
   const named = readPage(file).match(/(?<=npm run bench -- )[a-z-]+/g)!;
   expect(named.filter((name) => !names.includes(name))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** The npm scripts that search a part of the corpus, each bug up to its first failing run, and print the stories. */
+/** The commands that search a part of the corpus, each bug up to its first failing run, and print the stories. */
 
 import { type Bug, findBugs, readBug } from "./bugs.ts";
 import type { Flags } from "./options.ts";

@@ -15,6 +15,8 @@ export const usage = `npm run corpus -- COMMAND [BUG...] [OPTION...]
   compare     do that with two builds, one bug after the other
   misses      search each bug that counts and was not found, for 10 minutes or until it is; appends to results.jsonl
   tables      write results.jsonl into docs/internals/corpus.md
+  bench:etcd, bench:servers, bench:published
+              search a fixed set of bugs, each up to its first failing run, and print the stories
 
 BUG is a name, a tier (quick, full, population), a system, a release or the number of a report. Searches take quick by default.
 
