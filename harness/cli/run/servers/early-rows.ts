@@ -1,12 +1,12 @@
 /** Prints the rows of the standard disruptions before their campaign ends, which takes minutes. */
 
-import type { Disruption } from "../../check/servers/disruptions.ts";
-import type { Setting } from "../../report/reporter.ts";
-import { rowLines } from "../../report/servers/reporters/console-disruptions.ts";
-import { disruptionTable } from "../../report/servers/words/disruptions.ts";
-import { addSearches, type SearchFigures } from "../../run/servers/metrics/search.ts";
-import { visible } from "../../text/data.ts";
-import { fullName, type Scenario } from "../../worlds/scenario.ts";
+import type { Disruption } from "../../../check/servers/disruptions.ts";
+import type { Setting } from "../../../report/reporter.ts";
+import { rowLines } from "../../../report/servers/reporters/console-disruptions.ts";
+import { disruptionTable } from "../../../report/servers/words/disruptions.ts";
+import { addSearches, type SearchFigures } from "../../../run/servers/metrics/search.ts";
+import { visible } from "../../../text/data.ts";
+import { fullName, type Scenario } from "../../../worlds/scenario.ts";
 
 const indent = "  ";
 

@@ -1,9 +1,9 @@
 /** Shows how the first run of Linux servers is getting on, and with --verbose what they print. */
 
-import type { PoolOptions } from "../../campaign/executors/pool.ts";
-import { visible } from "../../text/data.ts";
-import { fullName } from "../../worlds/scenario.ts";
-import type { Status } from "./status.ts";
+import type { PoolOptions } from "../../../campaign/executors/pool.ts";
+import { visible } from "../../../text/data.ts";
+import { fullName } from "../../../worlds/scenario.ts";
+import type { Status } from "../status.ts";
 
 export function showFirstRuns(status: Status, say: (line: string) => void, isVerbose: boolean): PoolOptions["onFirstRun"] {
   /** By scenario: the job of the worker that began first. */

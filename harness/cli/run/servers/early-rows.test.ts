@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { rowWith, searchWith } from "../../campaign/testing/store.ts";
-import type { Disruption } from "../../check/servers/disruptions.ts";
-import { scenario, setting } from "../../report/testing/sample.ts";
+import { rowWith, searchWith } from "../../../campaign/testing/store.ts";
+import type { Disruption } from "../../../check/servers/disruptions.ts";
+import { scenario, setting } from "../../../report/testing/sample.ts";
 import { EarlyRows } from "./early-rows.ts";
 
 const cutOff = (seed: number, afterUs: number) => rowWith({ seed, resumption: { kind: "resumed", afterUs } });

@@ -4,8 +4,8 @@ import type { Campaign, SkippedScenario, Suite } from "../../campaign/campaign.t
 import type { StaleJournal, SuiteOptions } from "../../campaign/suite.ts";
 import { reportedHash } from "../../project/join-catalogues.ts";
 import type { ScenarioHead } from "../../worlds/scenario.ts";
+import type { PreparedStage, Stages } from "./build-groups.ts";
 import type { Interrupts } from "./interrupts.ts";
-import type { PreparedStage, Stages } from "./stages.ts";
 
 export interface StageOptions extends Pick<SuiteOptions, "baseSeed" | "endsWith" | "interrupted"> {
   readonly interrupts: Interrupts;
