@@ -1,4 +1,4 @@
-/** Divides a suite into stages, so that an app is built only when its scenarios are about to run. */
+/** Divides a suite into build groups, so that an app is built only when its scenarios are about to run. */
 
 import type { SkippedScenario } from "../../campaign/campaign.ts";
 import { uncheckedWarning } from "../../campaign/verdict.ts";
@@ -17,30 +17,31 @@ import { withStrategy } from "../options.ts";
 import { UsageError } from "../usage.ts";
 import { UserErrors } from "../user-errors.ts";
 import { destinations } from "./destinations.ts";
-import type { InputsByStage } from "./journals.ts";
+import type { InputsByBuildGroup } from "./journals.ts";
 import { type Choice, select } from "./select.ts";
 import { skipLines, withoutSkipped } from "./skipped.ts";
 import { tellWatcher } from "./watch-round.ts";
 
-export interface Stage {
+/** Scenario files that need the same build, and are therefore loaded together. */
+export interface BuildGroup {
   readonly files: readonly string[];
   /** The scenarios that the command has selected in these files. */
   readonly selected: readonly ScenarioHead[];
-  prepared?: PreparedStage;
+  prepared?: PreparedBuildGroup;
 }
 
-interface LoadedStage {
+interface LoadedBuildGroup {
   readonly catalogue: Catalogue;
   readonly scenarios: readonly Scenario[];
   readonly inputs: InputsByFile;
 }
 
 /** Its `scenarios` are those that were selected and can run here. */
-export interface PreparedStage extends LoadedStage {
+export interface PreparedBuildGroup extends LoadedBuildGroup {
   readonly skipped: readonly SkippedScenario[];
 }
 
-interface StageFlags extends Choice {
+interface BuildGroupFlags extends Choice {
   readonly reporter: readonly string[];
   readonly live?: boolean;
   readonly suggest?: boolean;
@@ -49,31 +50,31 @@ interface StageFlags extends Choice {
 
 type Opened = ReturnType<typeof openScenarios>;
 
-export class Stages {
+export class BuildGroups {
   /** In the order in which they run. */
-  readonly all: Stage[] = [];
+  readonly all: BuildGroup[] = [];
   /** Whether the files are loaded in several groups, and not as one bundle. */
   isDivided = false;
   private readonly opened: Opened;
-  private readonly flags: StageFlags;
+  private readonly flags: BuildGroupFlags;
   private readonly note: (line: string) => void;
 
-  constructor(opened: Opened, flags: StageFlags, note: (line: string) => void) {
+  constructor(opened: Opened, flags: BuildGroupFlags, note: (line: string) => void) {
     this.opened = opened;
     this.flags = flags;
     this.note = note;
   }
 
   /**
-   * Selects the scenarios, and prepares the first stage. Unless `mayDivide`, that is the only one.
+   * Selects the scenarios, and prepares the first group. Unless `mayDivide`, that is the only one.
    * @throws UserErrors, UserModuleError, UsageError
    */
   async open(mayDivide: boolean): Promise<this> {
     const { files, includes } = this.opened;
     const outlines: Outlines = outlineFiles(files.length > 1 ? files : []);
-    const groups = files.length > 1 ? groupByBuild(outlines) : [files];
-    this.isDivided = mayDivide && groups.filter((group) => group.length > 0).length > 1;
-    const [first = [], ...later] = this.isDivided ? groups : [groups.flat()];
+    const filesByBuild = files.length > 1 ? groupByBuild(outlines) : [files];
+    this.isDivided = mayDivide && filesByBuild.filter((group) => group.length > 0).length > 1;
+    const [first = [], ...later] = this.isDivided ? filesByBuild : [filesByBuild.flat()];
     const deferred = new Map(later.flat().map((file) => [file, outlines.get(file)!]));
     const { catalogue, scenarios, inputs } = await this.load(first, await findEarlyErrors(registry, deferred));
     const heads = [...scenarios, ...[...deferred.values()].flat()];
@@ -90,31 +91,31 @@ export class Stages {
     return this;
   }
 
-  /** Builds and loads a stage, unless that has been done. @throws UserErrors, UserModuleError */
-  async prepare(stage: Stage): Promise<PreparedStage> {
-    if (stage.prepared !== undefined) return stage.prepared;
-    const { catalogue, scenarios, inputs } = await this.load(stage.files);
-    const selected = stage.selected.map((head) => {
+  /** Builds and loads a group, unless that has been done. @throws UserErrors, UserModuleError */
+  async prepare(group: BuildGroup): Promise<PreparedBuildGroup> {
+    if (group.prepared !== undefined) return group.prepared;
+    const { catalogue, scenarios, inputs } = await this.load(group.files);
+    const selected = group.selected.map((head) => {
       const found = scenarios.find((one) => one.file === head.file && one.case === head.case);
       if (found !== undefined) return found;
       throw new UsageError(`${head.file}: its cases have changed since the command began; run it again`, "selection");
     });
-    stage.prepared = this.admit({ catalogue, scenarios: selected, inputs });
-    return stage.prepared;
+    group.prepared = this.admit({ catalogue, scenarios: selected, inputs });
+    return group.prepared;
   }
 
-  /** Prepares the stages that an interrupted command had reached, so that their code can be compared. */
+  /** Prepares the groups that an interrupted command had reached, so that their code can be compared. */
   async prepareAgain(files: readonly string[]): Promise<this> {
-    for (const stage of this.all) if (stage.files.some((file) => files.includes(file))) await this.prepare(stage);
+    for (const group of this.all) if (group.files.some((file) => files.includes(file))) await this.prepare(group);
     return this;
   }
 
-  /** The files of the stages that are prepared. */
+  /** The files of the groups that are prepared. */
   get preparedFiles(): readonly string[] {
     return this.all.flatMap(({ files, prepared }) => (prepared === undefined ? [] : files));
   }
 
-  get inputs(): InputsByStage {
+  get inputs(): InputsByBuildGroup {
     const entries = this.all.flatMap(({ prepared }) => {
       if (prepared === undefined) return [];
       // An interrupted command with --save adds regressions, which must not prevent its resumption.
@@ -125,7 +126,7 @@ export class Stages {
     return new Map(entries);
   }
 
-  /** Describes the stages that are prepared. */
+  /** Describes the groups that are prepared. */
   get catalogue(): Catalogue {
     return joinCatalogues(this.all.flatMap(({ prepared }) => prepared?.catalogue ?? []));
   }
@@ -140,7 +141,7 @@ export class Stages {
     return this.all.flatMap(({ prepared, selected }) => prepared?.scenarios ?? selected);
   }
 
-  private async load(files: readonly string[], otherErrors: readonly Error[] = []): Promise<LoadedStage> {
+  private async load(files: readonly string[], otherErrors: readonly Error[] = []): Promise<LoadedBuildGroup> {
     const catalogue = await catalogueFor(registry, files, this.flags.live, this.flags.suggest === true);
     const inputs = await inputsOf(files, catalogue.own);
     const reports = destinations(this.flags.reporter, process.env).files.map(({ file }) => file);
@@ -151,7 +152,7 @@ export class Stages {
   }
 
   /** Sets aside the scenarios that cannot run here, and says so. */
-  private admit({ scenarios: selected, catalogue, inputs }: LoadedStage): PreparedStage {
+  private admit({ scenarios: selected, catalogue, inputs }: LoadedBuildGroup): PreparedBuildGroup {
     const { live, strategy, suggest } = this.flags;
     const { runnable, skipped } = withoutSkipped(selected, catalogue, live === true, this.opened.names);
     const scenarios = runnable.map((scenario) => withStrategy(scenario, strategy));

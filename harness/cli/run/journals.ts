@@ -28,22 +28,22 @@ import { type Inputs, joinInputs } from "../../scenario/inputs.ts";
 import { complain } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 
-/** The inputs of the scenarios that are prepared, by a name for their stage. */
-export type InputsByStage = ReadonlyMap<string, Inputs>;
+/** The inputs of the scenarios that are prepared, by a name for their build group. */
+export type InputsByBuildGroup = ReadonlyMap<string, Inputs>;
 
 export interface Journals {
   /** For `runCampaign`; they take precedence over the flags. */
   of(scenario: Scenario): Pick<CampaignOptions, "journal" | "hasLongSlices" | "gather" | "runs" | "timeMs">;
   /** The entries of a journal that another version wrote. */
   readonly earlier?: JournalFile["entries"] | undefined;
-  /** Records that another stage is prepared. Absent if no journal is written. */
-  update?(asked: Asked, inputs: InputsByStage): void;
+  /** Records that another build group is prepared. Absent if no journal is written. */
+  update?(asked: Asked, inputs: InputsByBuildGroup): void;
   /** The suite has finished, so the journal is no longer needed. */
   done(): void;
 }
 
 interface JournalOptions {
-  readonly inputs: InputsByStage;
+  readonly inputs: InputsByBuildGroup;
   readonly shard?: Shard | undefined;
   readonly resume: boolean;
   /** The journals of shards. In this case no journal is written. */
@@ -113,14 +113,14 @@ export function openJournals(
   };
 }
 
-/** A stage keeps the state in which it was prepared, even if its files have changed since. */
-function statesOf(inputs: InputsByStage, known: Asked["inputs"] = {}): Asked["inputs"] {
-  return Object.fromEntries([...inputs].map(([stage, own]) => [stage, known[stage] ?? stateOf(own)]));
+/** A build group keeps the state in which it was prepared, even if its files have changed since. */
+function statesOf(inputs: InputsByBuildGroup, known: Asked["inputs"] = {}): Asked["inputs"] {
+  return Object.fromEntries([...inputs].map(([group, own]) => [group, known[group] ?? stateOf(own)]));
 }
 
-function findEdit({ inputs: states = {} }: Asked, inputs: InputsByStage): string | undefined {
+function findEdit({ inputs: states = {} }: Asked, inputs: InputsByBuildGroup): string | undefined {
   return Object.entries(states)
-    .map(([stage, state]) => describeInputChange(state, inputs.get(stage) ?? joinInputs([])))
+    .map(([group, state]) => describeInputChange(state, inputs.get(group) ?? joinInputs([])))
     .find((edit) => edit !== undefined);
 }
 

@@ -1,49 +1,49 @@
-/** Prepares and runs the stages of a suite in turn, and adds up their results. */
+/** Prepares and runs the build groups of a suite in turn, and adds up their results. */
 
 import type { Campaign, SkippedScenario, Suite } from "../../campaign/campaign.ts";
 import type { StaleJournal, SuiteOptions } from "../../campaign/suite.ts";
 import { reportedHash } from "../../project/join-catalogues.ts";
 import type { ScenarioHead } from "../../worlds/scenario.ts";
-import type { PreparedStage, Stages } from "./build-groups.ts";
+import type { BuildGroups, PreparedBuildGroup } from "./build-groups.ts";
 import type { Interrupts } from "./interrupts.ts";
 
-export interface StageOptions extends Pick<SuiteOptions, "baseSeed" | "endsWith" | "interrupted"> {
+export interface BuildGroupOptions extends Pick<SuiteOptions, "baseSeed" | "endsWith" | "interrupted"> {
   readonly interrupts: Interrupts;
-  /** `earlier`: the campaigns of the stages before this one. */
-  readonly run: (stage: PreparedStage, earlier: readonly Campaign[]) => Promise<Suite | StaleJournal>;
+  /** `earlier`: the campaigns of the groups before this one. */
+  readonly run: (group: PreparedBuildGroup, earlier: readonly Campaign[]) => Promise<Suite | StaleJournal>;
   readonly onPrepared: () => void;
-  /** Called if a stage cannot be prepared. The others still run, unless `endsWith` is set. */
+  /** Called if a group cannot be prepared. The others still run, unless `endsWith` is set. */
   readonly onError: (error: unknown) => void;
 }
 
-export async function runStages(stages: Stages, options: StageOptions): Promise<Suite | StaleJournal> {
+export async function runBuildGroups(groups: BuildGroups, options: BuildGroupOptions): Promise<Suite | StaleJournal> {
   const { baseSeed, endsWith, interrupted } = options;
   const startedAt = performance.now();
   const campaigns: Campaign[] = [];
   const notRun: ScenarioHead[] = [];
   const skipped: SkippedScenario[] = [];
   let hasBailed = false;
-  for (const stage of stages.all) {
-    if (stage.prepared === undefined && !hasBailed && !interrupted()) {
+  for (const group of groups.all) {
+    if (group.prepared === undefined && !hasBailed && !interrupted()) {
       try {
         // A build may take minutes, and the reports must not wait for it after an interrupt.
-        await Promise.race([stages.prepare(stage), options.interrupts.first]);
+        await Promise.race([groups.prepare(group), options.interrupts.first]);
         options.onPrepared();
       } catch (error) {
         // Ctrl-C also ends a compiler, which is no error in the code.
         if (!interrupted()) {
           options.onError(error);
           const reason = (error instanceof Error ? error.message : String(error)).replace(/\.$/, "");
-          skipped.push(...stage.selected.map((scenario) => ({ scenario, reason, isError: true })));
+          skipped.push(...group.selected.map((scenario) => ({ scenario, reason, isError: true })));
           hasBailed = endsWith !== undefined;
           continue;
         }
       }
     }
-    const { prepared } = stage;
+    const { prepared } = group;
     skipped.push(...(prepared?.skipped ?? []));
     if (prepared === undefined || hasBailed) {
-      notRun.push(...(prepared?.scenarios ?? stage.selected));
+      notRun.push(...(prepared?.scenarios ?? group.selected));
       continue;
     }
     const part = await options.run(prepared, [...campaigns]);
@@ -52,7 +52,7 @@ export async function runStages(stages: Stages, options: StageOptions): Promise<
     notRun.push(...(part.notRun ?? []));
     hasBailed = endsWith !== undefined && part.campaigns.some(endsWith);
   }
-  const { own } = stages.catalogue;
+  const { own } = groups.catalogue;
   return {
     campaigns,
     baseSeed,

@@ -36,7 +36,7 @@ function writeApp(name: string, source: string | undefined, keys = "runs: 1"): v
 const protocol = "protocol: abd-register\nworkload: { register: { operations: 8, within: 1s } }\nruns: 1\n";
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "seedquake-stages-"));
+  folder = mkdtempSync(join(tmpdir(), "seedquake-build-groups-"));
   mkdirSync(join(folder, "scenarios"));
   write("plain.yaml", protocol);
   writeApp("broken", undefined);
@@ -75,7 +75,7 @@ it.each([
   expect((await type(folder, "list")).status).toBe(2);
 });
 
-it("resumes in a later stage, unless the code of that stage has changed", async () => {
+it("resumes in a later build group, unless the code of that group has changed", async () => {
   writeApp("another", server, "runs: 100000");
   const first = run();
   await vi.waitFor(() => expect(read("journal.jsonl")).toContain('"campaign":"scenarios/another'), 120_000);
