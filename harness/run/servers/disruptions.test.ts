@@ -1,10 +1,12 @@
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { finalRequestId } from "../../check/final-requests.ts";
 import type { Disruption } from "../../check/servers/disruptions.ts";
 import { lostFromSet } from "../../workloads/lost-writes.ts";
+import type { Findings } from "../../worlds/scenario.ts";
 import { disruptionFigures } from "../metrics/figures.ts";
-import { completeDisruptions, missedWrites, withSparedVolumes } from "./disruptions.ts";
+import { completeDisruptions, type Evidence, missedWrites, withSparedVolumes } from "./disruptions.ts";
 import { addSearches } from "./metrics/search.ts";
 
 /** One operation every 10 µs: a number is added, and a list is read. The last one is a final read. */
@@ -31,16 +33,21 @@ const row = (name: Disruption["name"], more: Partial<Disruption> = {}): Disrupti
   ...more,
 });
 
+function rowsOf(findings: Findings, history: RecordedOperation[], more: Partial<Evidence> = {}) {
+  const evidence: Evidence = {
+    history,
+    findLostWrites: lostFromSet("add"),
+    isWrite: ({ input }) => input.f === "add",
+    missed: [],
+    ...more,
+  };
+  return completeDisruptions(findings, evidence).map((one) => one.row);
+}
+
 /** The first disruption ends with the third operation, and the second with the sixth. */
 function complete(history: RecordedOperation[], last = row("kill"), missed: string[] = []) {
   const periods = { pause: { fromUs: 0, toUs: 25 }, kill: { fromUs: 25, toUs: 55 } };
-  return completeDisruptions(
-    { disruptions: [row("pause"), last], periods },
-    history,
-    lostFromSet("add"),
-    ({ input }) => input.f === "add",
-    missed,
-  );
+  return rowsOf({ disruptions: [row("pause"), last], periods }, history, { missed });
 }
 const countsOf = (...steps: (number | number[])[]) =>
   complete(historyOf(...steps)).map(({ writes }) => writes && `${writes.lost} of ${writes.acknowledged}`);
@@ -70,7 +77,7 @@ it("gives the time of the losses, without that between two separate ones", () =>
       ...values,
       values.filter((value) => !lost.includes(value)),
     );
-    return completeDisruptions(findings, history, lostFromSet("add"), ({ input }) => input.f === "add")[0]!.writes!.lostUs;
+    return rowsOf(findings, history)[0]!.writes!.lostUs;
   };
   expect([periodOf(3), periodOf(3, 4, 5), periodOf(3, 6, 9), periodOf(1, 2, 17, 19)]).toEqual([undefined, 20, 60, 30]);
 });
@@ -87,6 +94,39 @@ it("gives no counts where no read shows which disruption lost a write", () => {
 
 it("gives no counts without a final read", () => {
   expect(complete(historyOf(1, 2, [], 3, 4, [], []).slice(0, -1)).map(({ writes }) => writes)).toEqual([undefined, undefined]);
+});
+
+it("blames the disruption that removed a value from a simulated set", () => {
+  const names = ["pause", "kill", "cut-off", "power-cut"] as const;
+  const disruption = fc.record({ adds: fc.integer({ min: 1, max: 4 }), drops: fc.uniqueArray(fc.nat(15), { maxLength: 4 }) });
+  const property = fc.property(fc.array(disruption, { minLength: 1, maxLength: names.length }), (played) => {
+    const steps: (number | number[])[] = [];
+    const periods: Record<string, { fromUs: number; toUs: number }> = {};
+    let stored: number[] = [];
+    const expected = played.map(({ adds, drops }, i) => {
+      const added = Array.from({ length: adds }, (_, n) => 4 * i + n);
+      const lost = [...stored, ...added].filter((value) => drops.includes(value));
+      stored = [...stored, ...added].filter((value) => !drops.includes(value));
+      const fromUs = 10 * steps.length;
+      steps.push(...added, stored);
+      periods[names[i]!] = { fromUs, toUs: 10 * steps.length - 5 };
+      return { acknowledged: new Set([...added, ...lost]).size, lost: lost.length };
+    });
+    const rows = rowsOf({ disruptions: names.map((name) => row(name)), periods }, historyOf(...steps, stored));
+    expect(rows.flatMap(({ writes }) => writes ?? [])).toMatchObject(expected);
+  });
+  fc.assert(property, { seed: 1, numRuns: 200 });
+});
+
+it("accepts a workload whose lost writes are not all acknowledged ones", () => {
+  const findings = { disruptions: [row("kill")], periods: { kill: { fromUs: 0, toUs: 25 } } };
+  const findLostWrites = () => ({ acknowledged: ["o0"], lost: ["o0", "o0", "o1", "unknown"] });
+  expect(rowsOf(findings, historyOf(1, 2, [], []), { findLostWrites })[0]!.writes).toEqual({ acknowledged: 1, lost: 1 });
+});
+
+it("rejects periods that are out of order", () => {
+  const periods = { pause: { fromUs: 25, toUs: 55 }, kill: { fromUs: 0, toUs: 25 } };
+  expect(() => rowsOf({ disruptions: [row("pause"), row("kill")], periods }, historyOf(1, [1]))).toThrow("order of their rows");
 });
 
 it("does not say never if a later write has succeeded", () => {

@@ -1,18 +1,40 @@
-/** Completes the rows of a run of the standard disruptions with what only its whole history shows. */
+/** Completes the rows of a run of the standard disruptions with what only its whole history shows, such as the lost writes. */
 
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { isFinalRequest } from "../../check/final-requests.ts";
 import type { Disruption, WriteCounts } from "../../check/servers/disruptions.ts";
+import { assertInvariant } from "../../sim/core/assert.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
-import type { Workload } from "../../workloads/workload.ts";
+import type { LostWrites, Workload } from "../../workloads/workload.ts";
 import type { Findings } from "../../worlds/scenario.ts";
 import { resumedLate } from "./late-resumption.ts";
 
 type FindLostWrites = Workload["findLostWrites"];
-type Losses = ReturnType<NonNullable<FindLostWrites>>;
+
+/** What the clients of a run have seen, and how their workload reads it. */
+export interface Evidence {
+  readonly history: readonly RecordedOperation[];
+  readonly findLostWrites: FindLostWrites;
+  readonly isWrite: (operation: RecordedOperation) => boolean;
+  /** The result of `missedWrites`. Each of these writes counts in the period in which it was sent. */
+  readonly missed: readonly string[];
+}
+
+/** The time of one disruption. It follows the previous period, and includes the recovery and the reads after it. */
+interface Period {
+  readonly row: Disruption;
+  readonly endUs: number;
+  /** The writes that count in this period. They are undefined if the reads do not show how many it has lost. */
+  writes: CountedWrite[] | undefined;
+}
+
+interface CountedWrite {
+  readonly write: RecordedOperation;
+  readonly isLost: boolean;
+}
 
 /** The lost writes of a whole run. Undefined unless it has read its data at the end, since an earlier read may be stale. */
-export function finalLosses(findLostWrites: FindLostWrites, history: readonly RecordedOperation[]): Losses {
+export function finalLosses(findLostWrites: FindLostWrites, history: readonly RecordedOperation[]): LostWrites | undefined {
   return history.some((one) => isFinalRequest(one) && one.outcome === "ok") ? findLostWrites?.(history) : undefined;
 }
 
@@ -22,50 +44,24 @@ export function missedWrites(findLostWrites: FindLostWrites, history: readonly R
   if (final === undefined) return [];
   const kept = new Set(final.acknowledged);
   for (const id of final.lost) kept.delete(id);
-  return findLostWrites!(history, "any")?.lost.filter((id) => kept.has(id)) ?? [];
+  return findLostWrites?.(history, "any")?.lost.filter((id) => kept.has(id)) ?? [];
 }
 
-/**
- * `isWrite` tells the operations that change something. Each of `missed` counts in the row in which it was acknowledged.
- * `finish` may add to each completed row, and gets the ids of the writes that it has lost.
- */
-export function completeDisruptions(
-  { disruptions = [], periods = {}, successStreak }: Findings,
-  history: readonly RecordedOperation[],
-  findLostWrites: FindLostWrites,
-  isWrite: (operation: RecordedOperation) => boolean,
-  missed: readonly string[] = [],
-  finish: (row: Disruption, lost: readonly string[]) => Disruption = (row) => row,
-): Disruption[] {
-  const played = disruptions.flatMap((row) => (periods[row.name] === undefined ? [] : { row, ...periods[row.name]! }));
-  const final = finalLosses(findLostWrites, history);
-  const endsUs = played.map(({ toUs }) => toUs);
-  const lostUntil = (endUs: number): Losses => findLostWrites!(withClosingReads(history, endUs, isWrite));
-  const assigned = final === undefined ? [] : assignWrites(endsUs, history, lostUntil, final);
-  const counts = assigned.map((writes) => writes && countsOf(writes));
-  const lost = final?.lost.length ?? 0;
-  const uncountedLosses = counts.includes(undefined) ? counts.reduce((rest, one) => rest - (one?.lost ?? 0), lost) : 0;
-  const missedIn = history.flatMap(({ id, invokedAtUs }) =>
-    missed.includes(id) ? endsUs.findIndex((endUs) => invokedAtUs <= endUs) : [],
-  );
-  const last = played.at(-1);
-  const late = last && resumedLate(last.row, last.toUs, history.filter(isWrite), successStreak);
-  const subject = successStreak === undefined ? "writes" : "requests";
-  const rows = disruptions.map((row, position): Disruption => {
-    const index = played.findIndex((one) => one.row === row);
-    const own = missedIn.filter((period) => period === index).length;
-    const writes = counts[index] && { ...counts[index], ...(own > 0 && { missed: own }) };
-    if (row === last?.row) {
-      return { ...(late ?? row), ...(writes && { writes }), ...(uncountedLosses > 0 && { uncountedLosses }) };
-    }
-    if (late !== undefined && row.seed === last!.row.seed && position > disruptions.indexOf(last!.row))
-      return { ...row, resumption: { kind: "untested", reason: `${subject} resumed too late after "${last!.row.label}"` } };
-    return { ...row, ...(writes && { writes }) };
-  });
-  return rows.map((row) => {
-    const own = assigned[played.findIndex((one) => one.row.name === row.name)] ?? [];
-    const ids = own.flatMap(({ write, isLost }) => (isLost ? write.id : []));
-    return finish(row, ids);
+/** Returns all rows of the table, each with the ids of the writes that its disruption has lost. */
+export function completeDisruptions(findings: Findings, evidence: Evidence): { row: Disruption; lost: string[] }[] {
+  const periods = periodsOf(findings);
+  const final = finalLosses(evidence.findLostWrites, evidence.history);
+  if (final !== undefined) attributeWrites(periods, final, evidence);
+  const uncountedLosses = countUncountedLosses(periods, final);
+  const last = periods.at(-1);
+  return withLateResumption(findings, last, evidence).map((row) => {
+    const period = periods.find((one) => one.row.name === row.name);
+    if (period === undefined) return { row, lost: [] };
+    const writes = period.writes && countWrites(period.writes, countMissed(period, periods, evidence));
+    return {
+      row: { ...row, ...(writes && { writes }), ...(period === last && uncountedLosses > 0 && { uncountedLosses }) },
+      lost: lostIn(period),
+    };
   });
 }
 
@@ -77,57 +73,88 @@ export function withSparedVolumes(rows: readonly Disruption[], remarks: readonly
   );
 }
 
-/** The writes until this time, and the reads after the last of them. An earlier read may precede the disruption, and have what that has lost. */
-function withClosingReads(
-  history: readonly RecordedOperation[],
-  endUs: number,
-  isWrite: (operation: RecordedOperation) => boolean,
-): RecordedOperation[] {
+/** The periods of the disruptions that this run has played. It plays them in the order of the table. */
+function periodsOf({ disruptions = [], periods = {} }: Findings): Period[] {
+  const played: Period[] = [];
+  for (const row of disruptions) {
+    const endUs = periods[row.name]?.toUs;
+    if (endUs === undefined) continue;
+    assertInvariant(endUs >= (played.at(-1)?.endUs ?? endUs), "the disruptions of a run end in the order of their rows");
+    played.push({ row, endUs, writes: undefined });
+  }
+  return played;
+}
+
+/** The period in which an operation was sent. Those after the last period, such as the final requests, have none. */
+function periodOf({ invokedAtUs }: RecordedOperation, periods: readonly Period[]): Period | undefined {
+  return periods.find(({ endUs }) => invokedAtUs <= endUs);
+}
+
+function lostIn({ writes = [] }: Period): string[] {
+  return writes.flatMap(({ write, isLost }) => (isLost ? write.id : []));
+}
+
+/**
+ * Fills in the `writes` of the periods. Only the final reads decide whether a write is lost, because an earlier read may be
+ * stale. A lost write belongs to the first period at whose end it was missing. If that is a later period than the one in which it
+ * was sent, it counts in both: first as kept, and then as lost.
+ *
+ * For example, 1 and 2 are added during a pause, after which a read returns [1, 2]. Then 3 and 4 are added during a kill, and the
+ * final read returns [4]. The pause has lost 0 of 2 writes, and the kill 3 of 4. Without the read after the pause, either could
+ * have lost 1 and 2. Neither then has counts, and the three losses are uncounted.
+ */
+function attributeWrites(periods: readonly Period[], final: LostWrites, evidence: Evidence): void {
+  const ends = periods.map((period) => {
+    const found = period === periods.at(-1) ? final : evidence.findLostWrites?.(historyUntil(period.endUs, evidence));
+    return { period, covered: new Set(found?.acknowledged), lost: new Set(found?.lost) };
+  });
+  const [acknowledged, lost] = [new Set(final.acknowledged), new Set(final.lost)];
+  for (const period of periods) period.writes = [];
+  let losses = 0;
+  for (const write of evidence.history) {
+    const sentIn = periodOf(write, periods);
+    // A user's workload may call a write lost that it does not list as acknowledged. Such a write counts in no period.
+    if (sentIn === undefined || !acknowledged.has(write.id)) continue;
+    if (!lost.has(write.id)) {
+      sentIn.writes?.push({ write, isLost: false });
+      continue;
+    }
+    losses++;
+    const end = ends.slice(periods.indexOf(sentIn)).find((one) => one.lost.has(write.id) || !one.covered.has(write.id));
+    assertInvariant(end !== undefined, "a lost write is missing at the end of the last period");
+    if (end.period !== sentIn) sentIn.writes?.push({ write, isLost: false });
+    if (end.lost.has(write.id)) end.period.writes?.push({ write, isLost: true });
+    // No read has covered the write at this end, so this period or any later one may have lost it.
+    else for (const period of periods.slice(periods.indexOf(end.period))) period.writes = undefined;
+  }
+  const counted = periods.flatMap(lostIn).length;
+  assertInvariant(
+    periods.some(({ writes }) => writes === undefined) ? counted < losses : counted === losses,
+    "each lost write counts in one period, unless a period has no counts",
+  );
+}
+
+/** The writes until this time, and the reads after the last of them. An earlier read may still have seen what was lost later. */
+function historyUntil(endUs: number, { history, isWrite }: Evidence): RecordedOperation[] {
   const begun = history.filter(({ invokedAtUs }) => invokedAtUs <= endUs);
   const lastWrite = begun.findLastIndex(isWrite);
   return begun.filter((one, i) => i > lastWrite || isWrite(one));
 }
 
-/**
- * The writes of each period, which ends at the given time in µs. A lost write belongs to the first period at whose end it was missing. A period
- * has no list if a write may have been lost in it, but its reads do not show that.
- */
-function assignWrites(
-  endsUs: readonly number[],
-  history: readonly RecordedOperation[],
-  lostUntil: (endUs: number) => Losses,
-  final: NonNullable<Losses>,
-): (CountedWrite[] | undefined)[] {
-  const last = endsUs.length - 1;
-  const states = endsUs.map((endUs, i) => {
-    const found = i === last ? final : lostUntil(endUs);
-    return { covered: new Set(found?.acknowledged), lost: new Set(found?.lost) };
-  });
-  const periods = endsUs.map((): CountedWrite[] | undefined => []);
-  for (const write of history) {
-    const { id, invokedAtUs } = write;
-    const own = endsUs.findIndex((endUs) => invokedAtUs <= endUs);
-    if (own < 0 || !states[last]!.covered.has(id)) continue;
-    const isMissing = ({ covered, lost }: (typeof states)[number], i: number): boolean =>
-      i >= own && (lost.has(id) || !covered.has(id));
-    const lostIn = states[last]!.lost.has(id) ? states.findIndex(isMissing) : -1;
-    if (lostIn !== own) periods[own]?.push({ write, isLost: false });
-    if (lostIn < 0) continue;
-    if (states[lostIn]!.lost.has(id)) periods[lostIn]?.push({ write, isLost: true });
-    else periods.fill(undefined, lostIn);
-  }
-  return periods;
+/** The lost writes that no row shows, because some periods have no counts. */
+function countUncountedLosses(periods: readonly Period[], final: LostWrites | undefined): number {
+  if (final === undefined || periods.every(({ writes }) => writes !== undefined)) return 0;
+  return final.lost.length - periods.flatMap(lostIn).length;
 }
 
-interface CountedWrite {
-  readonly write: RecordedOperation;
-  readonly isLost: boolean;
+function countMissed(period: Period, periods: readonly Period[], { history, missed }: Evidence): number {
+  return history.filter((one) => missed.includes(one.id) && periodOf(one, periods) === period).length;
 }
 
-/** So many kept writes in a row end a period of losses. Fewer may have gone to another primary or shard. */
+/** This many kept writes in a row end a span of losses. Fewer may have gone to another primary or shard. */
 const minKeptStreak = 8;
 
-function countsOf(writes: readonly CountedWrite[]): WriteCounts {
+function countWrites(writes: readonly CountedWrite[], missed: number): WriteCounts {
   const lost = writes.flatMap(({ write, isLost }, index) => (isLost ? { index, atUs: write.invokedAtUs } : []));
   const clients = new Set(writes.map(({ write }) => write.client));
   const streak = Math.max(minKeptStreak, clients.size);
@@ -136,5 +163,18 @@ function countsOf(writes: readonly CountedWrite[]): WriteCounts {
     const previous = lost[i - 1];
     if (previous !== undefined && index - previous.index <= streak) lostUs += atUs - previous.atUs;
   }
-  return { acknowledged: writes.length, lost: lost.length, ...(lostUs > 0 && { lostUs }) };
+  return { acknowledged: writes.length, lost: lost.length, ...(lostUs > 0 && { lostUs }), ...(missed > 0 && { missed }) };
+}
+
+/** Corrects the last row if its writes have resumed only after its period. The rows that its run has left out then say so. */
+function withLateResumption(findings: Findings, last: Period | undefined, evidence: Evidence): readonly Disruption[] {
+  const { disruptions: rows = [], successStreak } = findings;
+  const late = last && resumedLate(last.row, last.endUs, evidence.history.filter(evidence.isWrite), successStreak);
+  if (last === undefined || late === undefined) return rows;
+  const reason = `${successStreak === undefined ? "writes" : "requests"} resumed too late after "${late.label}"`;
+  return rows.map((row, position): Disruption => {
+    if (row === last.row) return late;
+    const isLeftOut = row.seed === late.seed && position > rows.indexOf(last.row);
+    return isLeftOut ? { ...row, resumption: { kind: "untested", reason } } : row;
+  });
 }

@@ -57,9 +57,11 @@ function disruptionsOf(prepared: Prepared, recording: PlayedRecording, missed: r
   const { isRead } = clientFactsOf(prepared);
   const isWrite = ({ input }: RecordedOperation): boolean => !isRead(input);
   const source = { ...recording, writes: history.filter(isWrite), faults: playedPlan?.faults ?? [] };
-  const rows = completeDisruptions(findings, history, prepared.workload.findLostWrites, isWrite, missed, (row, lost) =>
-    withStrip(withRequestErrors(row, findings.periods?.[row.name], history), findings.periods?.[row.name], lost, source),
-  );
+  const evidence = { history, findLostWrites: prepared.workload.findLostWrites, isWrite, missed };
+  const rows = completeDisruptions(findings, evidence).map(({ row, lost }) => {
+    const period = findings.periods?.[row.name];
+    return withStrip(withRequestErrors(row, period, history), period, lost, source);
+  });
   const disruptions = withSparedVolumes(rows, remarks);
   const { indispensable = {}, sparedServices } = findings;
   return {
