@@ -28,6 +28,10 @@ interface Lack extends Shortfall {
 }
 
 export class Recovery {
+  /** Whether a run may name the server that runs but does not serve. */
+  readonly findsHangingServer = true;
+  /** Whether clients may wait longer than the default `settle` although no server was restarted. */
+  readonly allowsSlowRecovery = true;
   private readonly setup: RecoverySetup;
   private readonly cluster: WatchedCluster;
   private readonly servers: () => readonly WatchedServer[];

@@ -159,14 +159,13 @@ export class RunRecovery {
     });
     app?.containers?.finishHooks?.(cluster, this.setup.scenario.settleUs, isExcused);
     const lateRequests = hasResponded && !isExcused && !skipsWatch ? this.awaitServers() : undefined;
-    if (recovery instanceof Recovery && !isExcused) recovery.blameFinalExits();
+    if (!isExcused) recovery?.blameFinalExits();
     const result = { ...(recovery?.result ?? noRecovery), lateRequests, undisturbedUs: this.undisturbedUs };
     this.setup.onRecovery?.(result);
     return result;
   }
 
-  private readonly restartedByUs = (fromUs: number): number =>
-    this.recovery instanceof Recovery ? this.recovery.restartedByUs(fromUs) : 0;
+  private readonly restartedByUs = (fromUs: number): number => this.recovery?.restartedByUs(fromUs) ?? 0;
 
   /** No checker judges the last reads of a dry run. Without faults, it waits only for what the servers do soon after a write. In µs. */
   private needlessQuietUs(): number {
@@ -179,7 +178,7 @@ export class RunRecovery {
   /** The server that runs but does not serve at the end, where the run shows which one it is. */
   get hangingServer(): NodeId | undefined {
     const { blamed } = this;
-    if (!this.hasServers || !(this.recovery instanceof Recovery)) return undefined;
+    if (!this.hasServers || this.recovery?.findsHangingServer !== true) return undefined;
     if (blamed !== undefined) return blamed.isFailing ? undefined : blamed.id;
     const { servers } = this.setup.scenario;
     const [waiting] = this.run.settled?.unanswered ?? [];
@@ -251,6 +250,6 @@ export class RunRecovery {
     if (!this.hasServers || this.lives === undefined || settleUs < defaultUs) return false;
     if (this.lives.all.some(({ stability }) => stability.starts > 1)) return true;
     const hasServed = this.cluster.operations.some(({ outcome }) => outcome === "ok");
-    return this.recovery instanceof Recovery && settleUs === defaultUs && hasServed;
+    return this.recovery?.allowsSlowRecovery === true && settleUs === defaultUs && hasServed;
   }
 }

@@ -15,6 +15,8 @@ const watch = { maxUs: 30_000_000, minEvents: 300, shareOfEvents: 0.1 } as const
 
 export class LegacyRecovery {
   readonly result = noRecovery;
+  readonly findsHangingServer = false;
+  readonly allowsSlowRecovery = false;
   private readonly setup: Setup;
   private readonly cluster: Cluster;
   private readonly lives: Lives;
@@ -56,6 +58,14 @@ export class LegacyRecovery {
         `a server of ${role} no longer listened at the end; it counts as a standby, since another had taken over`,
       );
     }
+  }
+
+  /** This format does not report the containers that stay down. */
+  blameFinalExits(): void {}
+
+  /** This format does not wait for probes and back-offs. */
+  restartedByUs(): number {
+    return 0;
   }
 
   /** A server may die seconds after each start. Watching costs little while the cluster is quiet, so it is limited by events. */
