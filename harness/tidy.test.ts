@@ -311,8 +311,8 @@ describe("the source tree", () => {
   });
 
   it("has no cycle among the folders of the planner", () => {
-    const order = ["common", "strategies", "servers"];
-    const rankOf = (path: string): number => (path.split("/").length > 3 ? order.indexOf(path.split("/")[2]!) : order.length);
+    const order = ["common", "strategies", "its own files", "servers"];
+    const rankOf = (path: string): number => order.indexOf(path.split("/").length > 3 ? path.split("/")[2]! : "its own files");
     const inPlanner = (path: string): boolean => path.startsWith("harness/planner/");
     const upward = shipped
       .filter(({ path }) => inPlanner(path))

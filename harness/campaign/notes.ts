@@ -1,7 +1,7 @@
 /** The notes of a campaign: how its scenario was read and set up, Maelstrom's figures, membership changes, delays, and the remarks of its checkers. */
 
 import { inSimulation, onRealProcesses } from "../check/checkers/instruments.ts";
-import type { ServerRequests } from "../check/checkers/recording.ts";
+import type { ServerRequests } from "../check/servers/recording.ts";
 import type { FoundFailure } from "../run/failure/failure.ts";
 import { emptyRun } from "../run/failure/unfinished.ts";
 import { describeExtent, type Extent } from "../run/metrics/extent.ts";

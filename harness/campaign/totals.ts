@@ -1,8 +1,8 @@
 /** The totals of some runs of a campaign, in memory that does not grow with their number. Totals of parts add up to those of the whole, in any order. */
 
 import { addScores, type Scores } from "../alerts/monitoring/scores.ts";
-import type { ServerRequests } from "../check/checkers/recording.ts";
 import { type Coverage, findingOf } from "../check/coverage.ts";
+import type { ServerRequests } from "../check/servers/recording.ts";
 import type { Code } from "../codes.ts";
 import { itemOf } from "../planner/common/groups.ts";
 import { shapeKey } from "../run/failure/violation-shape.ts";

@@ -3,11 +3,6 @@
 import type { GeneralStrategyName, Plan, ProfileName, StrategyName } from "../worlds/scenario.ts";
 import { Chance } from "./common/chance.ts";
 import type { PlanContext, Strategy, Transform } from "./common/context.ts";
-import { applies, planByProfiles } from "./servers/by-profiles.ts";
-import { isLoadOpen, varyOperations } from "./servers/operations.ts";
-import { factsOf } from "./servers/profiles/app-facts.ts";
-import { isProfile } from "./servers/profiles/index.ts";
-import { spreadDelays } from "./servers/untried-lines.ts";
 import { coverage } from "./strategies/coverage.ts";
 import { crashPoints, pointsOfARun } from "./strategies/crash-points.ts";
 import { exhaustive, exhaustiveRoot } from "./strategies/exhaustive.ts";
@@ -26,16 +21,16 @@ export interface Planner {
   covered?(baseSeed: number, runs: number): string;
 }
 
-function usualTransform(context: PlanContext, generate: (seed: number) => Plan, profile?: ProfileName): Transform {
-  if (context.planner === "profiles") return planByProfiles(context, generate, profile);
-  // It needs only messages and responses, so any simulated system can have it.
-  if (profile === "reactive" && applies(profile, factsOf(context))) return planByProfiles(context, generate, profile);
-  const mixFaults = withLongOutages(context, mixture(context));
-  if (context.usesTcp !== true || !isLoadOpen(context)) return mixFaults;
-  return (plan, chance, seed) => mixFaults(varyOperations(context, plan, new Chance("load", seed)), chance, seed);
-}
+/** Returns the plan that the scenario itself generates for a seed. */
+type Generate = (seed: number) => Plan;
 
-const transforms = {
+/** What a kind of system does under the strategy "mixture". `profile` is given if the scenario names one instead. */
+export type UsualStrategy = (context: PlanContext, generate: Generate, profile?: ProfileName) => Transform;
+
+/** The usual strategy of protocols. */
+export const mixFaults: Strategy = (context) => withLongOutages(context, mixture(context));
+
+const strategies = {
   random: () => (plan) => plan,
   swarm,
   places,
@@ -45,30 +40,23 @@ const transforms = {
   "crash-points": crashPoints,
 } satisfies Readonly<Record<Exclude<GeneralStrategyName, "mixture" | "coverage" | "exhaustive">, Strategy>>;
 
-function transformOf(name: StrategyName, context: PlanContext, generate: (seed: number) => Plan): Transform {
-  if (name === "mixture" || isProfile(name)) return usualTransform(context, generate, isProfile(name) ? name : undefined);
-  return transforms[name as keyof typeof transforms](context);
-}
-
-/** `generate` gives the plan that the scenario itself generates for a seed. */
-export function planner(name: StrategyName, context: PlanContext, generate: (seed: number) => Plan): Planner {
-  const planOfSeed = (seed: number): Plan =>
-    avoidIdleSpares(context, generate(seed), new Chance("spares", strategyRoot(name, seed)));
+export function planner(name: StrategyName, context: PlanContext, generate: Generate, usual: UsualStrategy): Planner {
+  const base: Generate = (seed) => avoidIdleSpares(context, generate(seed), new Chance("spares", strategyRoot(name, seed)));
+  const planWith = (transform: Transform): Planner => ({ plan: (seed) => transform(base(seed), new Chance(name, seed), seed) });
   if (name === "exhaustive") {
-    const { plan, covered } = exhaustive(context, () => planOfSeed(exhaustiveRoot));
-    return { plan: (seed) => plan(planOfSeed(seed), new Chance(name, seed), seed), covered };
+    const { plan, covered } = exhaustive(context, () => base(exhaustiveRoot));
+    return { ...planWith(plan), covered };
   }
-  const transform =
-    name === "coverage" ? coverage(context, planOfSeed, mixture(context)) : transformOf(name, context, planOfSeed);
-  return {
-    plan: (seed) => spreadDelays(context, transform(planOfSeed(seed), new Chance(name, seed), seed), strategyRoot(name, seed)),
-  };
+  if (name === "coverage") return planWith(coverage(context, base, mixture(context)));
+  if (isSimple(name)) return planWith(strategies[name](context));
+  return planWith(usual(context, base, name === "mixture" ? undefined : name));
 }
 
-/**
- * The seed from which a run's randomness derives. Variations of one base run share it, and so share their plan and
- * network.
- */
+function isSimple(name: StrategyName): name is keyof typeof strategies {
+  return Object.hasOwn(strategies, name);
+}
+
+/** The seed from which a run's randomness derives. Variations of one base run share it, and so share their plan and network. */
 export function strategyRoot(name: StrategyName, seed: number): number {
   if (name === "exhaustive") return exhaustiveRoot;
   return name === "crash-points" ? Math.floor((seed - 1) / pointsOfARun) + 1 : seed;

@@ -14,7 +14,9 @@ import { checkersOf } from "../workloads/checkers.ts";
 import { assertions } from "../workloads/servers/commands.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { assessor } from "./alerts.ts";
-import { type DryRuns, Plans } from "./plans.ts";
+import type { SeedPlans } from "./kind.ts";
+import { kindOf } from "./kinds.ts";
+import type { DryRuns } from "./plans.ts";
 import type { Prepared } from "./prepared.ts";
 import { scenarioOfSeed } from "./seeds.ts";
 import { withBuiltInMaintenance } from "./servers/built-in-maintenance.ts";
@@ -33,6 +35,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
   const protocol = withBuiltInMaintenance(protocolOf(scenario, catalogue), scenario);
   const workload = workloadOf(scenario, catalogue);
   const world = worldOf(protocol);
+  const { kind, Plans } = kindOf(world, scenario);
   const checkers = checkersFor(scenario, workload, world);
   const assess = scenario.observe && assessor(scenario.observe, () => prepared, catalogue);
   if (assess !== undefined) checkers.push(alertChecker(assess));
@@ -45,21 +48,22 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     mutant: scenario.mutant === undefined ? undefined : find(protocol.mutants, scenario.mutant, `mutant of ${protocol.name}`),
     mutation: scenario.mutation === undefined ? undefined : parseMutation(scenario.mutation),
     workload,
-    commandCatalog: workload.runsCommands && (() => plans.commandCatalog()),
+    commandCatalog: workload.runsCommands && (() => plans.commandCatalog!()),
     faults: new Map(catalogue.faults.map((fault) => [fault.word, fault])),
     invariants: invariantsFor(scenario, protocol, catalogue),
     world,
+    kind,
     documents: catalogue.documents,
     checkers,
     assess,
     linearizable: checkers.some(({ name }) => name === linearizability),
-    plan: (seed) => plans.of(seed),
-    brokenSetUp: () => plans.brokenSetUp(),
-    failedStart: () => plans.failedStart(),
-    learn: (seed, findings) => plans.learn(seed, findings),
+    plan: (seed) => plans.plan(seed),
+    brokenSetUp: (seed) => plans.brokenSetUp?.(seed),
+    failedStart: (seed) => plans.failedStart?.(seed),
+    learn: (seed, findings) => plans.learn?.(seed, findings),
     covered: (baseSeed, runs) => plans.covered(baseSeed, runs),
   };
-  const plans: Plans = new Plans(prepared, catalogue, shared);
+  const plans: SeedPlans = new Plans(prepared, catalogue, shared);
   if (scenario.fewest === undefined) return prepared;
   return { ...prepared, ...plansBySize(scenario, catalogue, shared), learn: () => {}, covered: () => undefined };
 }

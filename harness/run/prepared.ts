@@ -4,15 +4,18 @@ import type { Assessment } from "../alerts/monitoring/assess.ts";
 import type { Checker } from "../check/checkers/checker.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import { promiseName } from "../check/invariants/promise.ts";
-import type { Findings, Plan, Scenario } from "../worlds/scenario.ts";
+import type { Scenario } from "../worlds/scenario.ts";
 import type { Setup, System, World } from "../worlds/world.ts";
-import type { Run, Violation } from "./run.ts";
+import type { Kind, SeedPlans } from "./kind.ts";
+import type { Violation } from "./run.ts";
 
 /** Made by `prepare`, once for many runs. */
-export interface Prepared extends Setup {
+export interface Prepared extends Setup, SeedPlans {
   /** The same object as `protocol`, under a name that also fits an app or a compose file. */
   readonly system: System;
   readonly world: World;
+  /** The functions that its kind of system supplies. */
+  readonly kind: Kind<Prepared>;
   /** Those of the workload's checkers that the scenario asks for. Invariants and liveness are always judged. */
   readonly checkers: readonly Checker[];
   /** With `observe`: how the alerts of a run fared. */
@@ -21,16 +24,6 @@ export interface Prepared extends Setup {
   readonly linearizable: boolean;
   /** The files of data that its workload names, by their paths. */
   readonly documents?: Readonly<Record<string, unknown>> | undefined;
-  /** The plan of a seed: generated, or the explicit one. */
-  plan(seed: number): Plan;
-  /** `Recording.brokenSetUp` of this seed's dry run, which it may have to make. Call it after `plan`. */
-  brokenSetUp?(seed: number): readonly string[] | undefined;
-  /** This seed's dry run, if it never got ready. Call it after `plan`. */
-  failedStart?(seed: number): Run | undefined;
-  /** Gets the findings of a seed's run with its own plan, on which later plans may depend. They are the same without this, but take longer. */
-  learn?(seed: number, findings: Findings): void;
-  /** How much of all schedules these runs are, where the strategy knows. */
-  covered(baseSeed: number, runs: number): string | undefined;
 }
 
 /** The same protocol and scenario without the bug that is planted in it. */

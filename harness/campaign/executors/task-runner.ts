@@ -1,13 +1,7 @@
 /** The tasks that executors take, and how each is done. Pure and synchronous. */
 
-import {
-  type FailureAnalysis,
-  type FailureTask,
-  type FoundFailure,
-  failure,
-  tracedForReport,
-  why,
-} from "../../run/failure/failure.ts";
+import { analyse, type FailureAnalysis } from "../../run/failure/analysis.ts";
+import { type FailureTask, type FoundFailure, failure, tracedForReport } from "../../run/failure/failure.ts";
 import {
   type Fingerprint,
   type FingerprintTask,
@@ -339,7 +333,7 @@ export class TaskRunner {
     // Where time ends the shrinking, it also ends the analysis, unless the user has asked for a number of futures.
     const untilMs = shrinkMs === undefined || futures !== undefined ? undefined : nowMs && nowMs() + shrinkMs / 4;
     const isOverdue = untilMs === undefined ? undefined : (): boolean => nowMs!() >= untilMs;
-    return why(prepared, this.catalogue, run ?? runTraced(prepared, scenario.explicit!.seed), futures, isOverdue);
+    return analyse(prepared, this.catalogue, run ?? runTraced(prepared, scenario.explicit!.seed), futures, isOverdue);
   }
 
   private prepared(scenario: Scenario): Prepared {

@@ -1,6 +1,6 @@
 /** The servers that a campaign's workload never reached. A pass says nothing about what they would have responded. */
 
-import type { ServerRequests } from "../../check/checkers/recording.ts";
+import type { ServerRequests } from "../../check/servers/recording.ts";
 import type { NodeId } from "../../protocol.ts";
 import { notTested } from "../../text/notes.ts";
 

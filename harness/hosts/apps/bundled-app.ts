@@ -5,7 +5,7 @@ import { dirname, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Legacy } from "../../compat/formats.ts";
 import type { Variables } from "../../text/secrets.ts";
-import type { ResultCache } from "../../worlds/world.ts";
+import type { ResultCache } from "../../worlds/servers/world.ts";
 import { type PlainTarget, targetVariable } from "../clients/attach.ts";
 import type { App } from "../common/define.ts";
 import { maskOf, readEnvFile } from "../common/env-files.ts";

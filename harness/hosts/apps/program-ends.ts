@@ -3,7 +3,7 @@
  * work without ever listening, which no server does.
  */
 
-import type { EndedProgram } from "../../check/checkers/recording.ts";
+import type { EndedProgram } from "../../check/servers/recording.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { Plan } from "../../worlds/scenario.ts";

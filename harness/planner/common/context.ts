@@ -100,8 +100,6 @@ export interface PlanContext {
   readonly usesTcp?: boolean;
   /** Whether the nodes are processes, whose settings a strategy cannot vary. */
   readonly hasProcesses?: boolean;
-  /** See `Policy`. */
-  readonly planner?: "strategies" | "profiles";
   /** See `Workload`. */
   readonly needsOverlap?: boolean;
   /** It is true if the scenario tests an HTTP service by its URL. */

@@ -4,8 +4,10 @@ import { isCrash } from "../../faults/fault.ts";
 import type { DisruptionPlan, Plan, ProfileName } from "../../worlds/scenario.ts";
 import { Chance } from "../common/chance.ts";
 import type { PlanContext, Transform } from "../common/context.ts";
+import { mixFaults } from "../index.ts";
 import { avoidIdleSpares } from "../strategies/membership/idle-spares.ts";
 import { shutDownRemoved } from "../strategies/membership/shut-down.ts";
+import { isLoadOpen, varyOperations } from "./operations.ts";
 import { type AppFacts, factsOf } from "./profiles/app-facts.ts";
 import { disruptionRuns, makeUpOf } from "./profiles/disruptions.ts";
 import { Draft } from "./profiles/draft.ts";
@@ -48,6 +50,14 @@ export function planByProfiles(context: PlanContext, generate: (seed: number) =>
     // The strategy behind `listed` has already decided whether removed servers are shut down.
     return { ...(name === "listed" ? built : shutDownRemoved(built, chance)), profile: name };
   };
+}
+
+/** The usual strategy of Node.js apps and programs. The reactive search needs only messages and responses, so they can have it too. */
+export function planApps(context: PlanContext, generate: (seed: number) => Plan, profile?: ProfileName): Transform {
+  if (profile === "reactive" && applies(profile, factsOf(context))) return planByProfiles(context, generate, profile);
+  const mix = mixFaults(context);
+  if (context.usesTcp !== true || !isLoadOpen(context)) return mix;
+  return (plan, chance, seed) => mix(varyOperations(context, plan, new Chance("load", seed)), chance, seed);
 }
 
 /** Whether this profile can plan the runs of the scenario. */

@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { disruptionNames, serviceDisruptionNames } from "../../check/servers/disruptions.ts";
 import { CodedError } from "../../codes.ts";
-import type { FailureAnalysis } from "../../run/failure/failure.ts";
+import type { FailureAnalysis } from "../../run/failure/analysis.ts";
 import { schemaVersion } from "./summary.ts";
 
 const count = z.int().nonnegative();

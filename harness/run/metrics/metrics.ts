@@ -1,6 +1,7 @@
 /** Computes the metrics of one run from its trace, and aggregates them over a campaign. All in virtual time. */
 
-import type { MessageFates, RecordedOperation, Traffic } from "../../check/checkers/recording.ts";
+import type { MessageFates, RecordedOperation } from "../../check/checkers/recording.ts";
+import type { Traffic } from "../../check/servers/recording.ts";
 import type { ChangeCounts } from "../../sim/model/membership.ts";
 import type { Sample, TraceRecord } from "../../sim/model/trace.ts";
 import type { ServerActivity } from "../../sim/servers/activity.ts";

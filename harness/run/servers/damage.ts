@@ -2,7 +2,8 @@
 
 import type { WriteCounts } from "../../check/servers/disruptions.ts";
 import { countOf } from "../../text/count.ts";
-import type { FailedDisruption, Run, Violation } from "../run.ts";
+import type { Run, Violation } from "../run.ts";
+import type { FailedDisruption } from "./run.ts";
 
 /** The verbs in the labels of the table, each with its past tense. */
 const pastTenses = new Map([

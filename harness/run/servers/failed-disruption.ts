@@ -5,7 +5,8 @@ import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import type { Disruption } from "../../check/servers/disruptions.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { PlayedRecording } from "../../worlds/world.ts";
-import type { FailedDisruption, Run, TracedRun } from "../run.ts";
+import type { Run, TracedRun } from "../run.ts";
+import type { FailedDisruption } from "./run.ts";
 
 type Played = Pick<FailedDisruption, "row" | "fromUs" | "toUs">;
 type Recorded = Pick<PlayedRecording, "findings" | "history" | "firstEffectsUs">;

@@ -163,7 +163,7 @@ function startUpOf(prepared: Prepared, plan: Plan, recording: Recording): StartU
   const { readyAtUs = 0, listeningAtUs, program, brokenSetUp, healthy } = recording;
   const hasFailed = brokenSetUp !== undefined && recording.readyAtUs === undefined;
   const judge = (): Run =>
-    judgeRun(prepared, measuredSeed, plan, recording, rerunsOf(prepared, record, { seed: measuredSeed, plan }));
+    judgeRun({ prepared, seed: measuredSeed, plan, recording }, rerunsOf(prepared, record, { seed: measuredSeed, plan }));
   return {
     ...(hasFailed && { failedStart: judge() }),
     ...startTimesOf(readyAtUs),

@@ -1,6 +1,6 @@
 /** Caches on disk what is computed from extra runs of a scenario: its search, its start-up time and its dry runs. */
 
-import type { ResultCache, Turns } from "../../worlds/world.ts";
+import type { ResultCache, Turns } from "../../worlds/servers/world.ts";
 import type { Prepared } from "../prepared.ts";
 import { runWatchers, watchingRuns } from "../watchers.ts";
 

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ResultCache } from "../../../worlds/world.ts";
+import type { ResultCache } from "../../../worlds/servers/world.ts";
 import { ourBuild, ourCacheFolder } from "../../common/cache.ts";
 import { CacheCipher } from "../../common/disk-cache/cipher.ts";
 import { readsOutside } from "../../common/inputs.ts";

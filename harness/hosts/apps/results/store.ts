@@ -1,7 +1,7 @@
 /** Keeps the results of dry runs and searches in the disk cache, while their inputs are unchanged. */
 
 import { deserialize, serialize } from "node:v8";
-import type { ResultCache, Turns } from "../../../worlds/world.ts";
+import type { ResultCache, Turns } from "../../../worlds/servers/world.ts";
 import type { CacheCipher } from "../../common/disk-cache/cipher.ts";
 import { CacheEntry } from "../../common/disk-cache/entry.ts";
 import { ifPossible } from "../../common/disk-cache/if-possible.ts";

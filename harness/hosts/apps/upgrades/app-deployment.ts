@@ -1,6 +1,6 @@
 /** The machines of one run of a hosted app in two versions. */
 
-import type { MigrationWait } from "../../../check/checkers/recording.ts";
+import type { MigrationWait } from "../../../check/servers/recording.ts";
 import type { Context, NodeId } from "../../../protocol.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Cluster } from "../../../sim/index.ts";

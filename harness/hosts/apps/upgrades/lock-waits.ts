@@ -1,6 +1,6 @@
 /** Measures how long statements wait for the locks of a migration, including one that a server runs when it starts. */
 
-import type { MigrationWait } from "../../../check/checkers/recording.ts";
+import type { MigrationWait } from "../../../check/servers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { migratorOf } from "../../../sim/model/rollout.ts";
 import type { Statement } from "../../../sim/model/trace.ts";

@@ -1,7 +1,8 @@
 /** Finds the HTTP requests of clients that a running server holds without ever responding. */
 
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { HungRequest, RecordedOperation, Recording } from "../../../check/checkers/recording.ts";
+import type { RecordedOperation, Recording } from "../../../check/checkers/recording.ts";
+import type { HungRequest } from "../../../check/servers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { captureStack } from "../../../sim/contract/sites.ts";
 import type { Cluster } from "../../../sim/index.ts";

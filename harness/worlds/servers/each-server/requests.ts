@@ -1,7 +1,7 @@
 /** What a recording says about the servers that the operations of an app's clients have reached. */
 
-import type { ServerRequests } from "../../../check/checkers/recording.ts";
 import { isFinalRequest } from "../../../check/final-requests.ts";
+import type { ServerRequests } from "../../../check/servers/recording.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../../sim/index.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";

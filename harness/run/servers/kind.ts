@@ -1,0 +1,87 @@
+/** The functions that programs, apps and Linux servers supply to the path from a seed to its failure. */
+
+import { linearizability } from "../../check/checkers/linearizable.ts";
+import type { Recording } from "../../check/checkers/recording.ts";
+import { directorOf } from "../../planner/servers/reactive/director.ts";
+import { endsWhenReady, makesDescription, purposeOf } from "../../worlds/purpose.ts";
+import type { Plan } from "../../worlds/scenario.ts";
+import type { Director } from "../../worlds/servers/stage.ts";
+import type { Setup, WorldOptions } from "../../worlds/world.ts";
+import { checkRepetition, runAgain } from "../failure/forensics.ts";
+import { withSingleVersions } from "../failure/single-versions.ts";
+import type { Kind } from "../kind.ts";
+import type { Prepared } from "../prepared.ts";
+import type { Run, TracedRun } from "../run.ts";
+import { record, recordToConfirm } from "../simulate.ts";
+import { clientFactsOf } from "./client-facts.ts";
+import { withoutDistortedRows } from "./distorted-rows.ts";
+import { disruptionAfterShrinking } from "./failed-disruption.ts";
+import { withKeptAddresses } from "./failure/addresses.ts";
+import { withDiskModel } from "./failure/disk-model.ts";
+import { withFirstStart } from "./failure/first-start.ts";
+import { withNearest } from "./failure/nearest.ts";
+import { withPatternsWithoutFaults } from "./failure/without-faults.ts";
+import { healthyOf, needsDescription } from "./healthy.ts";
+import { extendRun, extendTracedRun } from "./results.ts";
+import { hasSharedBoot } from "./shared-boots.ts";
+import { withSilences } from "./silences.ts";
+import { checkDeadlock, checkersOf, review } from "./verdict.ts";
+
+const relatedToFound = [withFirstStart, withKeptAddresses, withPatternsWithoutFaults];
+const relatedToShrunk = [withNearest, withSingleVersions, withDiskModel, ...relatedToFound];
+
+export const servers: Kind<Prepared> = {
+  setUp,
+  // The table of a service is compared with runs that have no faults.
+  confirm: (prepared, seed, recording) =>
+    withoutDistortedRows(prepared, seed, withSilences(prepared, seed, recording, recordToConfirm), recordToConfirm),
+  checkers: checkersOf,
+  review,
+  checkEnd: checkDeadlock,
+  extendRun,
+  extendTracedRun,
+  findNondeterminism,
+  relatedToFound: (prepared, run) => relatedToFound.reduce((soFar, add) => add(prepared, soFar), run),
+  relatedToShrunk: (prepared, run) => relatedToShrunk.reduce((soFar, add) => add(prepared, soFar), run),
+  carryOver: (found, shrunk) => ({
+    ...shrunk,
+    ...(found.writes && { writesAsFound: found.writes }),
+    ...disruptionAfterShrinking(found, shrunk),
+  }),
+};
+
+/** The catalog of commands and the description without faults take runs of their own, which cannot be made inside this one. */
+function setUp(prepared: Prepared, plan: Plan, seed: number, given: WorldOptions): { setup: Setup; options: WorldOptions } {
+  prepared.commandCatalog?.();
+  const purpose = purposeOf(prepared.scenario, given);
+  const isCompared =
+    needsDescription(prepared) && !makesDescription(purpose) && !endsWhenReady(purpose) && given.script === undefined;
+  const setup = isCompared ? { ...prepared, healthy: healthyOf(prepared, record) } : prepared;
+  const options = {
+    ...given,
+    reuses: given.reuses === "boot" && !hasSharedBoot(prepared, plan, seed) ? undefined : given.reuses,
+    ...(plan.reactive && { director: watched(directorOf(plan.reactive, clientFactsOf(setup)), given) }),
+    ...(isCompared && { hasViolation: (soFar: Recording) => isNotLinearizable(prepared, soFar) }),
+  };
+  return { setup, options };
+}
+
+function watched(director: Director, { onDirect }: WorldOptions): Director {
+  return (stage, operations) => {
+    onDirect?.(stage.findings);
+    return director(stage, operations);
+  };
+}
+
+/** Other checkers may still change their verdict with a later response. */
+function isNotLinearizable({ checkers }: Prepared, recording: Recording): boolean {
+  return checkers.some((checker) => checker.name === linearizability && checker.judge(recording).verdict === "invalid");
+}
+
+/** A campaign repeats few seeds of Linux servers, so a trace with another digest calls for that check. */
+function findNondeterminism(prepared: Prepared, found: Run, traced: TracedRun, isLocal: boolean): Run | undefined {
+  if (prepared.world.policy.kind !== "servers" || traced.digest === found.digest) return undefined;
+  const first = isLocal ? found : runAgain(prepared, found.seed);
+  const checked = checkRepetition(prepared, first, runAgain(prepared, found.seed));
+  return checked.violation?.check === "determinism" ? checked : undefined;
+}

@@ -1,0 +1,119 @@
+/** Adds to the result of a run what only programs, apps and Linux servers record. */
+
+import type { Finding, Violation } from "../../check/checkers/checker.ts";
+import type { Recording } from "../../check/checkers/recording.ts";
+import type { Remark } from "../../sim/model/remarks.ts";
+import type { TraceRecord } from "../../sim/model/trace.ts";
+import { isMaintenance } from "../../workloads/servers/maintenance.ts";
+import type { Recorded } from "../kind.ts";
+import type { Figures } from "../metrics/figures.ts";
+import type { Prepared } from "../prepared.ts";
+import type { Run, TracedRun } from "../run.ts";
+import { precedesMigration } from "../versions.ts";
+import { finalLosses, missedWrites } from "./disruptions.ts";
+import { failedDisruptionOf } from "./failed-disruption.ts";
+import { reachedFunctions } from "./metrics/code.ts";
+import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
+import { searchOf, withFailedTakeover } from "./search-figures.ts";
+
+/** No report shows more of a write. The rest would only be copied from thread to thread. */
+const maxWriteBytes = 16_384;
+
+export function extendRun(run: Run, recorded: Recorded<Prepared>, finding: Finding): Run {
+  const { prepared, plan, recording } = recorded;
+  const { brokenSetUp, delayCoverage } = recording;
+  const remarks = [...(run.remarks ?? []), ...migrationRemarks(recording)];
+  return {
+    ...run,
+    ...pickPresent(recording, ["skipsWorkload", "traffic", "activity", "serverRequests", "roles", "inputs", "postponedUs"]),
+    ...(run.violation && failureOf(run.violation, recorded)),
+    ...(run.verdict !== "valid" && brokenSetUp && { setUpEvidence: brokenSetUp.slice(1) }),
+    ...(precedesMigration(prepared, recording) && { precedesMigration: true }),
+    ...(delayCoverage && { delaySites: delaySitesOf(delayCoverage, listedLines(prepared.scenario)) }),
+    ...searchAndWritesOf(recorded, finding),
+    ...(remarks.length > 0 && { remarks }),
+    operations: { ...run.operations, asked: plan.operations.filter(({ op }) => !isMaintenance(op)).length },
+    goals: [...new Set([...run.goals, ...functionGoals(prepared, recording), ...heldAssertions(recording)])].sort(),
+    figures: extendFigures(run.figures, recording),
+  };
+}
+
+export function extendTracedRun(run: TracedRun, { prepared, recording }: Recorded<Prepared>): TracedRun {
+  const { repeats, inspectableRoles = [], policy } = prepared.world;
+  const inspectableNodes = prepared.scenario.servers.filter(({ role }) => inspectableRoles.includes(role)).map(({ id }) => id);
+  const losses = (run.writes?.lost ?? 0) > 0 && finalLosses(prepared.workload.findLostWrites, run.history);
+  return {
+    ...run,
+    ...pickPresent(recording, ["goroutines", "maintenance", "serverStates"]),
+    ...(repeats && inspectableNodes.length > 0 && { inspectableNodes }),
+    ...(policy.kind === "servers" && { trace: run.trace.map(withShortWrite) }),
+    ...(losses && { lostWrites: losses.lost }),
+  };
+}
+
+/** Copies those of the fields that have a value other than 0. */
+function pickPresent<Key extends keyof Recording>(recording: Recording, keys: readonly Key[]): Pick<Recording, Key> {
+  return Object.fromEntries(keys.filter((key) => recording[key]).map((key) => [key, recording[key]])) as Pick<Recording, Key>;
+}
+
+/** The fields that only a run with a violation has. */
+function failureOf(violation: Violation, { prepared, plan, recording }: Recorded<Prepared>): Partial<Run> {
+  const { findings, cutsFirstStart } = recording;
+  return {
+    violation: withPlaceOfHang(withFailedTakeover(violation, prepared, plan, recording), recording),
+    ...(findings?.periods && { periods: findings.periods }),
+    ...(cutsFirstStart && { cutsFirstStart }),
+  };
+}
+
+/** Hangs in different places are different failures. */
+function withPlaceOfHang(violation: Violation, { waitsIn }: Recording): Violation {
+  const isHang = violation.family === "liveness" || violation.code === "cannot-start";
+  return isHang && waitsIn !== undefined ? { ...violation, waitsIn } : violation;
+}
+
+function searchAndWritesOf(recorded: Recorded<Prepared>, finding: Finding): Pick<Run, "search" | "writes" | "disruption"> {
+  const { prepared, seed, plan, recording } = recorded;
+  const findLostWrites = prepared.world.policy.hasConnections ? prepared.workload.findLostWrites : undefined;
+  // Other runs may be allowed to read stale data.
+  const isWrong = finding.verdict === "invalid" && finding.violation.family === "checker";
+  const missed = isWrong ? missedWrites(findLostWrites, recording.history) : [];
+  const found = finalLosses(findLostWrites, recording.history);
+  const writes = found && {
+    acknowledged: found.acknowledged.length,
+    lost: found.lost.length,
+    ...(missed.length > 0 && { missed: missed.length }),
+  };
+  const { search } = searchOf(prepared, seed, plan, recording, missed);
+  const disruption = search?.disruptions && failedDisruptionOf(finding, search.disruptions, recording, findLostWrites);
+  return { ...(search && { search }), ...(disruption && { disruption }), ...(writes && { writes }) };
+}
+
+function migrationRemarks({ migrationWaits = [] }: Recording): Remark[] {
+  return migrationWaits.map(({ lock }) => ({ kind: "warning", text: `requests waited for the migration's ${lock}` }));
+}
+
+function extendFigures(figures: Figures, { skipsWorkload, migrationWaits }: Recording): Figures {
+  return {
+    ...figures,
+    ...(skipsWorkload && { unavailable: [] }),
+    ...(migrationWaits && { blocked: [Math.max(0, ...migrationWaits.map(({ waitedUs }) => waitedUs))] }),
+  };
+}
+
+function heldAssertions({ activity }: Recording): string[] {
+  return Object.entries(activity?.assertions ?? {}).flatMap(([message, held]) => (held > 0 ? message : []));
+}
+
+/** The functions under `reach` that the run has reached. */
+function functionGoals({ scenario: { reach }, world }: Prepared, { activity }: Recording): string[] {
+  if (reach.length === 0 || activity?.reached === undefined) return [];
+  return reachedFunctions(world.codeMaps?.() ?? [], activity.reached, reach);
+}
+
+function withShortWrite(record: TraceRecord): TraceRecord {
+  if (record.kind !== "append") return record;
+  const value = record.value as { readonly bytes?: string };
+  if (value?.bytes === undefined || value.bytes.length <= maxWriteBytes) return record;
+  return { ...record, value: { ...value, bytes: value.bytes.slice(0, maxWriteBytes), length: value.bytes.length } };
+}
