@@ -53,8 +53,8 @@ export async function type(folder: string, ...args: readonly string[]): Promise<
 }
 
 /** The same as a process: with nothing that an earlier one could have left behind. */
-export function processOf(folder: string, args: readonly string[], input = ""): Said {
-  const options = { cwd: folder, encoding: "utf8", env: environment, input } as const;
+export function processOf(folder: string, args: readonly string[], input = "", env = environment): Said {
+  const options = { cwd: folder, encoding: "utf8", env, input } as const;
   const { status, stdout, stderr } = spawnSync(process.execPath, [command, ...args], options);
   return { status, out: stdout, ...parted(stderr) };
 }
