@@ -121,7 +121,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/executors/worker.ts": "threads",
   "harness/project/servers/platform-apps.ts": "files",
   "harness/project/servers/saved-passwords.ts": "files",
-  "harness/project/documents.ts": "files",
+  "harness/web/api/documents.ts": "files",
   "harness/project/git-export.ts": "git",
   "harness/project/old-versions.ts": "files",
   "harness/project/shared-packages.ts": "files",

@@ -13,7 +13,7 @@ import type { ProgramMode } from "../hosts/maelstrom/prepare.ts";
 import { type OwnFiles, ownPath, textsOf } from "../scenario/index.ts";
 import type { PlatformApp } from "../scenario/servers/platform.ts";
 import { type ExportedModule, exportKey, programPaths, statedFormat } from "../scenario/user-files.ts";
-import { DocumentError, documentPaths, readDocument } from "./documents.ts";
+import { DocumentError, documentPaths, readDocument } from "../web/api/documents.ts";
 import { ExportError } from "./git-export.ts";
 import { buildAdvice, exportOldFile, oldVersionsIn } from "./old-versions.ts";
 import { canonical, hasCode, placesOf } from "./places.ts";

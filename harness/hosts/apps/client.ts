@@ -3,8 +3,8 @@
 import type { ClientContext, ClientPolicy, Context, Request } from "../../protocol.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { MachineContext } from "../../sim/servers/machine.ts";
-import { startedNodeOf } from "../../web/races/http.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
+import { startedNodeOf } from "../common/api-client/http.ts";
 import { longTimeoutMs, operateApi, type Surroundings } from "../common/api-client/operate.ts";
 import { causes, explain } from "../common/client-errors.ts";
 import type { App, Asked, Operation, RunInfo } from "../common/define.ts";

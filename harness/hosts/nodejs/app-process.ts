@@ -4,7 +4,7 @@ import { AsyncResource } from "node:async_hooks";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Legacy } from "../../compat/formats.ts";
 import type { MachineEvent, Statement } from "../../sim/model/trace.ts";
-import type { ApiResponse } from "../../web/races/http.ts";
+import type { ApiResponse } from "../common/api-client/http.ts";
 import type { Store } from "../common/store.ts";
 import type { Files } from "../machine/disk/files.ts";
 import type { EventLoop, Task } from "../machine/loop.ts";

@@ -1,7 +1,7 @@
 /** Lets the operations of a plan start nodes. A start is then an operation like a request: it has steps, and can be held at them. */
 
 import type { NodeId } from "../../protocol.ts";
-import { type ApiResponse, startedNodeOf } from "../../web/races/http.ts";
+import { type ApiResponse, startedNodeOf } from "../common/api-client/http.ts";
 
 /** A start is over after this long without a step, since many apps migrate while they already listen. In ms. */
 const quietMs = 1_000;

@@ -1,7 +1,7 @@
 /** Creates the operations to learn from routes or from a document, and builds a request from an operation's current choices. */
 
+import type { HttpRequest } from "../../hosts/common/api-client/http.ts";
 import { isRead as isReadByName } from "../races/call.ts";
-import type { HttpRequest } from "../races/http.ts";
 import { nounOf, nounOfPath, wordsOf } from "../races/names.ts";
 import type { Input } from "../races/requests/links.ts";
 import type { Endpoint, Schema, Slot } from "../races/requests/openapi.ts";

@@ -3,9 +3,9 @@
 import type { PlannedJob } from "../../check/checkers/background.ts";
 import type { Preemption } from "../../check/checkers/instruments.ts";
 import type { Op } from "../../check/checkers/recording.ts";
+import type { ApiResponse, HttpRequest } from "../../hosts/common/api-client/http.ts";
 import { cut, formatData, visible } from "../../text/data.ts";
 import { describeJob } from "../../text/jobs.ts";
-import type { ApiResponse, HttpRequest } from "./http.ts";
 import { inSteadyOrder, wordsOfPage } from "./names.ts";
 
 /**

@@ -1,8 +1,8 @@
 /** Decides whether a server is also tested on two nodes. That finds locks which live in the memory of one process. */
 
+import { startedNodeOf } from "../../../hosts/common/api-client/http.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import { startsOf } from "../../../web/races/hazards/start-up.ts";
-import { startedNodeOf } from "../../../web/races/http.ts";
 import type { Plan, Scenario } from "../../../worlds/scenario.ts";
 import type { Codebase } from "../survey/codebase.ts";
 import { deployedServices } from "../survey/deployments.ts";

@@ -1,12 +1,12 @@
 /** What a client does for an operation of the workload `api`: it sends a request, or runs a flow and records what that sends. */
 
 import { setMaxListeners } from "node:events";
-import { storeCookies } from "../../../web/races/cookies.ts";
-import { hasGraphqlErrors } from "../../../web/races/graphql.ts";
-import { type ApiResponse, type Command, type HttpRequest, withCookies } from "../../../web/races/http.ts";
 import { explain } from "../client-errors.ts";
 import { type App, NotDone, type Operation, type Visit } from "../define.ts";
 import type { ClientProcess } from "./client-process.ts";
+import { storeCookies } from "./cookies.ts";
+import { hasGraphqlErrors } from "./graphql.ts";
+import { type ApiResponse, type Command, type HttpRequest, withCookies } from "./http.ts";
 import { type Address, dataOf, type Exchange, exchange, payloadOf, withoutRaw } from "./send.ts";
 
 export interface Surroundings {

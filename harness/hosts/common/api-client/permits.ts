@@ -1,7 +1,7 @@
 /** In a live run without isolation, a request that can change data waits for a permit from hosts/live/supervisor/database-use.ts. */
 
-import { type Harm, harmOf } from "../../../web/races/harm.ts";
-import type { HttpRequest } from "../../../web/races/http.ts";
+import { type Harm, harmOf } from "./harm.ts";
+import type { HttpRequest } from "./http.ts";
 
 /** A client is about to send this request, which can change data. With `status`, it has sent it; 0 means no response. */
 export interface WriteNews {

@@ -3,10 +3,10 @@
  * As requests, they are recorded and repeated like all others.
  */
 
-import type { ApiResponse, HttpRequest } from "../../../web/races/http.ts";
 import { letterOf, message, problemOf, query, split, startup, valuesAt } from "../postgres-wire.ts";
 import { builtinOf, recordPort } from "../stub-record.ts";
 import type { ClientProcess } from "./client-process.ts";
+import type { ApiResponse, HttpRequest } from "./http.ts";
 
 type Get = (host: string, port: number, url: string) => Promise<unknown>;
 

@@ -1,8 +1,8 @@
 /** Sends one HTTP request of the workload `api` from a client's process, and returns the response as plain data. */
 
 import type * as Http from "node:http";
-import { type ApiResponse, type HttpRequest, hiddenFieldsOf, isKeptHeader } from "../../../web/races/http.ts";
 import type { ClientProcess } from "./client-process.ts";
+import { type ApiResponse, type HttpRequest, hiddenFieldsOf, isKeptHeader } from "./http.ts";
 import { handleRoleRequest } from "./role-requests.ts";
 
 export interface Address {

@@ -3,7 +3,7 @@
  * starts with.
  */
 
-import type { HttpRequest } from "../../races/http.ts";
+import type { HttpRequest } from "../../../hosts/common/api-client/http.ts";
 import { nounOf, wordsOf } from "../../races/names.ts";
 import { type Carrier, mayCarryToken } from "../../races/requests/accounts/tokens.ts";
 import { wordOf } from "../../races/requests/values.ts";

@@ -1,7 +1,7 @@
 /** Writes the function `login` of an app file. */
 
+import type { HttpRequest } from "../../../hosts/common/api-client/http.ts";
 import { isRecord } from "../../races/call.ts";
-import type { HttpRequest } from "../../races/http.ts";
 import { wordOf } from "../../races/requests/values.ts";
 import { leavesOf } from "../pool.ts";
 import { commentsOf, grantingIndex, type Login, type LoginStep, users } from "./login.ts";

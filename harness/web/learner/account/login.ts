@@ -1,7 +1,7 @@
 /** The steps by which the test users get a session, and how they are performed while requests are learned. */
 
+import type { HttpRequest } from "../../../hosts/common/api-client/http.ts";
 import { valueAt } from "../../races/call.ts";
-import type { HttpRequest } from "../../races/http.ts";
 import type { Token } from "../../races/requests/accounts/tokens.ts";
 import { type Client, type Exchange, newSession, type Session } from "../client.ts";
 import type { Operation } from "../operation.ts";

@@ -1,6 +1,6 @@
 /** Proposes accounts with other roles than the test users have. Each signs up as bob does, under its own name. */
 
-import type { HttpRequest } from "../../races/http.ts";
+import type { HttpRequest } from "../../../hosts/common/api-client/http.ts";
 import { wordsOf } from "../../races/names.ts";
 import { listedValues, wordOf } from "../../races/requests/values.ts";
 import { type Field, slotOf } from "../fields.ts";

@@ -1,6 +1,6 @@
 /** Reaches the observer inside a real server, by requests that the agent handles before the app sees them. */
 
-import type { HttpRequest } from "../../races/http.ts";
+import type { HttpRequest } from "../../../hosts/common/api-client/http.ts";
 import type { RawRoute } from "../observe/adapter.ts";
 import { emptyObservation, type Observation } from "../observe/tracking.ts";
 

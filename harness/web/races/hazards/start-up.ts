@@ -1,6 +1,7 @@
 /** Start-up: two replicas that start together must leave the state, and come up, as they do when one starts after the other. */
 
 import type { PlannedOperation, Reruns } from "../../../check/checkers/reruns.ts";
+import { startedNodeOf } from "../../../hosts/common/api-client/http.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { notTested } from "../../../text/notes.ts";
 import { isSuccess } from "../call.ts";
@@ -8,7 +9,6 @@ import { describeDifference } from "../checks/explanation.ts";
 import { Comparer, type Comparison, describeDoubts } from "../compare/comparer.ts";
 import { type Difference, GeneratedValues, placeOf, rawDifferences } from "../compare/generated-values.ts";
 import { withoutSkippedKeys } from "../compare/renumbering.ts";
-import { startedNodeOf } from "../http.ts";
 import { type AppRunner, type Experiment, stoppedExecution } from "../runner/runner.ts";
 import { RunningApp } from "../runner/running-app.ts";
 import { callOf, type Execution, type ExecutionOptions, responseTo, sequenceOf } from "../runner/sequence.ts";

@@ -1,7 +1,7 @@
 /** Sends harmless requests until the app uses seedquake's database. Before that, a live run sends nothing that could change existing data. */
 
+import { harmOf } from "../../../hosts/common/api-client/harm.ts";
 import { isRead } from "../call.ts";
-import { harmOf } from "../harm.ts";
 import type { Experiment } from "../runner/runner.ts";
 import { bindingChoicesOf, type Knowledge, templateOf } from "./bindings.ts";
 import { SequenceBuilder } from "./builder.ts";

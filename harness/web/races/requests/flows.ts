@@ -1,6 +1,6 @@
 /** Records the app's flows, and finds the setup requests that each recorded request needs. */
 
-import type { Command } from "../http.ts";
+import type { Command } from "../../../hosts/common/api-client/http.ts";
 import { type Experiment, execute } from "../runner/runner.ts";
 import { type RequestTemplate, users } from "./builder.ts";
 import type { Exchange } from "./har.ts";

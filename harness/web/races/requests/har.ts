@@ -1,7 +1,7 @@
 /** Reads an app's requests from a HAR file or a Postman collection, and lists those that are left out. */
 
+import { hiddenFieldsOf } from "../../../hosts/common/api-client/http.ts";
 import { type ApiResponse, type Call, isRecord } from "../call.ts";
-import { hiddenFieldsOf } from "../http.ts";
 import { convertCollection, isPostman } from "./postman.ts";
 import { appHost } from "./postman-request.ts";
 import { placeholderPattern } from "./postman-variables.ts";

@@ -1,7 +1,7 @@
 /** Reads the `links` of an OpenAPI document: which input of an operation takes its value from which earlier request. */
 
+import { isKeptHeader } from "../../../hosts/common/api-client/http.ts";
 import { isRecord } from "../call.ts";
-import { isKeptHeader } from "../http.ts";
 
 type Node = Readonly<Record<string, unknown>>;
 export type InputLocation = "path" | "query" | "header" | "body";

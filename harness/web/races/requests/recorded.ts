@@ -1,5 +1,6 @@
 /** Converts recorded requests to request templates. A value copied from an earlier response becomes a reference to that response. */
 
+import { graphqlNameOf } from "../../../hosts/common/api-client/graphql.ts";
 import {
   type Call,
   isIdempotencyKey,
@@ -12,7 +13,6 @@ import {
   referenceTo,
   valueAt,
 } from "../call.ts";
-import { graphqlNameOf } from "../graphql.ts";
 import { isIdName, looksVolatile, nounOf, nounOfPath, wordsOf } from "../names.ts";
 import type { Added, RequestTemplate } from "./builder.ts";
 import type { Exchange } from "./har.ts";

@@ -4,9 +4,9 @@ import type { CodeEvent } from "../../../check/checkers/code-events.ts";
 import type { Activity, Preemption, Snapshot, Variation } from "../../../check/checkers/instruments.ts";
 import type { RecordedOperation, Recording } from "../../../check/checkers/recording.ts";
 import type { PlannedOperation } from "../../../check/checkers/reruns.ts";
+import type { Command } from "../../../hosts/common/api-client/http.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { type ApiResponse, type Call, isSuccess } from "../call.ts";
-import type { Command } from "../http.ts";
 import type { ObservedJob, Survey } from "./job-survey.ts";
 import { type PlannedRequest, plannedId } from "./session.ts";
 

@@ -4,10 +4,10 @@ import type { Preemption } from "../../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../../check/checkers/recording.ts";
 import type { PlannedOperation, RunDriver } from "../../../check/checkers/reruns.ts";
 import { finalRequestId, finalRequestParts } from "../../../check/final-requests.ts";
+import { storeCookies } from "../../../hosts/common/api-client/cookies.ts";
+import { type Command, startedNodeOf, withCookies } from "../../../hosts/common/api-client/http.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { type ApiResponse, type Call, filledIn, isSuccess } from "../call.ts";
-import { storeCookies } from "../cookies.ts";
-import { type Command, startedNodeOf, withCookies } from "../http.ts";
 import type { Settings } from "../settings.ts";
 
 export interface PlannedRequest {

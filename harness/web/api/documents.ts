@@ -3,11 +3,11 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseDocument } from "yaml";
-import { TextDecoding } from "../check/formats/bytes.ts";
-import { reportPaths } from "../hosts/common/inputs.ts";
-import { readYaml } from "../scenario/text/yaml.ts";
-import { readRecording } from "../web/races/requests/har.ts";
-import { maxNesting, whyNoOpenApi } from "../web/races/requests/openapi.ts";
+import { TextDecoding } from "../../check/formats/bytes.ts";
+import { reportPaths } from "../../hosts/common/inputs.ts";
+import { readYaml } from "../../scenario/text/yaml.ts";
+import { readRecording } from "../races/requests/har.ts";
+import { maxNesting, whyNoOpenApi } from "../races/requests/openapi.ts";
 
 /** The message is a whole sentence that begins with the file. */
 export class DocumentError extends Error {}

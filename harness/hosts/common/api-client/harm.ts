@@ -1,10 +1,10 @@
 /** Classifies requests by what they could do to a database that is not seedquake's. A request that is not clearly harmless is a change. */
 
-import { isRead, isRecord } from "./call.ts";
+import { isRead, isRecord } from "../../../web/races/call.ts";
+import { wordsOf } from "../../../web/races/names.ts";
+import { isLogin } from "../../../web/races/requests/login.ts";
 import { graphqlNameOf } from "./graphql.ts";
 import type { HttpRequest } from "./http.ts";
-import { wordsOf } from "./names.ts";
-import { isLogin } from "./requests/login.ts";
 
 /** "login" and "create" add data, and leave what exists as it is. */
 export type Harm = "read" | "login" | "create" | "change";
