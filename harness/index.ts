@@ -5,7 +5,6 @@ import { runFiles } from "./campaign/files.ts";
 import type { InProcessOptions } from "./campaign/in-process.ts";
 import type { Scenario } from "./worlds/scenario.ts";
 
-export { protocols } from "../protocols/index.ts";
 export type { Campaign, Failure } from "./campaign/campaign.ts";
 export { type HereOptions, type InProcessOptions, runHere, runInProcess } from "./campaign/in-process.ts";
 export { exitStatus } from "./campaign/verdict.ts";
@@ -25,6 +24,7 @@ export { checkLinearizable } from "./check/judge-events.ts";
 export type { Cluster, Fault, PlannedFault, Traits } from "./faults/fault.ts";
 export { faults } from "./faults/index.ts";
 export * from "./protocol.ts";
+export { protocols, workloads } from "./registry.ts";
 export { type Shrunk, shrink } from "./run/failure/shrink/shrink.ts";
 export { prepare } from "./run/prepare.ts";
 export type { Prepared } from "./run/prepared.ts";
@@ -41,7 +41,6 @@ export {
 } from "./scenario/index.ts";
 export { type DrawnFault, faultArbitrary, operationsArbitrary } from "./scenario/plan/arbitraries.ts";
 export type { TraceRecord } from "./sim/model/trace.ts";
-export { workloads } from "./workloads/index.ts";
 export { type SimpleWorkload, simpleWorkload } from "./workloads/simple.ts";
 export type { Op, PlannedOperation, Workload } from "./workloads/workload.ts";
 export type { Expectation, Plan, Scenario } from "./worlds/scenario.ts";
@@ -49,7 +48,7 @@ export type { Expectation, Plan, Scenario } from "./worlds/scenario.ts";
 /** The results of several scenarios, with those that did not run. */
 export type Suite = SuiteOf<Scenario>;
 
-const registry = new URL(`../protocols/index.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url).href;
+const registry = new URL(`./registry.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url).href;
 
 /**
  * Runs all scenarios of a file, a folder or a glob in this thread, with what they name by path: one campaign for each case, in

@@ -143,7 +143,7 @@ const stored: typeof foreign = {
   // The agents in the processes of the tests write this to their journal.
   "web/test-suites/unsealed-run.ts": ["the program"],
   // A campaign's notes may come from journals, where they are plain strings.
-  "web/races/coverage/left-out.ts": ["two nodes of", "as this case has one"],
+  "text/notes.ts": ["two nodes of", "as this case has one"],
   "report/words/short-gaps.ts": ["faults that"],
   "report/explain/explanations.ts": ["Usual causes", "What to do"],
   "report/explain/pasted.ts": ["what this means: seedquake explain"],

@@ -72,6 +72,8 @@ const layers = [
   "campaign",
   "report",
   "web",
+  "registry.ts",
+  "worker.ts",
   "cli",
   "index.ts",
   "cli.ts",
@@ -263,7 +265,7 @@ describe("the source tree", () => {
       .filter((source) => !isTest(source))
       .flatMap(({ path, imports }) =>
         imports
-          .filter((from) => from.startsWith("harness/") && layerOf(from) !== "web" && rankOf(from) > rankOf(path))
+          .filter((from) => from.startsWith("harness/") && rankOf(from) > rankOf(path))
           .map((from) => `${path} imports ${from}, but ${layerOf(from)} is a higher layer than ${layerOf(path)}`),
       );
     expect(upward).toEqual([]);

@@ -25,7 +25,7 @@ import { withoutCommands } from "./text/data.ts";
 import { didYouMean } from "./text/suggest.ts";
 import { fullName, type Scenario } from "./worlds/scenario.ts";
 
-const registry = new URL("../protocols/index.js", import.meta.url).href;
+const registry = new URL("./registry.js", import.meta.url).href;
 
 export interface ScenarioTests {
   /** Default 1. */

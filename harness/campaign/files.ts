@@ -10,7 +10,7 @@ import { runCampaign } from "./run-campaign.ts";
 
 /**
  * Runs all scenarios of a file, a folder or a glob, with what they name by path: one campaign for each case, in order.
- * Live scenarios run only where `path` is their very file. `registry` is the module that exports `protocols`.
+ * Live scenarios run only where `path` is their very file. `registry` is the module that exports `protocols` and `workloads`.
  * @throws ScenarioError, LoadError or UserModuleError, with a sentence about the file
  */
 export async function runFiles(

@@ -48,7 +48,7 @@ it("a change that makes every run fail is new, also without shrinking", async ()
 
 it("the baseline of any of 50 base seeds accepts the campaigns of the other 49", async () => {
   const file = writeCounter("unsynced", true);
-  const catalogue = await catalogueFor(new URL("../../protocols/index.ts", import.meta.url).href, [file]);
+  const catalogue = await catalogueFor(new URL("../registry.ts", import.meta.url).href, [file]);
   const scenario = loadScenario(readFileSync(file, "utf8"), file, catalogue);
   const campaigns = Array.from({ length: 50 }, (_, i) =>
     runInProcess(scenario, catalogue, { baseSeed: 1 + 40 * i, shrinkBudget: 0 }),

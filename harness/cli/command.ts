@@ -6,4 +6,4 @@ import type { Command } from "commander";
 export type Add = (cli: Command, end: (status: number) => void) => void;
 
 /** The module that exports the built-in protocols. */
-export const registry = new URL("../../protocols/index.js", import.meta.url).href;
+export const registry = new URL("../registry.js", import.meta.url).href;

@@ -1,4 +1,4 @@
-/** Finds scenario files, reads them, and imports the registry of protocols. */
+/** Finds scenario files, reads them, and imports the registry of protocols and workloads. */
 
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
@@ -7,7 +7,6 @@ import { TextDecoding } from "../check/formats/bytes.ts";
 import { FormatError } from "../check/formats/index.ts";
 import { CodedError } from "../codes.ts";
 import { faults } from "../faults/index.ts";
-import type { Protocol } from "../protocol.ts";
 import {
   type Catalogue,
   isCase,
@@ -19,7 +18,7 @@ import {
   ScenarioError,
 } from "../scenario/index.ts";
 import { didYouMean } from "../text/suggest.ts";
-import { workloads } from "../workloads/index.ts";
+import { workloads as coreWorkloads } from "../workloads/index.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { importModule } from "./import-module.ts";
 import { placesOf } from "./places.ts";
@@ -27,9 +26,12 @@ import { withoutSupportingFiles } from "./supporting-files.ts";
 import { importUserModules } from "./user-imports.ts";
 import { bundleUserModules } from "./user-modules.ts";
 
-/** Our faults and workloads, with the protocols of the given module, and the user's own that were bundled. @throws UserModuleError */
+/** What a registry module exports. If it has no `workloads`, those of workloads/index.ts are used. */
+type Registry = Pick<Catalogue, "protocols"> & Partial<Pick<Catalogue, "workloads">>;
+
+/** Our faults, with the protocols and workloads of the given module, and the user's own that were bundled. @throws UserModuleError */
 export async function catalogueFrom(registry: string, own?: OwnFiles, makesRuns = true): Promise<Catalogue> {
-  const { protocols } = (await importModule(registry)) as { readonly protocols: readonly Protocol[] };
+  const { protocols, workloads = coreWorkloads } = (await importModule(registry)) as Registry;
   const ours = { protocols, faults, workloads, readBeside };
   return own === undefined ? ours : importUserModules(ours, own, makesRuns);
 }
@@ -66,12 +68,14 @@ export async function catalogueFor(
   isLive = false,
   makesRuns = true,
 ): Promise<Catalogue> {
-  return catalogueFrom(registry, await bundleUserModules(withRegressions(files), isLive), makesRuns);
+  const { workloads } = await catalogueFrom(registry);
+  return catalogueFrom(registry, await bundleUserModules(withRegressions(files), workloads, isLive), makesRuns);
 }
 
 /** A catalogue with which these scenario files can be read, but not run. It builds no Go package. @throws UserModuleError */
 export async function catalogueForListing(registry: string, files: readonly string[]): Promise<Catalogue> {
-  return catalogueFrom(registry, await bundleUserModules(withRegressions(files), false, false), false);
+  const { workloads } = await catalogueFrom(registry);
+  return catalogueFrom(registry, await bundleUserModules(withRegressions(files), workloads, false, false), false);
 }
 
 function withRegressions(files: readonly string[]): readonly string[] {

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { faults } from "../faults/index.ts";
-import { workloads } from "../workloads/index.ts";
+import { workloads } from "../web/workloads.ts";
 import { findShapeError } from "./shapes.ts";
 
 describe("the shape of what a file exports", () => {

@@ -27,7 +27,7 @@ export const workload = simpleWorkload({ name: "queue", doc: "", operations: { t
 async function loadError(text: string): Promise<string> {
   writeFileSync(join(folder, "mine.ts"), text);
   try {
-    await importUserModules({ protocols: [], faults, workloads }, (await bundleUserModules([scenario]))!);
+    await importUserModules({ protocols: [], faults, workloads }, (await bundleUserModules([scenario], workloads))!);
     return "nothing";
   } catch (error) {
     return (error as Error).message;
@@ -44,7 +44,7 @@ describe("a user module", () => {
     const lost = join(folder, "lost.yaml");
     writeFileSync(lost, "protocol: ./nowhere.ts\n");
     const near = relative(process.cwd(), join(folder, "nowhere.ts")).replaceAll("\\", "/");
-    await expect(bundleUserModules([lost])).rejects.toThrow(
+    await expect(bundleUserModules([lost], workloads)).rejects.toThrow(
       `lost.yaml:1: there is no file ./nowhere.ts; looked for it at ${near} and at ./nowhere.ts. Correct the path`,
     );
   });
@@ -54,13 +54,13 @@ describe("a user module", () => {
     const other = join(folder, "other.yaml");
     for (const written of ["mine.ts", join(folder, "mine.ts")]) {
       writeFileSync(other, `protocol: ${written}\n`);
-      await expect(bundleUserModules([other])).rejects.toThrow(
+      await expect(bundleUserModules([other], workloads)).rejects.toThrow(
         `other.yaml: expected a path relative to this scenario, found ${written}; write ./mine.ts`,
       );
     }
     // What is no file there may be anything.
     writeFileSync(other, "description: nowhere.ts\n");
-    expect(await bundleUserModules([other])).toBeUndefined();
+    expect(await bundleUserModules([other], workloads)).toBeUndefined();
   });
 
   it("must export complete definitions", async () => {
@@ -92,7 +92,7 @@ describe("a user module", () => {
     const imported = async () => {
       const { protocols: all } = await importUserModules(
         { protocols: [], faults, workloads },
-        (await bundleUserModules([scenario]))!,
+        (await bundleUserModules([scenario], workloads))!,
       );
       return all[0] as unknown as { readonly kept: readonly unknown[]; later(): readonly [number, number] };
     };

@@ -12,8 +12,8 @@ import { ImageError } from "../hosts/images/error.ts";
 import type { ProgramMode } from "../hosts/maelstrom/prepare.ts";
 import { type OwnFiles, ownPath, textsOf } from "../scenario/index.ts";
 import type { PlatformApp } from "../scenario/servers/platform.ts";
-import { type ExportedModule, exportKey, programPaths, statedFormat } from "../scenario/user-files.ts";
-import { DocumentError, documentPaths, readDocument } from "../web/api/documents.ts";
+import { documentPaths, type ExportedModule, exportKey, programPaths, statedFormat } from "../scenario/user-files.ts";
+import type { Workload } from "../workloads/workload.ts";
 import { ExportError } from "./git-export.ts";
 import { buildAdvice, exportOldFile, oldVersionsIn } from "./old-versions.ts";
 import { canonical, hasCode, placesOf } from "./places.ts";
@@ -25,6 +25,7 @@ import { asProgram, bundleFiles, saveBundle, UserModuleError } from "./user-bund
 /** Bundles everything that these scenario files name by path; undefined when they name nothing. `isLive`: apps run on real processes. `compiles`: false if the scenarios will only be listed, so that no Go package is built. @throws UserModuleError */
 export async function bundleUserModules(
   files: readonly string[],
+  workloads: readonly Workload[],
   isLive = false,
   compiles = true,
 ): Promise<OwnFiles | undefined> {
@@ -42,7 +43,7 @@ export async function bundleUserModules(
     notByPath(file, texts);
     const own = programPaths(text);
     checkProgramPaths(file, own);
-    const data = documentPaths(text);
+    const data = documentPaths(text, workloads);
     for (const written of texts.filter((one) => ownPath.test(one) || own.includes(one) || data.has(one))) {
       const places = placesOf(file, written);
       // A program that is not built yet is missed only when it is to run.
@@ -60,11 +61,7 @@ export async function bundleUserModules(
       const name = canonical(path);
       found.set(name, own.includes(written) ? `${asProgram}${path}` : path);
       if (data.has(written) && !documents.has(realpathSync(path))) {
-        const document = await records
-          .add(name, () => readDocument(name, path, data.get(written)!))
-          .catch((error: unknown) => {
-            throw error instanceof DocumentError ? new UserModuleError(error.message, "own-file") : error;
-          });
+        const document = await records.add(name, () => data.get(written)!(name, path));
         documents.set(realpathSync(path), `export const document = JSON.parse(${JSON.stringify(JSON.stringify(document))});`);
       }
       names[file] = { ...names[file], [written]: name };

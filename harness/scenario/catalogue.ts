@@ -3,7 +3,6 @@
 import { latestFormat, legacyOf } from "../compat/formats.ts";
 import type { Cluster, Fault } from "../faults/fault.ts";
 import type { Invariant, Protocol } from "../protocol.ts";
-import { apiUpgrade } from "../web/api/upgrade.ts";
 import { lease, leaseWithConsecutiveTokens } from "../workloads/lease.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Scenario } from "../worlds/scenario.ts";
@@ -36,10 +35,13 @@ export function worldOf({ world = simulated }: System): World {
 
 export function workloadOf(scenario: Pick<Scenario, "workload" | "old"> & Partial<Scenario>, catalogue: Catalogue): Workload {
   const { name } = scenario.workload;
-  if (scenario.old !== undefined && name === apiUpgrade.name) return apiUpgrade as Workload;
   const workload = findOrThrow(catalogue.workloads, (one) => one.name === name, `workload ${name}`);
+  if (scenario.old !== undefined && hasUpgradeVariant(workload)) return workload.forUpgrades!;
   return workload === lease && hasConsecutiveTokens(scenario, catalogue) ? leaseWithConsecutiveTokens : workload;
 }
+
+/** A user's copy of a workload has another name, and keeps its own behaviour in an upgrade. */
+export const hasUpgradeVariant = ({ name, forUpgrades }: Workload): boolean => forUpgrades?.name === name;
 
 function hasConsecutiveTokens({ protocol, format, hasPlainFaults }: Partial<Scenario>, catalogue: Catalogue): boolean {
   const stated = hasPlainFaults === true ? 1 : format;

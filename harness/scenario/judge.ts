@@ -8,7 +8,6 @@ import { responsesCheck } from "../check/servers/responses.ts";
 import { upgradeCheck } from "../sim/model/rollout.ts";
 import { assertionsCheck } from "../sim/servers/assertions.ts";
 import { closest, didYouMean } from "../text/suggest.ts";
-import { api } from "../web/api/workload.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import { intactValuesCheck } from "../workloads/servers/intact-values.ts";
 import { routineNames } from "../workloads/servers/maintenance.ts";
@@ -16,7 +15,7 @@ import type { Workload } from "../workloads/workload.ts";
 import type { Expectation, Scenario } from "../worlds/scenario.ts";
 import type { System } from "../worlds/world.ts";
 import type { Catalogue } from "./catalogue.ts";
-import { worldOf } from "./catalogue.ts";
+import { hasUpgradeVariant, worldOf } from "./catalogue.ts";
 import type { Path, Report } from "./problems/problems.ts";
 import type { ScenarioFile } from "./schema.ts";
 
@@ -44,10 +43,10 @@ export function compileChecks(
     ["invariants", invariants.length > 0],
   ]);
   const written = typeof file.check === "string" ? [file.check] : file.check;
-  // With `old`, one check replaces those of the race finder, so that a case can add the key to an existing scenario.
-  const isReplaced = (check: string): boolean => check === upgradeCheck || api.checkers!.some(({ name }) => name === check);
-  const named =
-    written && file.old && workload.name === api.name ? [...written.filter((one) => !isReplaced(one)), upgradeCheck] : written;
+  // With `old`, one check replaces those of a workload that has a variant, so that a case can add the key to an existing scenario.
+  const replaced = file.old ? workloads.filter(hasUpgradeVariant).find(({ name }) => name === workload.name) : undefined;
+  const isKept = (check: string): boolean => check !== upgradeCheck && !replaced?.checkers?.some(({ name }) => name === check);
+  const named = written && replaced ? [...written.filter(isKept), upgradeCheck] : written;
   if (named === undefined) {
     const usual = checkers.filter(({ onRequest }) => onRequest !== true).map(({ name }) => name);
     return invariants.length > 0 ? [...usual, "invariants"] : usual;

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { faults } from "../faults/index.ts";
 import { hostedWorld } from "../hosts/apps/world.ts";
 import type { Protocol } from "../protocol.ts";
-import { workloads } from "../workloads/index.ts";
+import { workloads } from "../web/workloads.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { caseKeys, topLevelKeys } from "./keys.ts";
 import { loadScenarios } from "./load.ts";

@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { protocols } from "../../protocols/index.ts";
 import { faults } from "../faults/index.ts";
-import { workloads } from "../workloads/index.ts";
+import { workloads } from "../web/workloads.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { jsonSchema } from "./docs/json-schema.ts";
 import { isExample } from "./example-folders.ts";

@@ -1,5 +1,6 @@
 /** The user's own files that scenarios name by path, such as "./x.ts". */
 
+import type { DocumentReader, Workload } from "../workloads/workload.ts";
 import type { Inputs } from "./inputs.ts";
 import type { PlatformApp } from "./servers/platform.ts";
 import { readYaml } from "./text/yaml.ts";
@@ -80,6 +81,23 @@ export function programPaths(text: string): readonly string[] {
   const places = [file, file["matrix"], ...valuesOf(file["cases"])];
   const olds = [...places.map((place) => Object(place).old), ...valuesOf(Object(file["matrix"]).old)];
   return [...places, ...olds].flatMap((place) => valuesOf(Object(place).program)).filter((path) => typeof path === "string");
+}
+
+/** The paths of the files of data that a scenario's text gives to these workloads, as written, each with its reader. */
+export function documentPaths(text: string, workloads: readonly Workload[]): ReadonlyMap<string, DocumentReader> {
+  const readers = new Map(workloads.map(({ name, documents = {} }) => [name, new Map(Object.entries(documents))]));
+  const found = new Map<string, DocumentReader>();
+  const walk = (value: unknown, within: string): void => {
+    if (typeof value !== "object" || value === null) return;
+    for (const [key, field] of Object.entries(value)) {
+      const read = readers.get(within)?.get(key);
+      if (read !== undefined && /^\.{1,2}\//.test(String(field))) found.set(field, read);
+      walk(field, key);
+    }
+  };
+  const yaml = readYaml(text);
+  if ("data" in yaml) walk(yaml.data, "");
+  return found;
 }
 
 /** The `format` of an explicit scenario's text; undefined for any other. */

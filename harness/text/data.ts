@@ -64,3 +64,15 @@ export function json(value: unknown, indent?: number): string {
     return JSON.stringify(value, replacer, indent);
   }
 }
+
+/** "orderItemId" and "order_item_id" are both order, item, id. */
+export function wordsOf(name: string): string[] {
+  return name
+    .replace(/([a-z\d])([A-Z])/g, "$1 $2")
+    .toLowerCase()
+    .split(/[^a-z\d]+/)
+    .filter((word) => word !== "");
+}
+
+export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);

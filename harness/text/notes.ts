@@ -14,6 +14,13 @@ export const warning = (text: string): string => `${warningPrefix}${text}`;
 /** A note about a gap in the test: what was left out, why, and how to include it. Reports show it beside what was tested. */
 export const notTested = (text: string): string => `${notTestedPrefix}${text}`;
 
+/** The gap of a case in which a role has one node. `more` names what else a second node would test. */
+export const singleNodeGap = (role: string, more: string): string => `two nodes of ${role}${more}, as this case has one`;
+
+/** The role of which this note says that it had only one node. */
+export const singleRoleIn = (note: string): string | undefined =>
+  /two nodes of ([^\s,]+).*, as this case has one$/.exec(note)?.[1];
+
 /** A note about a process that ended although no fault ended it, and that has not failed its run. */
 export const unplannedExit = (text: string): string => `${exitPrefix}${text}`;
 

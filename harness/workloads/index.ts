@@ -1,6 +1,5 @@
-/** All workloads: a new one is a file and a line here. */
+/** The workloads of the core: a new one is a file and a line here. web/workloads.ts adds `api`. */
 
-import { api } from "../web/api/workload.ts";
 import { bank } from "./bank.ts";
 import { counter } from "./counter.ts";
 import { addRemoveSet, broadcast, events, gCounter, kafka, records, setFull, totalQueue } from "./eventual.ts";
@@ -28,7 +27,6 @@ import { znodes } from "./znodes.ts";
 
 export const workloads: readonly Workload[] = [
   addRemoveSet,
-  api,
   bank,
   broadcast,
   cells,

@@ -10,6 +10,7 @@ import type { Coverage } from "../check/coverage.ts";
 import type { Model } from "../check/model.ts";
 import type { Code } from "../codes.ts";
 import type { NodeId } from "../protocol.ts";
+import type { Variables } from "../text/secrets.ts";
 
 export type { Op, PlannedOperation };
 
@@ -40,6 +41,9 @@ export interface LostWrites {
   readonly lost: readonly string[];
 }
 
+/** Reads a file as JSON data. `name` is what messages call it. @throws UserModuleError */
+export type DocumentReader = (name: string, path: string) => Promise<unknown>;
+
 /** The system that a workload searches. */
 export interface Deployment {
   readonly can: Capabilities;
@@ -65,6 +69,12 @@ export interface Workload<Settings = unknown> {
   ): readonly { readonly path: readonly (string | number)[]; readonly code?: Code; readonly message: string }[];
   /** Its settings with the defaults for apps with executables. `written` has only what the scenario states. */
   forServers?(settings: Settings, written: Partial<Settings>): Settings;
+  /** The workload of the same name that takes its place in a scenario with `old`. Its check then replaces those of this one. */
+  readonly forUpgrades?: Workload<Settings>;
+  /** The readers of the settings that name files of data. Only included workloads can have such settings. */
+  readonly documents?: Readonly<Record<string, DocumentReader>>;
+  /** Returns the credentials that results must not show. `documents` has the contents of those files, by their paths. */
+  secrets?(settings: Settings, documents: Readonly<Record<string, unknown>>): readonly Variables[];
   /** Whether the first role is a program that ends, instead of a server that clients use. */
   readonly runsToEnd?: true;
   /** Whether its operations are programs on the nodes of an app. */
@@ -99,6 +109,10 @@ export interface Workload<Settings = unknown> {
   resolve?(op: Op, client: NodeId, earlier: readonly EarlierOperation[]): Op;
   /** Whether its script uses the instruments of the stage. They slow a run down, so other workloads do without. */
   readonly usesInstruments?: true;
+  /** Whether those instruments also control the app's background jobs. */
+  controlsJobs?(settings: Settings): boolean;
+  /** For shrinking a script: the ids of the operations whose responses this one uses, and whether later ones may see its effect. */
+  dataFlow?(op: Op): { readonly uses: readonly string[]; readonly writes: boolean };
   /** For operations that depend on earlier responses: it has clients perform them, and takes the place of `probes`. */
   script?(settings: Settings, operations: readonly PlannedOperation[]): Script;
   /**

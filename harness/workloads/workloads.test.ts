@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { workloads } from "./index.ts";
+import { workloads } from "../web/workloads.ts";
 import { keyValue } from "./key-value.ts";
 import type { RegisterOp } from "./read-write-cas.ts";
 import { register } from "./register.ts";

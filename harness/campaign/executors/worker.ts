@@ -21,7 +21,7 @@ import { ThisThread } from "./this-thread.ts";
 
 /** The first message to a worker. */
 export interface WorkerSetting {
-  /** URL of the module that exports `protocols`. */
+  /** URL of the module that exports `protocols` and `workloads`. */
   readonly registry: string;
   /** What scenarios name by path: the same bundle in every worker. */
   readonly own: OwnFiles | undefined;

@@ -4,7 +4,7 @@ import type { Failure } from "../../campaign/campaign.ts";
 import { codeOf } from "../../campaign/verdict.ts";
 import type { Setting } from "../../report/index.ts";
 import type { SuiteResult } from "../../web/test-suites/result.ts";
-import { workloads } from "../../workloads/index.ts";
+import { workloads } from "../../web/workloads.ts";
 import { ciPrefix } from "../run/ci.ts";
 import { setting } from "../setting.ts";
 import { exit, noteProblem } from "../terminal.ts";

@@ -10,6 +10,7 @@ import { bundleUserModules } from "../../project/user-modules.ts";
 import { summaryReporter } from "../../report/reporters/summary.ts";
 import { scenario, setting, suite } from "../../report/testing/sample.ts";
 import { joinInputs } from "../../scenario/inputs.ts";
+import { workloads } from "../../web/workloads.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { changedFiles, headCommit, trackedLinks } from "./git.ts";
 import { type Choice, select } from "./select.ts";
@@ -217,7 +218,7 @@ describe("--changed", () => {
     write("common/pod.yaml", "kind: Pod");
     const { file } = all[0]!;
     const inputs = { chart: joinInputs([{ paths: [{ path: join(home, "chart") }] }]) };
-    const own = { ...(await bundleUserModules([file]))!, names: { [file]: { chart: "chart" } }, inputs };
+    const own = { ...(await bundleUserModules([file], workloads))!, names: { [file]: { chart: "chart" } }, inputs };
     const { scenarios } = await select([all[0]!], { out: "reports", changed: true }, { files: [file], own });
     expect(scenarios).toHaveLength(1);
   });
@@ -226,7 +227,7 @@ describe("--changed", () => {
     write("s.yaml", "workload: { api: { openapi: ./api.yaml } }");
     write("api.yaml", "{ openapi: 3.0.0, paths: { /a: { $ref: './a b.yaml' } } }");
     write("a b.yaml", "get: {}");
-    const on = await inputsOf(["s.yaml"], await bundleUserModules(["s.yaml"]));
+    const on = await inputsOf(["s.yaml"], await bundleUserModules(["s.yaml"], workloads));
     expect(affectedBy([join(home, "a b.yaml")], on)).toEqual(["s.yaml"]);
   });
 

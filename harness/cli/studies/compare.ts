@@ -10,6 +10,7 @@ import { plot, table } from "../../report/studies/compare.ts";
 import { writePage } from "../../report/write.ts";
 import { shrinkBudget } from "../../run/failure/shrink/shrink.ts";
 import type { StrategyName } from "../../scenario/index.ts";
+import { workloads } from "../../web/workloads.ts";
 import { folderToWrite } from "../reports-folder.ts";
 import { exit, out } from "../terminal.ts";
 import { digestOf, type Study, type StudyFlags } from "./runner.ts";
@@ -28,7 +29,7 @@ export async function compare(study: Study, jobs: readonly MutantJob[], flags: C
   // After a change of the user's files that a scenario names, its campaigns are measured again.
   const code = new Map<string, readonly string[]>();
   for (const path of new Set(jobs.map(({ scenario }) => scenario.file))) {
-    const own = await bundleUserModules([path]);
+    const own = await bundleUserModules([path], workloads);
     code.set(path, own === undefined ? [] : [own.sha256]);
   }
   const mutants = [...scenarios.keys()];

@@ -1,6 +1,6 @@
 /** What the benches and the soak share. */
 
-export const registry = new URL("../../../protocols/index.js", import.meta.url).href;
+export const registry = new URL("../../registry.js", import.meta.url).href;
 
 /** 5 nodes, 4 clients, 60 operations, 10 virtual seconds, faults, settle; generated as they stand, so that figures of all versions compare. */
 export const judged = `

@@ -33,11 +33,17 @@ export const entries: readonly Entry[] = [
   ours("harness/hosts/live/host"),
   ours("harness/hosts/maelstrom/host"),
   ours("harness/sim/contract/guards"),
+  ours("harness/registry"),
   ours("protocols/index"),
   // The bundle is a script, which cannot require an ES module such as vitest.
   { ...ours("harness/vitest"), before: 'import * as vitest from "vitest";\nloader.provide("vitest", vitest);' },
   // A worker is ended from outside, so it saves its compiled code as soon as it has made runs.
-  { ...ours("harness/campaign/executors/worker"), after: "all.hooks.afterBatch = loader.saveCodeCache;", startsAtOnce: true },
+  {
+    source: "./harness/worker.ts",
+    file: "dist/harness/campaign/executors/worker.js",
+    after: "all.hooks.afterBatch = loader.saveCodeCache;",
+    startsAtOnce: true,
+  },
   // Users' files must share the classes of these libraries with ours.
   ...["zod", "fast-check"].map((name) => ({
     source: name,

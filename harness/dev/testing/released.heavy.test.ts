@@ -17,7 +17,7 @@ import { loadScenario } from "../../scenario/index.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const released = join(import.meta.dirname, "released");
-const registry = new URL("../../../protocols/index.ts", import.meta.url).href;
+const registry = new URL("../../registry.ts", import.meta.url).href;
 // Apps came later, and have tests of their own.
 const files = findScenarioFiles([join(root, "scenarios")]).filter((file) => !isExample(file));
 const catalogue = await catalogueFor(registry, files);

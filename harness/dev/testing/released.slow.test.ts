@@ -14,7 +14,7 @@ import { isExample } from "../../scenario/example-folders.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const released = join(import.meta.dirname, "released");
-const registry = new URL("../../../protocols/index.ts", import.meta.url).href;
+const registry = new URL("../../registry.ts", import.meta.url).href;
 // Apps and programs came later, and have tests of their own.
 const files = findScenarioFiles([join(root, "scenarios")]).filter((file) => !isExample(file));
 const catalogue = await catalogueFor(registry, files);

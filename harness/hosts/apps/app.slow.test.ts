@@ -66,7 +66,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const registry = new URL("../../../protocols/index.ts", import.meta.url).href;
+const registry = new URL("../../registry.ts", import.meta.url).href;
 
 async function load(file = "counter.yaml", nth = 0) {
   const path = join(folder, "scenarios", file);

@@ -9,7 +9,6 @@ import { defaultBudgets } from "../../sim/model/budgets.ts";
 import { deadlockIn } from "../../sim/servers/goroutines.ts";
 import type { Healthy } from "../../sim/servers/health.ts";
 import type { UrlScan } from "../../sim/servers/url-scan.ts";
-import { isEnabled } from "../../web/races/test-kinds.ts";
 import { firstEffects } from "../../worlds/outages.ts";
 import { type Experiment, endsWhenReady, type Purpose, purposeOf } from "../../worlds/purpose.ts";
 import type { Plan } from "../../worlds/scenario.ts";
@@ -284,8 +283,8 @@ export class HostedRun {
   }
 
   private createInstruments(cluster: Cluster): AppInstruments {
-    const { scenario } = this.setup;
-    const instruments = new AppInstruments(cluster, isEnabled(Object(scenario.workload.settings), "background"));
+    const { scenario, workload } = this.setup;
+    const instruments = new AppInstruments(cluster, workload.controlsJobs?.(scenario.workload.settings) === true);
     instruments.directedStarts = directedStartsOf(this.plan.operations, scenario.servers);
     afterRun(followRequests());
     if (this.options.measuresCode === true) afterRun(recordCoverage());

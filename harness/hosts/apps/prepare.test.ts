@@ -8,7 +8,7 @@ import { catalogueFor } from "../../project/load.ts";
 import { writeFiles } from "../nodejs/testing/project.ts";
 import { prepareApp } from "./prepare.ts";
 
-const registry = new URL("../../../protocols/index.ts", import.meta.url).href;
+const registry = new URL("../../registry.ts", import.meta.url).href;
 
 let folder: string;
 beforeAll(() => {

@@ -8,7 +8,7 @@ import { prepare } from "../../run/prepare.ts";
 
 it("adds one lost segment at most to a network that loses 0.1 %, and makes no outage longer than its for", async () => {
   const file = join(import.meta.dirname, "../../dev/testing/fixtures/controls/controls.yaml");
-  const catalogue = await catalogueFor(new URL("../../../protocols/index.ts", import.meta.url).href, [file]);
+  const catalogue = await catalogueFor(new URL("../../registry.ts", import.meta.url).href, [file]);
   const scenario = readAny(file, catalogue).find((one) => one.case === "pause")!;
   const { plan } = prepare({ ...scenario, weather: { ...scenario.weather, lossPpm: 1_000 } }, catalogue);
   const plans = await inMacrotask(() => Array.from({ length: 100 }, (_, seed) => plan(seed + 1).faults));

@@ -1,8 +1,8 @@
 /** The lines below a verdict in the terminal: warnings first, then what was and was not tested. Routine notes of a search are folded. */
 
 import type { Campaign } from "../../campaign/campaign.ts";
-import { singleRoleIn } from "../../web/races/coverage/left-out.ts";
-import { withoutVolatile } from "../../web/races/names.ts";
+import { singleRoleIn } from "../../text/notes.ts";
+import { withoutVolatile } from "../../text/volatile.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Setting } from "../reporter.ts";
 import { coverageFiles, coverageFolders } from "../servers/coverage/files.ts";

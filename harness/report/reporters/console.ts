@@ -4,7 +4,7 @@ import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { describeDamage } from "../../run/servers/damage.ts";
 import { formatUs } from "../../text/units.ts";
-import { withoutVolatile } from "../../web/races/names.ts";
+import { withoutVolatile } from "../../text/volatile.ts";
 import { fullName, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
 import { needsInShort, noReturnSentence } from "../failure/lost.ts";

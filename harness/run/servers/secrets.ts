@@ -8,8 +8,6 @@ import { worldOf } from "../../scenario/catalogue.ts";
 import { type Catalogue, protocolOf } from "../../scenario/index.ts";
 import { oldSystemOf } from "../../scenario/servers/old.ts";
 import { forReaders, type Mask, Secrets } from "../../text/secrets.ts";
-import { credentialsOf } from "../../web/races/requests/credentials.ts";
-import type { Recording } from "../../web/races/requests/har.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 
 /** A counterexample refers to a secret that no longer exists. */
@@ -17,14 +15,13 @@ export class SecretError extends CodedError {}
 
 /** The secrets of a scenario, which may be none. */
 export function secretsOf(scenario: Scenario, catalogue: Catalogue): Secrets {
-  const { har } = Object(scenario.workload.settings) as { readonly har?: string };
-  const recording = scenario.workload.name === "api" && har !== undefined ? catalogue.documents?.[har] : undefined;
+  const workload = catalogue.workloads.find(({ name }) => name === scenario.workload.name);
   const { secrets = [], publicNames } = worldOf(protocolOf(scenario, catalogue));
   const nodes = [...scenario.servers.map(({ id }) => id), ...scenario.clients];
   const variables = [
     ...secrets,
     ...(oldSystemOf(scenario, catalogue)?.world?.secrets ?? []),
-    ...credentialsOf((recording as Recording | undefined)?.exchanges ?? []),
+    ...(workload?.secrets?.(scenario.workload.settings, catalogue.documents ?? {}) ?? []),
   ];
   return new Secrets(variables, (value) => nodes.some((id) => id.includes(value)), publicNames);
 }

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { faults } from "../../faults/index.ts";
-import { workloads } from "../../workloads/index.ts";
+import { workloads } from "../../web/workloads.ts";
 import { topLevelKeys } from "../keys.ts";
 import { reference } from "./reference.ts";
 

@@ -3,7 +3,7 @@
 import { expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { faults } from "../../faults/index.ts";
-import { workloads } from "../../workloads/index.ts";
+import { workloads } from "../../web/workloads.ts";
 import { jsonSchema } from "./json-schema.ts";
 import { withReferences } from "./references.ts";
 

@@ -1,6 +1,7 @@
 /** Takes a request's fields and their types from the table that it writes. A handler that passes its body to an ORM reads no field by name. */
 
-import { nounOf, wordsOf } from "../races/names.ts";
+import { wordsOf } from "../../text/data.ts";
+import { nounOf } from "../races/names.ts";
 import type { Exchange } from "./client.ts";
 import type { Column, Database } from "./database.ts";
 import {

@@ -2,7 +2,8 @@
 
 import { createHash } from "node:crypto";
 import { Document, isMap, isScalar, LineCounter, type Node, parseDocument, visit } from "yaml";
-import { looksVolatile, wordsOf } from "../races/names.ts";
+import { wordsOf } from "../../text/data.ts";
+import { looksVolatile } from "../../text/volatile.ts";
 import { type Link, pointerTo } from "../races/requests/links.ts";
 import { follow, type Schema } from "../races/requests/openapi.ts";
 import { isFreeText } from "../races/requests/values.ts";

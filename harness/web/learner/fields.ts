@@ -1,6 +1,6 @@
 /** The fields of a request, each with the values that are worth trying, the likeliest first. */
 
-import { wordsOf } from "../races/names.ts";
+import { wordsOf } from "../../text/data.ts";
 import type { LinkedValue } from "../races/requests/links.ts";
 import { flatten, type Schema, type Slot, typeOf } from "../races/requests/openapi.ts";
 import { isPassword as isPasswordSlot, isVariedText, listedValues } from "../races/requests/values.ts";

@@ -3,8 +3,10 @@
  * does.
  */
 
+import { wordsOf } from "../../text/data.ts";
+import { withoutVolatile } from "../../text/volatile.ts";
 import { isIdempotencyKey } from "../races/call.ts";
-import { nounOf, withoutVolatile, wordsOf } from "../races/names.ts";
+import { nounOf } from "../races/names.ts";
 import { nounsOf } from "../races/requests/outputs.ts";
 import type { TestUser } from "./account/test-user.ts";
 import { type Client, type Exchange, isDenied, isOk, newSession } from "./client.ts";

@@ -1,7 +1,8 @@
 /** Reads error messages: which fields they name, and which values they require. This is the last resort, as messages also mislead. */
 
+import { wordsOf } from "../../text/data.ts";
 import { type ApiResponse, isRecord } from "../races/call.ts";
-import { wordsOf, wordsOfPage } from "../races/names.ts";
+import { wordsOfPage } from "../races/names.ts";
 import { allowedValuesIn } from "./allowed-values.ts";
 import { array, type Choice, generated, hostName, object, omit, oneOf } from "./fields.ts";
 

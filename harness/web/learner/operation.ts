@@ -1,8 +1,9 @@
 /** Creates the operations to learn from routes or from a document, and builds a request from an operation's current choices. */
 
 import type { HttpRequest } from "../../hosts/common/api-client/http.ts";
+import { wordsOf } from "../../text/data.ts";
 import { isRead as isReadByName } from "../races/call.ts";
-import { nounOf, nounOfPath, wordsOf } from "../races/names.ts";
+import { nounOf, nounOfPath } from "../races/names.ts";
 import type { Input } from "../races/requests/links.ts";
 import type { Endpoint, Schema, Slot } from "../races/requests/openapi.ts";
 import { generateValue } from "../races/requests/values.ts";

@@ -1,7 +1,9 @@
 /** Collects the values in the requests and responses of one run, and ranks them as links for a field. */
 
+import { wordsOf } from "../../text/data.ts";
+import { looksVolatile } from "../../text/volatile.ts";
 import { isRecord } from "../races/call.ts";
-import { looksVolatile, nounOf, wordsOf } from "../races/names.ts";
+import { nounOf } from "../races/names.ts";
 import { keyFields, type LinkCandidate, linkScore, noFit } from "../races/requests/inputs/link-score.ts";
 import { type InputLocation, isSameInput, type LinkedValue, placeOf } from "../races/requests/links.ts";
 import { kindOf, typeOfOutput } from "../races/requests/outputs.ts";

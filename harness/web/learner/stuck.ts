@@ -4,8 +4,8 @@
  */
 
 import { countOf as count } from "../../text/count.ts";
-import { cut } from "../../text/data.ts";
-import { wordsOf, wordsOfPage } from "../races/names.ts";
+import { cut, wordsOf } from "../../text/data.ts";
+import { wordsOfPage } from "../races/names.ts";
 import { aboutTheServer } from "../races/requests/discovery.ts";
 import { checksPassword, hasLogInPath, hasPassword, hasSignUpPath } from "./account/find.ts";
 import { isDenied } from "./client.ts";

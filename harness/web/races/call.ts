@@ -3,8 +3,9 @@
 import type { PlannedJob } from "../../check/checkers/background.ts";
 import type { Preemption } from "../../check/checkers/instruments.ts";
 import type { Op } from "../../check/checkers/recording.ts";
+import { isRead } from "../../hosts/common/api-client/harm.ts";
 import type { ApiResponse, HttpRequest } from "../../hosts/common/api-client/http.ts";
-import { cut, formatData, visible } from "../../text/data.ts";
+import { cut, formatData, isRecord, visible } from "../../text/data.ts";
 import { describeJob } from "../../text/jobs.ts";
 import { inSteadyOrder, wordsOfPage } from "./names.ts";
 
@@ -43,7 +44,7 @@ export interface Call extends HttpRequest, Op {
   readonly writes?: true;
 }
 
-export type { ApiResponse };
+export { type ApiResponse, isRead, isRecord };
 
 export type Scalar = string | number | boolean;
 
@@ -57,17 +58,9 @@ export function outcomeClassOf(response: ApiResponse | undefined): number {
   if (response === undefined) return 0;
   return response.status >= 500 ? 500 : !isSuccess(response) ? 400 : response.status === 201 ? 200 : response.status;
 }
-/** A GET whose path gives an order, as "/add-job" and "/items/{id}/delete" do, is a write. Rule: writing-get. */
-const order =
-  /\/(?:add|create|delete|remove|set|toggle|increment|decrement|enqueue|cancel|redeem)(?:[-_A-Z][\w-]*)?(?:\/\{[^}]*\})*\/?$/;
-export const isRead = ({ f, writes }: { readonly f: string; readonly writes?: unknown }): boolean =>
-  writes !== true && ((/^(?:GET|HEAD) /.test(f) && !order.test(f)) || f.includes("#query."));
 /** An operation as messages name it: "POST /orders", or "mutation addItem" in GraphQL. */
 export const nameOf = (f: string): string => f.replace(/^.*#(query|mutation)\./, "$1 ");
 export const pathOf = ({ f }: { readonly f: string }): string => f.slice(f.indexOf(" ") + 1);
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
 const reference = /\{\{(o\d+)([.:][^{}]*)?\}\}/g;
 
 /** `place`: ".order.id", ":etag", or "" for the whole body. */

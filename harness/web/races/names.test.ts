@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { isTimeNumber, nounOf, withoutVolatile } from "./names.ts";
+import { isTimeNumber, withoutVolatile } from "../../text/volatile.ts";
+import { nounOf } from "./names.ts";
 
 it.each([
   ["statuses", "status"],

@@ -14,7 +14,7 @@ import { writeExplicit } from "../../scenario/index.ts";
 import { kills, openApiOf, type SmallApp, stored, writeApp } from "./testing/apps.ts";
 import { guestBook } from "./testing/usual-apps.ts";
 
-const registry = new URL("../../../protocols/index.ts", import.meta.url).href;
+const registry = new URL("../../registry.ts", import.meta.url).href;
 const root = mkdtempSync(join(tmpdir(), "api-"));
 afterAll(() => rmSync(root, { recursive: true }));
 

@@ -7,7 +7,7 @@ import { catalogueFor, readScenario } from "../../project/load.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runOnce } from "../../run/simulate.ts";
 
-const registry = new URL("../../../protocols/index.ts", import.meta.url).href;
+const registry = new URL("../../registry.ts", import.meta.url).href;
 
 it.each([
   ["lock", "right", "valid"],

@@ -16,7 +16,7 @@ import { findServer } from "../server.ts";
 import { firstConfig } from "../start/config.ts";
 import { readCodebase } from "../survey/codebase.ts";
 
-const registry = new URL("../../../../protocols/index.ts", import.meta.url).href;
+const registry = new URL("../../../registry.ts", import.meta.url).href;
 const root = mkdtempSync(join(tmpdir(), "frameworks-"));
 afterAll(() => rmSync(root, { recursive: true }));
 

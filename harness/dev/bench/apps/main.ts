@@ -117,7 +117,7 @@ async function start(): Promise<string> {
 /** Takes minutes, so it runs only when it is named. */
 async function bank(): Promise<string> {
   const path = "scenarios/apps/bank/bank.yaml";
-  const catalogue = await catalogueFor(new URL("../../../../protocols/index.js", import.meta.url).href, [path]);
+  const catalogue = await catalogueFor(new URL("../../../registry.js", import.meta.url).href, [path]);
   const [right, wrong] = readCases(path, catalogue).map((scenario) => prepare(scenario, catalogue));
   const after = async (first: number, last: number): Promise<string> => {
     const ms = await cpuMs(async () => {

@@ -26,7 +26,7 @@ const { runOnce } = (await import(urlOf("harness/run/simulate.js"))) as typeof S
 
 const tasks = JSON.parse(readFileSync(tasksFile, "utf8")) as Task[];
 const files = tasks.map(({ scenario }) => scenario);
-const catalogue = await catalogueFor(urlOf("protocols/index.js"), files);
+const catalogue = await catalogueFor(urlOf("harness/registry.js"), files);
 
 // A run cannot start in a promise callback.
 setImmediate(() => {

@@ -10,7 +10,7 @@ import { prepare } from "../../../run/prepare.ts";
 import { runTraced } from "../../../run/simulate.ts";
 
 const folder = join(import.meta.dirname, "../released/apps");
-const registry = new URL("../../../../protocols/index.ts", import.meta.url).href;
+const registry = new URL("../../../registry.ts", import.meta.url).href;
 
 it.each(readdirSync(folder).filter((name) => name.endsWith(".yaml")))("%s still shows its bug", async (name) => {
   const file = join(folder, name);

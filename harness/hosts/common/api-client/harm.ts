@@ -1,13 +1,22 @@
 /** Classifies requests by what they could do to a database that is not seedquake's. A request that is not clearly harmless is a change. */
 
-import { isRead, isRecord } from "../../../web/races/call.ts";
-import { wordsOf } from "../../../web/races/names.ts";
-import { isLogin } from "../../../web/races/requests/login.ts";
+import { isRecord, wordsOf } from "../../../text/data.ts";
 import { graphqlNameOf } from "./graphql.ts";
 import type { HttpRequest } from "./http.ts";
 
 /** "login" and "create" add data, and leave what exists as it is. */
 export type Harm = "read" | "login" | "create" | "change";
+
+/** A GET whose path gives an order, as "/add-job" and "/items/{id}/delete" do, is a write. Rule: writing-get. */
+const order =
+  /\/(?:add|create|delete|remove|set|toggle|increment|decrement|enqueue|cancel|redeem)(?:[-_A-Z][\w-]*)?(?:\/\{[^}]*\})*\/?$/;
+export const isRead = ({ f, writes }: { readonly f: string; readonly writes?: unknown }): boolean =>
+  writes !== true && ((/^(?:GET|HEAD) /.test(f) && !order.test(f)) || f.includes("#query."));
+
+export const isLogin = ({ f }: { readonly f: string }): boolean =>
+  /^POST [^{]*[/.](?:log[-_]?in|sign[-_]?in|sessions?|(?:(?:access|auth)[-_]?)?tokens?|auth|authenticate|authentication|jwt)(?:\/(?:email|local|password|create|obtain|pair))?\/?$/i.test(
+    f,
+  );
 
 const creates = /^(?:create|add|new|register|registration|signup|user|account)$/;
 const changes =

@@ -8,7 +8,7 @@ import { runOnce } from "../../../run/simulate.ts";
 import { inMacrotask } from "../drain.ts";
 
 const file = join(import.meta.dirname, "../../../dev/testing/fixtures/controls/kernel.yaml");
-const catalogue = await catalogueFor(new URL("../../../../protocols/index.ts", import.meta.url).href, [file]);
+const catalogue = await catalogueFor(new URL("../../../registry.ts", import.meta.url).href, [file]);
 
 it.each(readAny(file, catalogue).map((scenario) => [scenario.case, scenario] as const))("%s", async (_, scenario) => {
   const prepared = prepare(scenario, catalogue);

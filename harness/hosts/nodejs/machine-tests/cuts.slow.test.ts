@@ -10,7 +10,7 @@ import { runTraced } from "../../../run/simulate.ts";
 import { inMacrotask } from "../drain.ts";
 import { writeFiles } from "../testing/project.ts";
 
-const registry = new URL("../../../../protocols/index.ts", import.meta.url).href;
+const registry = new URL("../../../registry.ts", import.meta.url).href;
 const folder = mkdtempSync(join(tmpdir(), "seedquake-cuts-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 

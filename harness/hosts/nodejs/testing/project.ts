@@ -9,7 +9,7 @@ import { runOnce, runTraced } from "../../../run/simulate.ts";
 import type { AppRole } from "../../common/define.ts";
 import { inMacrotask } from "../drain.ts";
 
-const registry = new URL(`../../../../protocols/index.${import.meta.url.slice(-2)}`, import.meta.url).href;
+const registry = new URL(`../../../registry.${import.meta.url.slice(-2)}`, import.meta.url).href;
 
 export function writeFiles(folder: string, files: Readonly<Record<string, string>>): void {
   for (const [name, text] of Object.entries(files)) {

@@ -26,7 +26,7 @@ describe("SQLite on the simulated disk", () => {
 
   it("loses acknowledged rows in power cuts only under the settings that allow it", async () => {
     const path = join(import.meta.dirname, "testing/settings.yaml");
-    const catalogue = await catalogueFor(new URL("../../../../protocols/index.ts", import.meta.url).href, [path]);
+    const catalogue = await catalogueFor(new URL("../../../registry.ts", import.meta.url).href, [path]);
     const losing: string[] = [];
     for (const scenario of readCases(path, catalogue)) {
       const prepared = prepare(scenario, catalogue);

@@ -1,7 +1,6 @@
-/** Shrinks an upgrade under the workload `api`. Its plan is long, its times mean nothing, and judging a candidate takes several runs. */
+/** Shrinks an upgrade under a workload with a script. Its plan is long, its times mean nothing, and judging a candidate takes several runs. */
 
-import { type Call, isRead, referencesIn } from "../../../web/races/call.ts";
-import type { PlannedOperation } from "../../../workloads/workload.ts";
+import type { PlannedOperation, Workload } from "../../../workloads/workload.ts";
 import { reduceList, removeChunks } from "./lists.ts";
 import type { Search } from "./search.ts";
 
@@ -9,21 +8,27 @@ import type { Search } from "./search.ts";
 export const stagedBudget = 24;
 
 /** These operations with those whose responses they use, in the order of `all`. */
-function withSources(all: readonly PlannedOperation[], wanted: readonly PlannedOperation[]): PlannedOperation[] {
+function withSources(
+  workload: Workload,
+  all: readonly PlannedOperation[],
+  wanted: readonly PlannedOperation[],
+): PlannedOperation[] {
   const ids = new Set(wanted.map(({ id }) => id));
-  for (const { id, op } of all.toReversed()) if (ids.has(id)) for (const [source] of referencesIn(op as Call)) ids.add(source);
+  for (const { id, op } of all.toReversed())
+    if (ids.has(id)) for (const source of workload.dataFlow?.(op).uses ?? []) ids.add(source);
   return all.filter(({ id }) => ids.has(id));
 }
 
 /** Tries the likeliest short plans first: the failing request, with no write, the first few writes, or all before it. */
 export function minimiseStaged(search: Search): void {
+  const { workload } = search.prepared;
   const { atUs } = search.run.violation!;
   const ids = new Set(search.trace().flatMap((record) => (record.kind === "invoke" && record.atUs < atUs ? record.op : [])));
   const sent = search.best.plan.operations.filter(({ id }) => ids.has(id));
-  const writes = sent.filter(({ op }) => !isRead(op));
+  const writes = sent.filter(({ op }) => workload.dataFlow?.(op).writes ?? true);
   const repeated = sent.filter(({ op }) => op.f === sent.at(-1)!.op.f);
   [[], writes.slice(0, 1), writes.slice(0, 4), writes, [...writes, ...repeated], sent].some((earlier) =>
-    search.accepts(search.with({ operations: withSources(sent, [...earlier, ...sent.slice(-1)]) })),
+    search.accepts(search.with({ operations: withSources(workload, sent, [...earlier, ...sent.slice(-1)]) })),
   );
   search.within(1 / 4, () => removeChunks(search, "faults"));
   for (let before: unknown; before !== search.best && !search.over; ) {

@@ -1,7 +1,7 @@
 /** Finds the credential in a response: the cookie or token that changes the status of a request which was refused without it. */
 
+import { withoutVolatile } from "../../../text/volatile.ts";
 import { valueAt } from "../../races/call.ts";
-import { withoutVolatile } from "../../races/names.ts";
 import { authorizationSchemes, type Carrier, tokenCandidatesOf } from "../../races/requests/accounts/tokens.ts";
 import { type Client, type Exchange, newSession } from "../client.ts";
 import { messagesOf } from "../messages.ts";

@@ -4,7 +4,8 @@
  */
 
 import type { HttpRequest } from "../../../hosts/common/api-client/http.ts";
-import { nounOf, wordsOf } from "../../races/names.ts";
+import { wordsOf } from "../../../text/data.ts";
+import { nounOf } from "../../races/names.ts";
 import { type Carrier, mayCarryToken } from "../../races/requests/accounts/tokens.ts";
 import { wordOf } from "../../races/requests/values.ts";
 import { type Client, type Host, isDenied, isOk, newSession } from "../client.ts";

@@ -1,7 +1,7 @@
 /** Proposes accounts with other roles than the test users have. Each signs up as bob does, under its own name. */
 
 import type { HttpRequest } from "../../../hosts/common/api-client/http.ts";
-import { wordsOf } from "../../races/names.ts";
+import { wordsOf } from "../../../text/data.ts";
 import { listedValues, wordOf } from "../../races/requests/values.ts";
 import { type Field, slotOf } from "../fields.ts";
 import { build, fieldsOf } from "../operation.ts";

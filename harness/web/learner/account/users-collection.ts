@@ -1,7 +1,8 @@
 /** Proposes MongoDB commands that mark the test users as verified, or give them a role, as users-table.ts does with SQL. */
 
 import type { HttpRequest } from "../../../hosts/common/api-client/http.ts";
-import { nounOf, wordsOf } from "../../races/names.ts";
+import { wordsOf } from "../../../text/data.ts";
+import { nounOf } from "../../races/names.ts";
 import type { Client, Exchange } from "../client.ts";
 import { leavesOf } from "../pool.ts";
 import { type LoginStep, users } from "./login.ts";

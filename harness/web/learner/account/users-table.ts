@@ -1,7 +1,8 @@
 /** Proposes SQL that marks the test users as verified, or the first of them as an administrator. */
 
 import type { HttpRequest } from "../../../hosts/common/api-client/http.ts";
-import { nounOf, wordsOf } from "../../races/names.ts";
+import { wordsOf } from "../../../text/data.ts";
+import { nounOf } from "../../races/names.ts";
 import type { Client, Exchange } from "../client.ts";
 import { Database, identifier, literal } from "../database.ts";
 import { leavesOf } from "../pool.ts";

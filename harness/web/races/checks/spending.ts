@@ -6,6 +6,7 @@
 
 import { unescape as decode } from "node:querystring";
 import type { RequestStep, Snapshot } from "../../../check/checkers/instruments.ts";
+import { withoutTimes } from "../../../text/volatile.ts";
 import type { ApiResponse, Call } from "../call.ts";
 import {
   amountOf,
@@ -20,7 +21,6 @@ import {
 import { timeOf } from "../compare/rules.ts";
 import { differencesOfTables, rowsOnlyIn } from "../compare/tables.ts";
 import { strictEquality } from "../compare/values.ts";
-import { withoutTimes } from "../names.ts";
 import type { RuleName } from "./verdict-rules.ts";
 
 /** One execution of a request without an overlap. */

@@ -2,8 +2,8 @@
 
 import { createHash } from "node:crypto";
 import type { Table } from "../../../check/checkers/instruments.ts";
+import { isTimeNumber, withoutTimes } from "../../../text/volatile.ts";
 import type { Call } from "../call.ts";
-import { isTimeNumber, withoutTimes } from "../names.ts";
 import { rowsOnlyIn } from "./tables.ts";
 import { scalarsOf } from "./values.ts";
 

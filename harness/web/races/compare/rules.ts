@@ -3,7 +3,7 @@
  * between two executions of one ordering.
  */
 
-import { isTimeNumber, withoutTimes, withoutVolatile } from "../names.ts";
+import { isTimeNumber, withoutTimes, withoutVolatile } from "../../../text/volatile.ts";
 import type { ComparedScalar } from "./values.ts";
 
 /**

@@ -1,7 +1,8 @@
 /** Finds the differences between two JSON documents. Lists have no order. Which values count as equal is the caller's decision. */
 
+import { looksVolatile } from "../../../text/volatile.ts";
 import { isRecord } from "../call.ts";
-import { looksVolatile, wordsOfPage } from "../names.ts";
+import { wordsOfPage } from "../names.ts";
 
 export type ComparedScalar = string | number | boolean | null | undefined;
 

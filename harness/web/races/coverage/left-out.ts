@@ -1,13 +1,9 @@
 /** Names the kinds of test that a scenario leaves out, and those that it turns on in a world that cannot do them. */
 
-import { notTested } from "../../../text/notes.ts";
+import { notTested, singleNodeGap } from "../../../text/notes.ts";
 import type { Deployment } from "../../../workloads/workload.ts";
 import type { Settings } from "../settings.ts";
 import { isEnabled, isPossible, type TestKind, testKindNames, testKinds } from "../test-kinds.ts";
-
-/** The role of which this note says that it had only one node. */
-export const singleRoleIn = (note: string): string | undefined =>
-  /two nodes of ([^\s,]+).*, as this case has one$/.exec(note)?.[1];
 
 export function notesOnKinds(settings: Pick<Settings, "also">, { can, role, nodes }: Deployment): string[] {
   const possible = testKindNames.filter((kind) => isPossible(can, kind));
@@ -16,13 +12,10 @@ export function notesOnKinds(settings: Pick<Settings, "also">, { can, role, node
   const recommended = testKindNames.filter((kind) => off.includes(kind) || isEnabled(settings, kind));
   const list = (kinds: readonly TestKind[]): string => kinds.map((kind) => testKinds[kind]).join("; ");
   const reads = isEnabled(settings, "reads") ? "overlapping reads that use no database; " : "";
+  const startUp = isEnabled(settings, "start-up") && possible.includes("start-up") ? " and their joint start-up" : "";
   return [
     ...(off.length === 0 ? [] : [`${list(off)}. Give the workload also: [${recommended.join(", ")}]`]),
     ...(!can.seeInside ? [`${list(impossible)}; ${reads}which of the app's code ran. These need the simulation`] : []),
-    ...(nodes === 1
-      ? [
-          `two nodes of ${role}${isEnabled(settings, "start-up") && possible.includes("start-up") ? " and their joint start-up" : ""}, as this case has one`,
-        ]
-      : []),
+    ...(nodes === 1 ? [singleNodeGap(role, startUp)] : []),
   ].map(notTested);
 }

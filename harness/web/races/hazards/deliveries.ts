@@ -1,9 +1,9 @@
 /** Builds the plans in which a provider delivers a webhook twice, late, or out of order. */
 
 import type { NodeId } from "../../../protocol.ts";
+import { wordsOf } from "../../../text/data.ts";
 import { type Call, isRead, isRecord } from "../call.ts";
 import { timeOf } from "../compare/rules.ts";
-import { wordsOf } from "../names.ts";
 import { dependsOn, type Request, type SequenceBuilder } from "../requests/builder.ts";
 import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
 import { planOf, type RacePlan } from "../search/candidates.ts";

@@ -1,7 +1,8 @@
 /** Binds the inputs of a documented operation: for each slot, where its value may come from, the likeliest source first. */
 
+import { wordsOf } from "../../../text/data.ts";
 import { type Call, isIdempotencyKey, isRead, pathOf, referenceTo } from "../call.ts";
-import { isIdName, nounOf, nounOfPath, wordsOf } from "../names.ts";
+import { isIdName, nounOf, nounOfPath } from "../names.ts";
 import type { Added, BuildContext, Request, RequestTemplate, Resource, SequenceBuilder } from "./builder.ts";
 import { isParty, keyFields, linkScore, minGuessScore } from "./inputs/link-score.ts";
 import type { LinkedValue } from "./links.ts";

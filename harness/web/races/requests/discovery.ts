@@ -2,6 +2,7 @@
 
 import type { Activity } from "../../../check/checkers/instruments.ts";
 import type { Reruns } from "../../../check/checkers/reruns.ts";
+import { isLogin } from "../../../hosts/common/api-client/harm.ts";
 import { warning } from "../../../text/notes.ts";
 import { describeCall, describeResponse, isRead, isServerError } from "../call.ts";
 import { type AppRunner, type Experiment, execute } from "../runner/runner.ts";
@@ -16,7 +17,7 @@ import { reachDatabase } from "./first-contact.ts";
 import { findState, record } from "./flows.ts";
 import { describeRecording, omittedWritesOf, type Recording, withBasePath } from "./har.ts";
 import { type Limit, limitOf } from "./limits.ts";
-import { findLogin, isLogin } from "./login.ts";
+import { findLogin } from "./login.ts";
 import { knowledgeOf } from "./producers.ts";
 import { templatesOf, type UserRecordings, withAuthorization } from "./recorded.ts";
 import { activityOf, describeFailure, hasEffect, type Trial, Trials } from "./trials.ts";

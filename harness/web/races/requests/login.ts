@@ -1,5 +1,6 @@
 /** Finds in a schema how a user signs up and logs in, and how the token is sent. */
 
+import { isLogin } from "../../../hosts/common/api-client/harm.ts";
 import { type Call, isRead, referenceTo } from "../call.ts";
 import type { Experiment } from "../runner/runner.ts";
 import { authorizationSchemes, type Token, tokenCandidatesOf } from "./accounts/tokens.ts";
@@ -11,10 +12,6 @@ import { isPassword, wordOf } from "./values.ts";
 
 type Named = Pick<Endpoint, "f">;
 
-export const isLogin = ({ f }: Named): boolean =>
-  /^POST [^{]*[/.](?:log[-_]?in|sign[-_]?in|sessions?|(?:(?:access|auth)[-_]?)?tokens?|auth|authenticate|authentication|jwt)(?:\/(?:email|local|password|create|obtain|pair))?\/?$/i.test(
-    f,
-  );
 const isSignUp = ({ f }: Named): boolean =>
   /^POST [^{]*[/.](?:register|registrations?|sign[-_]?up|users?|accounts?|customers|members)(?:\/email)?\/?$/i.test(f);
 

@@ -1,7 +1,8 @@
 /** The values in a response that later requests can use, each with the kind of resource that it may name. */
 
+import { wordsOf } from "../../../text/data.ts";
 import { type ApiResponse, isRecord, pathOf, type Scalar, valueAt } from "../call.ts";
-import { inSteadyOrder, isIdName, nounOf, nounOfPath, wordsOf } from "../names.ts";
+import { inSteadyOrder, isIdName, nounOf, nounOfPath } from "../names.ts";
 
 /** The kind of a value: "orderId" is the field "id" of the noun "order", wherever it stands. */
 export interface Kind {

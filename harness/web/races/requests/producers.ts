@@ -1,7 +1,8 @@
 /** Collects the values that requests can be filled in with: what the app has from the start, and what successful requests create. */
 
+import { looksVolatile } from "../../../text/volatile.ts";
 import { isRead, pathOf } from "../call.ts";
-import { isIdName, looksVolatile, nounOfPath } from "../names.ts";
+import { isIdName, nounOfPath } from "../names.ts";
 import { type Bindings, type Knowledge, keyOfLink, kindOfSlot, type ProducedValue, withoutIndexes } from "./bindings.ts";
 import type { RequestTemplate } from "./builder.ts";
 import { isSameInput, type LinkedValue } from "./links.ts";

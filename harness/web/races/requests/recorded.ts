@@ -1,6 +1,8 @@
 /** Converts recorded requests to request templates. A value copied from an earlier response becomes a reference to that response. */
 
 import { graphqlNameOf } from "../../../hosts/common/api-client/graphql.ts";
+import { wordsOf } from "../../../text/data.ts";
+import { looksVolatile } from "../../../text/volatile.ts";
 import {
   type Call,
   isIdempotencyKey,
@@ -13,7 +15,7 @@ import {
   referenceTo,
   valueAt,
 } from "../call.ts";
-import { isIdName, looksVolatile, nounOf, nounOfPath, wordsOf } from "../names.ts";
+import { isIdName, nounOf, nounOfPath } from "../names.ts";
 import type { Added, RequestTemplate } from "./builder.ts";
 import type { Exchange } from "./har.ts";
 import { hasNoun, kindOf, type Output, outputsOf } from "./outputs.ts";

@@ -1,8 +1,9 @@
 /** Generates values for the parameters and fields of requests. There are few of each, so that requests collide. */
 
 import * as fc from "fast-check";
+import { wordsOf } from "../../../text/data.ts";
 import { isIdempotencyKey } from "../call.ts";
-import { isIdName, wordsOf } from "../names.ts";
+import { isIdName } from "../names.ts";
 import { isParty } from "./inputs/link-score.ts";
 import { type Schema, type Slot, typeOf } from "./openapi.ts";
 

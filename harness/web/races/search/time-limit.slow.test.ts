@@ -36,7 +36,7 @@ async function load(racy: string) {
         return [200, {}];
       });`,
   });
-  const catalogue = await catalogueFor(new URL("../../../../protocols/index.ts", import.meta.url).href, [file]);
+  const catalogue = await catalogueFor(new URL("../../../registry.ts", import.meta.url).href, [file]);
   return { catalogue, scenario: readCases(file, catalogue)[0]! };
 }
 

@@ -10,7 +10,7 @@ import { prepare } from "../../../run/prepare.ts";
 import { runOnce } from "../../../run/simulate.ts";
 import { discover, lostOperations } from "./discovering.ts";
 
-const registry = new URL(`../../../protocols/index.${import.meta.url.slice(-2)}`, import.meta.url).href;
+const registry = new URL(`../../../registry.${import.meta.url.slice(-2)}`, import.meta.url).href;
 
 /** Returns the path of the scenario. @throws Error if an operation that `init` reports as working does not work in a run */
 export async function initialised(name: BuggyApp, twin: "wrong" | "fixed", folder: string): Promise<string> {

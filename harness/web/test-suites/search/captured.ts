@@ -1,8 +1,8 @@
 /** A write request of a test, as the race finder's own kind of request, with what it did to the databases. */
 
 import type { Activity, Snapshot } from "../../../check/checkers/instruments.ts";
+import { looksVolatile } from "../../../text/volatile.ts";
 import { type ApiResponse, type Call, isRecord } from "../../races/call.ts";
-import { looksVolatile } from "../../races/names.ts";
 import type { AgentRequest, AgentResponse, Test } from "../protocol.ts";
 
 export interface CapturedRequest {

@@ -1,8 +1,8 @@
 /** Finds the rows that a request names, so that it can be sent in another test with the ids and credentials of that test. */
 
 import type { Activity, Snapshot } from "../../../check/checkers/instruments.ts";
+import { looksVolatile } from "../../../text/volatile.ts";
 import type { Call } from "../../races/call.ts";
-import { looksVolatile } from "../../races/names.ts";
 import { type Experiment, execute } from "../../races/runner/runner.ts";
 import { type CapturedRequest, fieldsOf } from "./captured.ts";
 import { type Input, inputsOf, isSameInput, isSamePlace, withInputs } from "./inputs.ts";

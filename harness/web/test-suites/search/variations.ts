@@ -1,11 +1,11 @@
 /** The requests that a test's request is raced against on its own route: other values, fields, rows or users, a fresh key, and one before a limit. */
 
 import type { Snapshot } from "../../../check/checkers/instruments.ts";
+import { looksVolatile } from "../../../text/volatile.ts";
 import { type Call, isSuccess } from "../../races/call.ts";
 import { amountOf } from "../../races/compare/row-changes.ts";
 import { differencesOfTables } from "../../races/compare/tables.ts";
 import { scalarsOf, strictEquality } from "../../races/compare/values.ts";
-import { looksVolatile } from "../../races/names.ts";
 import { hasEffect } from "../../races/requests/trials.ts";
 import { type Experiment, execute } from "../../races/runner/runner.ts";
 import { type Execution, responseTo } from "../../races/runner/sequence.ts";

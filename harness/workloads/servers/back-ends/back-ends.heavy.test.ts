@@ -14,7 +14,7 @@ import { resources } from "./resources.ts";
 import { stock } from "./stock.ts";
 import { uniqueNames } from "./unique-names.ts";
 
-const registry = new URL("../../../../protocols/index.ts", import.meta.url).href;
+const registry = new URL("../../../registry.ts", import.meta.url).href;
 const file = join(import.meta.dirname, "testing/back-ends.yaml");
 
 describe.each(["stock", "unique-names", "resources", "jobs"])("%s on a hosted server", (name) => {

@@ -13,7 +13,7 @@ import { causeOf } from "../../../cause/cause.ts";
 import { causeLines } from "../../../cause/lines.ts";
 import { noPaint } from "../../../reporter.ts";
 
-const registry = new URL("../../../../../protocols/index.ts", import.meta.url).href;
+const registry = new URL("../../../../registry.ts", import.meta.url).href;
 const released = join(import.meta.dirname, "../../../../dev/testing/released/apps");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-stories-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,8 +1,9 @@
 /** Makes a write change what is stored. Setting `plan: free` on a row that is already `free` would hide a stale cache or a lost update. */
 
 import type { RequestStep, Snapshot } from "../../../../check/checkers/instruments.ts";
+import { withoutVolatile } from "../../../../text/volatile.ts";
 import { isRead } from "../../call.ts";
-import { isIdName, withoutVolatile } from "../../names.ts";
+import { isIdName } from "../../names.ts";
 import { type Experiment, execute } from "../../runner/runner.ts";
 import { type Bindings, type Knowledge, templateOf } from "../bindings.ts";
 import { type Added, dependsOn, users } from "../builder.ts";

@@ -1,6 +1,7 @@
 /** Scores how well a value from an earlier request fits an input. `init` and the search both rank their links by this. */
 
-import { nounOf, wordsOf } from "../../names.ts";
+import { wordsOf } from "../../../../text/data.ts";
+import { nounOf } from "../../names.ts";
 import type { InputLocation } from "../links.ts";
 import { hasNoun, type Kind, type Output } from "../outputs.ts";
 
