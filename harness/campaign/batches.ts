@@ -275,8 +275,8 @@ export class Batches {
     this.knownStalls = knownStallsAfter(before, totals);
     if (this.knownStalls !== before) yield* this.takeBack();
     if (this.options.shard === undefined) yield* makeUpRuns.runEarly(totals, seeds.count);
-    if (totals.kinds.size === this.groups) return;
-    this.groups = totals.kinds.size;
+    if (totals.failureGroups.size === this.groups) return;
+    this.groups = totals.failureGroups.size;
     this.writer?.flush();
     yield* this.shrinkNewFailures();
   }

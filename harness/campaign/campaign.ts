@@ -5,7 +5,7 @@ import type { Coverage } from "../check/coverage.ts";
 import type { Disruption } from "../check/servers/disruptions.ts";
 import type { Code } from "../codes.ts";
 import type { Failure } from "../run/failure/failure.ts";
-import type { CampaignMetrics } from "../run/metrics/metrics.ts";
+import type { CampaignMetrics } from "../run/metrics/totals.ts";
 import type { NearbySearch } from "../run/servers/failure/nearby.ts";
 import type { CountedRemark } from "../sim/model/remarks.ts";
 import type { SimulationCosts } from "../worlds/reasons.ts";

@@ -8,9 +8,9 @@ import type { Run, Violation } from "../run/run.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
 import type { Failure } from "./campaign.ts";
+import type { FailureGroup } from "./failure-groups.ts";
 import { distinctBugs, failuresToShrink, seedsOf } from "./failure-groups.ts";
 import { runInProcess } from "./in-process.ts";
-import type { FailureGroup } from "./totals.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
 const violation = (sentence: string, check = "election safety"): Violation => ({ family: "invariant", check, sentence, atUs: 1 });

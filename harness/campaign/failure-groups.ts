@@ -1,8 +1,52 @@
-/** Which failing runs of a campaign are shrunk, and which shrunk failures are reported as one bug. */
+/** Groups the failing runs of a campaign, chooses those that are shrunk, and merges the shrunk failures of one bug. */
 
-import { causesOf, crashSite, exitCause, kindOf } from "../run/failure/violation-shape.ts";
+import { findingOf } from "../check/coverage.ts";
+import { causesOf, crashSite, exitCause, kindOf, shapeKey } from "../run/failure/violation-shape.ts";
+import type { Run } from "../run/run.ts";
 import type { Failure } from "./campaign.ts";
-import { type FailureGroup, lowestSeeds } from "./totals.ts";
+import type { SavedRun } from "./findings/saved-runs.ts";
+
+/** So many seeds of each group are kept, and the others are only counted. */
+export const maxSeeds = 1_000;
+
+/** Failing runs of one shape: see `violationShape`. */
+export interface FailureGroup {
+  /** The run of the lowest seed. */
+  readonly first: Run;
+  /** The lowest other seeds, ascending, at most `maxSeeds`. */
+  readonly others: readonly number[];
+  /** The number of all its runs. */
+  readonly count: number;
+  /** A journal has this once `first` has been shrunk. */
+  readonly shrunk?: ShrunkRun | undefined;
+}
+
+/** What shrinking has left of a failing run. */
+export type ShrunkRun = SavedRun & Pick<Failure, "before" | "shrinkRuns" | "minimal"> & { readonly cutShort: boolean };
+
+export function lowestSeeds(seeds: readonly number[]): number[] {
+  return seeds.toSorted((a, b) => a - b).slice(0, maxSeeds);
+}
+
+/** The key of the group in which a failing run is counted; undefined for other runs. */
+export function groupKeyOf(run: Run): string | undefined {
+  if (run.violation === undefined) return undefined;
+  // The findings of a search are distinct, even if they went wrong in the same way.
+  const finding = findingOf(run);
+  if (finding !== undefined) return `finding ${finding}`;
+  // Only the first run of a group is reported, so a failure at the first start must not stand for others.
+  return `${shapeKey(run.violation)}${run.cutsFirstStart ? " at the first start" : ""}`;
+}
+
+/** Joins two groups with the same key. */
+export function mergeGroups(group: FailureGroup | undefined, more: FailureGroup): FailureGroup {
+  if (group === undefined) return more;
+  const count = group.count + more.count;
+  // Runs usually come in the order of their seeds, so a full list seldom changes.
+  if (group.others.length >= maxSeeds && more.first.seed > group.others.at(-1)!) return { ...group, count };
+  const [earlier, later] = group.first.seed < more.first.seed ? [group, more] : [more, group];
+  return { ...earlier, others: lowestSeeds([...group.others, ...more.others, later.first.seed]), count };
+}
 
 /** How many shapes of one check are shrunk; the runs of the others are counted to the first. Each cause of an exit is shrunk. */
 const maxShrunk = 12;

@@ -9,11 +9,18 @@ import type { Run } from "../run/run.ts";
 import { ServerTotals } from "../run/servers/metrics/activity.ts";
 import { addSearches, type SearchFigures } from "../run/servers/metrics/search.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "./dispatch.ts";
-import { compareFailures, distinctBugs, failuresToShrink, otherSeedsOf } from "./failure-groups.ts";
+import {
+  compareFailures,
+  distinctBugs,
+  type FailureGroup,
+  failuresToShrink,
+  otherSeedsOf,
+  type ShrunkRun,
+} from "./failure-groups.ts";
 import { restoreFailure, shrunkRunOf } from "./journal/shrunk.ts";
 import { cutDown } from "./servers/cut-down.ts";
 import { canCutDown, isTracedAsFound } from "./servers/failure-handling.ts";
-import type { CampaignTotals, FailureGroup, ShrunkRun } from "./totals.ts";
+import type { CampaignTotals } from "./totals.ts";
 import { isExpected } from "./verdict.ts";
 
 /** Which failing seeds are shrunk. "first": the lowest of each shape. "unexpected": the same, but skips expected violations. */
@@ -101,7 +108,7 @@ export class Shrinker {
   /** The groups that `select` would return now, and that have not been. The findings of a search wait for it, as it sorts them. */
   findNew(parts: Parts): FailureGroup[] {
     if (parts.some(isSearched)) return [];
-    const firsts = parts.flatMap(({ kinds }) => [...kinds]).sort(([, a], [, b]) => b.first.seed - a.first.seed);
+    const firsts = parts.flatMap(({ failureGroups }) => [...failureGroups]).sort(([, a], [, b]) => b.first.seed - a.first.seed);
     const kinds = new Map(firsts);
     const groups = this.groupsByBug ? failuresToShrink(kinds) : [...kinds.values()].sort((a, b) => a.first.seed - b.first.seed);
     return groups.filter(({ first }) => !this.begun.has(first.seed));
@@ -137,7 +144,7 @@ export class Shrinker {
     const { dispatch } = this;
     const { scenario } = this.prepared;
     const byBug = !isSearched(totals) && this.groupsByBug;
-    const groups: FailureGroup[] = byBug ? failuresToShrink(totals.kinds) : [...totals.kinds.values()];
+    const groups: FailureGroup[] = byBug ? failuresToShrink(totals.failureGroups) : [...totals.failureGroups.values()];
     if (isSearched(totals)) groups.sort((a, b) => (findingOf(a.first) ?? 0) - (findingOf(b.first) ?? 0));
     if (this.options.shrink === "all") {
       // The totals keep only the first run of each group, so the others are made again.
@@ -235,7 +242,8 @@ export class Shrinker {
   private withUsualLogs(found: FoundFailure, parts: Parts): FoundFailure {
     if (found.run.story !== "servers") return found;
     const usual = new ServerTotals();
-    for (const servers of [this.nearby, ...parts.flatMap(({ metrics }) => metrics.servers ?? [])]) usual.merge(servers.data());
+    for (const servers of [this.nearby, ...parts.flatMap(({ metrics }) => metrics.ofKind.activity ?? [])])
+      usual.merge(servers.data());
     return { ...found, run: { ...found.run, usualLogs: usual.usualLogs() } };
   }
 }

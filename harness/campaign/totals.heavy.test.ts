@@ -4,8 +4,9 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Run } from "../run/run.ts";
 import { DistinctCount } from "./distinct.ts";
+import { maxSeeds } from "./failure-groups.ts";
 import { type Entry, lastOf, owns, selectCountedEntries, shortSlices, sliceOf, stretches } from "./journal/slices.ts";
-import { CampaignTotals, maxSeeds, type TotalsData } from "./totals.ts";
+import { CampaignTotals, type TotalsData } from "./totals.ts";
 
 const limits = [
   { figure: "latency", quantile: "p95", most: 5_000 },
@@ -80,7 +81,7 @@ describe("parts of a campaign", () => {
           const sum = merged(pieces);
           expect(sum.results()).toEqual(whole.results());
           expect(sum.figures.exceeded()).toEqual(whole.figures.exceeded());
-          expect([...sum.kinds].sort()).toEqual([...whole.kinds].sort());
+          expect([...sum.failureGroups].sort()).toEqual([...whole.failureGroups].sort());
           expect(sum.unjudged).toEqual(whole.unjudged);
         },
       ),
@@ -109,7 +110,7 @@ describe("parts of a campaign", () => {
     expect(sizes[1]! / sizes[0]!).toBeLessThan(1.15);
     expect(sizes[1]).toBeLessThan(200_000);
     // And yet they know how many there were of what.
-    const kinds = [...part.kinds.values()];
+    const kinds = [...part.failureGroups.values()];
     expect(kinds.reduce((sum, { count }) => sum + count, 0)).toBe(part.counts.invalid);
     for (const { others } of kinds) expect(others.length).toBe(maxSeeds);
     expect(part.counts.unknown).toBeGreaterThan(3_000);
@@ -125,10 +126,10 @@ describe("parts of a campaign", () => {
     const seeds = (from: number): number[] => Array.from({ length: 15_000 }, (_, i) => from + i);
     const [early, late] = [of(seeds(1)), of(seeds(15_001))];
     const sum = merged([late, early]);
-    expect([...sum.kinds].sort()).toEqual([...merged([early, late]).kinds].sort());
-    for (const [name, { first, others, count }] of sum.kinds) {
+    expect([...sum.failureGroups].sort()).toEqual([...merged([early, late]).failureGroups].sort());
+    for (const [name, { first, others, count }] of sum.failureGroups) {
       expect([others.length, others.every((seed, i) => seed > (others[i - 1] ?? first.seed))]).toEqual([maxSeeds, true]);
-      expect(count).toBe(early.kinds.get(name)!.count + late.kinds.get(name)!.count);
+      expect(count).toBe(early.failureGroups.get(name)!.count + late.failureGroups.get(name)!.count);
     }
   });
 

@@ -106,7 +106,7 @@ describe("a campaign", () => {
   it("counts one kind of violation once, by its lowest seed, and lists the others", () => {
     const totals = emptyTotals(prepare(loadScenario(text, "totals.yaml", catalogue), catalogue));
     for (const one of [run(1, violation("a")), run(2, violation("b")), run(3, violation("a"))]) totals.add(one);
-    expect([...totals.kinds.values()].map(({ first, others, count }) => [first.seed, others, count])).toEqual([
+    expect([...totals.failureGroups.values()].map(({ first, others, count }) => [first.seed, others, count])).toEqual([
       [1, [3], 2],
       [2, [], 1],
     ]);

@@ -10,12 +10,12 @@ import type { Campaign, Failure } from "./campaign.ts";
 import { upgradeNotes } from "./findings/upgrades.ts";
 import { canForecast, forecastOf } from "./forecast.ts";
 import { notesOf, otherRunNotes } from "./notes.ts";
+import { unaskedServers } from "./requests.ts";
 import { uncheckedWarning } from "./rules/checks.ts";
 import { applyRules, type Judgement } from "./rules/index.ts";
 import { unconfirmedStallsOf } from "./rules/outcomes.ts";
 import type { Ending } from "./rules/rule.ts";
 import { coveredFiles } from "./servers/coverage.ts";
-import { unaskedServers } from "./servers/requests.ts";
 import { countTestingRuns, unseenNotes, whyNoWorkload } from "./tested.ts";
 import { thoroughnessOf } from "./thoroughness.ts";
 import type { CampaignTotals } from "./totals.ts";
@@ -56,7 +56,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   ];
   // Without a workload, it says nothing that a server got no request.
   const requests = whyNoWorkload(totals) === undefined ? totals.serverRequests : undefined;
-  const blocks = scenario.explicit === undefined ? totals.metrics.servers?.blocks : undefined;
+  const blocks = scenario.explicit === undefined ? totals.metrics.ofKind.activity?.blocks : undefined;
   const codeCoverage = blocks === undefined ? [] : coveredFiles(prepared.world.codeMaps?.() ?? [], blocks);
   return {
     scenario,
@@ -84,7 +84,7 @@ const minRunsForTrend = 10;
 function discoveriesOf(totals: CampaignTotals, { baseSeed, failures }: CampaignEnd): Pick<Campaign, "discoveries"> {
   if (totals.runs < minRunsForTrend || totals.coverage !== undefined) return {};
   // With `--shrink all`, the later seeds of a group are failures too.
-  const firsts = [...totals.kinds.values()].map(({ first }) => first.seed);
+  const firsts = [...totals.failureGroups.values()].map(({ first }) => first.seed);
   const distinct = firsts.filter((first) => failures.some(({ seed }) => seed === first));
   const discoveries = totals.firstSeeds?.result(baseSeed, distinct);
   return discoveries === undefined ? {} : { discoveries };

@@ -3,6 +3,7 @@
 import { z } from "zod";
 import type { Code } from "../codes.ts";
 import { itemOf } from "../planner/common/groups.ts";
+import { definedFields } from "../text/fields.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { parseDuration } from "../text/units.ts";
 import { duration } from "../text/units-schema.ts";
@@ -105,10 +106,6 @@ export function readSuite(text: string, file: string): readonly Regression[] | u
       line: yaml.position(["suite", "regressions", i], "value").line,
     };
   });
-}
-
-function definedFields<T extends object>(fields: T): Partial<{ [K in keyof T]: NonNullable<T[K]> }> {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
 }
 
 /** The scenarios of a regression: its replay, and the search nearby. `suite`: the file that lists it. @throws ScenarioError */

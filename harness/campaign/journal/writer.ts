@@ -3,8 +3,9 @@
 import type { Prepared } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
 import type { RunInputs } from "../../sim/servers/inputs.ts";
+import type { FailureGroup, ShrunkRun } from "../failure-groups.ts";
 import { conflictOf, mergeInputs, NewInputs } from "../servers/journal/inputs.ts";
-import { type CampaignTotals, emptyTotals, type FailureGroup, type ShrunkRun } from "../totals.ts";
+import { type CampaignTotals, emptyTotals } from "../totals.ts";
 import { type CampaignJournal, type Entry, sliceOf } from "./slices.ts";
 
 /** A killed process loses the runs of this share of its time, within these limits in ms. */

@@ -10,8 +10,8 @@ import type { CampaignTotals } from "../totals.ts";
 import type { Rule } from "./rule.ts";
 
 /** The first run with each kind of violation, in the order of their seeds. */
-function failingRuns({ kinds }: CampaignTotals): Run[] {
-  return [...kinds.values()].map((kind) => kind.first).sort((a, b) => a.seed - b.seed);
+function failingRuns({ failureGroups }: CampaignTotals): Run[] {
+  return [...failureGroups.values()].map(({ first }) => first).sort((a, b) => a.seed - b.seed);
 }
 
 export const unexpectedViolation: Rule = ({ scenario }, totals) => {
@@ -37,8 +37,8 @@ export const brokenSetUp: Rule = (_, { unjudged, runs }) => {
   return { code: "not-judged", cause: unjudged.code, reason: `stopped after the first run: ${unjudged.sentence}` };
 };
 
-export const interruption: Rule = (_, { runs, kinds }, { interrupted, asked }) => {
-  if (!interrupted || kinds.size > 0) return undefined;
+export const interruption: Rule = (_, { runs, failureGroups }, { interrupted, asked }) => {
+  if (!interrupted || failureGroups.size > 0) return undefined;
   const made = asked === undefined ? countOf(runs, "run") : `${runs} of ${asked} runs`;
   return { code: "interrupted", reason: `interrupted after ${made}, without a violation until then` };
 };
@@ -48,8 +48,8 @@ export const searchCutShort: Rule = (_, { coverage }) => {
   return { code: "search-cut-short", reason: "--time ended the search before it was complete, with no finding so far" };
 };
 
-export const missingViolation: Rule = ({ scenario: { expect } }, { runs, kinds }) => {
-  if (expect.kind !== "violation" || kinds.size > 0) return undefined;
+export const missingViolation: Rule = ({ scenario: { expect } }, { runs, failureGroups }) => {
+  if (expect.kind !== "violation" || failureGroups.size > 0) return undefined;
   const reason = `expected a violation of ${expect.check} within ${expect.within} runs, but ${countOf(runs, "run")} found none`;
   return { code: "violation-not-found", reason };
 };
@@ -74,12 +74,12 @@ export const unjudgedRuns: Rule = (_, { counts, runs, unjudged, unconfirmed }) =
 };
 
 /** In the order of the failures that they resemble. */
-export function unconfirmedStallsOf({ unconfirmed, kinds, refutesShortWait }: CampaignTotals): UnconfirmedStalls[] {
+export function unconfirmedStallsOf({ unconfirmed, failureGroups, hasMistakenStall }: CampaignTotals): UnconfirmedStalls[] {
   // The confirmed run is missing only if it lies behind one that has ended the campaign.
   const all = [...unconfirmed].map(([key, stalls]) => ({
-    likeSeed: kinds.get(key)?.first.seed ?? stalls.seeds[0]!,
+    likeSeed: failureGroups.get(key)?.first.seed ?? stalls.seeds[0]!,
     ...stalls,
-    ...(refutesShortWait && { isRefuted: true as const }),
+    ...(hasMistakenStall && { isRefuted: true as const }),
   }));
   return all.sort((a, b) => a.likeSeed - b.likeSeed);
 }
@@ -90,13 +90,14 @@ export const unconfirmedRuns: Rule = (_, totals) => {
       `${countOf(runs, "run")} probably had the failure of seed ${likeSeed} (${runs === 1 ? "" : "the first is "}seed ${seeds[0]})`,
   );
   if (parts.length === 0) return undefined;
-  const doubt = totals.refutesShortWait ? ", and one such run has turned out differently" : "";
+  const doubt = totals.hasMistakenStall ? ", and one such run has turned out differently" : "";
   const reason = `${parts.join("; ")}; not confirmed, since the wait for a known stall is short${doubt}. \`seedquake replay\` with --seed waits in full`;
   return { code: "not-judged", reason };
 };
 
-export const unrepeatedFinding: Rule = ({ scenario }, { coverage, runs, kinds }) => {
-  if (coverage === undefined || coverage.findings === 0 || kinds.size > 0 || scenario.mutation !== undefined) return undefined;
+export const unrepeatedFinding: Rule = ({ scenario }, { coverage, runs, failureGroups }) => {
+  if (coverage === undefined || coverage.findings === 0 || failureGroups.size > 0 || scenario.mutation !== undefined)
+    return undefined;
   const pair = coverage.pairs.find(({ status }) => status === "failed");
   const reason = `the search found a failure${pair === undefined ? "" : ` of ${pair.first}`} that ${countOf(runs, "run")} did not show again; a network with less latency may show it`;
   return { code: "not-judged", reason };

@@ -11,7 +11,7 @@ import type { Run, Violation } from "../../run/run.ts";
 import { type RunOptions, runOnce } from "../../run/simulate.ts";
 import { finish } from "../../sim/index.ts";
 import { forReason } from "../../worlds/reasons.ts";
-import { type FailureGroup, groupKeyOf } from "../totals.ts";
+import { type FailureGroup, groupKeyOf } from "../failure-groups.ts";
 
 /** The keys of the groups of failures that are stalls. Undefined if every run gets the full wait. */
 export type KnownStalls = readonly string[] | undefined;
@@ -22,14 +22,14 @@ const confirmsEvery = 8;
 const isStall = ({ family, code }: Violation): boolean => family === "liveness" || code === "cannot-start";
 
 interface Runs {
-  readonly kinds: Iterable<readonly [string, FailureGroup]>;
-  readonly refutesShortWait?: boolean | undefined;
+  readonly failureGroups: Iterable<readonly [string, FailureGroup]>;
+  readonly hasMistakenStall: boolean;
 }
 
 /** What is known after these runs. It returns `known` itself if nothing has changed. */
-export function knownStallsAfter(known: KnownStalls, { kinds, refutesShortWait }: Runs): KnownStalls {
-  if (known === undefined || refutesShortWait === true) return undefined;
-  const added = [...kinds].flatMap(([key, { first }]) => (isStall(first.violation!) && !known.includes(key) ? key : []));
+export function knownStallsAfter(known: KnownStalls, { failureGroups, hasMistakenStall }: Runs): KnownStalls {
+  if (known === undefined || hasMistakenStall) return undefined;
+  const added = [...failureGroups].flatMap(([key, { first }]) => (isStall(first.violation!) && !known.includes(key) ? key : []));
   return added.length === 0 ? known : [...known, ...added];
 }
 

@@ -1,6 +1,6 @@
 /** Says how far the search of a passing app went. */
 
-import type { CampaignMetrics } from "../../run/metrics/metrics.ts";
+import type { CampaignMetrics } from "../../run/metrics/totals.ts";
 import { maxSteps, repeatedBoots, type SearchFigures } from "../../run/servers/metrics/search.ts";
 import { countOf } from "../../text/count.ts";
 import { formatUs } from "../../text/units.ts";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { ServerTotals } from "../../run/servers/metrics/activity.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
-import { unaskedNotes } from "./requests.ts";
+import { unaskedNotes } from "../requests.ts";
 import { untestedNotes } from "./untested.ts";
 
 it("lists the duplicates of `tolerated` as untested only if some run has used UDP", () => {

@@ -6,7 +6,7 @@ import { codeOf } from "../../campaign/verdict.ts";
 import { describeCoverage } from "../../check/coverage.ts";
 import { type ReportedRun, reportedFailures } from "../../report/reported-run.ts";
 import { shellQuote } from "../../report/words/names.ts";
-import { MetricsTotals } from "../../run/metrics/metrics.ts";
+import { MetricsTotals } from "../../run/metrics/totals.ts";
 import { nameOf } from "../../web/races/call.ts";
 import { conflictingStatementsOf } from "../../web/test-suites/causes.ts";
 import { signatureOf } from "../../web/test-suites/findings.ts";

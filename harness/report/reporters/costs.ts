@@ -2,7 +2,8 @@
 
 import type { Campaign } from "../../campaign/campaign.ts";
 import type { Quantiles } from "../../run/metrics/histogram.ts";
-import type { CampaignMetrics, RunMetrics } from "../../run/metrics/metrics.ts";
+import type { RunMetrics } from "../../run/metrics/metrics.ts";
+import type { CampaignMetrics } from "../../run/metrics/totals.ts";
 import { count, percent } from "../words/text.ts";
 
 /** "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest time without responses 2.4 s; 12.3 messages per response, 2% lost, 1% cut" */

@@ -5,7 +5,7 @@ import type { Disruption } from "../../check/servers/disruptions.ts";
 import type { Phase, Span, Strip, StripServer, Writes } from "../../check/servers/strips.ts";
 import type { PlannedFault } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
-import type { CampaignMetrics } from "../metrics/metrics.ts";
+import type { CampaignMetrics } from "../metrics/totals.ts";
 
 /** A strip shows this much of the time before its disruption, in µs. */
 const leadUs = 1_000_000;

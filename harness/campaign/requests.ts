@@ -1,8 +1,8 @@
 /** The servers that a campaign's workload never reached. A pass says nothing about what they would have responded. */
 
-import type { ServerRequests } from "../../check/servers/recording.ts";
-import type { NodeId } from "../../protocol.ts";
-import { notTested } from "../../text/notes.ts";
+import type { ServerRequests } from "../check/servers/recording.ts";
+import type { NodeId } from "../protocol.ts";
+import { notTested } from "../text/notes.ts";
 
 export function addRequests(sum: ServerRequests | undefined, more: ServerRequests | undefined): ServerRequests | undefined {
   if (sum === undefined || more === undefined) return sum ?? more;
