@@ -1,6 +1,7 @@
 /** Groups the failing runs of a campaign, chooses those that are shrunk, and merges the shrunk failures of one bug. */
 
 import { findingOf } from "../check/coverage.ts";
+import type { FailureTask, FoundFailure } from "../run/failure/failure.ts";
 import { causesOf, crashSite, exitCause, kindOf, shapeKey } from "../run/failure/violation-shape.ts";
 import type { Run } from "../run/run.ts";
 import type { Failure } from "./campaign.ts";
@@ -23,6 +24,13 @@ export interface FailureGroup {
 
 /** What shrinking has left of a failing run. */
 export type ShrunkRun = SavedRun & Pick<Failure, "before" | "shrinkRuns" | "minimal"> & { readonly cutShort: boolean };
+
+/** A failure that is ready to be shrunk. */
+export interface Confirmed {
+  readonly task: FailureTask;
+  /** It is set if the task is needless, as when the journal has a shrunk run that still fails. */
+  readonly result: FoundFailure | undefined;
+}
 
 export function lowestSeeds(seeds: readonly number[]): number[] {
   return seeds.toSorted((a, b) => a - b).slice(0, maxSeeds);

@@ -10,12 +10,11 @@ import type { RunInputs } from "../sim/servers/inputs.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Executor, Tally } from "./executors/executor.ts";
 import type { BatchTask } from "./executors/task-runner.ts";
-import { isFailure } from "./expectation.ts";
+import { endsEnumeration, isFailure } from "./expectation.ts";
 import { mergeInputs } from "./servers/journal/inputs.ts";
 import { knownStallsAfter } from "./servers/known-stalls.ts";
 import { emptyTotals } from "./totals.ts";
 import { runBatch } from "./unfinished-runs.ts";
-import { endsEnumeration } from "./verdict.ts";
 
 /** A batch repeats its first seed, so this is also how often determinism is checked. */
 export const largestBatch = 50;

@@ -30,12 +30,11 @@ import type { Remark } from "../../sim/model/remarks.ts";
 import type { Reason } from "../../text/run-reasons.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import type { PlayedRecording } from "../../worlds/world.ts";
-import { isFailure } from "../expectation.ts";
+import { endsEnumeration, isFailure } from "../expectation.ts";
 import { fruitlessEnd } from "../fruitless.ts";
 import { markBrokenSetUp, unrepeatedStart } from "../servers/broken-set-up.ts";
 import { isTracedAsFound } from "../servers/failure-handling.ts";
 import { type KnownStalls, runUnlessKnown } from "../servers/known-stalls.ts";
-import { endsEnumeration } from "../verdict.ts";
 import { interned } from "./interned.ts";
 
 /** The work that comes before or after the run of a seed. */

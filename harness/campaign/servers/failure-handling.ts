@@ -4,7 +4,7 @@ import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { isUnfinished } from "../../run/failure/unfinished.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
-import { isExpected } from "../verdict.ts";
+import { isExpected } from "../expectation.ts";
 
 /** Whether `cutDown` applies. The other failures of servers are either not shrunk, or in a way of their own. */
 export function canCutDown({ world, workload }: Prepared, run: Run): boolean {
