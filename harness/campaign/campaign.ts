@@ -106,6 +106,19 @@ interface Remeasured {
 /** The fields that say what a campaign has left untested. */
 export type Gaps = Pick<Campaign, "runs" | "unknown" | "unconfirmedStalls" | "shortfalls" | "operations">;
 
+/** The fields from which the notes are made. */
+export type Outcome = Pick<Campaign, "runs" | "valid" | "invalid" | "operations" | "effects" | "metrics" | "failures"> &
+  Pick<Campaign, "notes" | "remarks" | "coverage">;
+
+/** The notes that a kind of system adds, by their place among the others. */
+export interface KindNotes extends Pick<Campaign, "guarantee" | "statistics"> {
+  /** They say that the runs have missed their target. */
+  readonly first?: readonly string[];
+  readonly onClient?: readonly string[];
+  readonly onSearch?: readonly string[];
+  readonly untested?: readonly string[];
+}
+
 /** Runs that probably have one known failure. */
 export interface UnconfirmedStalls {
   /** The first seed with that failure, which was confirmed. */

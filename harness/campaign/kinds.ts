@@ -2,9 +2,11 @@
 
 import type { FoundFailure } from "../run/failure/failure.ts";
 import type { Prepared } from "../run/prepared.ts";
+import type { KindNotes, Outcome } from "./campaign.ts";
 import type { Dispatch, Steps } from "./dispatch.ts";
 import type { Confirmed } from "./failure-groups.ts";
 import { type ServerFailureOptions, ServerFailures } from "./servers/failures.ts";
+import { serverNotes } from "./servers/notes.ts";
 import type { CampaignTotals } from "./totals.ts";
 
 export interface KindOptions extends ServerFailureOptions {
@@ -26,6 +28,7 @@ export interface FailureSteps {
 
 export interface CampaignKind {
   failureSteps(dispatch: Dispatch, prepared: Prepared, options: KindOptions): FailureSteps;
+  notes(prepared: Prepared, outcome: Outcome, isPass: boolean): KindNotes;
 }
 
 /** Returns the value without waiting for a task. */
@@ -36,10 +39,13 @@ function* atOnce<T>(value: T): Steps<T> {
 
 const protocol: CampaignKind = {
   failureSteps: () => ({ announce() {}, preview: () => atOnce(undefined), firstCuts: atOnce, withEvidence: (found) => found }),
+  // With `strategy: reactive`, a protocol borrows the search of the servers.
+  notes: (prepared, outcome, isPass) => (outcome.metrics.search === undefined ? {} : serverNotes(prepared, outcome, isPass)),
 };
 
 const servers: CampaignKind = {
   failureSteps: (dispatch, prepared, options) => new ServerFailures(dispatch, prepared, options),
+  notes: serverNotes,
 };
 
 export const campaignKindOf = ({ world }: Prepared): CampaignKind => (world.policy.kind === "protocol" ? protocol : servers);

@@ -7,7 +7,7 @@ import { prepare } from "../run/prepare.ts";
 import type { TracedRun } from "../run/run.ts";
 import type { RoleLog, ServerStatus } from "../sim/servers/roles.ts";
 import { groupNotes } from "../text/notes.ts";
-import { faultsOfClaims } from "./servers/claims.ts";
+import { faultsOfClaims } from "./claims.ts";
 import { clientNotes } from "./servers/client-notes.ts";
 import { campaignOf, catalogue, runWith, scenarioWith, searchWith } from "./testing/store.ts";
 

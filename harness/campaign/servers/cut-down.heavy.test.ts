@@ -11,7 +11,7 @@ import type { Failure } from "../campaign.ts";
 import type { Dispatch } from "../dispatch.ts";
 import { TaskRunner } from "../executors/task-runner.ts";
 import { type CampaignOptions, campaignLoop } from "../loop.ts";
-import { otherRunNotes } from "../notes.ts";
+import { otherRunNotes } from "./notes.ts";
 
 /** Any run with a restart could fail, but only one in five does, and any change to the run can alter the result. */
 const chaotic = {

@@ -5,7 +5,7 @@ import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
-import { type FaultEvidence, faultEvidenceOf, untestedClaims } from "./claims.ts";
+import { type FaultEvidence, faultEvidenceOf, untestedClaims } from "../claims.ts";
 import { untestedLoss } from "./failover-claim.ts";
 
 /** The faults that every server meets in production. */
@@ -18,21 +18,16 @@ export function untestedNotes(
   { effects, metrics, valid, operations: sent }: Pick<Campaign, "effects" | "metrics" | "valid" | "operations">,
 ): string[] {
   if (valid === 0) return [];
-  const evidence = faultEvidenceOf(scenario, effects);
-  const claims = untestedClaims(scenario, evidence);
-  // If the members can change, their own note has the reason.
-  const ofClaims = claims.flatMap(({ claim, text }) => (claim === "membership" && metrics.membership !== undefined ? [] : text));
   // Of other systems, only a claim that was never tried is noted.
   if (metrics.facts === undefined)
-    return [...ofClaims, ...(scenario.toleratesFailover && metrics.search ? untestedLoss(scenario, metrics.search) : [])].map(
-      notTested,
-    );
+    return scenario.toleratesFailover && metrics.search ? untestedLoss(scenario, metrics.search).map(notTested) : [];
+  const evidence = faultEvidenceOf(scenario, effects);
+  const claims = untestedClaims(scenario, evidence);
   const { outOfReach = {}, promises = [] } = scenario;
   const unwanted = new Set([...Object.keys(outOfReach), ...promises.flatMap((one) => ("never" in one ? one.never : []))]);
   const missed = Object.keys(metrics.facts).filter((name) => metrics.facts![name] === 0 && !unwanted.has(name));
   const facts = missed.filter((name) => !maintenance.includes(name));
   return [
-    ...ofClaims,
     ...untestedFaults(scenario, evidence, new Set(claims.flatMap(({ words }) => words)), metrics.usesUdp === true),
     ...(facts.length === 0 ? [] : [`facts that never occurred: ${facts.join(", ")}`]),
     ...untestedMaintenance(

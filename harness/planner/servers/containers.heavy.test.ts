@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { untestedClaims } from "../../campaign/servers/claims.ts";
+import { untestedClaims } from "../../campaign/claims.ts";
 import type { ContainerTraits } from "../../faults/fault.ts";
 import { faults } from "../../faults/index.ts";
 import { recreate } from "../../faults/servers/recreate.ts";

@@ -1,8 +1,9 @@
 /** What a story consists of. */
 
 import type { Advice } from "../words/findings.ts";
+import type { Headline } from "./headline.ts";
 import type { Departure } from "./right-code.ts";
-import type { Section } from "./stall/index.ts";
+import type { Section, Stall } from "./stall/index.ts";
 import type { CauseStep } from "./step.ts";
 
 /** A node whose process is running at a moment. */
@@ -40,4 +41,28 @@ export interface Cause extends Advice {
   readonly output?: readonly string[];
   /** Only for executables and containers. */
   readonly inspection?: Inspection | undefined;
+}
+
+/** What is known about a failure of any kind of system. `causeOf` explains the flags. */
+export interface Clues {
+  readonly summary: Headline;
+  readonly stall: Stall | undefined;
+  readonly isMinimal: boolean;
+  readonly isShrunk: boolean;
+}
+
+/** The parts of a story that depend on the kind of system. Missing sentences are left out. */
+export interface Account {
+  /** The first sentence of the headline, and those that follow it. */
+  readonly sentence: string;
+  readonly findings: readonly (string | undefined)[];
+  /** The sentences after the steps. */
+  readonly remarks: readonly (string | false | undefined)[];
+  /** They precede the sections of a stall. */
+  readonly sections?: readonly Section[];
+  /** Without them, the story has the steps on which the violation causally depends. */
+  readonly steps?: readonly CauseStep[] | undefined;
+  readonly race?: Cause["race"] | undefined;
+  /** Adds further evidence to the draft, as far as there is room beside the steps that every story has. */
+  readonly extend?: ((draft: Cause, fixedSteps: readonly CauseStep[]) => Cause) | undefined;
 }

@@ -1,9 +1,10 @@
 /** The entries of `supports` that a pass has not tested, because none of their faults had an effect. */
 
-import type { Scenario } from "../../worlds/scenario.ts";
-import type { Campaign } from "../campaign.ts";
+import { notTested } from "../text/notes.ts";
+import type { Scenario } from "../worlds/scenario.ts";
+import type { Campaign } from "./campaign.ts";
 
-/** The faults that test each entry. `failover` needs more than the effect of a fault: see failover-claim.ts. */
+/** The faults that test each entry. `failover` needs more than the effect of a fault: see servers/failover-claim.ts. */
 export const faultsOfClaims: Readonly<Record<string, readonly string[]>> = {
   persistence: ["kill", "power-cut", "terminate", "crash", "crash-loop", "rolling-restart", "recreate"],
   recreation: ["recreate"],
@@ -48,4 +49,11 @@ export function untestedClaims({ supports = [], faults }: Scenario, { planned, e
     else if (listed.length > 0) why = `no run had one of its faults (${listed.join(", ")})`;
     return { claim, words, text: `\`supports: [${claim}]\`, because ${why}` };
   });
+}
+
+/** The notes of a pass. If the members can change, their own note has the reason. */
+export function claimNotes(scenario: Scenario, { effects, metrics }: Pick<Campaign, "effects" | "metrics">): string[] {
+  return untestedClaims(scenario, faultEvidenceOf(scenario, effects))
+    .filter(({ claim }) => claim !== "membership" || metrics.membership === undefined)
+    .map(({ text }) => notTested(text));
 }
