@@ -12,7 +12,7 @@ import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
 import { finish, mix, type SilentCheck } from "../sim/index.ts";
 import type { CountedRemark } from "../sim/model/remarks.ts";
-import { definedFields, unlessEmpty } from "../text/fields.ts";
+import { addCounts, definedFields, unlessEmpty } from "../text/fields.ts";
 import type { Limit } from "../worlds/scenario.ts";
 import type { Campaign } from "./campaign.ts";
 import { FirstSeeds, type FirstSeedsData } from "./discoveries.ts";
@@ -341,10 +341,4 @@ function digestAt(seed: number, digest: string): Lanes {
   const [high, low] = lanesOf(digest);
   const place = mix(mix(0x6b79d38b, seed >>> 0), Math.floor(seed / 2 ** 32));
   return [finish(mix(mix(place, high), low)) >>> 0, finish(mix(mix(high, low), place)) >>> 0];
-}
-
-/** Adds to each count of `sum`, and returns it. */
-function addCounts<Key extends string>(sum: Record<Key, number>, more: Record<Key, number> | undefined): Record<Key, number> {
-  if (more !== undefined) for (const key in sum) sum[key] += more[key];
-  return sum;
 }

@@ -2,6 +2,7 @@
 
 import type { MessageFates, RecordedOperation } from "../../check/checkers/recording.ts";
 import type { Sample, TraceRecord } from "../../sim/model/trace.ts";
+import { toSortedRecord } from "../../text/fields.ts";
 import { figuresOf } from "./figures.ts";
 import { Histogram, type Quantiles } from "./histogram.ts";
 
@@ -84,10 +85,6 @@ function summariseSamples(samples: readonly Sample[]): Pick<RunMetrics, "counter
 function keyOf(name: string, labels: Sample["labels"]): string {
   const pairs = Object.entries(labels ?? {}).map(([label, value]) => `${label}=${value}`);
   return pairs.length === 0 ? name : `${name}{${pairs.sort().join(",")}}`;
-}
-
-function toSortedRecord<Value>(map: ReadonlyMap<string, Value>): Readonly<Record<string, Value>> {
-  return Object.fromEntries([...map].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
 function quantiles(values: Iterable<number>): Quantiles {

@@ -2,7 +2,7 @@
 
 import type { MessageFates } from "../../check/checkers/recording.ts";
 import type { ChangeCounts } from "../../sim/model/membership.ts";
-import { definedFields } from "../../text/fields.ts";
+import { addCounts, definedFields } from "../../text/fields.ts";
 import { addExtents, type Extent } from "./extent.ts";
 import type { Figures } from "./figures.ts";
 import { Histogram, type HistogramData, type Quantiles } from "./histogram.ts";
@@ -67,7 +67,7 @@ export class MetricsTotals {
 
   add(run: MeasuredRun): void {
     const { seed, figures, traffic, membership } = run;
-    this.addCounts(run);
+    this.addShared(run);
     if (membership !== undefined) this.addChanges(membership, membership.stuck > 0 ? seed : undefined);
     for (const name of durations) for (const us of figures[name]) this[name].add(us);
     for (const us of traffic?.stableLatenciesUs ?? []) this.stableLatency.add(us);
@@ -76,7 +76,7 @@ export class MetricsTotals {
 
   merge(part: MetricsData): void {
     const { traffic, membership } = part;
-    this.addCounts(part);
+    this.addShared(part);
     if (membership !== undefined) this.addChanges(membership, membership.stuckSeed);
     for (const name of durations) this[name].merge(part[name]);
     if (traffic !== undefined) this.stableLatency.merge(traffic.stableLatency);
@@ -101,24 +101,15 @@ export class MetricsTotals {
     return traffic === undefined ? common : { ...common, traffic: { ...traffic, stableLatency: read(stableLatency) } };
   }
 
-  private addCounts({ post: messages, extent, traffic }: MeasuredRun | MetricsData): void {
-    for (const key of ["sent", "delivered", "lost", "cut"] as const) this.messages[key] += messages[key];
+  private addShared({ post: messages, extent, traffic }: MeasuredRun | MetricsData): void {
+    addCounts(this.messages, messages);
     if (extent !== undefined) this.extent = addExtents(this.extent, extent);
-    if (traffic === undefined) return;
-    const { serverMessages = 0, operations = 0 } = this.traffic ?? {};
-    this.traffic = { serverMessages: serverMessages + traffic.serverMessages, operations: operations + traffic.operations };
+    if (traffic !== undefined) this.traffic = addCounts({ serverMessages: 0, operations: 0, ...this.traffic }, traffic);
   }
 
-  private addChanges(counts: ChangeCounts, stuckSeed: number | undefined): void {
-    const sum = (key: keyof ChangeCounts): number => (this.membership?.[key] ?? 0) + counts[key];
-    const seeds = [this.membership?.stuckSeed, stuckSeed].filter((seed) => seed !== undefined);
-    this.membership = {
-      accepted: sum("accepted"),
-      overlapped: sum("overlapped"),
-      refused: sum("refused"),
-      open: sum("open"),
-      stuck: sum("stuck"),
-      ...(seeds.length > 0 && { stuckSeed: Math.min(...seeds) }),
-    };
+  private addChanges(counts: ChangeCounts, seed: number | undefined): void {
+    const { stuckSeed, ...sum } = this.membership ?? { accepted: 0, overlapped: 0, refused: 0, open: 0, stuck: 0 };
+    const seeds = [stuckSeed, seed].filter((one) => one !== undefined);
+    this.membership = { ...addCounts(sum, counts), ...(seeds.length > 0 && { stuckSeed: Math.min(...seeds) }) };
   }
 }

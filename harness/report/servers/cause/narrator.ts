@@ -8,9 +8,7 @@ import { versionsSentence } from "../../cause/versions.ts";
 import type { Words } from "../../reporter.ts";
 import { operationWords } from "../../words/operations.ts";
 import { lastLinesOf } from "../failure/last-lines.ts";
-import { addressSentence } from "./addresses.ts";
 import { appStory } from "./apps/steps.ts";
-import { diskModelSentence } from "./disk-model.ts";
 import { goroutineStory } from "./goroutines.ts";
 import { focusOf } from "./linux/focus.ts";
 import { inspectionOf } from "./linux/inspection.ts";
@@ -75,4 +73,16 @@ function withServerEvidence(
     inspection: inspectionOf(run, options),
     steps: [...steps, ...roles],
   };
+}
+
+function diskModelSentence({ passesOnExt4, needsFirstStart }: TracedRun): string | undefined {
+  if (needsFirstStart === true)
+    return "The failure needs a power cut soon after the first start, before Linux has written back what the server wrote then. To leave such runs out, set `start: warm`.";
+  if (passesOnExt4 === undefined) return undefined;
+  return `The failure needs the strict disk model: it did not occur in ${passesOnExt4} runs with \`disk: ext4\`. Set that key if the program may rely on ext4.`;
+}
+
+function addressSentence({ needsNewAddress }: TracedRun): string | undefined {
+  if (needsNewAddress !== true) return undefined;
+  return "The failure needs a new address: the same run passes if every container keeps its own. Docker often reuses an address, but guarantees only an `ipv4_address`. Set that, or have the servers use each other's names and look them up again.";
 }

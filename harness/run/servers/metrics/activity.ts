@@ -2,6 +2,7 @@
 
 import { hashText } from "../../../sim/core/chance.ts";
 import type { ServerActivity } from "../../../sim/servers/activity.ts";
+import { toSortedRecord } from "../../../text/fields.ts";
 import { BlockCounts, type BlockCountsData } from "./code.ts";
 
 /** In how many of `runs` passing runs each pattern was logged. */
@@ -42,10 +43,6 @@ export function isAmong(logPatterns: readonly number[]): (pattern: string) => bo
 
 function addCounts(totals: Map<string, number>, counts: Readonly<Record<string, number>>): void {
   for (const [name, times] of Object.entries(counts)) totals.set(name, (totals.get(name) ?? 0) + times);
-}
-
-function sortedByName<Value>(counts: ReadonlyMap<string, Value>): Readonly<Record<string, Value>> {
-  return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
 export class ServerTotals {
@@ -94,13 +91,13 @@ export class ServerTotals {
 
   counts(): ServerCounts {
     return {
-      facts: sortedByName(this.facts),
-      ...(this.failedMaintenance.size > 0 && { failedMaintenance: sortedByName(this.failedMaintenance) }),
-      ...(this.unavailableMaintenance.size > 0 && { unavailableMaintenance: sortedByName(this.unavailableMaintenance) }),
-      ...(this.assertions.size > 0 && { assertions: sortedByName(this.assertions) }),
+      facts: toSortedRecord(this.facts),
+      ...(this.failedMaintenance.size > 0 && { failedMaintenance: toSortedRecord(this.failedMaintenance) }),
+      ...(this.unavailableMaintenance.size > 0 && { unavailableMaintenance: toSortedRecord(this.unavailableMaintenance) }),
+      ...(this.assertions.size > 0 && { assertions: toSortedRecord(this.assertions) }),
       ...(this.lacksCatalog && { lacksCatalog: true }),
       ...(this.usesUdp && { usesUdp: true }),
-      ...(this.commands.size > 0 && { commands: sortedByName(this.commands) }),
+      ...(this.commands.size > 0 && { commands: toSortedRecord(this.commands) }),
     };
   }
 
