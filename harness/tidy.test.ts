@@ -84,6 +84,42 @@ const layers = [
 /** The layer of a path such as "harness/sim/cluster.ts" or "harness/hosts/go/build.ts". */
 const layerOf = (path: string): string => /^[^/]+\/((?:hosts\/)?[^/]+)/.exec(path)![1]!;
 
+/** The path from a seed to its report. These files get what differs between the kinds of system from a `kinds.ts`. */
+const mainPath = [
+  ...["planner/index", "run/plans", "run/simulate", "run/judge", "run/verdict", "run/traced", "run/failure/failure"],
+  ...["run/metrics/metrics", "campaign/totals", "campaign/shrink-failures", "campaign/notes", "report/cause/cause"],
+].map((name) => `harness/${name}.ts`);
+
+/**
+ * By layer: the files outside `servers/` that may import from such a folder or from hosts/. Before you add one, see whether its
+ * layer's `kinds.ts` can supply the function.
+ */
+const knowServers: Readonly<Record<string, string>> = {
+  sim: `cluster contract/write-order faultable-cluster model/fault-target model/trace node/context node/context-disk
+    node/crashes node/disk node/effect-runner node/handler-calls node/lifecycle node/node parts`,
+  check: "checkers/recording",
+  faults: "index rolling-restart upgrade",
+  alerts: "monitoring/monitor",
+  workloads: "index",
+  worlds: `create-cluster final-requests last-reads purpose recording scenario schedule-faults settle simulation
+    upgrades/rollouts world`,
+  planner: "common/context strategies/long-outage variations",
+  scenario: `docs/json-schema docs/reference explicit judge load outline schema strategies text/write user-files
+    values/moments values/tolerated-kinds values/versions`,
+  run: `alerts failure/fingerprint failure/necessity failure/shrink/leaps failure/shrink/lists failure/shrink/shrink
+    failure/shrink/simpler failure/shrink/times failure/signature failure/violation-shape kinds metrics/figures
+    metrics/holders metrics/kinds prepare reruns reruns/caches run seeds`,
+  project: "inputs user-bundle user-modules",
+  campaign: `batches campaign dispatch executors/executor executors/pool executors/task-runner executors/this-thread
+    executors/worker expectation findings/known-bugs findings/known-figures journal/merge journal/slices
+    journal/writer kinds loop queue/checkout queue/messages requests rules/checks rules/faults rules/outcomes
+    run-campaign suite tally tested verdict`,
+  report: `baseline cause/faults/steps cause/headline cause/index cause/kinds cause/stall/index cause/stall/suspect
+    failure/log failure/story html/logs-part html/model html/run-page html/suite-page page/run page/suite/suite
+    reported-run reporters/console reporters/console-pass reporters/console-tested reporters/markdown
+    reporters/summary reporters/summary-schema words/events write`,
+};
+
 /** What runs or judges. Reports draw findings, and take only types from these. */
 const runsOrJudges =
   /^harness\/(?:worlds\/(?!scenario\.ts)|sim\/|check\/(?:checkers|index|linearizable|judge-recorded|search|closed-forms)\b|run\/(?:simulate|prepare|judge)\.)/;
@@ -269,6 +305,18 @@ describe("the source tree", () => {
           .map((from) => `${path} imports ${from}, but ${layerOf(from)} is a higher layer than ${layerOf(path)}`),
       );
     expect(upward).toEqual([]);
+  });
+
+  it("imports the code of servers only in the listed files, and nowhere on the main path", () => {
+    const isOfServers = (path: string): boolean => /^harness\/(?:hosts|web|.+\/servers)\//.test(path);
+    const isShared = (path: string): boolean =>
+      path.startsWith("harness/") && !isOfServers(path) && layers.indexOf(layerOf(path)) < layers.indexOf("web");
+    const importers = shipped.filter(({ path, imports }) => isShared(path) && imports.some(isOfServers)).map(({ path }) => path);
+    const listed = Object.entries(knowServers).flatMap(([layer, names]) =>
+      names.split(/\s+/).map((name) => `harness/${layer}/${name}`),
+    );
+    expect(importers.map((path) => path.replace(/\.tsx?$/, "")).sort()).toEqual(listed.sort());
+    expect(mainPath.filter((path) => importers.includes(path) || !shipped.some((source) => source.path === path))).toEqual([]);
   });
 
   it("imports no code of the browser outside it, as that is bundled separately", () => {
