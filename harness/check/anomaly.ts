@@ -64,11 +64,6 @@ export class Anomalies {
   }
 }
 
-/** "a", "a and b", "a, b and c" */
-export function listWords(words: readonly string[]): string {
-  return words.length < 2 ? words.join("") : `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`;
-}
-
 /** A value in a sentence. Of a long list, the end says most. */
 export function show(value: unknown): string {
   if (Array.isArray(value))

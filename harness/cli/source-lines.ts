@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { SourceLines } from "../report/reporter.ts";
+import { orElse } from "../text/or-else.ts";
 
 /** The number of context lines before and after the marked line. */
 const around = 4;
@@ -28,9 +29,5 @@ export function sourceLines(site: string, own: readonly string[] = []): SourceLi
 }
 
 export function linesOf(path: string): readonly string[] | undefined {
-  try {
-    return readFileSync(path, "utf8").split("\n");
-  } catch {
-    return undefined;
-  }
+  return orElse(() => readFileSync(path, "utf8").split("\n"), undefined);
 }

@@ -19,6 +19,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import type { Campaign, Suite } from "../campaign/campaign.ts";
 import { CodedError } from "../codes.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
+import { orElse } from "../text/or-else.ts";
 import { printedBy, processLogs } from "./failure/log.ts";
 import { withOthers } from "./html/index.ts";
 import type { OtherReport } from "./html/model.ts";
@@ -343,11 +344,7 @@ function otherReports(root: string, own: ReadonlySet<string>): readonly OtherRep
 }
 
 function textOf(path: string): string | undefined {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return undefined;
-  }
+  return orElse(() => readFileSync(path, "utf8"), undefined);
 }
 
 /** The summary names every part that is missing, so it comes last. */

@@ -253,7 +253,8 @@ function replaceValue({ data, origins }: Layer, path: Path, value: unknown, from
   return { data: put(data, path, value) as Keys, origins: [...origins.filter(([old]) => !isWithin(old, path)), [path, from]] };
 }
 
-function put(data: unknown, [step, ...rest]: Path, value: unknown): unknown {
+/** Returns a copy of the data that has the value at this path. */
+export function put(data: unknown, [step, ...rest]: Path, value: unknown): unknown {
   if (step === undefined) return value;
   if (Array.isArray(data)) return data.map((item: unknown, i) => (i === step ? put(item, rest, value) : item));
   const map = (data ?? {}) as Keys;

@@ -1,5 +1,6 @@
 /** PromQL's aggregation operators. */
 
+import { groupBy } from "../../text/group-by.ts";
 import { type Aggregation, type Element, EvaluationError, type ValueType, type Vector } from "./expression.ts";
 import { formatLabels, type Projection, projection, withLabels } from "./labels.ts";
 import { formatFloat, greatest, mean, minOf, quantile, sum, variance } from "./numbers.ts";
@@ -27,14 +28,7 @@ export const aggregationParameters: Readonly<Record<string, readonly ValueType[]
 
 /** Elements with the same projected labels, in the order in which each group first occurs. */
 export function groupsOf(vector: Vector, project: Projection): readonly Vector[] {
-  const groups = new Map<string, Element[]>();
-  for (const element of vector) {
-    const key = formatLabels(project(element.labels));
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [element]);
-    else group.push(element);
-  }
-  return [...groups.values()];
+  return [...groupBy(vector, ({ labels }) => formatLabels(project(labels))).values()];
 }
 
 /** NaN comes last in both directions. */

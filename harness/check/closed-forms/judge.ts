@@ -1,5 +1,6 @@
 /** Checks one part of a history with its closed form, and finds the first invalid operation. */
 
+import { groupBy } from "../../text/group-by.ts";
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
 import { prefix, selectOperations } from "./columns.ts";
@@ -139,13 +140,7 @@ function searchForContradiction(
 
 /** Those with the same key together. */
 export function groupByKey<T>(items: readonly T[], key: (item: T) => unknown): readonly (readonly T[])[] {
-  const groups = new Map<unknown, T[]>();
-  for (const item of items) {
-    const group = groups.get(key(item));
-    if (group === undefined) groups.set(key(item), [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
+  return [...groupBy(items, key).values()];
 }
 
 /** The rank of the last return that a witness needs. */

@@ -3,7 +3,8 @@
  */
 
 import { countOf } from "../../text/count.ts";
-import { type Anomaly, type ConsistencyResult, type Dependency, listWords, show, showKey } from "../anomaly.ts";
+import { listWords } from "../../text/lists.ts";
+import { type Anomaly, type ConsistencyResult, type Dependency, show, showKey } from "../anomaly.ts";
 import type { History } from "../history.ts";
 import { HistoryError } from "../search/order.ts";
 import { Accesses, type Transaction } from "./accesses.ts";

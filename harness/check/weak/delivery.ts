@@ -1,16 +1,17 @@
 /** Checks that enqueued messages are delivered: Jepsen's total-queue, and the kafka workload of Jepsen and Maelstrom. */
 
+import { groupBy } from "../../text/group-by.ts";
 import { Anomalies, type ConsistencyResult, show, showKey } from "../anomaly.ts";
 import type { History } from "../history.ts";
 import { fingerprint } from "../search/fingerprint.ts";
-import { expectNames, grouped, type Placed, placed, refuse, resultOf } from "./shared.ts";
+import { expectNames, type Placed, placed, refuse, resultOf } from "./shared.ts";
 
 /** Every acknowledged `enqueue` comes out of a `dequeue` or a `drain`, and nothing else does. A value may come out twice. */
 export function checkTotalQueue(history: History): ConsistencyResult {
   const operations = placed(history);
   expectNames(operations, ["enqueue", "dequeue", "drain"]);
   const found = new Anomalies();
-  const enqueues = grouped(
+  const enqueues = groupBy(
     operations.filter(({ input }) => input.f === "enqueue"),
     ({ input }) => fingerprint(input.value),
   );
@@ -97,7 +98,7 @@ export function checkKafka(history: History): ConsistencyResult {
   expectNames(operations, ["send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions"]);
   const found = new Anomalies();
   const isData = ({ input, outcome }: Placed): boolean => outcome === "ok" && ["send", "poll", "txn"].includes(input.f);
-  const attempts = grouped(
+  const attempts = groupBy(
     operations.flatMap((by) =>
       (Array.isArray(by.input.value) ? by.input.value : []).flatMap((step) => (step?.[0] === "send" ? [{ by, step }] : [])),
     ),
@@ -117,10 +118,10 @@ export function checkKafka(history: History): ConsistencyResult {
   };
   let unseen = 0;
   const all = operations.filter(isData).flatMap(messagesOf);
-  for (const messages of grouped(all, ({ key }) => key).values()) {
-    const byOffset = grouped(messages, ({ offset }) => offset);
+  for (const messages of groupBy(all, ({ key }) => key).values()) {
+    const byOffset = groupBy(messages, ({ offset }) => offset);
     const ranks = new Map(([...byOffset.keys()] as number[]).sort((a, b) => a - b).map((offset, rank) => [offset, rank]));
-    const byValue = grouped(messages, ({ value }) => fingerprint(value));
+    const byValue = groupBy(messages, ({ value }) => fingerprint(value));
     const furthest = messages.reduce<Message | undefined>(
       (max, one) => (one.isPolled && one.offset > (max?.offset ?? -1) ? one : max),
       undefined,

@@ -1,6 +1,8 @@
 /** Shared by the checks of weaker consistency models: reads their operations, and turns anomalies into a verdict. */
 
-import { type Anomalies, type ConsistencyResult, listWords, show } from "../anomaly.ts";
+import { groupBy } from "../../text/group-by.ts";
+import { listWords } from "../../text/lists.ts";
+import { type Anomalies, type ConsistencyResult, show } from "../anomaly.ts";
 import type { History, Operation } from "../history.ts";
 import { HistoryError } from "../search/order.ts";
 
@@ -22,19 +24,9 @@ export function placed(history: History): readonly Placed[] {
   return history.map((operation, place) => ({ ...operation, place }) as Placed).sort((a, b) => a.invoked - b.invoked);
 }
 
-export function grouped<T>(items: readonly T[], by: (item: T) => unknown): ReadonlyMap<unknown, readonly T[]> {
-  const groups = new Map<unknown, T[]>();
-  for (const item of items) {
-    const group = groups.get(by(item));
-    if (group === undefined) groups.set(by(item), [item]);
-    else group.push(item);
-  }
-  return groups;
-}
-
 /** The operations of each object. */
 export const objects = (history: History): readonly (readonly Placed[])[] => [
-  ...grouped(placed(history), ({ input }) => input.key).values(),
+  ...groupBy(placed(history), ({ input }) => input.key).values(),
 ];
 
 export const isRead = ({ input, outcome }: Placed): boolean => input.f === "read" && outcome === "ok";

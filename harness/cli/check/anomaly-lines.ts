@@ -1,11 +1,12 @@
 /** Formats the anomalies that `seedquake check` finds, for people and for programs. */
 
-import { type Anomaly, listWords } from "../../check/anomaly.ts";
+import type { Anomaly } from "../../check/anomaly.ts";
 import type { RecordedHistory } from "../../check/formats/index.ts";
 import type { Model } from "../../check/model.ts";
 import { countUnjudged, remarks } from "../../check/remarks.ts";
 import type { IsolationResult } from "../../check/transactions/isolation.ts";
 import { visible } from "../../text/data.ts";
+import { listWords } from "../../text/lists.ts";
 import { asJson, operationLines } from "./check-lines.ts";
 import type { Verdict } from "./promises.ts";
 

@@ -18,6 +18,7 @@ import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { argument } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
+import { orElse } from "../../text/or-else.ts";
 import type { Add } from "../command.ts";
 import { duration } from "../options.ts";
 import { ourPackage, packageFolder } from "../package.ts";
@@ -371,11 +372,7 @@ function provideTarball(from: string, into: string): string {
 }
 
 function containsSeedquake(bytes: Buffer): boolean {
-  try {
-    return gunzipSync(bytes).includes(`"name": "${ourPackage.name}"`);
-  } catch {
-    return false;
-  }
+  return orElse(() => gunzipSync(bytes).includes(`"name": "${ourPackage.name}"`), false);
 }
 
 /** Packs a folder as it is: nothing is built, so that nothing else is needed. */

@@ -1,8 +1,9 @@
 /** Compares paths of the real machine. */
 
-import { realpathSync } from "node:fs";
+import { accessSync, constants, realpathSync, statSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { orElse } from "../../text/or-else.ts";
 
 export const isWithin = (path: string, folder: string): boolean =>
   path === folder || path.startsWith(folder.endsWith("/") ? folder : `${folder}/`);
@@ -12,11 +13,7 @@ export const ancestorsOf = (path: string): string[] => (path === dirname(path) ?
 
 /** Undefined if nothing is there. */
 export function realPathOf(path: string): string | undefined {
-  try {
-    return realpathSync.native(path);
-  } catch {
-    return undefined;
-  }
+  return orElse(() => realpathSync.native(path), undefined);
 }
 
 /** Whether this folder holds far more than one project or toolchain, as the home folder does. */
@@ -38,3 +35,12 @@ export function isTooWide(folder: string): boolean {
 
 /** The folders to which this process writes reports. They are no part of the project. */
 export const reportFolders = new Set<string>();
+
+export function isExecutableFile(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}

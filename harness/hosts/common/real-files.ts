@@ -6,6 +6,7 @@
 import { lstatSync, realpathSync, type Stats } from "node:fs";
 import { relative } from "node:path";
 import { CannotHostError } from "../../sim/contract/violation.ts";
+import { orElse } from "../../text/or-else.ts";
 import { isWithin } from "./paths.ts";
 import { threadData } from "./thread-data.ts";
 
@@ -23,11 +24,7 @@ let changedEarlier: string | undefined;
 
 /** Undefined if the path is missing or cannot be reached. */
 export function statusOfReal(path: string): Stats | undefined {
-  try {
-    return lstatSync(path, { throwIfNoEntry: false });
-  } catch {
-    return undefined;
-  }
+  return orElse(() => lstatSync(path, { throwIfNoEntry: false }), undefined);
 }
 
 /** The modes of a checkout depend on the umask. Only a private file keeps its own, as servers require of a key. */

@@ -3,6 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
+import { orElse } from "../../text/or-else.ts";
 import { classified } from "../nodejs/diagnostics/observations.ts";
 
 export interface EnginePackage {
@@ -21,11 +22,7 @@ interface Manifest {
 }
 
 function manifestIn(folder: string): Manifest {
-  try {
-    return Object(JSON.parse(readFileSync(join(folder, "package.json"), "utf8")));
-  } catch {
-    return {};
-  }
+  return orElse(() => Object(JSON.parse(readFileSync(join(folder, "package.json"), "utf8"))), {});
 }
 
 /** The node_modules folders in which Node looks for a package from this folder, nearest first. */

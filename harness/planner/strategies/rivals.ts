@@ -9,6 +9,7 @@
 import type { Params, PlannedFault } from "../../faults/fault.ts";
 import { formatLink } from "../../faults/links.ts";
 import type { NodeId } from "../../protocol.ts";
+import { groupBy } from "../../text/group-by.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import type { Chance } from "../common/chance.ts";
 import type { PlanContext } from "../common/context.ts";
@@ -45,13 +46,7 @@ export function rivalries(context: PlanContext, inputs: readonly Input[]): reado
   const { scenario } = context;
   const servers = new Set(scenario.servers.map(({ id }) => id));
   const withinUs = Math.max(slowestUs(scenario), ...holds(context).map((item) => item.for?.maxUs ?? 0));
-  const groups = new Map<string, InputWithSender[]>();
-  for (const input of inputs.filter(hasSender)) {
-    const key = `${input.node}\n${input.handler}`;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [input]);
-    else group.push(input);
-  }
+  const groups = groupBy(inputs.filter(hasSender), ({ node, handler }) => `${node}\n${handler}`);
   return [...groups.values()].flatMap((asked) =>
     asked
       .filter(({ writes }) => writes)

@@ -4,6 +4,7 @@ import { evidenceOf } from "../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import { isOfApp } from "../../run/run.ts";
 import { describeFailedTakeover } from "../../run/servers/search-figures.ts";
+import { groupBy } from "../../text/group-by.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
 import { count, formatData, formatRoughDuration, visible } from "../words/text.ts";
@@ -143,11 +144,7 @@ function formatTimes(times: number): string {
 
 /** Describes earlier operations, merging equal phrases: `two operations "add 1" of c1 had been acknowledged`. */
 function mergeEqualPhrases(operations: readonly RecordedOperation[], phrase: Phrase): string[] {
-  const equal = new Map<string, RecordedOperation[]>();
-  for (const operation of operations) {
-    const said = phrase(operation, "had");
-    equal.set(said, [...(equal.get(said) ?? []), operation]);
-  }
+  const equal = groupBy(operations, (operation) => phrase(operation, "had"));
   return [...equal.values()].map((all) => phrase(all[0]!, "had", all.length));
 }
 

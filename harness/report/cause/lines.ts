@@ -1,5 +1,6 @@
 /** Formats the cause of a failure as text, for terminals, story.txt and summaries. */
 
+import { listWords } from "../../text/lists.ts";
 import type { Paint, Style } from "../reporter.ts";
 import { shortSite } from "../words/events.ts";
 import { adviceLines } from "../words/findings.ts";
@@ -70,14 +71,10 @@ function pieces(line: string, width: number): string[] {
 export function departureSentence({ node, atUs, occasion, right, wrong, sites, mends }: Departure): string {
   const who = node === "" ? "the run" : node;
   const when = `at ${ms(atUs)} ms${occasion === "" ? "" : `, ${occasion}`}`;
-  const withIt = right.length === 0 ? "does nothing more" : `${joinWithAnd(right)}${formatSite(sites.right)}`;
-  const here = wrong.length === 0 ? "does not" : `${joinWithAnd(wrong)}${formatSite(sites.wrong)}`;
+  const withIt = right.length === 0 ? "does nothing more" : `${listWords(right)}${formatSite(sites.right)}`;
+  const here = wrong.length === 0 ? "does not" : `${listWords(wrong)}${formatSite(sites.wrong)}`;
   const end = mends ? " With the correct code nothing is violated." : "";
   return `The correct code first differs ${when}: with it, ${who} ${withIt}; here it ${here}.${end}`;
-}
-
-function joinWithAnd(effects: readonly string[]): string {
-  return effects.length < 2 ? effects.join("") : `${effects.slice(0, -1).join(", ")} and ${effects.at(-1)}`;
 }
 
 /** " (server.ts:32)" */

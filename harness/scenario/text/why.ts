@@ -4,6 +4,7 @@ import { linearizability } from "../../check/checkers/linearizable.ts";
 import { invariant } from "../../check/invariants/index.ts";
 import type { NetworkConditions } from "../../sim/model/fault-target.ts";
 import { countOf } from "../../text/count.ts";
+import { listWords } from "../../text/lists.ts";
 import { formatRange, formatShare, formatUs } from "../../text/units.ts";
 import type { FaultItem, Limit, MomentRange, RangeUs, Scenario } from "../../worlds/scenario.ts";
 import { type Catalogue, faultOf, protocolOf, workloadOf } from "../catalogue.ts";
@@ -32,7 +33,7 @@ function describeCluster(scenario: Scenario, catalogue: Catalogue): string {
   const { roles: all, mutants } = protocolOf(scenario, catalogue);
   const some = (role: string, noun: string): string =>
     `${scenario.fewest?.[role] === undefined ? "" : `${scenario.fewest[role]} to `}${countOf(counted(role), noun)}`;
-  const members = all.length === 1 ? some(all[0]!.name, "node") : joinWithAnd(roles.map((role) => some(role, role)));
+  const members = all.length === 1 ? some(all[0]!.name, "node") : listWords(roles.map((role) => some(role, role)));
   const nodes = spare === 0 ? members : `${members}, with ${countOf(spare, "spare")} in addition,`;
   const run = servers.length === 1 ? "runs" : "run";
   if (mutant === undefined) return `${capitalize(nodes)} ${run} ${protocol}.`;
@@ -43,7 +44,7 @@ function describeCluster(scenario: Scenario, catalogue: Catalogue): string {
 function describeZones({ zones }: Scenario): string[] {
   if (zones === undefined) return [];
   const all = Object.entries(zones).map(([zone, nodes]) => `${zone} (${nodes.join(", ")})`);
-  return [`They are in ${all.length === 1 ? "the zone" : "the zones"} ${joinWithAnd(all)}.`];
+  return [`They are in ${all.length === 1 ? "the zone" : "the zones"} ${listWords(all)}.`];
 }
 
 function describeWorkload(scenario: Scenario, catalogue: Catalogue): string {
@@ -74,7 +75,7 @@ function describeNetwork({ latency, lossPpm, duplicatePpm }: NetworkConditions):
     ...(lossPpm === 0 ? [] : [`${formatShare(lossPpm)} are lost`]),
     ...(duplicatePpm === 0 ? [] : [`${formatShare(duplicatePpm)} arrive twice`]),
   ];
-  return `Messages take ${describeLatency(latency)}${lost.length === 0 ? ", and none is lost" : `; ${joinWithAnd(lost)}`}.`;
+  return `Messages take ${describeLatency(latency)}${lost.length === 0 ? ", and none is lost" : `; ${listWords(lost)}`}.`;
 }
 
 function describeConnections(scenario: Scenario, catalogue: Catalogue): string[] {
@@ -176,7 +177,7 @@ function describeChecks(scenario: Scenario, catalogue: Catalogue): string {
   for (const { name, states } of (scenario.promises ?? []).map((shape) => invariant(shape)))
     checks.push(`${name} (${uncapitalize(states).replace(/\.$/, "")})`);
   if (checks.length === 0) return "Only liveness is checked.";
-  return `The runs are checked for ${joinWithAnd(checks)}.`;
+  return `The runs are checked for ${listWords(checks)}.`;
 }
 
 function describeExpectation(scenario: Scenario): string {
@@ -199,8 +200,8 @@ function describeRequirements({ require, reach, faults, limits }: Scenario): str
     ...(faults.length === 0 ? [] : [faults.length === 1 ? "the fault has an effect" : "each of the faults has an effect"]),
     ...reach.map((goal) => `some run reaches "${goal}"`),
   ];
-  const shown = needs.length === 0 ? "" : `; the result counts only if ${joinWithAnd(needs)}`;
-  return limits.length === 0 ? shown : `${shown}; the limits are ${joinWithAnd(limits.map(describeLimit))}`;
+  const shown = needs.length === 0 ? "" : `; the result counts only if ${listWords(needs)}`;
+  return limits.length === 0 ? shown : `${shown}; the limits are ${listWords(limits.map(describeLimit))}`;
 }
 
 function describeLimit(limit: Limit): string {
@@ -209,10 +210,6 @@ function describeLimit(limit: Limit): string {
 
 function describeRange(range: RangeUs): string {
   return range.minUs === range.maxUs ? formatUs(range.minUs) : formatRange(range).replace("..", " to ");
-}
-
-function joinWithAnd(items: readonly string[]): string {
-  return items.length < 2 ? (items[0] ?? "") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`;
 }
 
 function ordinal(n: number): string {

@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { didYouMean } from "../../text/suggest.ts";
 import { formatShare, formatUs, parseRange, parseShares, patterns } from "../../text/units.ts";
-import { variants } from "../cases.ts";
+import { put, variants } from "../cases.ts";
 import type { Catalogue } from "../catalogue.ts";
 import { writeData } from "../plan/expand.ts";
 import type { Path } from "../problems/problems.ts";
@@ -159,11 +159,4 @@ function parseSignedSize(
   const [min, max] = "minUs" in range ? [range.minUs, range.maxUs] : [range.minPpm, range.maxPpm];
   const size = Math.max(Math.abs(min), Math.abs(max));
   return { size, sign: min < 0 && max > 0 ? 0 : min < 0 ? -1 : 1 };
-}
-
-function put(data: unknown, [step, ...rest]: Path, value: unknown): unknown {
-  if (step === undefined) return value;
-  if (Array.isArray(data)) return data.map((item: unknown, i) => (i === step ? put(item, rest, value) : item));
-  const map = (data ?? {}) as Keys;
-  return { ...map, [step]: put(map[step], rest, value) };
 }

@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import { globSync } from "tinyglobby";
 import { decodeText } from "../../../hosts/common/variables.ts";
+import { orElse } from "../../../text/or-else.ts";
 
 interface Manifest {
   readonly name?: string;
@@ -128,11 +129,7 @@ export function readCodebase(root: string): Codebase {
 
 /** The object in a JSON text; an empty one if there is none. */
 export function parseObject(text: string): Readonly<Record<string, unknown>> {
-  try {
-    return Object(JSON.parse(text));
-  } catch {
-    return {};
-  }
+  return orElse(() => Object(JSON.parse(text)), {});
 }
 
 /** The file that a path means to Node or TypeScript, which both leave out endings and `index`. */

@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, lstatSync, realpathSync } from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
+import { orElse } from "../../../text/or-else.ts";
 import { needsProgram } from "../../common/missing-programs.ts";
 import { isWithin } from "../../common/paths.ts";
 import { filesLoadedMs } from "../../common/real-files.ts";
@@ -162,11 +163,7 @@ export function seenFiles(): SeenFiles[] {
 
 /** Whether a run would see the same now. If so, later calls of `seenFiles` include it. */
 export function isStillVisible(seen: SeenFiles): boolean {
-  try {
-    return visibleFilesOf(seen.project).hashOf(seen) === seen.hash;
-  } catch {
-    return false;
-  }
+  return orElse(() => visibleFilesOf(seen.project).hashOf(seen) === seen.hash, false);
 }
 
 function missing(name: string, from: string): never {

@@ -1,5 +1,6 @@
 /** Finds the HTTP requests and the mails in the bytes of a connection that an app has opened. */
 
+import { orElse } from "../../../text/or-else.ts";
 import { splitName } from "../../common/store.ts";
 import { type HttpMessage, HttpReader } from "../../nodejs/scraper/http-reader.ts";
 
@@ -82,11 +83,7 @@ function httpCall({ first, headers, body }: HttpMessage): OutgoingCall {
 const fieldsOf = (form: string): object => Object.fromEntries(new URLSearchParams(form));
 
 function bodyOf(type: string, text: string): unknown {
-  try {
-    return type.includes("urlencoded") ? fieldsOf(text) : JSON.parse(text);
-  } catch {
-    return text;
-  }
+  return orElse(() => (type.includes("urlencoded") ? fieldsOf(text) : JSON.parse(text)), text);
 }
 
 /** A mail is compared by its recipients and its subject. */

@@ -1,9 +1,7 @@
 /** Finds an executable on the real machine, and the folders without which it cannot run. */
 
 import {
-  accessSync,
   closeSync,
-  constants,
   existsSync,
   lstatSync,
   openSync,
@@ -16,27 +14,15 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from "node:path";
-import { isTooWide, isWithin } from "../../common/paths.ts";
+import { orElse } from "../../../text/or-else.ts";
+import { isExecutableFile, isTooWide, isWithin } from "../../common/paths.ts";
 import type { Contents } from "../../syscalls/files/read-only-file.ts";
 import { Elf } from "../elf/elf.ts";
 
 const maxLinks = 40;
 
-function isExecutableFile(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
-}
-
 function entriesOf(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
+  return orElse(() => readdirSync(folder), []);
 }
 
 /** Where distributions keep servers that are not on a user's PATH, such as /usr/lib/postgresql/15/bin. The newest version comes first. */

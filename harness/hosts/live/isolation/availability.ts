@@ -2,6 +2,7 @@
 
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { orElse } from "../../../text/or-else.ts";
 
 /** Why runs cannot be isolated here. Both are sentences without a final stop. */
 export interface Unavailable {
@@ -38,11 +39,7 @@ export function trySandbox(options: readonly string[] = []): string | undefined 
 }
 
 function settingOf(name: string): string | undefined {
-  try {
-    return readFileSync(`/proc/sys/${name.replaceAll(".", "/")}`, "utf8").trim();
-  } catch {
-    return undefined;
-  }
+  return orElse(() => readFileSync(`/proc/sys/${name.replaceAll(".", "/")}`, "utf8").trim(), undefined);
 }
 
 /** The kernel settings that forbid user namespaces: the name, the value that forbids them, and one that permits them. */

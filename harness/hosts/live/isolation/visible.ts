@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { type Dirent, existsSync, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, delimiter, dirname, isAbsolute, join } from "node:path";
+import { orElse } from "../../../text/or-else.ts";
 import { ancestorsOf, isTooWide, isWithin, realPathOf } from "../../common/paths.ts";
 import { helperFile } from "../helpers.ts";
 
@@ -48,11 +49,7 @@ const toolchainVariables = [
 ];
 
 function entriesOf(folder: string): Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch {
-    return [];
-  }
+  return orElse(() => readdirSync(folder, { withFileTypes: true }), []);
 }
 
 /** The Git repository or workspace that the project is a part of, or the project itself. */

@@ -2,6 +2,7 @@
 
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { orElse } from "../../../text/or-else.ts";
 import { familyOf } from "./family.ts";
 
 export interface HeldConnection {
@@ -22,15 +23,6 @@ const kinds = [
   { service: "mongodb", ports: [27_017], program: /^mongo[ds]$/, socket: /mongodb[^/]*\.sock$/ },
   { service: "redis", ports: [6379], program: /^(?:redis|valkey)-server$/, socket: /(?:redis|valkey)[^/]*\.sock$/ },
 ] as const;
-
-/** A process may end at any moment, and those of other users cannot be read. */
-function orElse<T>(read: () => T, nothing: T): T {
-  try {
-    return read();
-  } catch {
-    return nothing;
-  }
-}
 
 const text = (path: string): string => orElse(() => readFileSync(path, "utf8"), "");
 const list = (path: string): string[] => orElse(() => readdirSync(path), []);

@@ -1,15 +1,7 @@
 /** Reads a process and its descendants from /proc. Without /proc, the process group is used instead. */
 
 import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
-
-/** A process may end at any moment while it is looked at. */
-function orElse<T>(read: () => T, nothing: T): T {
-  try {
-    return read();
-  } catch {
-    return nothing;
-  }
-}
+import { orElse } from "../../../text/or-else.ts";
 
 const list = (path: string): string[] => orElse(() => readdirSync(path), []);
 const text = (path: string): string => orElse(() => readFileSync(path, "latin1"), "");

@@ -1,8 +1,9 @@
 /** Finds the installed programs that commands and database roles name. */
 
-import { accessSync, constants, existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
 import { needsProgram } from "../../common/missing-programs.ts";
+import { isExecutableFile } from "../../common/paths.ts";
 import { isolatedVariable } from "../isolation/availability.ts";
 
 /** Debian keeps servers out of a user's PATH. */
@@ -12,19 +13,10 @@ function folders(): string[] {
   return [...(process.env["PATH"] ?? "").split(delimiter), "/usr/sbin", ...versions.map((one) => join(postgres, one, "bin"))];
 }
 
-function isProgram(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
-}
-
 /** A name with a slash counts from the folder `from`. `whose` begins the message. @throws when there is no such program */
 export function findProgram(whose: string, name: string, from: string): string {
   const places = name.includes("/") ? [from] : folders();
-  return places.map((folder) => resolve(folder, name)).find(isProgram) ?? missingProgram(whose, name, from);
+  return places.map((folder) => resolve(folder, name)).find(isExecutableFile) ?? missingProgram(whose, name, from);
 }
 
 /** @throws an error that says how to get the program */

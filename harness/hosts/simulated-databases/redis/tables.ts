@@ -1,6 +1,7 @@
 /** Groups the keys of a Redis server, simulated or real, into the tables of a snapshot. */
 
 import type { Table } from "../../../check/checkers/instruments.ts";
+import { orElse } from "../../../text/or-else.ts";
 import { tableOfKey } from "../../common/activities.ts";
 import { type Contents, splitName } from "../../common/store.ts";
 
@@ -9,11 +10,7 @@ export const textOf = (bytes: string): string => Buffer.from(bytes, "latin1").to
 
 /** Most values are numbers or JSON, whose fields can then be compared one by one. */
 export function parseText(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
+  return orElse(() => JSON.parse(text), text);
 }
 
 export class KeyTables implements Contents {

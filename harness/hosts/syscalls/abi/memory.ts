@@ -1,7 +1,6 @@
 /** Linux's constants for memory, under the names that the man pages have. */
 
 // mmap(2)
-export const PROT_NONE = 0;
 export const PROT_READ = 1;
 export const PROT_WRITE = 2;
 export const PROT_EXEC = 4;

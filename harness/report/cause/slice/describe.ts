@@ -2,12 +2,12 @@
 
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { groupBy } from "../../../text/group-by.ts";
 import { causesIn } from "../../failure/story-lines.ts";
 import { dropText, eventWords, fateText, type OperationWords, type RecordOf } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
 import { cut, formatRoughDuration, ms, visible, wordsOf } from "../../words/text.ts";
 import { createdAs } from "../faults/crash.ts";
-import { groupBy } from "../group-by.ts";
 import { mentionedValues, sharedValues } from "../relevance.ts";
 import { describeMessages, logText } from "../stall/messages.ts";
 import { describeChange, isSignificant, type StateChange } from "../state-changes.ts";

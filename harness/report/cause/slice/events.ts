@@ -2,9 +2,9 @@
 
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { groupBy } from "../../../text/group-by.ts";
 import { isBookkeeping, messageName } from "../../words/messages.ts";
 import { formatData } from "../../words/text.ts";
-import { groupBy } from "../group-by.ts";
 import { repeatsMessage } from "../repeated-logs.ts";
 import { type StateChange, splitChange, stateChanges } from "../state-changes.ts";
 import { addValues } from "./values.ts";

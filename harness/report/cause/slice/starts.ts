@@ -3,10 +3,10 @@
 import { evidenceOf } from "../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { groupBy } from "../../../text/group-by.ts";
 import { messageName } from "../../words/messages.ts";
 import { damagedWrites, endOfStop } from "../faults/crash.ts";
 import { effectsOfFaults } from "../faults/effects.ts";
-import { groupBy } from "../group-by.ts";
 import { findKeyFacts, mentionedValues } from "../relevance.ts";
 import { isSignificant, type StateChange } from "../state-changes.ts";
 import type { Event, Events } from "./events.ts";

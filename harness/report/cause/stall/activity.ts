@@ -2,9 +2,9 @@
 
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { groupBy } from "../../../text/group-by.ts";
 import type { RecordOf } from "../../words/events.ts";
 import { isBookkeeping, messageName } from "../../words/messages.ts";
-import { groupBy } from "../group-by.ts";
 import { repeatsMessage } from "../repeated-logs.ts";
 import { type FieldChange, fieldChanges } from "./fields.ts";
 

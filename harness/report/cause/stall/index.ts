@@ -2,9 +2,9 @@
 
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import { isOfApp } from "../../../run/run.ts";
+import { groupBy } from "../../../text/group-by.ts";
 import { sinceHeal } from "../../servers/cause/since-heal.ts";
 import { ms } from "../../words/text.ts";
-import { groupBy } from "../group-by.ts";
 import { lastingFaults } from "../lasting-faults.ts";
 import { type Activity, activityOf } from "./activity.ts";
 import { describeMessages } from "./messages.ts";

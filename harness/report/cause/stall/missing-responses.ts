@@ -1,8 +1,8 @@
 /** Finds the messages that a node has ignored or left without a response, up to the end of the run. */
 
+import { groupBy } from "../../../text/group-by.ts";
 import { messageName } from "../../words/messages.ts";
 import { ms } from "../../words/text.ts";
-import { groupBy } from "../group-by.ts";
 import { isSignificant } from "../state-changes.ts";
 import type { Activity, Delivery } from "./activity.ts";
 import { describeMessages, logText, times } from "./messages.ts";

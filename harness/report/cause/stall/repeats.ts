@@ -1,7 +1,7 @@
 /** Finds the exchanges of messages that go on until the end of a run, although they lead to no progress. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../group-by.ts";
+import { groupBy } from "../../../text/group-by.ts";
 import type { Activity, Send } from "./activity.ts";
 import { describeMessages, kindOf, times } from "./messages.ts";
 

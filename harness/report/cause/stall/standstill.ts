@@ -1,7 +1,7 @@
 /** Describes a node as the stall left it: its state, what it does not respond to, and what it no longer sends or receives. */
 
+import { groupBy } from "../../../text/group-by.ts";
 import { formatData, ms, visible } from "../../words/text.ts";
-import { groupBy } from "../group-by.ts";
 import type { Activity, Send } from "./activity.ts";
 import { finalState, shortValue } from "./fields.ts";
 import { describeMessages, logText, shapeOf, times } from "./messages.ts";

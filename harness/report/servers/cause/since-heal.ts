@@ -2,7 +2,7 @@
 
 import { evidenceOf } from "../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
-import { groupBy } from "../../cause/group-by.ts";
+import { groupBy } from "../../../text/group-by.ts";
 import type { Activity } from "../../cause/stall/activity.ts";
 import { times } from "../../cause/stall/messages.ts";
 import { hasFlood } from "../../words/floods.ts";

@@ -2,8 +2,8 @@
 
 import type { Campaign } from "../../../campaign/campaign.ts";
 import type { CoveredFile } from "../../../campaign/servers/coverage.ts";
+import { groupBy } from "../../../text/group-by.ts";
 import { fullName } from "../../../worlds/scenario.ts";
-import { groupBy } from "../../cause/group-by.ts";
 import type { Setting } from "../../reporter.ts";
 import { folderName } from "../../words/names.ts";
 import { count } from "../../words/text.ts";

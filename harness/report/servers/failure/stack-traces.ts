@@ -2,7 +2,7 @@
 
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { groupBy } from "../../cause/group-by.ts";
+import { groupBy } from "../../../text/group-by.ts";
 import { cut, visible } from "../../words/text.ts";
 import { containerOf, isOfPlatform } from "../words/containers.ts";
 

@@ -6,7 +6,7 @@ import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { RoleLog } from "../../../sim/servers/roles.ts";
 import type { ServerState, StateChange } from "../../../sim/servers/server-states.ts";
-import { groupBy } from "../../cause/group-by.ts";
+import { groupBy } from "../../../text/group-by.ts";
 import type { NodePeriod, PageCluster } from "../../html/model.ts";
 import type { Words } from "../../reporter.ts";
 import { operationWords } from "../../words/operations.ts";

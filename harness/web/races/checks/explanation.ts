@@ -2,6 +2,7 @@
 
 import { countOf } from "../../../text/count.ts";
 import { cut, formatData } from "../../../text/data.ts";
+import { listWords } from "../../../text/lists.ts";
 import { warning } from "../../../text/notes.ts";
 import { type Call, describeCall, isRecord, isSuccess, nameOf } from "../call.ts";
 import { type Difference, placeOf } from "../compare/generated-values.ts";
@@ -51,8 +52,6 @@ export function describeCalls(calls: readonly Call[]): string[] {
 const describeStatus = ({ response }: ObservedRequest): string =>
   response === undefined ? "no response" : response.hasErrors === true ? "errors" : String(response.status);
 const shown = (value: unknown, width = 60): string => (value === undefined ? "nothing" : cut(formatData(value), width));
-const listed = (texts: readonly string[], word = "and"): string =>
-  texts.length < 2 ? texts.join() : `${texts.slice(0, -1).join(", ")} ${word} ${texts.at(-1)}`;
 
 /** Two long texts from shortly before the place where they differ. */
 function excerpt(value: unknown, other: unknown): unknown {
@@ -75,16 +74,16 @@ function valueText(difference: Difference, side: "found" | "expected", isNamed =
 function describeOverlap(group: readonly ObservedRequest[]): string {
   const [first] = group as [ObservedRequest];
   const jobs = group.filter(({ call }) => call.job !== undefined);
-  if (jobs.length === group.length) return `${listed(jobs.map(describeRequest))} ran at the same time`;
+  if (jobs.length === group.length) return `${listWords(jobs.map(describeRequest))} ran at the same time`;
   if (jobs.length > 0)
-    return `${describeOverlap(group.filter((one) => !jobs.includes(one)))} while ${listed(jobs.map(describeRequest))} ran`;
+    return `${describeOverlap(group.filter((one) => !jobs.includes(one)))} while ${listWords(jobs.map(describeRequest))} ran`;
   if (group.length === 1) return `${describeRequest(first)} got ${describeStatus(first)}`;
   const texts = describeCalls(group.map(({ operation }) => operation.input as Call));
   if (!group.every((one) => describeStatus(one) === describeStatus(first)))
-    return `${listed(group.map((one, i) => `${texts[i]} got ${describeStatus(one)}`))} at the same time`;
+    return `${listWords(group.map((one, i) => `${texts[i]} got ${describeStatus(one)}`))} at the same time`;
   const all = group.length === 2 ? "both" : `all ${group.length}`;
   if (new Set(texts).size === 1) return `${all} requests ${texts[0]} got ${describeStatus(first)}`;
-  return `${listed(texts)} ${group.length === 2 ? "both" : "all"} got ${describeStatus(first)}`;
+  return `${listWords(texts)} ${group.length === 2 ? "both" : "all"} got ${describeStatus(first)}`;
 }
 
 /** The row as it was found and as it should be. */
@@ -195,7 +194,7 @@ export function explanationOf(observed: Observed, attempts: readonly Attempt[]):
       .filter((one) => placeOf(one) === placeOf(difference) && one.kind === difference.kind && requestOf(one) === witness)
       .slice(0, 1),
   );
-  const expected = listed([...new Set(values.map((one) => valueText(one, "expected", false)))].slice(0, maxValues), "or");
+  const expected = listWords([...new Set(values.map((one) => valueText(one, "expected", false)))].slice(0, maxValues), "or");
   const verb =
     witness === undefined ? (difference.store === "call" ? "gets" : "has") : difference.kind === "status" ? "gets" : "gives";
   const applied = attempts.find(({ order }) => order.includes(first))?.differences[0];
@@ -264,7 +263,7 @@ export function describeUnsteady(difference: Difference): string {
 export function describeTolerated(observed: Observed, difference: Tolerated): string {
   const { rule, source, kind, found, expected } = difference;
   const routesOf = (requests: readonly ObservedRequest[]): string =>
-    listed([...new Set(requests.map(({ call }) => nameOf(call.f)))].sort());
+    listWords([...new Set(requests.map(({ call }) => nameOf(call.f)))].sort());
   const routes = routesOf(causesOf(observed, [difference], undefined)) || "the requests";
   const how = kind !== "length" ? "had other contents" : found > expected ? "was made more often" : "was made less often";
   switch (rule) {

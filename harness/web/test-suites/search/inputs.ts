@@ -1,5 +1,6 @@
 /** Lists and replaces the values that a request carries, wherever they are: in its path, its query, its fields or its headers. */
 
+import { orElse } from "../../../text/or-else.ts";
 import { type Call, isRecord, pathOf } from "../../races/call.ts";
 import { fieldsOf, pathIn, withFields } from "./captured.ts";
 
@@ -18,11 +19,7 @@ export function mapValues(value: unknown, change: (value: string | number, name:
 }
 
 function decode(segment: string): string {
-  try {
-    return decodeURIComponent(segment);
-  } catch {
-    return segment;
-  }
+  return orElse(() => decodeURIComponent(segment), segment);
 }
 
 /** The request with the result of `change` in place of each value. A part in which nothing changes stays the same, byte for byte. */

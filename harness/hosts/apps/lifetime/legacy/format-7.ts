@@ -1,18 +1,14 @@
 /** How format 7 grouped the servers, and what its control run changed. */
 
 import type { Healthy } from "../../../../sim/servers/health.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import type { Scenario } from "../../../../worlds/scenario.ts";
 import type { Grouping } from "../description.ts";
-import type { WatchedServer } from "../servers.ts";
 
 /** Servers of one role may swap places. So may all that are alone in their roles. */
 export function groupByName({ servers: planned }: Pick<Scenario, "servers">): Grouping {
   return (servers) => {
-    const groups = new Map<string, WatchedServer[]>();
-    for (const server of servers) {
-      const name = planned.filter(({ role }) => role === server.role).length > 1 ? server.role : "";
-      groups.set(name, [...(groups.get(name) ?? []), server]);
-    }
+    const groups = groupBy(servers, ({ role }) => (planned.filter((one) => one.role === role).length > 1 ? role : ""));
     return [...groups.values()];
   };
 }

@@ -1,7 +1,7 @@
 /** Finds the two operations of a run that raced, so that reports can draw them side by side. */
 
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
-import { groupBy } from "../../../cause/group-by.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import type { Act } from "./acts.ts";
 
 /** In a longer history a race that the finding does not name may be one of many. */

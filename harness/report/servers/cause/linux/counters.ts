@@ -1,7 +1,7 @@
 /** Finds the numbers in a server's log that had grown before a crash and are lower after it, such as a term that was not stored. */
 
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
-import { groupBy } from "../../../cause/group-by.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import { numbersIn } from "./focus.ts";
 
 interface PrintedLine {

@@ -3,7 +3,7 @@
  * they are not ranked as evidence, but they show how a loss came about and how it spread.
  */
 
-import { groupBy } from "../../../cause/group-by.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import type { Line } from "./log-lines.ts";
 
 const load = /\b(?:rdb|snapshot) age\b|\b(?:load|restor|recover)\w* .*\b(?:snapshot|checkpoint)\b/i;

@@ -1,7 +1,7 @@
 /** Ranks the delays of threads and goroutines. A run has hundreds, of which the decisive one usually overlaps an operation of the finding. */
 
 import type { TracedRun } from "../../../../run/run.ts";
-import { groupBy } from "../../../cause/group-by.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import { eventWords, type OperationWords, type RecordOf, withoutImportPath } from "../../../words/events.ts";
 import { meanwhileText } from "../delays.ts";
 import { type Clue, doublings, stepAt } from "./clue.ts";

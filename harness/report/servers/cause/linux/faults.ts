@@ -3,10 +3,10 @@
 import type { TracedRun } from "../../../../run/run.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { describeServerFault } from "../../../../text/fault-words.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import { durationText, endOfStop } from "../../../cause/faults/crash.ts";
 import { effectsOfFaults, type FaultEffects } from "../../../cause/faults/effects.ts";
 import { brokenPairs, describeCountedEffects, describeInputs, verbOf } from "../../../cause/faults/steps.ts";
-import { groupBy } from "../../../cause/group-by.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import { isSearchFault, withoutFaultIds, withRoundedShares } from "../../../cause/unnamed.ts";
 import { eventWords, type OperationWords, type RecordOf } from "../../../words/events.ts";

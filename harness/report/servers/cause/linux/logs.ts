@@ -6,8 +6,8 @@
 import type { TracedRun } from "../../../../run/run.ts";
 import { isAmong, shareOfRuns } from "../../../../run/servers/metrics/activity.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import { restartPattern } from "../../../../text/log-lines.ts";
-import { groupBy } from "../../../cause/group-by.ts";
 import type { Section } from "../../../cause/stall/index.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import { hasFlood } from "../../../words/floods.ts";

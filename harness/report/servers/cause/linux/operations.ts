@@ -2,7 +2,7 @@
 
 import { isFinalRequest } from "../../../../check/final-requests.ts";
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
-import { groupBy } from "../../../cause/group-by.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import { eventWords, type OperationWords } from "../../../words/events.ts";
 import { cut, formatData, wordsOf } from "../../../words/text.ts";

@@ -2,7 +2,7 @@
 
 import type { TracedRun } from "../../../../run/run.ts";
 import type { PlatformChange, TraceRecord } from "../../../../sim/model/trace.ts";
-import { groupBy } from "../../../cause/group-by.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import { isSearchFault } from "../../../cause/unnamed.ts";
 import type { RecordOf } from "../../../words/events.ts";

@@ -2,7 +2,7 @@
 
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
-import { groupBy } from "../../../cause/group-by.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import type { RecordOf } from "../../../words/events.ts";
 import { count, ms, visible } from "../../../words/text.ts";
 import { servicesIn } from "../../words/containers.ts";

@@ -2,7 +2,7 @@
 
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
 import { errorsOf } from "../../../../run/servers/request-errors.ts";
-import { groupBy } from "../../../cause/group-by.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import { withLastingFaults } from "../../../cause/lasting-faults.ts";
 import type { Cause, Stop } from "../../../cause/model.ts";
 import { type Section, stallOf } from "../../../cause/stall/index.ts";

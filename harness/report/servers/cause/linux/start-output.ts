@@ -5,8 +5,8 @@
 
 import type { TracedRun } from "../../../../run/run.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import { parseLogLine } from "../../../../text/log-lines.ts";
-import { groupBy } from "../../../cause/group-by.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import type { RecordOf } from "../../../words/events.ts";
 import { withEveryLine } from "../../../words/floods.ts";

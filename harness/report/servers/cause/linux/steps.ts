@@ -7,7 +7,7 @@ import { evidenceOf } from "../../../../run/evidence.ts";
 import { faultCount } from "../../../../run/failure/shrink/shrink.ts";
 import type { TracedRun } from "../../../../run/run.ts";
 import { describeEnd } from "../../../../text/exits.ts";
-import { groupBy } from "../../../cause/group-by.ts";
+import { groupBy } from "../../../../text/group-by.ts";
 import type { Section } from "../../../cause/stall/index.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import type { OperationWords } from "../../../words/events.ts";

@@ -2,7 +2,8 @@
 
 import { evidenceOf } from "../../../../run/evidence.ts";
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
-import { groupBy } from "../../../cause/group-by.ts";
+import { groupBy } from "../../../../text/group-by.ts";
+import { orElse } from "../../../../text/or-else.ts";
 import { count, visible } from "../../../words/text.ts";
 
 /** A list up to this length is shown whole. */
@@ -11,11 +12,7 @@ export const maxListed = 6;
 const isScalar = (value: unknown): boolean => typeof value === "number" || typeof value === "string";
 
 function parsedList(text: string): unknown[] {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return [];
-  }
+  return orElse(() => JSON.parse(text), []);
 }
 
 /**
