@@ -1,17 +1,10 @@
 /** What each benchmark measures. Its program is `<name>/main.ts` in this folder. */
 export const benchmarks: Readonly<Record<string, string>> = {
-  executables: "a simulated run of Redis and of ZooKeeper, compared with real processes",
-  images: "a simulated run of a large container image, compared with the same executable",
-  campaigns: "whole commands on Redis and ZooKeeper, compared with another build",
   "first-result": "the first commands on compose files and charts with Redis and PostgreSQL, compared with another build",
-  go: "a simulated run of etcd and of its Raft library, compared with real processes",
   failover: "the time until writes resume after a pause of the primary, compared with real processes",
   containers: "the table of disruptions for Sentinel and etcd, compared with a real Docker engine",
   cpython: "how many of CPython's tests of system calls pass in the simulation",
-  apps: "the memory and time that simulating a Node.js app costs",
-  alerts: "the CPU time of a long run whose metrics are scraped",
   api: "the races that are found in twelve small back ends, and false violations in correct ones",
-  shop: "how long the search for races takes in an app with 60 write routes",
   simulation: "the simulator's events and runs per second",
   peers: "the simulator's speed, compared with turmoil, madsim and Stateright",
   check: "the time to check histories of up to a million operations",
@@ -23,5 +16,4 @@ export const benchmarks: Readonly<Record<string, string>> = {
   "start-up": "the duration of short commands, compared with an empty Node.js process",
   commands: "the duration of the commands in an edit-and-run loop",
   workers: "the speed-up from a second worker",
-  queue: "the overhead of distributing runs through a queue",
 };

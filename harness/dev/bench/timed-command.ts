@@ -23,10 +23,3 @@ export function timeRun(folder: string, args: readonly string[], prefix: readonl
   const [user, system, elapsed] = stderr.trim().split("\n").at(-1)!.split(" ").map(Number);
   return { status, output: stdout + stderr, cpuSeconds: user! + system!, elapsedSeconds: elapsed! };
 }
-
-/** @throws Error unless all runs pass */
-export function timePassingRun(...args: Parameters<typeof timeRun>): TimedCommand {
-  const timed = timeRun(...args);
-  if (timed.status !== 0) throw new Error(`the runs ended with status ${timed.status}:\n${timed.output}`);
-  return timed;
-}
