@@ -3,6 +3,7 @@ import { scenario } from "../../../report/testing/sample.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
 import type { Prepared } from "../../prepared.ts";
 import type { TracedRun } from "../../run.ts";
+import { servers } from "../kind.ts";
 import { withPatternsWithoutFaults } from "./without-faults.ts";
 
 const kill = { kind: "fault", fault: "kill" };
@@ -19,6 +20,7 @@ function compare(trace: readonly object[], stop?: object): [readonly number[] | 
     scenario,
     world: { repeats: true, policy: { describes: "never" }, run },
     workload: {},
+    kind: servers,
   };
   const failure = { seed: 1, story: "servers", violation: {}, trace, plan: { faults: [{ fault: "bias" }, { fault: "kill" }] } };
   return [

@@ -258,10 +258,11 @@ it("knows a generated Redis key that looks like a word only by chance", () => {
 });
 
 it("has the rules that the code names, and no others", () => {
-  const folder = join(import.meta.dirname, "..");
-  const code = readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .filter((path) => path.endsWith(".ts") && !/\.test\.ts$|verdict-rules|testing|node_modules/.test(path))
-    .map((path) => readFileSync(join(folder, path), "utf8"))
+  const folders = ["..", "../../../hosts/common/api-client"].map((path) => join(import.meta.dirname, path));
+  const code = folders
+    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }).map((path) => ({ folder, path })))
+    .filter(({ path }) => path.endsWith(".ts") && !/\.test\.ts$|verdict-rules|testing|node_modules/.test(path))
+    .map(({ folder, path }) => readFileSync(join(folder, path), "utf8"))
     .join("\n");
   const tagged = [...code.matchAll(/\bRule: ([a-z]+-[a-z-]+)\./g)].map(([, name]) => name!);
   expect(new Set([...tagged, ...names.filter((name) => code.includes(`"${name}"`))])).toEqual(new Set(names));
