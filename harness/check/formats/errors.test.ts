@@ -20,6 +20,24 @@ const event = (fields: object): string =>
 const call = event({});
 
 it.each<readonly [text: string, model: string, format: FormatName | "auto", sentence: string]>([
+  // The two events of an operation disagree on its key
+  ...["ok", "fail", "info"].map(
+    (type) =>
+      [
+        event({ key: "x" }) + event({ process: 1, key: "y" }) + event({ type, key: "y" }),
+        "register",
+        "auto",
+        '3: expected the key "x", as in line 1, found "y"',
+      ] as const,
+  ),
+  [
+    call + event({ type: "ok", key: "y" }),
+    "register",
+    "auto",
+    '2: expected no key, as in line 1, found "y"; record the key in the invoke too',
+  ],
+  [event({ key: 1 }) + event({ type: "ok", key: "1" }), "register", "auto", "no complaint"],
+  [event({ key: "x" }) + event({ type: "ok" }), "register", "auto", "no complaint"],
   // No history at all
   ["", "register", "auto", "0: expected a history, found an empty file"],
   ["\n\n", "register", "jsonl", "0: expected a history, found no client operations in it"],

@@ -65,16 +65,16 @@ it("gives the history or the error that the general reader gives, which takes al
   const step = fc.record({
     process: fc.constantFrom(0, 1, "a", "é"),
     end: fc.constantFrom("ok", "ok", "fail", "info"),
-    key: fc.constantFrom("x", "y", "😀"),
     value: fc.option(fc.nat(3)),
     time: fc.nat(2),
-    slip: fc.option(fc.constantFrom({ f: "raed" }, { type: "ok" }, { time: 0 }, { value: [1] }), { freq: 2 }),
+    slip: fc.option(fc.constantFrom({ f: "raed" }, { type: "ok" }, { time: 0 }, { value: [1] }, { key: "z" }), { freq: 2 }),
   });
   let histories = 0;
   const agrees = fc.property(fc.array(step, { minLength: 4 }), fc.integer({ min: 40, max: 400 }), (steps, size) => {
     const open = new Set<unknown>();
     let now = 0;
-    const lines = steps.map(({ process, end, key, value, time, slip }, i) => {
+    const lines = steps.map(({ process, end, value, time, slip }, i) => {
+      const key = typeof process === "number" ? "x" : "😀";
       const type = open.delete(process) ? end : open.add(process) && "invoke";
       now += time;
       return JSON.stringify({ process, type, f: process === 0 ? "read" : "write", key, value, time: now, ...(i === 3 && slip) });

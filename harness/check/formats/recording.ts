@@ -127,7 +127,7 @@ class Interpreter {
   #asked({ process, invocation, completion, invoked, returned }: Call, shape: OperationShape): PartialOperation {
     const { line, f, at } = invocation;
     const { key, value } = this.#contentOf(invocation);
-    const name = key === undefined || typeof key === "string" ? key : JSON.stringify(key);
+    const name = nameOf(key);
     // In Jepsen, an invocation may leave its value to its completion.
     const later =
       value === null && shape.isEchoed === true && completion?.type === "ok" ? this.#contentOf(completion).value : null;
@@ -190,6 +190,9 @@ class Interpreter {
   ): "judged" | "failed" | "nil" | "refused" {
     if (completion === undefined) return "judged";
     const { type, f, line, at } = completion;
+    // Only the value of an ok must be a tuple.
+    const { key, value: response } = type === "ok" ? this.#contentOf(completion) : completion;
+    if (key !== undefined) this.#requireSameKey(invocation, key, line);
     const { failedCasIsResponse, nilReads } = this.#meaning;
     const isResponse = type === "fail" && f === "cas" && failedCasIsResponse && completion.hasError !== true;
     // A failed cas without its value says neither that it compared unequal nor that it did not happen.
@@ -205,8 +208,6 @@ class Interpreter {
       if (isResponse) operation.output = false;
       return isResponse ? "judged" : "failed";
     }
-    const { key, value: response } = this.#contentOf(completion);
-    if (this.#hasKeys && key !== undefined) refuseAnotherKey(operation, key, completion);
     const value =
       shape.mayBeNo === true
         ? normalizeYesOrNo(response, this.#contentOf(invocation).value, this.#negativeResponses.get(f))
@@ -231,6 +232,16 @@ class Interpreter {
     }
     if (shape.amended !== undefined) operation.input = shape.amended(operation.input, value);
     return "judged";
+  }
+
+  /** A completion may leave out the key, but must not have another one. `line` is that of the completion. */
+  #requireSameKey(invocation: FileEvent, key: unknown, line: number): void {
+    const { key: invoked } = this.#hasKeys ? this.#contentOf(invocation) : invocation;
+    if (key === invoked || nameOf(key) === nameOf(invoked)) return;
+    const expected = invoked === undefined ? "no key" : `the key ${formatValue(nameOf(invoked))}`;
+    const advice = invoked === undefined ? "; record the key in the invoke too" : "";
+    const found = `${formatValue(nameOf(key))}${advice}`;
+    throw new FormatError(line, `${expected}, as in line ${invocation.line}`, found, "history-event");
   }
 
   #holdsFalse(): boolean {
@@ -303,16 +314,8 @@ function splitTuple({ line, value, f }: FileEvent, { takesPair }: OperationShape
   );
 }
 
-function refuseAnotherKey(operation: PartialOperation, key: unknown, { line }: FileEvent): void {
-  const asked = (operation.input as { readonly key?: string }).key;
-  const name = typeof key === "string" ? key : JSON.stringify(key);
-  if (asked !== name)
-    throw new FormatError(
-      line,
-      `the key ${formatValue(asked)}, as in line ${operation.line}`,
-      formatValue(name),
-      "history-event",
-    );
+function nameOf(key: unknown): string | undefined {
+  return key === undefined || typeof key === "string" ? key : JSON.stringify(key);
 }
 
 function describeFoundValue(value: unknown): string {
