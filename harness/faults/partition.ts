@@ -60,7 +60,7 @@ export const partition: Fault<Item, Partition> = {
       return [
         { path: ["clients"], code: "sides", message: "the only server would be cut off from nobody; remove `clients: keep`" },
       ];
-    return checkOptions(item);
+    return checkOptions(item, cluster);
   },
 
   draw(item, cluster) {
@@ -175,7 +175,7 @@ function cutAll(world: FaultTarget, id: string, links: readonly Link[]): () => v
 }
 
 /** Rejects options that do not fit the kind of partition. Directions and client placement need sides. */
-function checkOptions(item: Item): readonly Problem[] {
+function checkOptions(item: Item, { clients }: Cluster): readonly Problem[] {
   const kind = kindOf(item.partition);
   const rejectOption = (option: keyof Item, why: string): readonly Problem[] =>
     item[option] === undefined ? [] : [{ path: [option], code: "does-not-go-together", message: `"${option}" ${why}` }];
@@ -191,8 +191,11 @@ function checkOptions(item: Item): readonly Problem[] {
     );
   }
   if (kind !== "groups") return [];
-  const count = (item.partition as Groups).length;
+  const groups = item.partition as Groups;
+  const count = groups.length;
+  const placesAll = clients.length > 0 && clients.every((client) => groups.flat().includes(client));
   return [
+    ...(placesAll ? rejectOption("clients", "has no effect, because every client is in a group; remove it") : []),
     ...(count > 2
       ? rejectOption("direction", `needs two groups, and there are ${count}; write links such as n1 -> n2 instead`)
       : []),

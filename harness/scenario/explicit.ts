@@ -2,15 +2,16 @@
 
 import type * as fc from "fast-check";
 import { latestFormat, legacyOf } from "../compat/formats.ts";
-import type { Params } from "../faults/fault.ts";
+import type { Fault, Params } from "../faults/fault.ts";
 import { flow } from "../text/flow.ts";
-import { parseDuration } from "../text/units.ts";
+import { parseDuration, parseRange } from "../text/units.ts";
 import type { Op, PlannedOperation } from "../workloads/workload.ts";
 import { withSettleOf } from "../worlds/outages.ts";
-import type { FaultItem, Plan, Scenario } from "../worlds/scenario.ts";
+import type { FaultItem, Plan, RangeUs, Scenario } from "../worlds/scenario.ts";
 import { startOf } from "../worlds/servers/first-start.ts";
 import { type Catalogue, clusterOf, faultOf, protocolOf, workloadOf } from "./catalogue.ts";
 import { formatOf } from "./format.ts";
+import { requireSingleValue } from "./items.ts";
 import { healAt } from "./plan/plan.ts";
 import { randomFrom } from "./plan/random.ts";
 import { sized } from "./plan/sizes.ts";
@@ -97,12 +98,13 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
       );
     }
     const { when } = item;
+    const length = lengthOf(item, fault, ["faults", i], report);
     return {
       id: item.id,
       fault: item.fault,
       atUs: "at" in when ? when.at.minUs : 0,
       ...("moment" in when ? { moment: { ...when.moment, nth: when.moment.nth.min } } : {}),
-      ...(item.for === undefined ? {} : { forUs: item.for.minUs }),
+      ...(length === undefined ? {} : { forUs: length.minUs }),
       params: params!,
     };
   });
@@ -110,6 +112,15 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
   const healAtUs = file.heal === undefined ? healAt(withinUs, faults, scenario.faults) : parseDuration(file.heal)!;
   const bootSeed = file["boot-seed"];
   return { operations, faults, healAtUs, ...(bootSeed !== undefined && { bootSeed }) };
+}
+
+/** The duration that `for` gives the item, or the fault's alias of that key. */
+function lengthOf(item: FaultItem, { lengthOption }: Fault, path: Path, report: Report): RangeUs | undefined {
+  const written: unknown = lengthOption && Object(item.item)[lengthOption];
+  if (typeof written !== "string") return item.for;
+  const range = parseRange(written)!;
+  requireSingleValue(range, [...path, lengthOption!], report);
+  return range;
 }
 
 function readOperation(raw: object, path: Path, report: Report): Op {

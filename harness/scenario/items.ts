@@ -288,7 +288,8 @@ function compileTrigger(read: ReadItem, cluster: Cluster, explicit: boolean, rep
   return { enumerate: { place: place === "before" ? "before" : "after" } };
 }
 
-function requireSingleValue({ minUs, maxUs }: RangeUs, path: Path, report: Report): void {
+/** Reports a range in an explicit scenario. */
+export function requireSingleValue({ minUs, maxUs }: RangeUs, path: Path, report: Report): void {
   if (minUs !== maxUs)
     report(path, "explicit", `an explicit scenario cannot have random values; write one duration such as ${formatUs(minUs)}`);
 }

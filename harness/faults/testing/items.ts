@@ -10,6 +10,7 @@ export interface JsonSchema {
   readonly description?: string;
   readonly enum?: readonly string[];
   readonly const?: unknown;
+  readonly examples?: readonly unknown[];
   readonly pattern?: string;
   readonly anyOf?: readonly JsonSchema[];
   readonly items?: JsonSchema;
@@ -50,7 +51,8 @@ const words = [
 /** Links, or the connections of faults that say so. */
 type Arrow = "->" | "<->";
 
-function value(schema: JsonSchema, cluster: Cluster, outer: Arrow = "->"): fc.Arbitrary<unknown> {
+/** Values that fit the schema, though not always the cluster. */
+export function value(schema: JsonSchema, cluster: Cluster, outer: Arrow = "->"): fc.Arbitrary<unknown> {
   const arrow = schema.description?.includes("<->") ? "<->" : outer;
   if (schema.anyOf !== undefined) {
     // Lists say more than numbers.
