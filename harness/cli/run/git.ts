@@ -1,34 +1,29 @@
 /** Reads from git which files have changed and which commit is checked out. */
 
-import { execFileSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "../usage.ts";
 
-function git(args: readonly string[], folder: string): string {
-  return execFileSync("git", args, { cwd: folder, encoding: "utf8", stdio: ["ignore", "pipe", "pipe"], maxBuffer: 2 ** 28 });
+/** `why`: the option or command that needs git. @throws UsageError, which quotes git, if the command fails */
+function git(args: readonly string[], folder: string, why: string): string {
+  const { status, stdout, stderr, error } = spawnSync("git", args, { cwd: folder, encoding: "utf8", maxBuffer: 2 ** 28 });
+  if (status === 0) return stdout;
+  if ((error as NodeJS.ErrnoException | undefined)?.code === "ENOENT")
+    throw new UsageError(`${why}: expected the command \`git\`, found none; install git`, "git");
+  const reason = (error?.message ?? stderr).trim().replace(/\s*\n\s*/g, "\n  ");
+  throw new UsageError(`${why}: expected a git repository in this folder, but \`git ${args[0]}\` failed:\n  ${reason}`, "git");
 }
 
 /** Undefined when the git command fails. */
 function tryGit(args: readonly string[], folder: string): string | undefined {
-  try {
-    return git(args, folder).trim();
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") throw error;
-    return undefined;
-  }
+  const { status, stdout } = spawnSync("git", args, { cwd: folder, encoding: "utf8" });
+  return status === 0 ? stdout.trim() : undefined;
 }
 
-/** The root of the repository. `why`: the option or command that needs git, for the error message. */
+/** The root of the repository, with symbolic links resolved. */
 function rootOf(folder: string, why: string): string {
-  let root: string | undefined;
-  try {
-    root = tryGit(["rev-parse", "--show-toplevel"], folder);
-  } catch {
-    throw new UsageError(`${why}: expected the command \`git\`, found none; install git`, "git");
-  }
-  if (root === undefined) throw new UsageError(`${why}: expected a git repository in this folder, found none`, "git");
-  return root;
+  return realpathSync(git(["rev-parse", "--show-toplevel"], folder, why).trim());
 }
 
 function commitOf(ref: string, folder: string): string | undefined {
@@ -38,6 +33,28 @@ function commitOf(ref: string, folder: string): string | undefined {
 function splitPaths(text: string): string[] {
   return text.split("\0").filter((path) => path !== "");
 }
+
+const modes = { link: "120000", submodule: "160000" } as const;
+
+/** The absolute paths of the tracked entries of this kind. */
+function entriesBelow(root: string, kind: keyof typeof modes, why: string): string[] {
+  return splitPaths(git(["ls-files", "-z", "--stage"], root, why))
+    .filter((line) => line.startsWith(`${modes[kind]} `))
+    .map((line) => join(root, line.slice(line.indexOf("\t") + 1)));
+}
+
+/** The absolute paths of the tracked files and submodules that differ from this commit, whatever `.gitmodules` tells git to ignore. */
+function differingFrom(commit: string, root: string, why: string): string[] {
+  const own = git(["diff", "--name-only", "--no-renames", "--ignore-submodules=none", "-z", commit, "--"], root, why);
+  // That option does not reach the submodules of a submodule.
+  const nested = entriesBelow(root, "submodule", why)
+    .filter((folder) => existsSync(join(folder, ".gitmodules")) && existsSync(join(folder, ".git")))
+    .flatMap((folder) => differingFrom("HEAD", folder, why));
+  return [...splitPaths(own).map((path) => join(root, path)), ...nested];
+}
+
+/** A shallow clone follows only one branch, so the command names all of them. */
+const fetchAll = 'git fetch --unshallow origin "+refs/heads/*:refs/remotes/origin/*"';
 
 /**
  * Files that differ from the last commit, or from the commit where this branch started from `ref`: changed, new or deleted, committed
@@ -53,15 +70,13 @@ export function changedFiles(folder: string, ref: string | undefined): readonly 
     throw new UsageError(
       existsSync(ref)
         ? `${option}: git has no commit with this name, but there is a file or folder; put files and folders before the options`
-        : `${option}: git has no commit with this name; fetch it first (in a shallow clone: git fetch --unshallow)`,
+        : `${option}: git has no commit with this name; fetch it first (in a shallow clone: ${fetchAll})`,
       "git",
     );
   }
   const from = ref === undefined ? commit : (tryGit(["merge-base", commit, "HEAD"], folder) ?? commit);
-  const changed = git(["diff", "--name-only", "--no-renames", "-z", from, "--"], root);
-  const untracked = git(["ls-files", "--others", "--exclude-standard", "-z"], root);
-  const real = realpathSync(root);
-  return [...new Set([...splitPaths(changed), ...splitPaths(untracked)])].map((path) => join(real, path));
+  const untracked = splitPaths(git(["ls-files", "--others", "--exclude-standard", "-z"], root, option));
+  return [...new Set([...differingFrom(from, root, option), ...untracked.map((path) => join(root, path))])];
 }
 
 /** All paths are absolute. */
@@ -74,16 +89,10 @@ export interface WorkTree {
   readonly links: readonly string[];
 }
 
-function linksBelow(root: string): string[] {
-  return splitPaths(git(["ls-files", "-z", "--stage"], root))
-    .filter((line) => line.startsWith("120000 "))
-    .map((line) => join(root, line.slice(line.indexOf("\t") + 1)));
-}
-
 /** The symbolic links that git tracks. There are none without git, or outside a repository. */
 export function trackedLinks(folder: string): string[] {
   try {
-    return linksBelow(realpathSync(rootOf(folder, "--watch")));
+    return entriesBelow(rootOf(folder, "--watch"), "link", "--watch");
   } catch (error) {
     if (error instanceof UsageError) return [];
     throw error;
@@ -91,12 +100,13 @@ export function trackedLinks(folder: string): string[] {
 }
 
 export function readWorkTree(folder: string): WorkTree {
-  const root = realpathSync(rootOf(folder, "--changed"));
+  const why = "--changed";
+  const root = rootOf(folder, why);
   const list = (...args: string[]): string[] =>
-    splitPaths(git(["ls-files", "-z", "--others", "--exclude-standard", ...args], root)).map((path) => join(root, path));
+    splitPaths(git(["ls-files", "-z", "--others", "--exclude-standard", ...args], root, why)).map((path) => join(root, path));
   return {
     root,
-    links: linksBelow(root),
+    links: entriesBelow(root, "link", why),
     ignored: list("--ignored", "--directory"),
     dockerfiles: list("--cached", "*Dockerfile*", "*Containerfile*"),
   };
@@ -118,7 +128,6 @@ export function headCommit(folder: string, apart: string): Commit {
   if (commit === undefined)
     throw new UsageError("seedquake trend: expected a commit to record the figures for, found none in this repository", "git");
   const [hash = "", date = "", subject = ""] = commit.split("\n");
-  const changed = splitPaths(git(["diff", "--name-only", "--no-renames", "-z", "HEAD", "--"], root));
   const own = join(realpathSync(folder), apart);
-  return { hash, date, subject, dirty: changed.some((path) => join(realpathSync(root), path) !== own) };
+  return { hash, date, subject, dirty: differingFrom("HEAD", root, "seedquake trend").some((path) => path !== own) };
 }

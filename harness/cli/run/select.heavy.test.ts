@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync, symlinkSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type InputsByFile, inputsOf } from "../../project/inputs.ts";
+import { covers, type InputsByFile, inputsOf } from "../../project/inputs.ts";
 import { bundleUserModules } from "../../project/user-modules.ts";
 import { summaryReporter } from "../../report/reporters/summary.ts";
 import { scenario, setting, suite } from "../../report/testing/sample.ts";
@@ -229,6 +229,57 @@ describe("--changed", () => {
     write("a b.yaml", "get: {}");
     const on = await inputsOf(["s.yaml"], await bundleUserModules(["s.yaml"], workloads));
     expect(affectedBy([join(home, "a b.yaml")], on)).toEqual(["s.yaml"]);
+  });
+
+  function commitAll(folder: string): void {
+    git("-C", folder, "init", "-q");
+    git("-C", folder, "add", ".");
+    git("-C", folder, "commit", "-qm", "next");
+  }
+
+  it.each(["all", "dirty", "untracked"])("sees edits and commits in submodules with `ignore = %s`", (ignore) => {
+    const gitmodules = (path: string) => `[submodule "${path}"]\npath = ${path}\nurl = ./${path}\nignore = ${ignore}\n`;
+    write("lib/inner/a.ts");
+    write("lib/.gitmodules", gitmodules("inner"));
+    write(".gitmodules", gitmodules("lib"));
+    for (const folder of ["lib/inner", "lib", "."]) commitAll(folder);
+    const isSeen = (file: string) => changedFiles(home, undefined).some((path) => covers({ path: join(home, file) }, path));
+    expect(changedFiles(home, undefined)).toEqual([]);
+    write("lib/inner/a.ts", "edited");
+    expect(isSeen("lib/inner/a.ts")).toBe(true);
+    commitAll("lib/inner");
+    expect(isSeen("lib/inner/a.ts")).toBe(true);
+    git("-C", "lib/inner", "checkout", "-q", "HEAD~");
+    write("lib/b.ts");
+    expect(isSeen("lib/b.ts")).toBe(true);
+    git("-C", "lib", "add", "b.ts");
+    git("-C", "lib", "commit", "-qm", "b");
+    expect(isSeen("lib/b.ts")).toBe(true);
+  });
+
+  it("quotes git if it refuses the repository, or fails later", () => {
+    commitAll(".");
+    write(".git/index", "damaged");
+    expect(() => changedFiles(home, undefined)).toThrow(/^--changed: .*`git ls-files` failed:\n {2}.*index/);
+    write(".git/config", "[core]\nrepositoryformatversion = 77\n");
+    expect(() => changedFiles(home, undefined)).toThrow(/`git rev-parse` failed:\n {2}.*77/);
+  });
+
+  it("names a command that fetches the base into a shallow clone", () => {
+    commitAll(".");
+    git("checkout", "-qb", "work");
+    write("a.ts");
+    commitAll(".");
+    git("clone", "-q", "--depth", "1", `file://${home}`, "clone");
+    const changed = () => changedFiles(join(home, "clone"), "origin/main");
+    const advice = /in a shallow clone: (.*)\)$/;
+    expect(changed).toThrow(advice);
+    try {
+      changed();
+    } catch (error) {
+      execFileSync("sh", ["-c", advice.exec((error as Error).message)![1]!], { cwd: "clone", stdio: "pipe" });
+    }
+    expect(changed()).toEqual([join(home, "clone/a.ts")]);
   });
 
   it("says what is missing: a repository, a commit, a ref; or that a path was taken for one", async () => {
