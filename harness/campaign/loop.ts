@@ -109,7 +109,7 @@ function* runSeeds(course: Course, options: CampaignOptions): Steps<Ran> {
   const made = totals.runs;
   // After an interrupt, runs before the one that ended the campaign may be missing.
   const endedEarly = end === undefined ? Number.isFinite(lastOf(recorded)) : made >= end;
-  if (!endedEarly && options.shard === undefined) yield* course.makeUpRuns.addTo(totals);
+  if (!endedEarly && options.shard === undefined) yield* course.makeUpRuns.addTo(totals, seeds.baseSeed);
   return { made, endedEarly };
 }
 

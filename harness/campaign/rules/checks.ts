@@ -55,7 +55,7 @@ export const unmeasuredLimits: Rule = ({ scenario }, totals) => {
     if (first === undefined) continue;
     const why = first.resumption.kind === "untested" ? first.resumption.reason : "its lost writes could not be counted";
     const more = others.length === 0 ? "" : `, nor for ${countOf(others.length, "other row")}`;
-    const advice = first.seed === undefined ? "make more runs, from seed 1" : "remove that cause, or the limit";
+    const advice = first.seed === undefined ? "make more runs" : "remove that cause, or the limit";
     return { code: "nothing-checked", reason: `${prefix} for the row "${first.label}" (${why})${more}; ${advice}` };
   }
   return undefined;
@@ -90,7 +90,7 @@ function isRequired(row: Disruption, { metrics }: CampaignTotals): boolean {
 function whyUnmeasured({ metrics }: CampaignTotals): string {
   const rows = (metrics.search?.disruptions ?? []).filter(({ seed }) => seed !== undefined);
   if (rows.length === 0)
-    return `no run had a standard disruption; run from seed 1 with the default strategy. They also need ${describeNeeds("disruptions")}`;
+    return `no run had a standard disruption; use the default strategy. They also need ${describeNeeds("disruptions")}`;
   if (rows.every(({ resumption }) => resumption.kind === "untested"))
     return "no standard disruption could be tested; remove the cause that their table gives, or the limit";
   return "no lost writes could be counted; use a workload that reads all its writes at the end, such as `records`, or remove the limit";

@@ -1,4 +1,7 @@
-/** Adds runs for the standard disruptions that were skipped, because an earlier one of their run had failed or taken too long. */
+/**
+ * Adds runs for the standard disruptions that were skipped, because an earlier one of their run had failed or taken too long, or because
+ * the campaign began after their seeds.
+ */
 
 import { makeUpSeedOf, namesInOrder } from "../../check/servers/disruptions.ts";
 import type { Run } from "../../run/run.ts";
@@ -31,12 +34,27 @@ export class MakeUpRuns {
   }
 
   /** Makes the runs that are still missing after the requested ones, and adds all to `totals`. */
-  *addTo(totals: CampaignTotals): Steps<void> {
-    if (!this.needsAllRows(totals)) return;
-    for (const run of yield* this.run(totals)) {
-      totals.add(run);
-      this.options.onRun?.(run);
+  *addTo(totals: CampaignTotals, baseSeed: number): Steps<void> {
+    const hasEnded = this.scenario.limits.some(isOfDisruptions) && (yield* this.addFirstSeeds(totals, baseSeed));
+    if (hasEnded || !this.needsAllRows(totals)) return;
+    for (const run of yield* this.run(totals)) this.add(run, totals);
+  }
+
+  private add(run: Run, totals: CampaignTotals): void {
+    totals.add(run);
+    this.options.onRun?.(run);
+  }
+
+  /** A limit needs every row, and only the first seeds are sure to have them. Returns whether a run has ended the campaign. */
+  private *addFirstSeeds(totals: CampaignTotals, baseSeed: number): Steps<boolean> {
+    const lacksRow = (): boolean => totals.metrics.search?.disruptions?.some(({ seed }) => seed === undefined) ?? true;
+    for (let seed = 1; seed < baseSeed && lacksRow(); seed++) {
+      const run = yield* this.runOf(seed);
+      if (run?.search?.disruptions === undefined) break;
+      this.add({ ...run, search: { ...run.search, makeUpRuns: 1 } }, totals);
+      if (this.options.bail === true && isFailure(this.scenario, run)) return true;
     }
+    return false;
   }
 
   private completesServiceTable(runs: number): boolean {

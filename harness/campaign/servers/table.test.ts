@@ -84,7 +84,7 @@ describe("skipped rows", () => {
       const from = names.indexOf(madeUpBy(seed) as never);
       return () => [runOf(...names.slice(from, from + 2).map((name) => rowWith({ name, seed })))];
     };
-    const steps = new MakeUpRuns({ batch }, scenario, {}).addTo(totals);
+    const steps = new MakeUpRuns({ batch }, scenario, {}).addTo(totals, 1);
     for (let step = steps.next(); !step.done; ) step = steps.next(step.value());
     return begun;
   }
@@ -101,7 +101,7 @@ describe("skipped rows", () => {
     let isInterrupted = false;
     const batch = () => () => [runOf(...names.map((name) => rowWith({ name })))];
     const runs = new MakeUpRuns({ batch }, { ...scenario, services: [] }, { bail, interrupted: () => isInterrupted });
-    for (const steps of [runs.runEarly(totals, 5), runs.addTo(totals)]) {
+    for (const steps of [runs.runEarly(totals, 5), runs.addTo(totals, 1)]) {
       expect(totals.runs).toBe(1);
       for (let step = steps.next(); !step.done; ) step = steps.next(step.value());
       isInterrupted = true;
@@ -111,5 +111,33 @@ describe("skipped rows", () => {
 
   it("get none in a short campaign without a limit", () => {
     expect(makeUp("", first)).toEqual([]);
+  });
+});
+
+describe("a campaign that begins after the table's seeds", () => {
+  const names = ["kill", "stop-all"] as const;
+  const { seed: _, ...unmade } = untested();
+  const tableRun = (seed: number) => ({
+    ...runOf(...names.map((name, i) => (i + 1 === seed ? { ...losing(0, seed), name } : { ...unmade, name }))),
+    seed,
+  });
+
+  function added(limits: string, baseSeed: number, ...runs: Run[]) {
+    const scenario = scenarioOf(limits);
+    const totals = emptyTotals(prepare(scenario, catalogue));
+    for (const run of runs) totals.add(run);
+    const seeds: number[] = [];
+    const batch = (task: { firstSeed: number }) => () => [tableRun(task.firstSeed)];
+    const steps = new MakeUpRuns({ batch }, scenario, { onRun: ({ seed }) => seeds.push(seed) }).addTo(totals, baseSeed);
+    for (let step = steps.next(); !step.done; ) step = steps.next(step.value());
+    expect(totals.metrics.search?.makeUpRuns ?? 0).toBe(seeds.length);
+    return seeds;
+  }
+
+  it("runs those seeds too, as far as a limit lacks their rows", () => {
+    expect(added("lost-writes: 0", 50, runWith({ seed: 50 }))).toEqual([1, 2]);
+    expect(added("lost-writes: 0", 2, tableRun(2))).toEqual([1]);
+    expect(added("lost-writes: 0", 50, runOf(losing(0, 50)))).toEqual([]);
+    expect(added("", 50, runWith({ seed: 50 }))).toEqual([]);
   });
 });
