@@ -27,42 +27,11 @@ function scenarioOf({ system, plan, workload = "key-value", fault = "kill" }: Ki
   });
 }
 
-export class Project {
+/** A temporary folder in which git and seedquake run. */
+export class Repository {
   /** It holds the project and its copies. */
   readonly parent = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-contract-")));
   readonly folder = join(this.parent, "project");
-  private readonly kind: Kind;
-
-  constructor(kind: Kind) {
-    this.kind = kind;
-  }
-
-  /** Commits the correct system. */
-  async create(): Promise<void> {
-    this.write("package.json", '{ "type": "module" }');
-    this.write("package-lock.json", "{}");
-    this.write(".gitignore", "images.tar\nout\nreports\n");
-    this.write(scenarioFile, scenarioOf(this.kind));
-    this.write("scenarios/other.yaml", "protocol: raft\nworkload: { register: { operations: 6, within: 2s } }\nruns: 1\n");
-    for (const [name, text] of Object.entries(this.kind.files)) this.write(name, text);
-    this.edit();
-    if (this.kind.needsImage) await writeImage(this.folder);
-    this.git("init", "-q");
-    this.git("add", ".");
-    this.git("commit", "-qm", "first");
-  }
-
-  /** Returns to that commit, and keeps the reports. */
-  reset(): void {
-    this.git("checkout", "-q", ".");
-    this.git("clean", "-qfd");
-  }
-
-  /** Replaces the earlier edits. */
-  edit(...edits: readonly Edit[]): void {
-    const [name, contents] = this.kind.edited;
-    this.write(name, contents(edits.join() || "none", this.folder));
-  }
 
   write(name: string, contents: string | Buffer): void {
     mkdirSync(dirname(join(this.folder, name)), { recursive: true });
@@ -93,8 +62,48 @@ export class Project {
     rmSync(this.parent, { recursive: true, force: true });
   }
 
-  private git(...args: readonly string[]): void {
+  git(...args: readonly string[]): void {
     const settings = ["user.name=x", "user.email=x@example.org", "commit.gpgsign=false"];
     execFileSync("git", [...settings.flatMap((one) => ["-c", one]), ...args], { cwd: this.folder, stdio: "pipe" });
+  }
+
+  commit(subject: string): void {
+    this.git("add", ".");
+    this.git("commit", "--allow-empty", "-qm", subject);
+  }
+}
+
+export class Project extends Repository {
+  private readonly kind: Kind;
+
+  constructor(kind: Kind) {
+    super();
+    this.kind = kind;
+  }
+
+  /** Commits the correct system. */
+  async create(): Promise<void> {
+    this.write("package.json", '{ "type": "module" }');
+    this.write("package-lock.json", "{}");
+    this.write(".gitignore", "images.tar\nout\nreports\n");
+    this.write(scenarioFile, scenarioOf(this.kind));
+    this.write("scenarios/other.yaml", "protocol: raft\nworkload: { register: { operations: 6, within: 2s } }\nruns: 1\n");
+    for (const [name, text] of Object.entries(this.kind.files)) this.write(name, text);
+    this.edit();
+    if (this.kind.needsImage) await writeImage(this.folder);
+    this.git("init", "-q");
+    this.commit("first");
+  }
+
+  /** Returns to that commit, and keeps the reports. */
+  reset(): void {
+    this.git("checkout", "-q", ".");
+    this.git("clean", "-qfd");
+  }
+
+  /** Replaces the earlier edits. */
+  edit(...edits: readonly Edit[]): void {
+    const [name, contents] = this.kind.edited;
+    this.write(name, contents(edits.join() || "none", this.folder));
   }
 }
