@@ -10,7 +10,7 @@ export const benchmarks: Readonly<Record<string, string>> = {
   check: "the time to check histories of up to a million operations",
   stories: "how many stories of mutants show the faulty step",
   invariants: "how many mutants the suggested invariants find",
-  baseline: "how well a baseline tells a new bug from a known one",
+  baseline: "whether a known bug hides a second one, or causes false alarms",
   regressions: "how many saved regressions still fail after edits that leave their bugs",
   forecast: "how well the forecast predicts that more seeds will find a bug",
   "start-up": "the duration of short commands, compared with an empty Node.js process",

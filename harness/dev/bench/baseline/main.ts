@@ -1,137 +1,95 @@
 /**
- * How well a baseline tells bugs apart. Each group below has mutants of one protocol that violate the same check in its general scenario.
- * One is recorded in a baseline, and the gate then judges the others, the same mutant from other base seeds, and the same mutant with longer
- * timers. The figures for 0.5.0 come from the same campaigns with entries as that release wrote them, which have no example.
- * Arguments name protocols; default: all.
+ * Whether a known bug hides a second one, and whether it causes false alarms. A mutant of an included protocol is recorded in a baseline.
+ * The gate then judges commits that add a second mutant to it, harmless edits, and unchanged code. Inconclusive counts as not green.
+ * CPU times cover the runs, the shrinking and the comparison, but not the start of a command or its reports.
+ *
+ * Arguments name protocols, or one of the two sets below; default: building.
+ * --against CHECKOUT: also measures that built checkout, whose results are cached in node_modules/.cache.
+ * --only: measures nothing but that checkout.
  */
 
-import { protocols } from "../../../../protocols/index.ts";
-import type { Campaign } from "../../../campaign/campaign.ts";
-import { ThisThread } from "../../../campaign/executors/this-thread.ts";
-import { withEvidence } from "../../../campaign/findings/known-bugs.ts";
-import { runCampaign } from "../../../campaign/run-campaign.ts";
-import { harshScenario } from "../../../campaign/studies/mutants.ts";
-import { faults } from "../../../faults/index.ts";
-import { readCases } from "../../../project/load.ts";
-import type { Context, Protocol } from "../../../protocol.ts";
-import {
-  type BaselineEntry,
-  baselineText,
-  compareWithBaseline,
-  failuresOf,
-  readBaseline,
-  updateBaseline,
-} from "../../../report/baseline.ts";
-import type { Catalogue } from "../../../scenario/index.ts";
-import { workloads } from "../../../workloads/index.ts";
+import { spawn } from "node:child_process";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { createInterface } from "node:readline";
+import { parseArgs } from "node:util";
+import { globSync } from "tinyglobby";
 import { row } from "../common.ts";
+import type { Trial } from "./trials.ts";
 
-/** The mutants that fail within a few runs. The thresholds of the comparison were chosen on the first six groups. */
-const groups: Readonly<Record<string, string>> = {
-  "lock-ticket": "forgets-the-holder takes-silence-for-death closes-whosever-ticket lease-counted-from-the-answer",
-  "load-balancer": "never-counts-down counts-down-twice keeps-the-load-of-the-dead never-times-out",
-  paxos: "half-is-a-quorum promises-counted-as-messages no-proposal-numbers one-acceptance-decides",
-  "file-system": "waits-for-a-majority accepts-old-versions appends-at-its-own-end acknowledges-unsynced",
-  raft: "local-reads reads-before-no-op read-quorum-too-small",
-  "chain-replication": "reads-without-lease head-answers new-tail-reads-at-once",
-  "stream-processor": "keeps-a-later-offset does-not-retry-commits reuses-transaction-ids commits-twice",
-  "lock-token": "token-never-expires hands-out-at-once takes-it-back-from-anybody",
-  "multi-paxos": "promise-not-persisted acceptance-is-no-promise accepts-below-its-promise",
-  "two-phase-commit": "tells-before-it-logs acknowledges-before-it-logs takes-promises-for-decisions",
+/** The gate was developed with the first set, so only the second one predicts how it does with other code. */
+const sets: Readonly<Record<string, string>> = {
+  building: "abd-register cache cassandra chain-replication file-system load-balancer multi-paxos paxos stream-processor",
+  "set-aside":
+    "ben-or failure-detector floodset lock-consensus lock-redis lock-ticket lock-token mapreduce service-registry raft",
 };
-
-/** Less than the defaults, so that the benchmark takes minutes. */
-const effort = { runs: 20, shrinkRuns: 600, analyses: false };
-const baseSeeds = [1, 1_001, 2_001];
-const timerFactor = 1.1;
-
-interface Subject {
-  readonly catalogue: Catalogue;
-  readonly campaign: Campaign;
-}
-
-function withLongerTimers(ctx: Context): Context {
-  const setTimer: Context["setTimer"] = (name, afterMs, data) => ctx.setTimer(name, afterMs * timerFactor, data);
-  return new Proxy(ctx, {
-    get(target, key) {
-      const value: unknown = key === "setTimer" ? setTimer : Reflect.get(target, key);
-      return typeof value === "function" ? value.bind(target) : value;
-    },
-  });
-}
-
-/** The mutant takes the place of the protocol's code, as a user's bug does. Shrinking would otherwise get help from the correct code. */
-async function run(protocol: Protocol, name: string, baseSeed: number, edit = (ctx: Context): Context => ctx): Promise<Subject> {
-  const { create, createClient = protocol.createClient } = protocol.mutants.find((mutant) => mutant.name === name)!;
-  const edited: Protocol = {
-    ...protocol,
-    create: (ctx, options) => create(edit(ctx), options),
-    ...(createClient && { createClient }),
-  };
-  const catalogue = { protocols: [edited], workloads, faults };
-  const general = readCases(`scenarios/${harshScenario(protocol.name)}`, catalogue).find(({ mutant }) => mutant === undefined)!;
-  const scenario = { ...general, strategy: "random" as const, limits: [] };
-  return { catalogue, campaign: await runCampaign(new ThisThread(catalogue), scenario, catalogue, { baseSeed, ...effort }) };
-}
-
-const examine = ({ catalogue, campaign }: Subject, entries: readonly BaselineEntry[], records: boolean): Promise<Campaign> =>
-  withEvidence(new ThisThread(catalogue), catalogue, campaign, entries, records);
-
-const record = async (subject: Subject): Promise<readonly BaselineEntry[]> =>
-  readBaseline(baselineText(updateBaseline([], [await examine(subject, [], true)])), "baseline.json");
-
-async function failsGate(subject: Subject, entries: readonly BaselineEntry[]): Promise<boolean> {
-  return compareWithBaseline("baseline.json", [await examine(subject, entries, false)], entries, false).known.size === 0;
-}
 
 const titles = {
-  swap: "another bug of the same check",
-  seed: "the same bug, another base seed",
-  timers: "the same bug, longer timers",
+  pair: "a second bug: not green",
+  sameCheck: "  of those, with no other check",
+  harmless: "a harmless edit: green",
+  unchanged: "unchanged, the same seeds: green",
+  otherSeeds: "unchanged, other seeds: green",
 };
-const totals = new Map(Object.values(titles).map((title) => [title, { of: 0, now: 0, released: 0, unlisted: 0 }]));
 
-async function judge(title: string, what: string, entries: readonly BaselineEntry[], subject: Subject): Promise<void> {
-  if (entries.length === 0 || subject.campaign.verdict !== "violation") return row(what, "skipped", "a campaign found nothing");
-  const total = totals.get(title)!;
-  const fails = await failsGate(subject, entries);
-  const isUnlisted = failuresOf(subject.campaign).some(({ check }) => !entries.some((entry) => entry.check === check));
-  total.of++;
-  if (fails) total.now++;
-  if (isUnlisted) total.unlisted++;
-  if (
-    await failsGate(
-      subject,
-      entries.map(({ example: _example, ...entry }) => entry),
-    )
-  )
-    total.released++;
-  if (fails !== (title === titles.swap))
-    console.log(`  ${title}: ${what} ${fails ? "fails" : "passes"}${isUnlisted ? " (unlisted check)" : ""}`);
-}
+const isPair = ({ kind }: Trial): boolean => kind === "pair" || kind === "sameCheck";
+const isWanted = (trial: Trial): boolean => isPair(trial) === (trial.verdict !== "green");
 
-const named = process.argv.slice(2);
-for (const [name, list] of Object.entries(groups)) {
-  if (named.length > 0 && !named.includes(name)) continue;
-  console.log(name);
-  const protocol = protocols.find((one) => one.name === name)!;
-  const recorded: { mutant: string; subject: Subject; entries: readonly BaselineEntry[] }[] = [];
-  for (const mutant of list.split(" ")) {
-    const subjects: Subject[] = [];
-    for (const baseSeed of baseSeeds) subjects.push(await run(protocol, mutant, baseSeed));
-    const retimed = await run(protocol, mutant, baseSeeds[0]!, withLongerTimers);
-    for (const [i, subject] of subjects.entries()) {
-      const entries = await record(subject);
-      if (i === 0) recorded.push({ mutant, subject, entries });
-      for (const other of subjects.filter((one) => one !== subject))
-        await judge(titles.seed, `${mutant} from ${subject.campaign.baseSeed}, then ${other.campaign.baseSeed}`, entries, other);
-      await judge(titles.timers, `${mutant} from ${subject.campaign.baseSeed}`, entries, retimed);
-    }
+/** Each build has a process of its own, so that neither warms up or slows down the other. */
+async function measure(checkout: string, protocols: readonly string[]): Promise<Trial[]> {
+  const args = [join(import.meta.dirname, "trials.js"), checkout, ...protocols];
+  const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
+  const closed = once(child, "close");
+  const trials: Trial[] = [];
+  for await (const line of createInterface({ input: child.stdout })) {
+    const trial = JSON.parse(line) as Trial;
+    trials.push(trial);
+    if (trial.kind === "recording") console.error(`${checkout}: ${trial.what}`);
+    if (!isWanted(trial)) console.error(`  ${trial.verdict}: ${trial.what}`);
   }
-  for (const { mutant, entries } of recorded)
-    for (const other of recorded.filter((one) => one.mutant !== mutant))
-      await judge(titles.swap, `${mutant}, then ${other.mutant}`, entries, other.subject);
+  if ((await closed)[0] !== 0) throw new Error(`the trials with ${checkout} failed`);
+  return trials;
 }
-console.log("\nfails the gate:");
-for (const [title, { of, now, released, unlisted }] of totals)
-  row(title, `${now} of ${of}`, `0.5.0: ${released}; ${unlisted} also violate a check that the baseline does not list`);
+
+/** The results stay valid until that build, the trials or their inputs change. */
+async function measureOnce(checkout: string, protocols: readonly string[]): Promise<Trial[]> {
+  const inputs = protocols.flatMap((name) => [`protocols/${name}/**/*.ts`, `scenarios/${name}-harsh.yaml`]);
+  const files = globSync([...inputs, "harness/dev/bench/baseline/*.ts"], { ignore: ["**/*.test.ts", "**/main.ts"] }).sort();
+  const hash = createHash("sha256").update(protocols.join());
+  for (const file of [join(checkout, "dist/bundle/seedquake.js"), ...files]) hash.update(readFileSync(file));
+  const cached = `node_modules/.cache/seedquake-bench/baseline-${hash.digest("hex")}.json`;
+  if (!existsSync(cached)) {
+    const trials = await measure(checkout, protocols);
+    mkdirSync(dirname(cached), { recursive: true });
+    writeFileSync(cached, JSON.stringify(trials));
+  }
+  return JSON.parse(readFileSync(cached, "utf8")) as Trial[];
+}
+
+function printTotals(name: string, trials: readonly Trial[]): void {
+  console.log(`\n${name}`);
+  for (const [kind, title] of Object.entries(titles)) {
+    const some = trials.filter((trial) => (kind === "pair" ? isPair(trial) : trial.kind === kind));
+    const counts = ["green", "new", "inconclusive"].map(
+      (word) => `${some.filter(({ verdict }) => verdict === word).length} ${word}`,
+    );
+    row(title, `${some.filter(isWanted).length} of ${some.length}`, counts.join(", "));
+  }
+  const seconds = (some: readonly Trial[]): string => `${some.reduce((sum, trial) => sum + trial.cpuSeconds, 0).toFixed(0)} s`;
+  const parts = [
+    `${seconds(trials.filter(({ kind }) => kind === "recording"))} to record`,
+    `${seconds(trials.filter(isPair))} with a second bug`,
+    `${seconds(trials.filter((trial) => trial.kind !== "recording" && !isPair(trial)))} without`,
+  ];
+  row("CPU time", seconds(trials), parts.join(", "));
+}
+
+const { values, positionals } = parseArgs({
+  options: { against: { type: "string" }, only: { type: "boolean" } },
+  allowPositionals: true,
+});
+const protocols = (positionals.length > 0 ? positionals : ["building"]).flatMap((word) => (sets[word] ?? word).split(" "));
+if (values.against !== undefined) printTotals(values.against, await measureOnce(values.against, protocols));
+if (values.against === undefined || values.only !== true) printTotals("this build", await measure(".", protocols));
