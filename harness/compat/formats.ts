@@ -4,7 +4,7 @@
  */
 
 /** The format of new counterexamples of apps and programs. */
-export const latestFormat = 9;
+export const latestFormat = 10;
 
 /** Each earlier behaviour, with the last format that has it. `npm run docs` copies the comments into docs/reference/formats.md. */
 const lastFormatWith = {

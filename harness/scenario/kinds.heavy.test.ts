@@ -84,7 +84,7 @@ const explicit = ["format: 1", "seed: 1", "plan: []"];
 const lines = (...texts: string[]): string => of("all", ...texts);
 
 const keys: Readonly<Record<string, Kind>> = {
-  format: [lines(...explicit), lines("format: 10", "seed: 1", "plan: []"), lines("format: 1"), lines("format: yes")],
+  format: [lines(...explicit), lines("format: 11", "seed: 1", "plan: []"), lines("format: 1"), lines("format: yes")],
   description: [lines("description: of leaders"), lines("description: 5"), lines("description: [a]"), lines("descripton: a")],
   aliases: [
     lines("aliases: [old-name]"),
@@ -309,10 +309,10 @@ test("every key of a file", () => {
   expect(messagesOf(keys)).toMatchInlineSnapshot(`
     "
     format
-      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, found the number 10.
+      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, found the number 11.
       3:1: format: an explicit scenario (format: 1) needs the key "seed"; add it, or remove "format".
       3:1: format: an explicit scenario (format: 1) needs the key "plan"; add it, or remove "format".
-      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, found the text "yes".
+      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, found the text "yes".
     description
       3:14: description: expected text, found the number 5.
       3:14: description: expected text, found a list.
@@ -505,19 +505,19 @@ test("every key of a file", () => {
       4:7: seed: expected a whole number such as 408, found the number 1.5.
       4:7: seed: expected a whole number such as 408, found the text "one".
     boot-seed
-      3:1: boot-seed: only an explicit scenario has this key; add "format: 9", or remove the key.
+      3:1: boot-seed: only an explicit scenario has this key; add "format: 10", or remove the key.
       6:12: boot-seed: expected a whole number such as 2, found the number 1.5.
       6:12: boot-seed: expected a whole number such as 2, found the text "one".
     heal
-      3:1: heal: only an explicit scenario has this key; add "format: 9", or remove the key.
+      3:1: heal: only an explicit scenario has this key; add "format: 10", or remove the key.
       6:7: heal: expected a duration such as 500ms or 2s, found the number 3; write 3s or 3ms.
       6:7: heal: expected a duration such as 500ms or 2s, found the text "soon".
     inputs
       6:32: inputs.files: expected a map, found a list.
       6:1: inputs.processor: missing; expected text.
-      3:1: inputs: only an explicit scenario has this key; add "format: 9", or remove the key.
+      3:1: inputs: only an explicit scenario has this key; add "format: 10", or remove the key.
     plan
-      3:1: plan: only an explicit scenario has this key; add "format: 9", or remove the key.
+      3:1: plan: only an explicit scenario has this key; add "format: 10", or remove the key.
       5:26: plan[0].client: there is no client "c9"; expected one of c1, c2, c3.
       5:8: plan[0].f: expected the name of the operation, such as "f: write", found nothing.
     "
