@@ -407,16 +407,15 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
       return;
     }
     const seed = task.firstSeed + i;
-    const { step } = task;
+    const { step, knownStalls } = task;
     if (step?.kind === "repetition") runs.push(runAgain(prepared, seed));
     if (step?.kind === "divergence") runs.push(checkRepetition(prepared, step.first, step.second));
     if (step !== undefined) return;
     const startMs = nowMs();
     const onRecording = ({ findings = {} }: PlayedRecording): void => prepared.learn?.(seed, findings);
-    const run = markBrokenSetUp(
-      prepared,
-      unlessLeaked(runUnlessKnown(prepared, seed, { plan, reuses: "boot", onRecording }, task.knownStalls)),
-    );
+    const options = { plan, reuses: "boot", onRecording } as const;
+    const made = knownStalls?.length ? runUnlessKnown(prepared, seed, options, knownStalls) : runOnce(prepared, seed, options);
+    const run = markBrokenSetUp(prepared, unlessLeaked(made));
     const tookMs = nowMs() - startMs;
     if (i === 0) isFirstTooLong = tookMs >= (task.maxRepeatedMs ?? Number.POSITIVE_INFINITY);
     // A run that does not repeat has kept its trace.

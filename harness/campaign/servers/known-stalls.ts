@@ -34,8 +34,7 @@ export function knownStallsAfter(known: KnownStalls, { failureGroups, hasMistake
 }
 
 /** Like `runOnce`. */
-export function runUnlessKnown(prepared: Prepared, seed: number, options: RunOptions, known: KnownStalls = []): Run {
-  if (known.length === 0) return runOnce(prepared, seed, options);
+export function runUnlessKnown(prepared: Prepared, seed: number, options: RunOptions, known: readonly string[]): Run {
   const shortWait = { hasExpired: false };
   const short = runOnce(prepared, seed, { ...options, shortWait });
   if (!shortWait.hasExpired) return short;
