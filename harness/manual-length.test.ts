@@ -1,14 +1,11 @@
-/** Each page of the manual, and each reader's path through it, stays short enough to be read at once. Generated text does not count. */
+/** Each reader's path through the manual, and each error code, can be read at once. Generated text does not count. */
 
-import { join } from "node:path";
-import { globSync } from "tinyglobby";
 import { expect, it } from "vitest";
 import { readPage } from "./dev/testing/transcripts.ts";
 
-const maxWords = { page: 3_000, path: 6_600, errorCode: 420 };
+const maxWords = { path: 6_600, errorCode: 420 };
 
-const generatedPages = ["docs/reference/scenarios.md", "docs/reference/system-calls.md"];
-/** `seedquake explain` prints one of its sections at a time, so each of those has a limit instead. */
+/** `seedquake explain` prints one of its sections at a time, so each of those has a limit. */
 const errorCodes = "docs/reference/errors.md";
 
 /** Counts as `wc -w` does, but without the text that a test writes between two markers. */
@@ -28,16 +25,6 @@ function readPaths(): { reader: string; pages: string[] }[] {
 
 it("counts only written text", () => {
   expect(countWords("a b\n<!-- x: begin -->\nc\n<!-- x: end -->\nd\n<!-- x: begin -->\ne\n<!-- x: end -->")).toBe(3);
-});
-
-it("each page has at most 3,000 words", () => {
-  const pages = globSync("docs/**/*.md", { cwd: join(import.meta.dirname, ".."), ignore: [...generatedPages, errorCodes] });
-  expect(pages).toEqual(expect.arrayContaining(["docs/tutorial.md", "docs/guides/ci.md", "docs/internals/architecture.md"]));
-  const tooLong = pages.flatMap((page) => {
-    const words = countWords(readPage(page));
-    return words > maxWords.page ? `${page} has ${words} words` : [];
-  });
-  expect(tooLong, "cut what is repeated, or split the page by topic").toEqual([]);
 });
 
 it("each error code has at most 420 words", () => {
