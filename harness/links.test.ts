@@ -53,7 +53,7 @@ describe("the link check", () => {
 
   it("rejects a missing file and a missing heading", () => {
     const targets = ["../README.md#limits", "../README.md#no-such-heading", "CHANGELOG.md", "#no-such-heading"];
-    expect(targets.map((target) => resolves("docs/tutorial.md", target))).toEqual([true, false, false, false]);
+    expect(targets.map((target) => resolves("docs/web-race-tutorial.md", target))).toEqual([true, false, false, false]);
   });
 });
 

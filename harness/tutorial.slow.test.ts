@@ -1,5 +1,5 @@
 /**
- * Follows docs/tutorial.md in an empty folder: saves its files, applies its diff and runs its commands, which need the npm registry.
+ * Follows docs/web-race-tutorial.md in an empty folder: saves its files, applies its diff and runs its commands, which need the npm registry.
  * The output that it shows must be what those commands print. `npm run docs` rewrites that output.
  */
 
@@ -12,7 +12,7 @@ import { blocksOf, expectShown } from "./dev/testing/transcripts.ts";
 import { applyDiff, runCommand } from "./dev/testing/tutorials.ts";
 
 const root = join(import.meta.dirname, "..");
-const tutorial = "docs/tutorial.md";
+const tutorial = "docs/web-race-tutorial.md";
 const folder = mkdtempSync(join(tmpdir(), "seedquake-tutorial-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
