@@ -27,6 +27,7 @@ export const codes = [
   "goal-not-reached",
   "stale",
   "not-judged",
+  "not-attributed",
   "fault-model-exceeded",
   "green",
   "found-as-expected",

@@ -12,8 +12,8 @@ import type { SimulationCosts } from "../worlds/reasons.ts";
 import type { Scenario, ScenarioHead } from "../worlds/scenario.ts";
 import type { Discoveries } from "./discoveries.ts";
 import type { Distinct } from "./distinct.ts";
-import type { Evidence, Example } from "./findings/evidence.ts";
-import type { Unusable } from "./findings/saved-runs.ts";
+import type { Evidence, Example, Finding, FindingNote } from "./findings/evidence.ts";
+import type { Unusable } from "../scenario/saved-runs.ts";
 import type { CoveredFile } from "./servers/coverage.ts";
 
 export type { Failure };
@@ -56,6 +56,11 @@ export interface Campaign {
   readonly discoveries?: Discoveries;
   /** With a baseline: how the failures compare with its known bugs, by their seeds. Absent for those that were not compared. */
   readonly evidence?: ReadonlyMap<number | string, Evidence>;
+  /** With a baseline: all that its failing runs violate. */
+  readonly findings?: readonly Finding[];
+  readonly findingNotes?: readonly FindingNote[];
+  /** With a baseline that has other seeds: set if those were run again, and have given exactly the recorded runs. */
+  readonly isUnchanged?: true;
   /** With a baseline: what the counterexamples of executables do now, for known bugs that no seed has shown. */
   readonly searches?: ReadonlyMap<Example, NearbySearch | Unusable>;
   /** With a baseline that has other seeds: the figures that those give now. */
@@ -95,6 +100,8 @@ export interface Campaign {
     readonly simulations?: SimulationCosts;
   };
 }
+
+export type ExaminedCampaign = Campaign & { readonly findings: readonly Finding[] };
 
 /** What the seeds of a baseline give on the current system, as far as they were run again. */
 interface Remeasured {

@@ -1,5 +1,6 @@
 /** What reports need from the command line: the catalogue, the output folder, colours. */
 
+import { recordOf, withStableCrashPoints } from "../run/failure/regression.ts";
 import { alertsDemand } from "../alerts/monitoring/checker.ts";
 import { alertsCheck } from "../alerts/monitoring/settings.ts";
 import type { Campaign } from "../campaign/campaign.ts";
@@ -67,6 +68,8 @@ export function setting(catalogue: Catalogue, outDir: string, failures: readonly
         violation === undefined ? [] : [`${violation.check} is violated: ${violation.sentence}`],
       );
     },
+    recordOf: (origin, { scenario, violation, run }) =>
+      recordOf(origin, withStableCrashPoints(scenario, run.trace, catalogue), violation, catalogue),
     demands: (scenario, check) => demandsOf(scenario, check, catalogue),
     breaks: ({ protocol, mutant }) =>
       catalogue.protocols.find(({ name }) => name === protocol)?.mutants.find(({ name }) => name === mutant)?.breaks,

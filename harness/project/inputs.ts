@@ -8,7 +8,7 @@ import { ancestorsOf, isTooWide, realPathOf, reportFolders } from "../hosts/comm
 import { type InputPath, type Inputs, joinInputs } from "../scenario/inputs.ts";
 import { type OwnFiles, ownPath, textsOf } from "../scenario/user-files.ts";
 import { importsOf } from "./imports.ts";
-import { namedBy } from "./load.ts";
+import { namedBy, originsIn } from "./load.ts";
 import { placesOf } from "./places.ts";
 
 /** By scenario file. A suite has no entry, and is an input of the files that it lists. */
@@ -129,7 +129,13 @@ function completed(file: string, inputs: Inputs): Inputs {
 export async function inputsOf(given: readonly string[], own: OwnFiles | undefined, builtIn?: string): Promise<InputsByFile> {
   const members = new Map(given.map((file) => [file, namedBy(file)]));
   const files = new Set([...members].flatMap(([file, listed]) => (listed.length > 0 ? listed : file)));
-  const named = [...files].map((file) => ({ file, ...namedIn(file, own, builtIn) }));
+  const origins = new Map(given.flatMap((file) => [...originsIn(file)]));
+  const named = [...files].map((file) => {
+    const sources = [file, origins.get(file) ?? []].flat();
+    const parts = sources.map((source) => namedIn(source, own, builtIn));
+    const ofOrigin = { paths: sources.slice(1).map((source) => ({ path: resolve(source) })) };
+    return { file, inputs: joinInputs([...parts.map(({ inputs }) => inputs), ofOrigin]), modules: parts.flatMap(({ modules }) => modules) };
+  });
   const imports = await importsOf([...new Set(named.flatMap(({ modules }) => modules))]);
   return new Map(
     named.map(({ file, inputs, modules }) => {

@@ -1,5 +1,8 @@
 /** Finds scenario files, reads them, and imports the registry of protocols and workloads. */
 
+import { outlineScenarios } from "../scenario/outline.ts";
+import { type FailureRecord, loadRecord } from "../scenario/saved-runs.ts";
+import { readYaml } from "../scenario/text/yaml.ts";
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { globSync } from "tinyglobby";
@@ -19,7 +22,7 @@ import {
 } from "../scenario/index.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { workloads as coreWorkloads } from "../workloads/index.ts";
-import type { Scenario } from "../worlds/scenario.ts";
+import { fullName, type Scenario } from "../worlds/scenario.ts";
 import { importModule } from "./import-module.ts";
 import { placesOf } from "./places.ts";
 import { withoutSupportingFiles } from "./supporting-files.ts";
@@ -79,7 +82,7 @@ export async function catalogueForListing(registry: string, files: readonly stri
 }
 
 function withRegressions(files: readonly string[]): readonly string[] {
-  return [...files, ...files.flatMap(namedBy).filter((file) => !files.includes(file))];
+  return [...new Set([...files, ...files.flatMap(namedBy), ...files.flatMap((file) => [...originsIn(file).values()])])];
 }
 
 /** Something on the command line that leads to no scenario; the message is a whole sentence. */
@@ -181,20 +184,55 @@ export function readScenario(file: string, catalogue: Catalogue, name?: string):
   throw new LoadError(`${file}: there is no case "${name}" in it; ${meant}`, "unknown-name");
 }
 
-/** The regressions of a suite file, each with its file as seen from here; undefined for any other file. @throws ScenarioError */
-function suiteOf(file: string): readonly (Regression & { readonly path: string })[] | undefined {
+/** A regression with its files as seen from here. */
+type ListedRegression = Regression & { readonly path: string; readonly originPath: string | undefined };
+
+/** Undefined for a file that is no suite. @throws ScenarioError */
+function suiteOf(file: string): readonly ListedRegression[] | undefined {
   const text = existsSync(file) ? readText(file) : "";
-  return readSuite(text, file)?.map((one) => ({ ...one, path: tidyPath(join(dirname(file), one.file)) }));
+  const pathOf = (written: string): string => tidyPath(join(dirname(file), written));
+  return readSuite(text, file)?.map((one) => ({ ...one, path: pathOf(one.file), originPath: one.scenario && pathOf(one.scenario) }));
 }
 
 /** Like `suiteOf`, for callers that leave the reporting of errors to others. */
-export function namedBy(file: string): readonly string[] {
+function listedIn(file: string): readonly ListedRegression[] {
   try {
-    return (suiteOf(file) ?? []).map(({ path }) => path);
+    return suiteOf(file) ?? [];
   } catch (error) {
     if (error instanceof ScenarioError || error instanceof LoadError) return [];
     throw error;
   }
+}
+
+/** The files of the regressions that a suite lists. */
+export function namedBy(file: string): readonly string[] {
+  return listedIn(file).map(({ path }) => path);
+}
+
+/** By the file of a regression in this suite: that of its scenario, if it exists. */
+export function originsIn(file: string): ReadonlyMap<string, string> {
+  return new Map(listedIn(file).flatMap(({ path, originPath }) => (originPath && existsSync(originPath) ? [[path, originPath]] : [])));
+}
+
+/** The saved run, combined with its scenario as that is now. If that is unknown or gone, the run has its own copy. */
+function readRegression(one: ListedRegression, catalogue: Catalogue): Scenario {
+  const { path, originPath, case: own, check, options, extraSettleUs } = one;
+  if (originPath === undefined) return readScenario(path, catalogue, own);
+  const ownCopy = (why: string): Scenario => {
+    const copy = readScenario(path, catalogue);
+    return { ...copy, notes: [...(copy.notes ?? []), `it runs from its own copy of the scenario, because ${why}`] };
+  };
+  if (!existsSync(originPath)) return ownCopy(`${originPath} no longer exists`);
+  const origin = readCases(originPath, catalogue).find((scenario) => (own === undefined ? !scenario.case : isCase(scenario, own)));
+  if (origin === undefined) return ownCopy(`${originPath} has other cases now`);
+  const text = readText(path);
+  const [yaml, head] = [readYaml(text), outlineScenarios(text, path)?.[0]];
+  if (!("data" in yaml) || head === undefined) return readScenario(path, catalogue);
+  const run = yaml.data as FailureRecord["run"];
+  const record = { scenario: fullName(origin), file: originPath, case: own, check, run, options, extraSettleUs };
+  const loaded = loadRecord(record, origin, catalogue);
+  if ("error" in loaded) return ownCopy(`its run does not fit ${originPath}: ${loaded.error}`);
+  return { ...loaded, file: path, name: head.name, description: head.description };
 }
 
 /** The files in the order in which they run: suites first, as they hold what has failed before; what one names does not run by itself as well. */
@@ -208,7 +246,7 @@ export function inOrder(files: readonly string[]): readonly string[] {
 export function readAny(file: string, catalogue: Catalogue): readonly Scenario[] {
   const suite = suiteOf(file);
   if (suite === undefined) return readCases(file, catalogue);
-  return suite.flatMap((one) => regressionScenarios(one, readScenario(one.path, catalogue, one.case), file, catalogue));
+  return suite.flatMap((one) => regressionScenarios(one, readRegression(one, catalogue), file, catalogue));
 }
 
 /** Reads all that can be read, and collects the errors of the other files. */

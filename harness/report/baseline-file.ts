@@ -1,7 +1,7 @@
 /** Reads and writes the file of a baseline. */
 
 import { z } from "zod";
-import { exampleSchema } from "../campaign/findings/evidence.ts";
+import { exampleSchema, recordedSeedsSchema } from "../campaign/findings/evidence.ts";
 import { knownFiguresSchema } from "../campaign/findings/known-figures.ts";
 import { CodedError } from "../codes.ts";
 
@@ -21,6 +21,10 @@ const known = z.strictObject({
   check: z.string().min(1).optional(),
   /** Why the verdict is inconclusive or unknown. Without it, the entry accepts any reason. */
   code: z.string().min(1).optional(),
+  /** Why its first run without a verdict has none. Without it, the entry accepts any reason. */
+  unjudged: z.string().min(1).optional(),
+  /** The role of the process that has ended or has not recovered. Without it, the entry accepts any. */
+  service: z.string().min(1).optional(),
   /** Distinguishes failures of one check by their shrunk stories. Without it, the entry accepts any of them. */
   signature: z.string().min(1).optional(),
   /** For a finding of `race`: what it leaves wrong, and the tests that show it, each as "file > name". */
@@ -36,6 +40,8 @@ const known = z.strictObject({
   runs: z.int().min(1).optional(),
   /** The user's reason for the entry. It is kept when the file is rewritten. */
   note: z.string().optional(),
+  /** Its failing seeds with their symptoms. Releases up to 0.11.0 did not record them. */
+  seeds: recordedSeedsSchema.optional(),
   /** The shrunk failure. Without it, only the signature is compared. */
   example: exampleSchema.optional(),
   /** An entry with this field is no failure. It has the figures of a scenario whose failures are listed. */

@@ -3,7 +3,8 @@
 import type { Campaign, Failure } from "../campaign/campaign.ts";
 import { idOf } from "../campaign/failure-groups.ts";
 import { type FailureRate, failedRunsOf, hasFailureRates, isWorse } from "../campaign/failure-rates.ts";
-import { type Evidence, type Match, matches } from "../campaign/findings/evidence.ts";
+import { isEntryOf } from "../campaign/findings/attribution.ts";
+import { type BaselineStatus, type Evidence, type Match, matches, type Ruling } from "../campaign/findings/evidence.ts";
 import {
   compareGaps,
   compareLimits,
@@ -11,6 +12,7 @@ import {
   exceededLimits,
   type FigureChange,
   hasFigures,
+  isUnjudged,
   knownFiguresOf,
   needsFigures,
 } from "../campaign/findings/known-figures.ts";
@@ -18,8 +20,10 @@ import { isExpected } from "../campaign/verdict.ts";
 import { causesOf, coversCause, kindOf } from "../run/failure/violation-shape.ts";
 import { changesNote, describeSearch } from "../run/servers/failure/nearby.ts";
 import { limitName } from "../scenario/index.ts";
+import { findingIdOf } from "../sim/trace/known-findings.ts";
 import { fullName } from "../worlds/scenario.ts";
 import type { BaselineEntry } from "./baseline-file.ts";
+import { replayCommand } from "./words/names.ts";
 
 export { type BaselineEntry, BaselineError, baselineText, readBaseline } from "./baseline-file.ts";
 
@@ -31,14 +35,15 @@ interface WorseFailure {
   readonly now: FailureRate;
 }
 
-/** Whether the baseline accepts a failure. A listed one that has become much more frequent is new. */
-export type BaselineStatus = "new" | "known";
+export type { BaselineStatus };
 
 /** The result of comparing a suite with its baseline. */
 export interface BaselineComparison {
   readonly file: string;
   /** Campaigns all of whose failures are known. */
   readonly known: ReadonlySet<Campaign>;
+  /** Campaigns with violations of which none is shown to be new, and some are not shown to be known. */
+  readonly inconclusive?: ReadonlySet<Campaign>;
   /** The status of each unexpected failure. A campaign may have both new and known ones. */
   readonly failures?: ReadonlyMap<Failure, BaselineStatus>;
   /** For each campaign that has any: its exceeded limits that are not listed, and its figures that are worse than the listed ones. */
@@ -62,7 +67,7 @@ export function failuresOf(campaign: Campaign): readonly BaselineEntry[] {
 type CurrentEntry = BaselineEntry & { readonly failure?: Failure; readonly evidence?: Evidence | undefined };
 
 function findingsOf(campaign: Campaign): readonly CurrentEntry[] {
-  const { scenario, verdict, failures, code } = campaign;
+  const { scenario, verdict, failures, code, moreCodes: [unjudged] = [] } = campaign;
   const own = { scenario: fullName(scenario) };
   switch (verdict) {
     case "as expected":
@@ -75,6 +80,7 @@ function findingsOf(campaign: Campaign): readonly CurrentEntry[] {
           ...own,
           verdict,
           check: kindOf(failure.violation),
+          ...serviceField(failure),
           ...signatureField(failure),
           failure,
           evidence: campaign.evidence?.get(idOf(failure)),
@@ -85,8 +91,13 @@ function findingsOf(campaign: Campaign): readonly CurrentEntry[] {
     case "not found":
       return [{ ...own, verdict, ...(scenario.expect.kind === "violation" ? { check: scenario.expect.check } : {}) }];
     default:
-      return [{ ...own, verdict, ...(code && { code }) }];
+      return [{ ...own, verdict, ...(code && { code }), ...(code === "not-judged" && unjudged && { unjudged }) }];
   }
+}
+
+function serviceField({ violation, scenario }: Failure): Pick<BaselineEntry, "service"> {
+  const { service } = findingIdOf(violation, scenario.servers);
+  return service === undefined ? {} : { service };
 }
 
 /** Two failures of one check may still be two bugs: their shrunk stories tell them apart. One that was not shrunk has no such story. */
@@ -111,42 +122,69 @@ function matchOf({ example }: BaselineEntry, { evidence }: CurrentEntry): Match 
 }
 
 function covers(entry: BaselineEntry, found: CurrentEntry): boolean {
+  if (found.evidence?.ruling !== undefined) return false;
   if (matchOf(entry, found) === "reclassified") return true;
   if (!hasSameCheck(entry, found) || !coversCause(entry.cause, found.cause)) return false;
-  if (entry.code !== undefined && entry.code !== found.code) return false;
+  if ((["code", "unjudged", "service"] as const).some((key) => entry[key] !== undefined && entry[key] !== found[key]))
+    return false;
   if (entry.signature === undefined) return true;
   const match = matchOf(entry, found);
-  if (match !== undefined) return matches[match].isKnown;
+  if (match !== undefined) return matches[match].status === "known";
   // The example was compared with this failure, and nothing has shown that they are one bug.
   if (entry.example !== undefined && found.evidence !== undefined) return false;
   return found.signature === undefined || entry.signature === found.signature;
 }
 
-/** Whether the known bug may still occur. It does beside an added bug, and missing evidence shows no fix. */
-function mayRemain(entry: BaselineEntry, found: CurrentEntry): boolean {
-  return covers(entry, found) || ["added", "not-shrunk", "unusable"].includes(matchOf(entry, found) ?? "");
+/** Whether the known bug may still occur. It does beside another bug and behind one, and missing evidence shows no fix. */
+function mayRemain(entry: BaselineEntry, campaign: Campaign): boolean {
+  const current = findingsOf(campaign);
+  const compared = current.flatMap((found) => matchOf(entry, found) ?? []);
+  if (current.some((found) => covers(entry, found)) || compared.some((match) => match !== "gone")) return true;
+  const finding = compared.length === 0 ? campaign.findings?.find((one) => isEntryOf(entry, one)) : undefined;
+  if (finding === undefined) return false;
+  const { symptoms } = entry.seeds ?? {};
+  if (symptoms === undefined) return !current.some((found) => hasSameCheck(entry, found));
+  return [...finding.seeds.values()].some(({ symptom }) => Object.hasOwn(symptoms, symptom));
 }
 
-/** Why a violation of a listed check is new, or what was compared if that does not show that it is the known bug. */
-function remarkOn(found: CurrentEntry, campaign: Campaign, entries: readonly BaselineEntry[], file: string): string | undefined {
-  // The findings of a search are identified by their routes and causes.
-  if (found.failure === undefined || campaign.coverage !== undefined || campaign.scenario.testCommand !== undefined)
-    return undefined;
+const isStatus: Readonly<Record<BaselineStatus, string>> = {
+  new: "is new",
+  inconclusive: "is inconclusive",
+  known: "counts as known",
+};
+
+/** If the code makes exactly the recorded runs, no change is to blame for what other seeds show. */
+function unlessUnchanged(ruling: Ruling, seed: number, campaign: Campaign, entries: readonly BaselineEntry[]): Ruling {
+  if (ruling.status !== "new" || campaign.isUnchanged !== true) return ruling;
+  const { baseSeed, runs } = figuresEntryOf(campaign, entries)!.figures!;
+  if (seed >= baseSeed && seed < baseSeed + runs) return ruling;
+  const remark =
+    "it is not shown to be known, but the recorded seeds run exactly as before; replay it, and fix it or record these seeds with --update-baseline";
+  return { status: "inconclusive", remark };
+}
+
+/** The status of a violation, with the reason if its check is listed. A known one has a remark where the evidence is weak. */
+function rulingOn(found: CurrentEntry, campaign: Campaign, entries: readonly BaselineEntry[], file: string): Ruling {
+  const ruling = found.evidence?.ruling ?? rulingOfEntries(found, campaign, entries, file);
+  return unlessUnchanged(ruling, found.failure!.seed, campaign, entries);
+}
+
+function rulingOfEntries(found: CurrentEntry, campaign: Campaign, entries: readonly BaselineEntry[], file: string): Ruling {
   const covering = entries.filter((entry) => covers(entry, found));
+  const plain = { status: covering.length > 0 ? "known" : "new", remark: undefined } as const;
+  // The findings of a search are identified by their routes and causes.
+  if (campaign.coverage !== undefined || campaign.scenario.testCommand !== undefined) return plain;
   const compared = (covering.length > 0 ? covering : entries.filter((entry) => hasSameCheck(entry, found))).flatMap(
     (entry) => matchOf(entry, found) ?? [],
   );
-  const subject = `${found.scenario}: ${found.check} at seed ${found.failure.seed}`;
   const best = (Object.keys(matches) as Match[]).find((match) => compared.includes(match));
-  if (best !== undefined) {
-    const { isKnown, remark } = matches[best];
-    if (remark === undefined) return undefined;
-    const unusable = best === "unusable" ? entries.find((entry) => matchOf(entry, found) === best) : undefined;
-    const error = unusable === undefined ? "" : `. The error in ${file}: ${found.evidence!.errors!.get(unusable.example!)}`;
-    return `${subject} ${isKnown ? "counts as known" : "is new"}: ${remark}${error}`;
+  if (best === "unusable") {
+    const error = found.evidence!.errors!.get(entries.find((entry) => matchOf(entry, found) === best)!.example!);
+    return { ...matches[best], remark: `${matches[best].remark}. The error in ${file}: ${error}` };
   }
+  if (best !== undefined) return matches[best];
   const [entry] = covering;
-  if (entry === undefined) return undefined;
+  if (entry === undefined) return plain;
   const what = entry.signature === undefined || found.signature === undefined ? "the check" : "the check and the signature";
   const why =
     campaign.scenario.live === true
@@ -156,7 +194,40 @@ function remarkOn(found: CurrentEntry, campaign: Campaign, entries: readonly Bas
         : entry.signature === undefined
           ? `its entry in ${file} has no signature`
           : `the counterexample in ${file} was not run`;
-  return `${subject} counts as known, but may be another bug: only ${what} could be compared, because ${why}`;
+  return { status: "known", remark: `it may be another bug, as only ${what} could be compared, because ${why}` };
+}
+
+/** A ruling on one seed of a check. A finding that follows a known one may have no failure. */
+type SeedRuling = Ruling & { readonly check: string; readonly seed: number; readonly failure?: Failure };
+
+function rulingsOf(campaign: Campaign, entries: readonly BaselineEntry[], file: string): SeedRuling[] {
+  const ofFailures = findingsOf(campaign).flatMap((found) => {
+    const { check, failure } = found;
+    return failure === undefined
+      ? []
+      : { ...rulingOn(found, campaign, entries, file), check: check!, seed: failure.seed, failure };
+  });
+  const ofNotes = (campaign.findingNotes ?? []).map(({ kind: check, seed, ...ruling }) => {
+    const { status, remark } = unlessUnchanged(ruling, seed, campaign, entries);
+    const { file: source, case: own, explicit, strategy } = campaign.scenario;
+    const command = explicit === undefined ? replayCommand(source, seed, own, strategy) : replayCommand(source);
+    return { status, remark: status === "known" ? remark : `${remark}. To replay it: ${command}`, check, seed };
+  });
+  return [...ofFailures, ...ofNotes];
+}
+
+function remarksOf(
+  campaign: Campaign,
+  rulings: readonly SeedRuling[],
+  entries: readonly BaselineEntry[],
+  file: string,
+): string[] {
+  const remarks = rulings.flatMap(({ check, seed, status, remark }) =>
+    remark === undefined ? [] : `${check} at seed ${seed} ${isStatus[status]}: ${remark}`,
+  );
+  if (isUnjudged(campaign))
+    remarks.push(`no run was judged, so ${file} cannot accept it; remove the cause that its first run names`);
+  return [...remarks, ...remarksOnFigures(campaign, entries, file)].map((remark) => `${fullName(campaign.scenario)}: ${remark}`);
 }
 
 /** For a known bug of executables that no seed has shown. Undefined if its counterexample passes with unchanged inputs. */
@@ -179,7 +250,8 @@ const isComplete = ({ verdict, coverage }: Campaign): boolean => verdict !== "in
 /** Whether the campaign is complete and failed, and the baseline lists all its failures and figures, however frequent they are. */
 export function isKnown(campaign: Campaign, entries: readonly BaselineEntry[]): boolean {
   const found = findingsOf(campaign);
-  if (campaign.unconfirmedStalls?.some(({ isRefuted }) => isRefuted)) return false;
+  if (isUnjudged(campaign) || campaign.unconfirmedStalls?.some(({ isRefuted }) => isRefuted)) return false;
+  if (campaign.findingNotes?.some(({ status }) => status !== "known")) return false;
   if (changesOf(campaign, entries).some(({ isNew }) => isNew)) return false;
   return isComplete(campaign) && found.length > 0 && found.every((failure) => entries.some((entry) => covers(entry, failure)));
 }
@@ -199,6 +271,14 @@ function rateOf(
   return failed === 0 ? undefined : { failed: Math.min(failed, campaign.runs), runs: campaign.runs };
 }
 
+/** The rate of a check among all findings, which is what an entry with `seeds` counts. */
+function rateOfFindings(campaign: Campaign, check: string | undefined): FailureRate | undefined {
+  const failed = (campaign.findings ?? []).reduce((sum, { kind, seeds }) => sum + (kind === check ? seeds.size : 0), 0);
+  return failed === 0 || !hasFailureRates(campaign)
+    ? undefined
+    : { failed: Math.min(failed, campaign.runs), runs: campaign.runs };
+}
+
 /**
  * The present and the recorded rate of each known check that failed. The signatures of a check are added up: only a few runs are shrunk, so
  * the signature under which the others are counted varies with the base seed.
@@ -209,9 +289,9 @@ function ratesOf(
 ): (Omit<WorseFailure, "before"> & Partial<WorseFailure>)[] {
   const byCheck = new Map(failuresOf(campaign).map((found) => [found.check, found]));
   return [...byCheck.values()].flatMap((found) => {
-    const { scenario, verdict, check } = found;
-    const own = entries.filter((entry) => covers(entry, { scenario, verdict, check }));
-    const now = rateOf(campaign, found, true);
+    const { scenario, check } = found;
+    const own = entries.filter((entry) => hasSameCheck(entry, found));
+    const now = own.some(({ seeds }) => seeds !== undefined) ? rateOfFindings(campaign, check) : rateOf(campaign, found, true);
     if (check === undefined || now === undefined || own.length === 0) return [];
     if (own.some(({ runs }) => runs === undefined)) return [{ scenario, check, now }];
     // After a merge of two branches, entries may come from campaigns of different sizes.
@@ -219,21 +299,6 @@ function ratesOf(
     const failed = Math.ceil(own.reduce((sum, entry) => sum + (entry.failed! * runs) / entry.runs!, 0));
     return [{ scenario, check, now, before: { failed: Math.min(failed, runs), runs } }];
   });
-}
-
-function statusesOf(
-  campaigns: readonly Campaign[],
-  entries: readonly BaselineEntry[],
-  worse: readonly WorseFailure[],
-): ReadonlyMap<Failure, BaselineStatus> {
-  const statuses = new Map<Failure, BaselineStatus>();
-  for (const found of campaigns.flatMap(findingsOf)) {
-    if (found.failure === undefined) continue;
-    const isListed = entries.some((entry) => covers(entry, found));
-    const isMoreFrequent = worse.some(({ scenario, check }) => scenario === found.scenario && check === found.check);
-    statuses.set(found.failure, isListed && !isMoreFrequent ? "known" : "new");
-  }
-  return statuses;
 }
 
 function newLimitsOf(campaign: Campaign, entries: readonly BaselineEntry[]): string[] {
@@ -273,7 +338,56 @@ function remarksOnFigures(campaign: Campaign, entries: readonly BaselineEntry[],
     remarks.push(
       `${file} has no figures of its limits, disruptions and undecided runs, so worse ones would pass; add them with --update-baseline`,
     );
-  return remarks.map((remark) => `${fullName(campaign.scenario)}: ${remark}`);
+  return remarks;
+}
+
+/** How one campaign compares with the baseline. */
+interface CampaignComparison extends Pick<BaselineComparison, "uncompared"> {
+  readonly campaign: Campaign;
+  /** Undefined if the campaign's own verdict stands. */
+  readonly status: Exclude<BaselineStatus, "new"> | undefined;
+  readonly rulings: readonly SeedRuling[];
+  readonly worse: readonly WorseFailure[];
+  readonly newFigures: readonly FigureChange[];
+}
+
+function compareCampaign(
+  campaign: Campaign,
+  entries: readonly BaselineEntry[],
+  file: string,
+  bailed: boolean,
+): CampaignComparison {
+  const rates = ratesOf(campaign, entries);
+  const worse = rates.flatMap(({ before, ...rest }) =>
+    bailed || campaign.isUnchanged || before === undefined || !isWorse(before, rest.now) ? [] : { ...rest, before },
+  );
+  const rulings = rulingsOf(campaign, entries, file).map((ruling): SeedRuling => {
+    const isMoreFrequent = ruling.failure !== undefined && worse.some(({ check }) => check === ruling.check);
+    return isMoreFrequent && ruling.status !== "new" ? { ...ruling, status: "new", remark: undefined } : ruling;
+  });
+  const newFigures = newFiguresOf(campaign, entries);
+  const isNew = worse.length + newFigures.length > 0 || rulings.some(({ status }) => status === "new");
+  const isOpen = !isNew && campaign.verdict === "violation" && isComplete(campaign);
+  const status = !isNew && isKnown(campaign, entries) ? "known" : isOpen ? "inconclusive" : undefined;
+  const lacksCounts = rates.some(({ before }) => before === undefined);
+  const uncompared = bailed && rates.length > 0 ? "bail" : lacksCounts ? "no counts" : undefined;
+  return { campaign, status, rulings, worse, newFigures, ...(uncompared && { uncompared }) };
+}
+
+/** Whether a run has a violation that is new, or a known one has become much more frequent. */
+export function hasNewViolation(campaign: Campaign, entries: readonly BaselineEntry[]): boolean {
+  const { rulings, worse } = compareCampaign(campaign, entries, "", false);
+  return worse.length > 0 || rulings.some(({ status }) => status === "new");
+}
+
+/** The known failures whose scenarios ran to their end without them. */
+function missingEntries(campaigns: readonly Campaign[], entries: readonly BaselineEntry[], bailed: boolean): BaselineEntry[] {
+  const ranToEnd = (campaign: Campaign): boolean =>
+    isComplete(campaign) && !isUnjudged(campaign) && !(bailed && campaign.verdict === "violation");
+  return entries.filter(isFailureEntry).filter((entry) => {
+    const ran = campaigns.filter(({ scenario }) => fullName(scenario) === entry.scenario);
+    return ran.length > 0 && ran.every((campaign) => ranToEnd(campaign) && !mayRemain(entry, campaign));
+  });
 }
 
 /**
@@ -286,46 +400,27 @@ export function compareWithBaseline(
   entries: readonly BaselineEntry[],
   bailed: boolean,
 ): BaselineComparison {
-  const missing = entries.filter(isFailureEntry).filter((entry) => {
-    const ran = campaigns.filter(({ scenario }) => fullName(scenario) === entry.scenario);
-    return (
-      ran.length > 0 &&
-      ran.every(
-        (campaign) =>
-          isComplete(campaign) &&
-          !(bailed && campaign.verdict === "violation") &&
-          !findingsOf(campaign).some((found) => mayRemain(entry, found)),
-      )
-    );
-  });
+  const all = campaigns.map((campaign) => compareCampaign(campaign, entries, file, bailed));
+  const withStatus = (wanted: BaselineStatus) =>
+    new Set(all.flatMap(({ campaign, status }) => (status === wanted ? campaign : [])));
+  const inconclusive = withStatus("inconclusive");
+  const missing = missingEntries(campaigns, entries, bailed);
   const fixed = missing.filter((entry) => remarkOnMissing(entry, campaigns, file) === undefined);
-  const known = new Set(campaigns.filter((campaign) => isKnown(campaign, entries)));
-  const worse: WorseFailure[] = [];
-  let uncompared: BaselineComparison["uncompared"];
-  for (const campaign of campaigns) {
-    for (const { before, ...rest } of ratesOf(campaign, entries)) {
-      if (bailed) uncompared = "bail";
-      else if (before === undefined) uncompared = "no counts";
-      else if (isWorse(before, rest.now)) {
-        worse.push({ ...rest, before });
-        known.delete(campaign);
-      }
-    }
-  }
-  const remarks = campaigns.flatMap((campaign) =>
-    findingsOf(campaign).flatMap((found) => remarkOn(found, campaign, entries, file) ?? []),
-  );
-  remarks.push(...campaigns.flatMap((campaign) => remarksOnFigures(campaign, entries, file)));
-  remarks.push(...missing.flatMap((entry) => remarkOnMissing(entry, campaigns, file) ?? []));
-  const newFigures = new Map(
-    campaigns.map((campaign) => [campaign, newFiguresOf(campaign, entries)] as const).filter(([, checks]) => checks.length > 0),
-  );
+  const worse = all.flatMap((one) => one.worse);
+  const uncompared = all.findLast((one) => one.uncompared !== undefined)?.uncompared;
+  const remarks = [
+    ...all.flatMap(({ campaign, rulings }) => remarksOf(campaign, rulings, entries, file)),
+    ...missing.flatMap((entry) => remarkOnMissing(entry, campaigns, file) ?? []),
+  ];
+  const newFigures = new Map(all.filter((one) => one.newFigures.length > 0).map((one) => [one.campaign, one.newFigures]));
+  const rulings = all.flatMap((one) => one.rulings);
   return {
     file,
     ...(newFigures.size > 0 && { newFigures }),
-    known,
-    failures: statusesOf(campaigns, entries, worse),
-    fixed: fixed.map(({ example: _example, ...entry }) => entry),
+    known: withStatus("known"),
+    ...(inconclusive.size > 0 && { inconclusive }),
+    failures: new Map(rulings.flatMap(({ failure, status }) => (failure === undefined ? [] : [[failure, status] as const]))),
+    fixed: fixed.map(({ example: _example, seeds: _seeds, ...entry }) => entry),
     ...(worse.length > 0 && { worse }),
     ...(uncompared !== undefined && { uncompared }),
     ...(remarks.length > 0 && { remarks }),
@@ -334,16 +429,20 @@ export function compareWithBaseline(
 
 /** The baseline after this suite: what was found now, and what is known of scenarios that did not run to their end. Notes stay. */
 export function updateBaseline(entries: readonly BaselineEntry[], campaigns: readonly Campaign[]): readonly BaselineEntry[] {
-  const ended = campaigns.filter(isComplete);
+  const ended = campaigns.filter((campaign) => isComplete(campaign) && !isUnjudged(campaign));
   const names = new Set(ended.map(({ scenario }) => fullName(scenario)));
   const noted = ended.flatMap((campaign) =>
     findingsOf(campaign).map((found): BaselineEntry => {
       const { failure: _failure, evidence, ...own } = found;
       const isSame = (entry: BaselineEntry): boolean =>
-        covers(entry, found) || (matchOf(entry, found) === "unusable" && entry.signature === found.signature);
+        covers(entry, found) ||
+        matchOf(entry, found) === "stale" ||
+        (matchOf(entry, found) === "unusable" && entry.signature === found.signature);
       const note = entries.find((entry) => isSame(entry) && entry.note !== undefined)?.note;
-      const example = evidence?.example;
-      return { ...own, ...rateOf(campaign, own), ...(note !== undefined && { note }), ...(example && { example }) };
+      const { example, seeds, failed } = evidence ?? {};
+      const rate = rateOf(campaign, own);
+      const counted = rate && failed !== undefined ? { ...rate, failed: Math.min(Math.max(1, failed), rate.runs) } : rate;
+      return { ...own, ...counted, ...(note !== undefined && { note }), ...(seeds && { seeds }), ...(example && { example }) };
     }),
   );
   const measured = ended.flatMap((campaign): BaselineEntry[] => {
@@ -364,8 +463,15 @@ export function updateBaseline(entries: readonly BaselineEntry[], campaigns: rea
   return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }
 
-function keyOf({ scenario, verdict, check = "", signature = "", cause = [], effect }: BaselineEntry): string {
-  return JSON.stringify([scenario, verdict, check, signature, ...(effect === undefined ? cause : [effect])]);
+function keyOf({ scenario, verdict, check = "", signature = "", cause = [], effect, service }: BaselineEntry): string {
+  return JSON.stringify([
+    scenario,
+    verdict,
+    check,
+    signature,
+    ...(effect === undefined ? cause : [effect]),
+    ...(service === undefined ? [] : [service]),
+  ]);
 }
 
 /** "POST /pay: duplicate in payments". */
@@ -373,8 +479,9 @@ export const describeSignature = ({ signature, effect, cause }: Pick<BaselineEnt
   [signature, effect ?? cause?.join("; ")].filter((part) => part !== undefined).join(": ");
 
 /** "raft-harsh: linearizable is violated", "raft-harsh: inconclusive". */
-export function describeBaselineEntry({ scenario, verdict, check, signature, effect, cause }: BaselineEntry): string {
-  const which = signature === undefined ? "" : ` (${describeSignature({ signature, effect, cause })})`;
+export function describeBaselineEntry({ scenario, verdict, check, service, signature, effect, cause }: BaselineEntry): string {
+  const where = service !== undefined && cause !== undefined && signature !== undefined ? ` by ${service}` : "";
+  const which = signature === undefined ? "" : `${where} (${describeSignature({ signature, effect, cause })})`;
   if (check === undefined) return `${scenario}: ${verdict}`;
   return verdict === "violation" ? `${scenario}: ${check} is violated${which}` : `${scenario}: ${check} is ${verdict}`;
 }

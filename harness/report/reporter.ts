@@ -1,5 +1,7 @@
 /** The `Reporter` interface: a pure function from results to text. One file = one reporter or one file of a failure's folder. */
 
+import type { Failure } from "../campaign/campaign.ts";
+import type { FailureRecord } from "../scenario/saved-runs.ts";
 import type { Campaign, Failure, Suite } from "../campaign/campaign.ts";
 import type { HolderPeriod } from "../run/metrics/holders.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
@@ -68,6 +70,8 @@ export interface Setting extends MissingPartSink {
   readonly measured?: readonly Detection[];
   /** What `seedquake mutate` has measured before. */
   readonly scored?: readonly Scored[];
+  /** What `--last-failed` and `--save` need of a failure of the scenario `origin`. */
+  readonly recordOf?: (origin: Scenario, failure: Failure) => FailureRecord | undefined;
   /** What the baseline knows of this suite; absent without one. */
   readonly baseline?: BaselineComparison;
   /**

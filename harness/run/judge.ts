@@ -1,5 +1,6 @@
 /** Turns a recording into the result of its run: the verdict, what the checkers have remarked, and the figures for reports. */
 
+import { KnownViolations } from "./known-findings.ts";
 import type { Finding } from "../check/checkers/checker.ts";
 import { unlessMalformed } from "../check/checkers/malformed.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
@@ -25,7 +26,8 @@ export function judgeRun(
 ): Run {
   const { prepared, seed, plan, recording } = recorded;
   const findings: Finding[] = [];
-  const decided = decideVerdict(recorded, (checker) => {
+  const known = new KnownViolations(prepared.scenario, recording);
+  const decided = decideVerdict(recorded, known, (checker) => {
     const found = unlessMalformed(checker, ask);
     findings.push(found);
     return found;
@@ -35,6 +37,7 @@ export function judgeRun(
     seed,
     digest: recording.digest,
     ...verdictOf(finding, recorded),
+    ...(known.all.length > 0 && { known: known.all }),
     ...additionsOf(prepared, plan),
     ...activityOf(recorded, finding),
     ...remarksOf(recorded, findings, finding),

@@ -31,6 +31,12 @@ export function prepare(scenario: Scenario, catalogue: Catalogue): Prepared {
 
 /** Like `prepare`. Scenarios that differ only in their mutant may pass the same `shared`, and then make their dry runs once. */
 export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: DryRuns): Prepared {
+  const { knownFindings, ...plain } = given;
+  if (knownFindings !== undefined && given.explicit === undefined) {
+    // Plans rest on dry runs, which must end as they do in the campaign.
+    const planning = prepareSharing(plain, catalogue, shared);
+    return { ...planning, scenario: { ...planning.scenario, knownFindings } };
+  }
   const scenario = withSecrets(given, catalogue);
   const protocol = withBuiltInMaintenance(protocolOf(scenario, catalogue), scenario);
   const workload = workloadOf(scenario, catalogue);

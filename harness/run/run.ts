@@ -1,5 +1,6 @@
 /** The result of one run: its verdict, its digest, and what happened in it. Plain data. */
 
+import type { KnownViolation } from "./known-findings.ts";
 import type { Observed } from "../alerts/monitoring/observed.ts";
 import type { Scores } from "../alerts/monitoring/scores.ts";
 import type { Judgement, Violation } from "../check/checkers/checker.ts";
@@ -33,6 +34,8 @@ export interface Run extends RunVerdict, RunActivity, RunRemarks, PlanAdditions,
 export interface RunVerdict {
   readonly verdict: "valid" | "invalid" | "unknown";
   readonly violation?: Violation;
+  /** The violations that the scenario lists as known, in order. Absent if there are none. */
+  readonly known?: readonly KnownViolation[];
   /** The reason why the verdict is "unknown", as a sentence. */
   readonly unknown?: string;
   /** That reason as a code of `seedquake explain`. */

@@ -1,6 +1,7 @@
 /** Decides the verdict of one run by asking its checkers. campaign/verdict.ts decides that of a whole scenario. */
 
-import type { Checker, Finding } from "../check/checkers/checker.ts";
+import type { KnownViolations } from "./known-findings.ts";
+import { type Checker, type Finding, valid } from "../check/checkers/checker.ts";
 import { contract, invariants } from "../check/checkers/invariants.ts";
 import { liveness, nothingSucceeded, withoutSuccess } from "../check/checkers/liveness.ts";
 import { withSettleOf } from "../worlds/outages.ts";
@@ -10,27 +11,31 @@ import type { Prepared } from "./prepared.ts";
 /** Returns the finding of one checker. */
 export type Ask = (checker: Checker) => Finding;
 
-/** Any violation of safety counts, also in a run that was cut short. Liveness is judged only if safety is known to hold. */
-export function decideVerdict(recorded: Recorded<Prepared>, ask: Ask): Finding {
+/**
+ * Any violation of safety counts, also in a run that was cut short. Liveness is judged only if safety is known to hold. A violation that the
+ * scenario lists as known goes to `known` instead.
+ */
+export function decideVerdict(recorded: Recorded<Prepared>, known: KnownViolations, ask: Ask): Finding {
   const { prepared, recording } = recorded;
-  const safety = checkSafety(recorded, ask);
+  const safety = checkSafety(recorded, known, ask);
   if (safety?.verdict === "invalid") return safety;
+  if (known.hasLostServer) return safety ?? valid;
   const isFruitless = lacksSuccess(recorded);
   const hasOtherReason = safety?.verdict === "unknown" && safety.code !== "not-answered";
   // Real processes have no run without faults, which would show whether the clients work at all.
   if (isFruitless && !prepared.world.repeats && !hasOtherReason) return withoutSuccess(recording);
   const finding = prepared.kind.checkEnd(safety ?? checkLiveness(recorded), recording);
-  return finding.verdict === "valid" && isFruitless ? withoutSuccess(recording) : finding;
+  return finding.verdict === "valid" && isFruitless ? withoutSuccess(recording) : known.pass(finding);
 }
 
 /** Returns the first violation, or else the first reason why there is no verdict. Undefined if all checks have passed. */
-function checkSafety({ prepared, recording }: Recorded<Prepared>, ask: Ask): Finding | undefined {
+function checkSafety({ prepared, recording }: Recorded<Prepared>, known: KnownViolations, ask: Ask): Finding | undefined {
   const { kind } = prepared;
   const { stop } = recording;
   const code = stop?.check === "cannot-host" ? "cannot-host" : "run-too-long";
   let unknown: Finding | undefined = stop && { verdict: "unknown", sentence: stop.sentence, code };
   for (const checker of [contract, invariants, ...kind.checkers(prepared)]) {
-    const finding = kind.review(ask(checker), recording);
+    const finding = known.pass(kind.review(ask(checker), recording));
     if (finding.verdict === "invalid") return finding;
     if (finding.verdict === "valid" || (finding.code === "not-answered" && recording.skipsWorkload)) continue;
     if (unknown === undefined || finding.code === "cannot-host") unknown = finding;

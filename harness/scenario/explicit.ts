@@ -190,6 +190,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     from: _from,
     regression: _regression,
     failsIfStale: _stale,
+    recorded: _recorded,
     variations: _variations,
     outOfReach: _outOfReach,
     openOptions: _open,

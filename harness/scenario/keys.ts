@@ -42,6 +42,7 @@ const keys = {
   invariants: "case",
   promises: "case",
   "known-assertions": "case",
+  "known-findings": "case",
   expect: "case",
   reach: "case",
   "out-of-reach": "case",

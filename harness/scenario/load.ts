@@ -389,6 +389,7 @@ function compile(
     },
     ...compileGoals(file, protocol, report),
     ...(file["known-assertions"] && { knownAssertions: file["known-assertions"] }),
+    ...(file["known-findings"] && { knownFindings: file["known-findings"] }),
     limits: compileLimits(file.limits, check, report, file.old !== undefined && runs === "app" && !world.isLive),
     // The rollout follows the requests, so dry runs and delayed messages would add only cost.
     ...(old && workload.script && !explicit && { strategy: "random" as const }),

@@ -231,6 +231,11 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "The messages of assertions that may fail without ending a run. With a baseline, seedquake adds this key to a failure that follows a known assertion.",
       ["the cache is warm"],
     ).optional(),
+    "known-findings": doc(
+      z.array(z.strictObject({ check: z.string(), service: z.string().optional(), cause: z.string().optional() })).min(1),
+      "The same for any other check, optionally only for one `service` or `cause`.",
+      [{ check: "starts", service: "db" }],
+    ).optional(),
     reach: doc(
       z.array(z.string()).min(1),
       "Goals of the protocol, facts of the app, messages of its assertions, or Go functions that at least one run must reach. Otherwise the result is inconclusive.",

@@ -1,5 +1,8 @@
 /** Suite files: they list bugs that were found once. Each is replayed, and then run with variations. Pure: the caller reads the files. */
 
+import { type SavedRun, savedOptionsSchema } from "./saved-runs.ts";
+import { checkInNote } from "../compat/earlier-regressions.ts";
+import { promiseName } from "../check/invariants/promise.ts";
 import { z } from "zod";
 import type { Code } from "../codes.ts";
 import { itemOf } from "../planner/common/groups.ts";
@@ -25,7 +28,7 @@ const around = doc(
 );
 const stale = doc(
   z.enum(["fail", "ignore"]),
-  "What happens when no run reaches one of its goals, or none of its faults has an effect. fail (default): the regression counts as stale, and the exit status is 3. ignore: nothing.",
+  "What happens when it is stale. fail (default): the exit status is 3. ignore: nothing.",
 );
 const expect = doc(
   z.enum(["valid", "as-written"]),
@@ -34,7 +37,15 @@ const expect = doc(
 
 const regression = z.strictObject({
   file: doc(z.string().min(1), "The scenario or counterexample, relative to this file.", "regressions/lost-ack.yaml"),
-  case: doc(z.string().min(1), "The case, when the file has several.").optional(),
+  scenario: doc(
+    z.string().min(1),
+    "The scenario that found it. The run in `file` then gets the code, options, checks and `settle` that this has now.",
+    "raft.yaml",
+  ).optional(),
+  case: doc(z.string().min(1), "The case of `scenario`, or else of `file`, when that has several.").optional(),
+  check: doc(z.string().min(1), "The check that it violated. If that is gone or observes nothing, it is stale.").optional(),
+  options: doc(savedOptionsSchema, "With `scenario`: the options that the search chose for this run.").optional(),
+  "extra-settle": doc(duration, "With `scenario`: what a long outage adds to `settle`.").optional(),
   seed: doc(z.int().min(0), "The seed at which the bug was found. For a counterexample it must be the seed in its file.", 408),
   reach: doc(z.array(z.string()).min(1), "Goals that some run must reach. Otherwise it is stale.").optional(),
   longest: doc(
@@ -57,7 +68,11 @@ export const suiteSchema = z.strictObject({
 
 export interface Regression {
   readonly file: string;
+  readonly scenario?: string | undefined;
   readonly case?: string | undefined;
+  readonly check?: string | undefined;
+  readonly options?: SavedRun["options"];
+  readonly extraSettleUs?: number | undefined;
   readonly seed: number;
   readonly reach: readonly string[];
   /** The key `longest`, in µs. */
@@ -95,7 +110,11 @@ export function readSuite(text: string, file: string): readonly Regression[] | u
     } as const;
     return {
       file: one.file,
+      scenario: one.scenario,
       case: one.case,
+      check: one.check,
+      options: one.options,
+      extraSettleUs: one["extra-settle"] === undefined ? undefined : parseDuration(one["extra-settle"]),
       seed: one.seed,
       reach: one.reach ?? [],
       longestUs: one.longest && Object.fromEntries(Object.entries(one.longest).map(([id, text]) => [id, parseDuration(text)!])),
@@ -133,12 +152,17 @@ export function regressionScenarios(
     const advice = names.length === 0 ? "remove it" : didYouMean(stray, names);
     wrong("longest", "unknown-name", `${scenario.file} has no fault "${stray}"; ${advice}`);
   }
+  const noted = checkInNote(was);
+  // A note may name a check that was removed long ago.
+  const isCurrent = noted !== undefined && (scenario.promises ?? []).some((shape) => promiseName(shape) === noted);
+  const check = one.check ?? (isCurrent || system.invariants.some(({ name }) => name === noted) ? noted : undefined);
   const description = was === undefined ? scenario.description : `${was}: ${scenario.description}`;
   // Minima and limits are meant for the original campaign.
   const { claim: _claim, ...rest } = scenario;
   const base: Scenario = {
     ...rest,
     description,
+    ...(check !== undefined && { recorded: { ...scenario.recorded, check } }),
     require: { answeredPpm: 0 },
     limits: [],
     reach: [],

@@ -1,5 +1,6 @@
 /** A simulated cluster, as a run uses it: the course of the run, and its results. The methods that faults call are inherited. */
 
+import type { KnownFindings } from "./trace/known-findings.ts";
 import type { NodeId, Tolerance } from "../protocol.ts";
 import type { FaultItem } from "../text/fault-words.ts";
 import { inWords } from "../text/flow.ts";
@@ -246,6 +247,9 @@ export class Cluster extends FaultableCluster {
 
   get stop(): Stop | undefined {
     return this.loop.stop;
+  }
+  get knownFindings(): KnownFindings | undefined {
+    return this.recorder.knownFindings;
   }
   get operations(): readonly ClientOperation[] {
     return this.parts.operations.all;

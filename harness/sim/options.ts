@@ -10,6 +10,7 @@ import type { NetworkConditions } from "./model/fault-target.ts";
 import type { Mutation } from "./mutation/mutation.ts";
 import type { MutationSiteCollector } from "./mutation/survey.ts";
 import type { ServerSetup } from "./node/membership.ts";
+import type { FindingId } from "./trace/known-findings.ts";
 import type { Exporter } from "./trace/recorder.ts";
 
 /** A further node, which is neither server nor client. */
@@ -41,8 +42,8 @@ export interface ClusterOptions {
   readonly transport?: "datagram" | "stream";
   /** How long a stream survives without traffic. */
   readonly streamTimeoutUs?: number;
-  /** See `MachineContext`. */
-  readonly knownAssertions?: readonly string[] | undefined;
+  /** The run goes on after these violations of invariants and assertions. */
+  readonly knownFindings?: readonly FindingId[] | undefined;
   create(ctx: Context, node: NodeId): Node;
   /** Used instead of the default client. */
   createClient?(ctx: ClientContext): Node;

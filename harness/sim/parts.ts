@@ -33,6 +33,7 @@ import { Routes } from "./servers/routes.ts";
 import { StepWatches } from "./servers/step-watches.ts";
 import { clientTimeoutsPerRequest, requestThroughClient } from "./servers/through-clients.ts";
 import { FaultEffects } from "./trace/fault-effects.ts";
+import { KnownFindings } from "./trace/known-findings.ts";
 import { Watches } from "./trace/moments.ts";
 import { Monitors } from "./trace/monitors.ts";
 import { Recorder } from "./trace/recorder.ts";
@@ -72,6 +73,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
   const random = { roots: options.roots };
   const loop = new EventLoop(options.budgets ?? defaultBudgets);
   const recorder = new Recorder(loop, options.trace === true, options.hiddenClient?.id);
+  recorder.knownFindings = options.knownFindings && new KnownFindings(options.knownFindings, options.servers, loop);
   const faultEffects = new FaultEffects(loop);
   const states = recorder.tracing && options.states !== false ? new StateHistory(recorder) : undefined;
   const nodes = createNodes(servers, options.clients, [...monitorsOf(options).keys()]);
@@ -181,7 +183,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     diskModel,
     epochMs,
     streamTimeoutUs: options.streamTimeoutUs,
-    knownAssertions: options.knownAssertions,
+    knownFindings: recorder.knownFindings,
     loop,
     random,
     recorder,
@@ -264,7 +266,7 @@ function createMonitors({ servers, invariants, selectors, operator }: ClusterOpt
     },
     invariants,
     operator === undefined ? selectors : { leader: likelyLeader, ...selectors },
-    (check, sentence, code, data) => recorder.halt("invariant", check, sentence, { code, data }, monitors?.isOverdue === true),
+    (check, sentence, code, data) => recorder.violate(check, sentence, { code, data }, monitors?.isOverdue === true),
     (sentence, code, data) => recorder.halt("contract", "contract", sentence, { code, data }),
   );
   return monitors;

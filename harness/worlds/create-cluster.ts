@@ -4,10 +4,11 @@ import type { Op } from "../check/checkers/recording.ts";
 import type { ClusterView } from "../protocol.ts";
 import { type Cluster, type Roots, roots } from "../sim/index.ts";
 import type { ClusterOptions } from "../sim/options.ts";
+import { assertionsCheck } from "../sim/servers/assertions.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
 import { membershipOf } from "./membership.ts";
 import type { Monitoring } from "./monitored.ts";
-import type { Plan } from "./scenario.ts";
+import type { Plan, Scenario } from "./scenario.ts";
 import { hasDamagedFiles, type Setup, toleranceDuring, type WorldOptions } from "./world.ts";
 
 /** Thrown out of the event loop in the place of the handler that `halt` names. */
@@ -45,7 +46,7 @@ export function createCluster(
     clients: scenario.clients,
     monitoring: monitoring?.options,
     conditions: scenario.weather,
-    knownAssertions: scenario.knownAssertions,
+    knownFindings: knownFindingsOf(scenario),
     ...(streamTimeoutUs === undefined ? {} : { streamTimeoutUs }),
     policy: scenario.policy,
     transport: protocol.transport,
@@ -86,6 +87,11 @@ export function createCluster(
     cluster.hasDamagedFiles = (node) => !serviceRoles.includes(cluster.role(node));
   }
   return cluster;
+}
+
+function knownFindingsOf({ knownFindings, knownAssertions }: Scenario): ClusterOptions["knownFindings"] {
+  if (knownAssertions === undefined) return knownFindings;
+  return [...(knownFindings ?? []), ...knownAssertions.map((cause) => ({ check: assertionsCheck, cause }))];
 }
 
 function heartbeatOf({ beat, step, halt }: WorldOptions, cluster: () => Cluster): WorldOptions["beat"] {

@@ -8,6 +8,7 @@ import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts"
 import type { DiskModelName } from "../sim/contract/write-order.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
 import type { RunInputs } from "../sim/servers/inputs.ts";
+import type { FindingId } from "../sim/trace/known-findings.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
 import type { Service, ServiceTraffic, Silence } from "./servers/services.ts";
 
@@ -224,6 +225,8 @@ export interface Scenario {
   readonly promises?: readonly PromiseShape[];
   /** The messages of the assertions whose failure does not end a run. */
   readonly knownAssertions?: readonly string[];
+  /** The other findings that do not decide a run. They change no plan. */
+  readonly knownFindings?: readonly FindingId[];
   readonly expect: Expectation;
   /** The least share of planned operations that must get a response (ok or fail) over the campaign, in ppm. */
   readonly require: {
@@ -243,6 +246,8 @@ export interface Scenario {
   readonly from?: number;
   /** It comes from a suite file: a bug that was found once. */
   readonly regression?: true;
+  /** For a regression: what is known of the failure that it repeats. */
+  readonly recorded?: RecordedFailure;
   /** Set for those runs of a regression in which some fault must have an effect. */
   readonly failsIfStale?: true;
   /** Set if each seed varies the explicit plan. `suite` is the file that lists the regression, and `longestUs` its key `longest`. */
@@ -262,8 +267,21 @@ export interface Scenario {
   readonly line: number;
 }
 
+/** The fields are those of `FailureRecord`. Only `check` may be known if the regression runs from its own copy. */
+export interface RecordedFailure {
+  readonly check?: string | undefined;
+  readonly scenario?: string;
+  readonly file?: string;
+  readonly case?: string | undefined;
+  readonly options?: Options | undefined;
+  readonly extraSettleUs?: number | undefined;
+  readonly longestUs?: Readonly<Record<string, number>> | undefined;
+  /** It comes from the summary of the last run, and no suite lists it. */
+  readonly isLastFailed?: true;
+}
+
 /** What is known of a scenario before its app has been built. */
-export type ScenarioHead = Pick<Scenario, "file" | "name" | "case" | "aliases" | "description" | "protocol" | "regression">;
+export type ScenarioHead = Pick<Scenario, "file" | "name" | "case" | "aliases" | "description" | "protocol" | "regression" | "recorded">;
 
 /** "raft-harsh", or "raft-harsh.nodes-3" for a case: the name of a scenario in lists, reports and options. */
 export function fullName({ name, case: own }: ScenarioName): string {

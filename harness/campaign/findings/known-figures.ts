@@ -17,6 +17,8 @@ const rowSchema = z.strictObject({
   /** A column has a seed here if another run than that of `seed` has its worst value. */
   seeds: z.record(z.string(), whole).optional(),
   "lost-writes": whole.optional(),
+  /** Whether that loss reached back to the last restart. Releases up to 0.11.0 did not record it. */
+  losesAll: z.boolean().optional(),
   "writes-resume": z.number().min(0).optional(),
   "failed-requests": whole.optional(),
   "requests-resume": z.number().min(0).optional(),
@@ -26,6 +28,8 @@ const rowSchema = z.strictObject({
 export const knownFiguresSchema = z.strictObject({
   baseSeed: whole,
   ...knownGapsSchema.shape,
+  /** The digest of all its runs. Releases up to 0.11.0 did not record it. */
+  digest: z.string().optional(),
   /** The value of each exceeded limit, by its name. */
   limits: z.record(z.string(), z.number().min(0)),
   /** Each tested disruption, by its name. A row without a problem is kept for its seed. */
@@ -61,6 +65,17 @@ const margins: Partial<Record<FigureName, number>> = {
 function isWorse(figure: FigureName, allowed: number, before = 0, now = 0): boolean {
   if (now <= allowed) return false;
   return before <= allowed || now > factor * before + (margins[figure] ?? 0);
+}
+
+/** A row can lose only what was written since the last restart. So a loss that has grown to all of that needs only exceed the margin. */
+function losesEverything(column: Column, known: Row | undefined, row: Disruption | undefined): boolean {
+  if (column !== "lost-writes" || known?.losesAll !== false || row?.writes?.losesAll !== true) return false;
+  return row.writes.lost > known[column]! + margins[column]!;
+}
+
+function isWorseRow(column: Column, allowed: number, known: Row | undefined, row: Disruption | undefined): boolean {
+  const value = valueIn(row, column) ?? 0;
+  return isWorse(column, allowed, known?.[column], value) || (value > allowed && losesEverything(column, known, row));
 }
 
 /** A value is far worse if it exceeds the known one times this factor, plus its margin. */
@@ -122,8 +137,20 @@ export function seedsOf({ baseSeed, runs, metrics }: Campaign): Pick<KnownFigure
 }
 
 /** Whether a baseline can accept the campaign, and keeps figures of it. */
-export function hasFigures({ verdict, scenario, runs }: Campaign): boolean {
-  return verdict !== "as expected" && verdict !== "interrupted" && runs > 0 && scenario.testCommand === undefined;
+export function hasFigures(campaign: Campaign): boolean {
+  const { verdict, scenario, runs } = campaign;
+  return (
+    verdict !== "as expected" &&
+    verdict !== "interrupted" &&
+    runs > 0 &&
+    scenario.testCommand === undefined &&
+    !isUnjudged(campaign)
+  );
+}
+
+/** Whether no run has a verdict. Such a campaign has tested nothing, so no baseline accepts it. */
+export function isUnjudged({ runs, unknown, scenario }: Campaign): boolean {
+  return runs > 0 && unknown === runs && scenario.testCommand === undefined;
 }
 
 /** Whether the campaign has run exactly the seeds of the baseline. */
@@ -144,13 +171,21 @@ export function knownFiguresOf(campaign: Campaign): KnownFigures | undefined {
       const value = valueIn(worst, column);
       if (value === undefined) continue;
       known[column] = value;
+      if (column === "lost-writes" && value > 0) known.losesAll = worst.writes?.losesAll === true;
       if (worst.seed !== row.seed) known.seeds = { ...known.seeds, [column]: worst.seed! };
     }
     rows[row.name] = known;
   }
   const names = exceededLimits(campaign).map(limitName);
   const limits = Object.fromEntries(names.map((name) => [name, campaign.figures[name]!]));
-  return { baseSeed: campaign.baseSeed, ...knownGapsOf(campaign), runs: seedsOf(campaign).runs, limits, rows };
+  return {
+    baseSeed: campaign.baseSeed,
+    ...knownGapsOf(campaign),
+    runs: seedsOf(campaign).runs,
+    digest: campaign.digest,
+    limits,
+    rows,
+  };
 }
 
 /** Whether the campaign has any figure that a baseline without figures accepts unseen. */
@@ -167,7 +202,7 @@ export function seedsToRemeasure(campaign: Campaign, known: KnownFigures): numbe
       const row = worstIn(campaign, name, column);
       const now = valueIn(row, column);
       const isMissing = now === undefined && before[column] !== undefined;
-      const looksWorse = isWorse(column, allowedIn(column, campaign.scenario), before[column], now);
+      const looksWorse = isWorseRow(column, allowedIn(column, campaign.scenario), before, row);
       const seed = recordedSeed(before, column);
       if (row?.seed !== seed && (isMissing || looksWorse)) seeds.add(seed);
     }
@@ -193,15 +228,25 @@ function compareCell(campaign: Campaign, name: string, column: Column, known: Ro
     return { check, isNew, sentence: `${column} was not measured ${inRow}, and ${recorded}` };
   }
   const allowed = allowedIn(column, scenario);
-  const worse = measured.find((row) => isWorse(column, allowed, before, valueIn(row, column)));
-  if (worse === undefined) return undefined;
-  const value = amount(column, valueIn(worse, column)!);
-  const sentence = `${column} was ${value} ${inRow} (seed ${worse.seed}), and ${recorded}`;
-  if (worse === measured[0]) return { check, isNew: true, sentence };
+  const describe = (row: Disruption): string => {
+    const extent = losesEverything(column, known, row) ? ", which is all since the last restart" : "";
+    return `${column} was ${amount(column, valueIn(row, column)!)} ${inRow} (seed ${row.seed})${extent}, and ${recorded}`;
+  };
+  const worse = measured.find((row) => isWorseRow(column, allowed, known, row));
+  if (worse === undefined) {
+    // Other seeds give other times anyway, so those count only where they are a problem.
+    const risen = measured.find((row) => hasRisen(column, before, valueIn(row, column)!) && (row.seed === seed || valueIn(row, column)! > allowed));
+    return risen && { check, isNew: false, sentence: describe(risen) };
+  }
+  if (worse === measured[0]) return { check, isNew: true, sentence: describe(worse) };
   const repeated = valueIn(again, column)!;
   const isNew = !isDueToSeeds(column, allowed, before ?? 0, valueIn(worse, column)!, repeated);
-  const same = amount(column, repeated);
-  return { check, isNew, sentence: `${sentence}; its seed ${again!.seed} now gives ${same}` };
+  return { check, isNew, sentence: `${describe(worse)}; its seed ${again!.seed} now gives ${amount(column, repeated)}` };
+}
+
+/** A rise that rounding hides does not count. */
+function hasRisen(figure: FigureName, before: number | undefined, now: number): boolean {
+  return before !== undefined && now > before && amount(figure, now) !== amount(figure, before);
 }
 
 /** Compares the table of disruptions. Where a recorded seed was run again, that run may clear a worse value. */
@@ -223,12 +268,12 @@ export function compareLimits(campaign: Campaign, known: KnownFigures): FigureCh
     const name = limitName(limit);
     const before = known.limits[name];
     const now = campaign.figures[name]!;
-    if (before === undefined || !isWorse(figure, most, before, now)) return [];
+    if (before === undefined || !(hasRisen(figure, before, now) || isWorse(figure, most, before, now))) return [];
     const again = campaign.remeasured?.figures?.[name];
     const values = `${name} was ${amount(figure, now)}, and the baseline has ${amount(figure, before)}`;
     return {
       check: `limit ${name}`,
-      isNew: again === undefined || !isDueToSeeds(figure, most, before, now, again),
+      isNew: isWorse(figure, most, before, now) && (again === undefined || !isDueToSeeds(figure, most, before, now, again)),
       sentence: again === undefined ? values : `${values}; its seeds now give ${amount(figure, again)}`,
     };
   });

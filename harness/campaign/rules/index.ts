@@ -21,7 +21,7 @@ import {
   unjudgedRuns,
   unrepeatedFinding,
 } from "./outcomes.ts";
-import { staleFaults } from "./regressions.ts";
+import { staleCheck, staleFaults, staleMoments } from "./regressions.ts";
 import type { Ending, Objection, Rule } from "./rule.ts";
 
 interface Entry {
@@ -50,7 +50,9 @@ const shortfalls: readonly Omit<Entry, "verdict">[] = [
   { rule: missingWorkload, explains: [tooFewResponses, unprovenAlerts, upgrade, checks, unmeasuredLimits] },
   { rule: tooFewResponses, asNote: warning, explains: [successes] },
   { rule: tooFewExercised, asNote: warning },
-  { rule: staleFaults, asNote: notTested },
+  { rule: staleFaults, asNote: notTested, explains: [staleMoments] },
+  { rule: staleMoments, asNote: notTested },
+  { rule: staleCheck, asNote: notTested },
   { rule: missedGoals, asNote: notTested },
   { rule: unprovenAlerts, asNote: warning },
   { rule: inSearches(missingProfile), asNote: notTested },

@@ -3,7 +3,8 @@
  * first that fails stops it.
  */
 
-import { type Checker, type Finding, valid } from "./checker.ts";
+import type { Stop } from "../../sim/model/budgets.ts";
+import { type Checker, type Finding, type Violation, valid } from "./checker.ts";
 import type { Recording } from "./recording.ts";
 
 export const invariants: Checker = {
@@ -19,9 +20,11 @@ export const contract: Checker = {
 };
 
 function stoppedBy(family: "invariant" | "contract", { stop }: Recording): Finding {
-  if (stop?.family !== family) return valid;
-  const { check, sentence, code, data, where, atUs } = stop;
-  const violation = {
+  return stop?.family === family ? { verdict: "invalid", violation: violationOf(family, stop) } : valid;
+}
+
+export function violationOf(family: "invariant" | "contract", { check, sentence, code, data, where, atUs }: Stop): Violation {
+  return {
     family,
     check,
     sentence: where === undefined ? sentence : `${sentence} (${where})`,
@@ -30,5 +33,4 @@ function stoppedBy(family: "invariant" | "contract", { stop }: Recording): Findi
     ...(where === undefined ? {} : { site: where }),
     atUs,
   };
-  return { verdict: "invalid", violation };
 }

@@ -142,6 +142,10 @@ export interface Recording extends ServerRecording {
   readonly clockErrors?: readonly ClockError[];
   /** What ended the run early: an invariant, a violation of the contract, or a budget. */
   readonly stop?: Stop | undefined;
+  /** The known violations after which the run has gone on, in order. */
+  readonly knownStops?: readonly Stop[];
+  /** Only beside those: when a crash first lost a write after which its node had sent a message. */
+  readonly exposedLossUs?: number | undefined;
   /** Says how faults have destroyed more durable state than the system tolerates. It has no final period. */
   readonly exceeded?: string | undefined;
   /** The servers whose durable state a fault has wiped, set back or damaged. */

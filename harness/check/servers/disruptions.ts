@@ -100,6 +100,8 @@ export interface WriteCounts {
   readonly lost: number;
   /** In a row, this is the time during which the lost writes were made. Isolated losses have none. */
   readonly lostUs?: number;
+  /** In a row, it is set if no write between the last restart and the first lost one was kept. The row could then lose no more. */
+  readonly losesAll?: true;
   /** In a run whose history is wrong: how many others some read lacks, although the last reads have them. */
   readonly missed?: number;
 }

@@ -1,5 +1,6 @@
 /** seedquake replay: repeats one run with its trace and checks it like `run`. */
 
+import { failureRecordSchema } from "../../scenario/saved-runs.ts";
 import { Option } from "commander";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
@@ -271,10 +272,13 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       const explicit =
         scenario.explicit === undefined ? (halted ?? asExplicit(scenario, root, traced.plan, catalogue)) : scenario;
       const was = `${violation.check} at seed ${seed} of ${fullName(scenario)}`;
+      // A counterexample that was edited since its report may no longer belong to that scenario.
+      const report: unknown = earlier?.digest === bare.digest ? earlier.failure : undefined;
+      const record = failureRecordSchema.safeParse(Object(report).record).data;
       const saved = saveRegression(
         flags.save,
         { ...explicit, inputs: traced.inputs },
-        { origin: scenario, violation, run: traced, was },
+        { origin: scenario, violation, run: traced, was, record },
         catalogue,
       );
       out(`saved as ${saved.file}; \`seedquake run\` runs it first from now on (${saved.suite})`);

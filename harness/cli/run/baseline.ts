@@ -4,10 +4,8 @@ import { existsSync } from "node:fs";
 import type { Campaign } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withEvidence, withSearches } from "../../campaign/findings/known-bugs.ts";
-import { withHiddenStalls } from "../../campaign/servers/findings/hidden-stalls.ts";
-import { withLaterFailures } from "../../campaign/servers/findings/later-failures.ts";
-import { withRemeasured } from "../../campaign/servers/findings/remeasure.ts";
-import { linearizability } from "../../check/checkers/linearizable.ts";
+import { isUnjudged } from "../../campaign/findings/known-figures.ts";
+import { withRecordedRuns, withRemeasured } from "../../campaign/servers/findings/remeasure.ts";
 import { currentCause } from "../../compat/unmasked-causes.ts";
 import { readText, writeText } from "../../project/load.ts";
 import {
@@ -16,6 +14,7 @@ import {
   compareWithBaseline,
   describeBaselineEntry,
   figuresEntryOf,
+  hasNewViolation,
   isFailureEntry,
   isKnown,
   readBaseline,
@@ -32,6 +31,29 @@ export interface BaselineFlags {
   readonly updateBaseline?: boolean;
   readonly bail?: boolean;
   readonly shard?: string;
+}
+
+/**
+ * Adds the evidence on whether the failures of a campaign are the known ones, which takes further runs. `known` are the entries of its
+ * scenario. With `updates`, it adds what `updateBaseline` records.
+ */
+export async function examineCampaign(
+  executor: Executor,
+  catalogue: Catalogue,
+  campaign: Campaign,
+  known: readonly BaselineEntry[],
+  { updates = false, interrupted = (): boolean => false } = {},
+): Promise<Campaign> {
+  const figures = updates ? undefined : figuresEntryOf(campaign, known)?.figures;
+  const measured = figures === undefined ? campaign : await withRemeasured(executor, catalogue, campaign, figures, interrupted);
+  const examined = await withSearches(
+    executor,
+    catalogue,
+    await withEvidence(executor, catalogue, measured, known, updates),
+    known,
+  );
+  if (figures === undefined || !hasNewViolation(examined, known)) return examined;
+  return withRecordedRuns(executor, catalogue, examined, figures, interrupted);
 }
 
 export class BaselineGate {
@@ -66,13 +88,7 @@ export class BaselineGate {
     if (this.file === undefined) return campaign;
     this.maskEntries(campaign, catalogue);
     const known = this.entriesOf(fullName(campaign.scenario));
-    const isKnownCause = (cause: string): boolean => this.updates || known.some((entry) => entry.cause?.[0] === cause);
-    let whole = await withLaterFailures(executor, catalogue, campaign, isKnownCause);
-    if (this.updates || known.some(({ check }) => check === linearizability))
-      whole = await withHiddenStalls(executor, catalogue, whole);
-    const figures = this.updates ? undefined : figuresEntryOf(campaign, known)?.figures;
-    if (figures !== undefined) whole = await withRemeasured(executor, catalogue, whole, figures, interrupted);
-    return withSearches(executor, catalogue, await withEvidence(executor, catalogue, whole, known, this.updates), known);
+    return examineCampaign(executor, catalogue, campaign, known, { updates: this.updates, interrupted });
   }
 
   /** Masks the passwords that older entries quote, as they are masked in this campaign's failures. */
@@ -126,8 +142,11 @@ export class BaselineGate {
     const same = isSame ? "unchanged" : "counts or counterexamples updated";
     const how = added.length + gone.length === 0 ? same : `${added.length} added, ${gone.length} removed`;
     const skipped = campaigns
-      .filter(({ coverage }) => coverage?.cutShort === true)
-      .map(({ scenario }) => `  not updated for ${fullName(scenario)}, because --time ended its search`);
+      .filter((campaign) => campaign.coverage?.cutShort === true || isUnjudged(campaign))
+      .map((campaign) => {
+        const why = isUnjudged(campaign) ? "no run was judged" : "--time ended its search";
+        return `  not updated for ${fullName(campaign.scenario)}, because ${why}`;
+      });
     return [
       `${file}: ${failures.length} known ${failures.length === 1 ? "failure" : "failures"}, ${how}`,
       ...added,

@@ -1,5 +1,6 @@
 /** Divides a suite into build groups, so that an app is built only when its scenarios are about to run. */
 
+import { LastFailed, lastSummary } from "./last-failed.ts";
 import type { SkippedScenario } from "../../campaign/campaign.ts";
 import { uncheckedWarning } from "../../campaign/verdict.ts";
 import { type InputsByFile, inputsOf } from "../../project/inputs.ts";
@@ -13,7 +14,7 @@ import { warning } from "../../text/notes.ts";
 import { fullName, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
 import { registry } from "../command.ts";
 import type { openScenarios } from "../open-scenario.ts";
-import { withStrategy } from "../options.ts";
+import { usualSeed, withStrategy } from "../options.ts";
 import { UsageError } from "../usage.ts";
 import { UserErrors } from "../user-errors.ts";
 import { destinations } from "./destinations.ts";
@@ -43,6 +44,8 @@ export interface PreparedBuildGroup extends LoadedBuildGroup {
 
 interface BuildGroupFlags extends Choice {
   readonly reporter: readonly string[];
+  readonly seed?: number;
+  readonly runs?: number;
   readonly live?: boolean;
   readonly suggest?: boolean;
   readonly strategy?: StrategyName;
@@ -55,6 +58,7 @@ export class BuildGroups {
   readonly all: BuildGroup[] = [];
   /** Whether the files are loaded in several groups, and not as one bundle. */
   isDivided = false;
+  private readonly lastFailed: LastFailed | undefined;
   private readonly opened: Opened;
   private readonly flags: BuildGroupFlags;
   private readonly note: (line: string) => void;
@@ -63,6 +67,8 @@ export class BuildGroups {
     this.opened = opened;
     this.flags = flags;
     this.note = note;
+    // `merge` could not repeat the choice of a shard.
+    this.lastFailed = flags.lastFailed && flags.shard === undefined ? new LastFailed(lastSummary(flags.out)) : undefined;
   }
 
   /**
@@ -151,11 +157,20 @@ export class BuildGroups {
     return { catalogue, scenarios, inputs };
   }
 
+  /** With --last-failed: the records of its failures, and the scenario with their seeds, unless the user has chosen others. */
+  private withLastFailures(scenario: Scenario, catalogue: Catalogue): Scenario[] {
+    const { lastFailed } = this;
+    const { seed = usualSeed, runs, baseline } = this.flags;
+    if (lastFailed === undefined) return [scenario];
+    const regressions = lastFailed.regressionsOf(scenario, catalogue, baseline !== undefined, this.note);
+    return [...regressions, seed === usualSeed ? lastFailed.withFailedSeeds(scenario, seed, runs) : scenario];
+  }
+
   /** Sets aside the scenarios that cannot run here, and says so. */
   private admit({ scenarios: selected, catalogue, inputs }: LoadedBuildGroup): PreparedBuildGroup {
     const { live, strategy, suggest } = this.flags;
     const { runnable, skipped } = withoutSkipped(selected, catalogue, live === true, this.opened.names);
-    const scenarios = runnable.map((scenario) => withStrategy(scenario, strategy));
+    const scenarios = runnable.flatMap((scenario) => this.withLastFailures(withStrategy(scenario, strategy), catalogue));
     for (const line of skipLines(skipped)) this.note(line);
     for (const scenario of suggest === true ? [] : scenarios) {
       const prepared = prepare(scenario, catalogue);

@@ -41,6 +41,9 @@ async function runOrWatch(paths: string[], flags: RunFlags): Promise<number> {
   return watch(paths, process.argv.slice(2), flags.updateBaseline ? undefined : flags.baseline);
 }
 
+/** What counts of a campaign whose violations are shown to be neither known nor new. */
+const unattributed = { verdict: "inconclusive", code: "not-attributed", moreCodes: [] } as const;
+
 /** The tour runs several commands in one process, of which only the first pays for its start. */
 let isFirstCommand = true;
 
@@ -69,7 +72,9 @@ export async function run(paths: string[], flags: RunFlags): Promise<number> {
   const { baseline } = report(command, suite);
 
   // Exit status: only the campaigns that the baseline does not cover count.
-  const counted = suite.campaigns.filter((campaign) => baseline?.known.has(campaign) !== true);
+  const counted = suite.campaigns
+    .filter((campaign) => baseline?.known.has(campaign) !== true)
+    .map((campaign): Campaign => (baseline?.inconclusive?.has(campaign) ? { ...campaign, ...unattributed } : campaign));
   return conclude(command, suite, counted, runner.errors);
 }
 

@@ -1,5 +1,7 @@
 /** --save: writes a failure to scenarios/regressions/ and adds it to the suite that `run` runs first. */
 
+import type { FailureRecord } from "../../scenario/saved-runs.ts";
+import { formatUs } from "../../text/units.ts";
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { Campaign } from "../../campaign/campaign.ts";
@@ -7,7 +9,7 @@ import { idOf } from "../../campaign/failure-groups.ts";
 import { isExpected } from "../../campaign/verdict.ts";
 import { readText, writeText } from "../../project/load.ts";
 import { folderName } from "../../report/index.ts";
-import { longestDurations, withStableCrashPoints } from "../../run/failure/regression.ts";
+import { chosenCheck, longestDurations, recordOf, withStableCrashPoints } from "../../run/failure/regression.ts";
 import type { TracedRun, Violation } from "../../run/run.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import { type Catalogue, flow, fullName, type Scenario, withRegression, writeExplicit } from "../../scenario/index.ts";
@@ -32,6 +34,8 @@ interface FoundBug {
   readonly violation: Violation;
   readonly run: TracedRun;
   readonly was: string;
+  /** For a counterexample that is replayed: the record that its report has. */
+  readonly record?: FailureRecord | undefined;
 }
 
 /** Saves all unexpected failures. Returns one line for each. */
@@ -62,11 +66,21 @@ function pathFrom(file: string, path: string): string {
   return near.startsWith("../") ? near : `./${near}`;
 }
 
+/** The fields with which a regression is combined with its scenario. */
+function originFields({ file, case: own, options, extraSettleUs }: FailureRecord): object {
+  return {
+    scenario: relative(dirname(suite), file).replaceAll("\\", "/"),
+    ...(own !== undefined && { case: own }),
+    ...(options !== undefined && { options }),
+    ...(extraSettleUs !== undefined && { "extra-settle": formatUs(extraSettleUs) }),
+  };
+}
+
 /** `explicit`: the failing run as an explicit scenario. @throws UsageError when the name is taken */
 export function saveRegression(
   name: string,
   explicit: Scenario,
-  { origin, violation, run: { trace, events }, was }: FoundBug,
+  { origin, violation, run: { trace, events }, was, record: given }: FoundBug,
   catalogue: Catalogue,
 ): SavedRegression {
   if (!/^[A-Za-z0-9][\w.-]{0,99}$/.test(name))
@@ -83,12 +97,16 @@ export function saveRegression(
     file,
     writeExplicit(withStableCrashPoints(explicit, trace, catalogue), catalogue, comment, (path) => pathFrom(file, path)),
   );
-  const longest = longestDurations(origin, explicit, catalogue);
+  const record = given ?? recordOf(origin, explicit, violation, catalogue);
+  const check = chosenCheck(explicit, violation, catalogue);
+  const longestUs = Object.entries(record?.longestUs ?? longestDurations(origin, explicit, catalogue));
   // The goals of the run are not required, because it may reach some only through its bug.
   const fields = {
     file: `${folder}/${name}.yaml`,
     seed: explicit.explicit!.seed,
-    ...(Object.keys(longest).length > 0 && { longest }),
+    ...(record && originFields(record)),
+    ...(check !== undefined && { check }),
+    ...(longestUs.length > 0 && { longest: Object.fromEntries(longestUs.map(([id, us]) => [id, formatUs(us)])) }),
     was,
     // With a mutant, the file goes on expecting the violation.
     ...(explicit.mutant === undefined ? {} : { expect: "as-written" }),

@@ -1,9 +1,7 @@
 /** Selects the scenarios that run, and their order: by name, by earlier failures, by changes. */
 
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { LastFailed, lastSummary } from "./last-failed.ts";
 import { isSavedRegression } from "../../project/outlines.ts";
-import { readSummary, type Summary } from "../../report/reporters/summary-schema.ts";
 import { fullName, isCase, isNamed } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
 import { didYouMean } from "../../text/suggest.ts";
@@ -40,20 +38,6 @@ export interface Selection<T> {
 function regressionsFirst<T extends ScenarioHead>(scenarios: readonly T[]): readonly T[] {
   const saved = ({ file, regression }: T): boolean => regression === true || isSavedRegression(file);
   return [...scenarios.filter(saved), ...scenarios.filter((scenario) => !saved(scenario))];
-}
-
-/** The full names of scenarios that had an unexpected result or did not run last time, without known failures of a baseline. */
-function failedIn(summary: Summary): ReadonlySet<string> {
-  const bad = summary.campaigns.filter(({ verdict, known }) => verdict !== "as expected" && known !== true);
-  const broken = summary.skipped?.filter(({ isError }) => isError) ?? [];
-  const all = [...bad.map(({ scenario }) => scenario), ...broken, ...(summary.notRun ?? [])];
-  return new Set(all.map(({ name, case: own }) => fullName(own === undefined ? { name } : { name, case: own })));
-}
-
-/** The summary of the last run in this reports folder, if there is one. */
-export function lastSummary(out: string): Summary | undefined {
-  const file = join(out, "summary.json");
-  return existsSync(file) ? readSummary(readFileSync(file, "utf8"), file) : undefined;
 }
 
 export async function select<T extends ScenarioHead>(
@@ -96,13 +80,13 @@ export async function select<T extends ScenarioHead>(
   }
   if (choice.lastFailed === true || choice.failedFirst === true) {
     const last = lastSummary(out);
-    const failed = last === undefined ? new Set<string>() : failedIn(last);
-    const bad = scenarios.filter((scenario) => [...failed].some((name) => isNamed(scenario, name)));
+    const failed = new LastFailed(last);
+    const bad = scenarios.filter((scenario) => failed.includes(scenario));
     if (choice.lastFailed === true && bad.length === 0) {
       const why =
         last === undefined
           ? `there is no earlier run in ${out}/`
-          : failed.size === 0
+          : failed.isEmpty
             ? "nothing failed last time"
             : "none of these scenarios failed last time";
       notes.push(`--last-failed: ${why}, so all scenarios run`);

@@ -27,17 +27,17 @@ export function reportAssertion(host: ProcessHost, assertion: ReportedAssertion)
   const json = JSON.stringify(details ?? {});
   const shown = json === "{}" ? "" : `, with ${shortened(mask(json), maxDetailsLength)}`;
   const what = kind === "always" ? `the assertion "${message}" failed` : `the unreachable code "${message}" was reached`;
-  if (host.ctx.knownAssertions?.includes(message) === true) {
-    host.log(`${what}, which is known`);
-    return;
-  }
-  host.ctx.breach({
-    invariant: assertionsCheck,
+  const violation = {
     code: "assertion-failed",
     sentence: `${what} on ${host.id}${shown}`,
     data: { node: host.id, cause: message },
     ...(sourceLine !== undefined && { where: sourceLine }),
-  });
+  } as const;
+  const [known, finding] = [host.ctx.knownFindings, { check: assertionsCheck, ...violation }];
+  if (known?.has(finding) === true) {
+    host.log(`${what}, which is known`);
+    host.ctx.whenApplied(() => known.add(finding));
+  } else host.ctx.breach({ invariant: assertionsCheck, ...violation });
 }
 
 export function reportSetupComplete(host: ProcessHost): void {

@@ -397,7 +397,7 @@ export interface SuiteFailure {
   readonly seed: number;
   readonly check: string;
   /** With a baseline: whether it accepts this failure. */
-  readonly baseline?: "new" | "known" | undefined;
+  readonly baseline?: "new" | "inconclusive" | "known" | undefined;
   readonly sentence: string;
   readonly foundAfter: number;
   /** "5 nodes -> 3, ..." */

@@ -33,6 +33,7 @@ function outcomeOf(campaign: Campaign, setting: Setting): Outcome {
   const { verdict, scenario, failures } = campaign;
   // As with pytest's expected failures: reported, but not counted as a failure.
   if (standing(campaign, setting) === "known") return "skipped";
+  if (standing(campaign, setting) === "inconclusive") return outcomes.inconclusive;
   // Failures found before an interruption still count.
   if (verdict === "interrupted" && scenario.expect.kind === "valid" && failures.some(({ unconfirmed }) => !unconfirmed))
     return "failure";

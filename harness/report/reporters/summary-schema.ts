@@ -83,7 +83,8 @@ const failure = z.looseObject({
     .describe("A search found it and was interrupted before it could be replayed; its digests are all zeros")
     .optional(),
   signature: z.string().optional().describe("Equal for failures that are the same bug, judging by their traces"),
-  baseline: z.enum(["new", "known"]).optional().describe("With a baseline: whether it accepts this failure"),
+  baseline: z.enum(["new", "inconclusive", "known"]).optional().describe("With a baseline: whether it accepts this failure"),
+  record: record(z.unknown()).optional().describe("The shrunk run with the name of its scenario, which --last-failed repeats"),
   necessity: z
     .array(
       z.looseObject({
@@ -169,6 +170,7 @@ const sampledDisruption = z.looseObject({
       acknowledged: count,
       lost: count,
       lostUs: us.optional().describe("The time during which the lost writes were made"),
+      losesAll: z.literal(true).optional().describe("The loss reaches back to the last restart"),
       missed: count.optional().describe("In a run with a violation: further ones that only some reads lack"),
     })
     .optional()

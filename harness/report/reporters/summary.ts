@@ -1,5 +1,6 @@
 /** Machine-readable results: summary.json for an invocation, and failure.json for one failure. */
 
+import { isExpected } from "../../campaign/verdict.ts";
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { evidenceOf } from "../../run/evidence.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
@@ -99,6 +100,8 @@ function failureFields(failure: Failure, reported: ReportedRun, setting: Setting
     replay: replayOf(reported, out),
     asFound: failure.fromTest === undefined ? asFound(reported) : replayOf(reported, out),
     test: failure.fromTest?.test,
+    // The plan of an unshrunk run is long, and its seed says as much.
+    record: shrinkRuns > 0 && !isExpected(reported.origin, violation) ? setting.recordOf?.(reported.origin, failure) : undefined,
   };
 }
 

@@ -13,6 +13,7 @@ export type Standing = Campaign["verdict"] | "known" | "passed";
 
 export function standing(campaign: Campaign, { baseline }: Pick<Setting, "baseline">): Standing {
   if (baseline?.known.has(campaign) === true) return "known";
+  if (baseline?.inconclusive?.has(campaign) === true) return "inconclusive";
   const { mutant, expect } = campaign.scenario;
   const missesMutant =
     campaign.verdict === "as expected" && mutant !== undefined && expect.kind === "valid" && expect.isImplied === true;
@@ -27,15 +28,16 @@ export function baselineStatusOf(
   return failure && baseline?.failures?.get(failure);
 }
 
-/** " (new)" or " (known)", to follow the name of a failure. Empty if it has no such status. */
+/** " (new)", " (inconclusive)" or " (known)", to follow the name of a failure. Empty if it has no such status. */
 export function baselineMark(failure: Failure | undefined, setting: Pick<Setting, "baseline">): string {
   const status = baselineStatusOf(failure, setting);
   return status === undefined ? "" : ` (${status})`;
 }
 
-/** The failures of a campaign, with the known ones last. */
+/** The failures of a campaign, with the new ones first and the known ones last. */
 export function newFirst({ failures }: Campaign, setting: Pick<Setting, "baseline">): Failure[] {
-  const rank = (failure: Failure): number => Number(baselineStatusOf(failure, setting) === "known");
+  const rank = (failure: Failure): number =>
+    ["new", "inconclusive", "known"].indexOf(baselineStatusOf(failure, setting) ?? "new");
   return [...failures].sort((a, b) => rank(a) - rank(b));
 }
 

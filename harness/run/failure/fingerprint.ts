@@ -5,11 +5,13 @@
 
 import { finish, hashText } from "../../sim/index.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { typeOf } from "../../sim/trace/moments.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import { retimed } from "../../worlds/servers/postponed.ts";
 import type { Prepared } from "../prepared.ts";
 import type { TracedRun, Violation } from "../run.ts";
 import { runOnce, runTraced } from "../simulate.ts";
+import { awaitedName } from "./regression.ts";
 import { preparedFor } from "./shrink/search.ts";
 import { violationShape } from "./violation-shape.ts";
 
@@ -24,6 +26,8 @@ export interface Fingerprint {
   readonly needsFaults: boolean;
   /** Set if a crash in the run lost or tore a write that was not synced. */
   readonly losesWrites?: true | undefined;
+  /** The types of its messages and the names of its facts. Releases up to 0.11.0 did not keep them. */
+  readonly names?: string[] | undefined;
 }
 
 /** The fingerprint of the run of an explicit scenario. Its result is undefined if that run has no violation. */
@@ -43,11 +47,13 @@ export interface RecurrenceTask {
 
 /**
  * "recurs": the counterexample, or a variation of its timing, fails in the same way. "gone": none does. "retimed": none does, but timers
- * have other delays now, which may be the only reason.
+ * have other delays now, which may be the only reason. "stale": none does, but a message or a fact has been renamed.
  */
-export type Recurrence = "recurs" | "gone" | "retimed";
+export type Recurrence = "recurs" | "gone" | "retimed" | "stale";
 
 const maxTimers = 8;
+const maxNames = 24;
+const variationsForNames = 6;
 export const maxVariations = { usual: 96, costly: 12 };
 /** No further variation is run after this many events. */
 const maxEvents = 300_000;
@@ -64,15 +70,17 @@ export function fingerprint(prepared: Prepared): Fingerprint | undefined {
     timers: timersOf(run.trace),
     needsFaults: !failsWithoutFaults(prepared, violationShape(run.violation)),
     ...(losesWrites(run.trace) && { losesWrites: true }),
+    names: [...namesIn(run.trace)].sort().slice(0, maxNames),
   };
 }
 
 export function recurrence(prepared: Prepared, { shape, known }: RecurrenceTask): Recurrence {
   const exact = traceOf(prepared);
+  const isRenamed = hasOtherNames(prepared, known, exact);
   // Once a missing sync is added, data that a restart still loses has another cause.
   const takesKnownSteps = ({ trace }: TracedRun): boolean =>
     (known.losesWrites !== true || losesWrites(trace)) &&
-    missingShare(known.steps, stepsOf(prepared.scenario, trace)) <= maxMissingShare;
+    (isRenamed || missingShare(known.steps, stepsOf(prepared.scenario, trace)) <= maxMissingShare);
   if (hasShape(exact.violation, shape) && (outcomeOf(exact) === known.outcome || takesKnownSteps(exact))) {
     // A cruder bug, such as one that loses every write, also fails the counterexample of a subtle one.
     if (!known.needsFaults || !failsWithoutFaults(prepared, shape)) return "recurs";
@@ -87,7 +95,30 @@ export function recurrence(prepared: Prepared, { shape, known }: RecurrenceTask)
     events += run.events;
     if (hasShape(run.violation, shape) && takesKnownSteps(traceOf(varied))) return "recurs";
   }
+  if (isRenamed) return "stale";
   return isRetimed(known, exact) ? "retimed" : "gone";
+}
+
+/** Whether a known message or fact has given way to another. For an older fingerprint, only a fault that waits for it can tell. */
+function hasOtherNames(prepared: Prepared, { names }: Fingerprint, { trace, plan }: TracedRun): boolean {
+  const now = namesIn(trace);
+  if (names !== undefined && (names.length === maxNames || [...now].every((name) => names.includes(name)))) return false;
+  let missing = (names ?? plan.faults.flatMap((fault) => awaitedName(fault) ?? [])).filter((name) => !now.has(name));
+  // Other timing alone may have kept a message from being sent.
+  for (let i = 1; i <= variationsForNames && missing.length > 0; i++) {
+    const others = namesIn(traceOf(variation(prepared, i)).trace);
+    missing = missing.filter((name) => !others.has(name));
+  }
+  return missing.length > 0;
+}
+
+/** A name with a digit may differ from run to run, and is left out. */
+function namesIn(trace: readonly TraceRecord[]): Set<string> {
+  const nameOf = (record: TraceRecord): string => {
+    if (record.kind === "fact") return record.name;
+    return record.kind === "send" && record.channel === "message" && record.tcp === undefined ? typeOf(record.message) : "";
+  };
+  return new Set(trace.map(nameOf).filter((name) => name !== "" && !/\d/.test(name)));
 }
 
 /** The share of the `known` steps that `found` lacks, from 0 to 1. */

@@ -4,8 +4,11 @@ import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";
 import { releasedSentence } from "../../compat/released-sentences.ts";
 import { finish, hashText } from "../../sim/index.ts";
-import { assertionCodes, isAssertionCode } from "../../sim/servers/assertions.ts";
+import { isAssertionCode } from "../../sim/servers/assertions.ts";
+import { exitCause } from "../../sim/trace/known-findings.ts";
 import type { Violation } from "../run.ts";
+
+export { exitCause };
 
 /** "invariant/election safety": violations of one check have one kind. */
 export function kindOf({ family, check }: Pick<Violation, "family" | "check">): string {
@@ -24,12 +27,6 @@ export function shapeKey(violation: Violation): string {
   return `${kindOf(violation)}/${finish(hashText(shape)) % shapeKeys}`;
 }
 
-/** Why a process has ended, or which assertion has failed; undefined for other violations. Different causes are different failures. */
-export function exitCause({ code = "", data }: Violation): string | undefined {
-  const cause = ["handler-threw", "error-exit", "cannot-start", ...assertionCodes].includes(code) ? data?.["cause"] : undefined;
-  return typeof cause === "string" ? cause : undefined;
-}
-
 /** Begins the cause that says where a server hangs. Baselines store it. */
 const hangCause = "waits in ";
 
@@ -37,6 +34,11 @@ const hangCause = "waits in ";
 export function causesOf(violation: Violation): string[] {
   const place = violation.waitsIn === undefined ? undefined : `${hangCause}${violation.waitsIn}`;
   return [exitCause(violation), place].filter((cause) => cause !== undefined);
+}
+
+/** The cause of the exit among those of a baseline's entry. */
+export function exitCauseIn(causes: readonly string[] = []): string | undefined {
+  return causes.find((cause) => !cause.startsWith(hangCause));
 }
 
 /** Whether a baseline's entry accepts these causes. One that names no cause, or no place of a hang, accepts any. */

@@ -17,7 +17,7 @@ export function resultCaches(prepared: Prepared, conditions: NetworkConditions):
   /** A key includes everything in the scenario on which a calm run depends. */
   const keyOf = (own: string): string => {
     const { servers, clients, options, policy, workload, settleUs } = scenario;
-    const ofApp = [scenario.old, scenario.disk, scenario.start, scenario.date, scenario.knownAssertions];
+    const ofApp = [scenario.old, scenario.disk, scenario.start, scenario.date, scenario.knownAssertions, scenario.knownFindings];
     cluster ??= JSON.stringify([servers, clients, options, policy, workload, settleUs, conditions, mutation, ofApp]);
     return `${cluster}${own}`;
   };

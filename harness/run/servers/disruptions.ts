@@ -18,6 +18,8 @@ export interface Evidence {
   readonly isWrite: (operation: RecordedOperation) => boolean;
   /** The result of `missedWrites`. Each of these writes counts in the period in which it was sent. */
   readonly missed: readonly string[];
+  /** When servers were restarted, in ascending order. */
+  readonly restartsUs?: readonly number[];
 }
 
 /** The time of one disruption. It follows the previous period, and includes the recovery and the reads after it. */
@@ -57,7 +59,8 @@ export function completeDisruptions(findings: Findings, evidence: Evidence): { r
   return withLateResumption(findings, last, evidence).map((row) => {
     const period = periods.find((one) => one.row.name === row.name);
     if (period === undefined) return { row, lost: [] };
-    const writes = period.writes && countWrites(period.writes, countMissed(period, periods, evidence));
+    const counts = period.writes && countWrites(period.writes, countMissed(period, periods, evidence));
+    const writes = counts && { ...counts, ...(losesAll(period, final!, evidence) && { losesAll: true as const }) };
     return {
       row: { ...row, ...(writes && { writes }), ...(period === last && uncountedLosses > 0 && { uncountedLosses }) },
       lost: lostIn(period),
@@ -139,6 +142,16 @@ function historyUntil(endUs: number, { history, isWrite }: Evidence): RecordedOp
   const begun = history.filter(({ invokedAtUs }) => invokedAtUs <= endUs);
   const lastWrite = begun.findLastIndex(isWrite);
   return begun.filter((one, i) => i > lastWrite || isWrite(one));
+}
+
+/** Whether the loss of a period reaches back to the last restart, which may have made all earlier writes durable. */
+function losesAll({ writes = [] }: Period, final: LostWrites, { history, restartsUs }: Evidence): boolean {
+  const first = writes.find(({ isLost }) => isLost)?.write;
+  if (first === undefined || restartsUs === undefined) return false;
+  const restartUs = restartsUs.findLast((atUs) => atUs <= first.returnedAtUs) ?? 0;
+  const [acknowledged, lost] = [new Set(final.acknowledged), new Set(final.lost)];
+  const between = history.filter(({ invokedAtUs }) => invokedAtUs >= restartUs && invokedAtUs < first.invokedAtUs);
+  return between.every(({ id }) => !acknowledged.has(id) || lost.has(id));
 }
 
 /** The lost writes that no row shows, because some periods have no counts. */

@@ -57,7 +57,14 @@ function descriptionsOf(world: World): Map<string, Healthy | undefined> {
 
 /** What is described. A counterexample states the start of its seed, and must get the description of its campaign. */
 function systemOf(prepared: Prepared): Prepared {
-  const { explicit: _explicit, from: _from, fewest: _fewest, start: _start, ...scenario } = prepared.scenario;
+  const {
+    explicit: _explicit,
+    from: _from,
+    fewest: _fewest,
+    start: _start,
+    knownFindings: _known,
+    ...scenario
+  } = prepared.scenario;
   return withoutPlantedBug(withoutLemmas({ ...prepared, scenario }));
 }
 
@@ -76,7 +83,9 @@ const unusedFields: ReadonlySet<string> = new Set<keyof Scenario>([
     "failsIfStale",
     "variations",
     "regression",
+    "recorded",
     "inputs",
+    "knownFindings",
   ] as const),
   ...(["faults", "supports", "zones", "longestOutageUs", "fewest", "extraClients", "hasExtraClients", "openOptions"] as const),
   ...(["openWithSteadyTimers", "runs", "check", "promises", "expect", "require", "reach", "outOfReach", "limits"] as const),

@@ -1,5 +1,6 @@
 /** The functions that programs, apps and Linux servers supply to the path from a seed to its failure. */
 
+import { isAmong } from "../../sim/trace/known-findings.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
 import { directorOf } from "../../planner/servers/reactive/director.ts";
@@ -74,7 +75,8 @@ function watched(director: Director, { onDirect }: WorldOptions): Director {
 }
 
 /** Other checkers may still change their verdict with a later response. */
-function isNotLinearizable({ checkers }: Prepared, recording: Recording): boolean {
+function isNotLinearizable({ checkers, scenario }: Prepared, recording: Recording): boolean {
+  if (isAmong(scenario.knownFindings ?? [], { check: linearizability })) return false;
   return checkers.some((checker) => checker.name === linearizability && checker.judge(recording).verdict === "invalid");
 }
 

@@ -76,6 +76,7 @@ export function writeExplicit(
   const bounds = scenario.limits.filter(isBound).map(({ figure, most }) => [figure, formatUs(most)]);
   if (bounds.length > 0) add("limits", Object.fromEntries(bounds));
   add("known-assertions", scenario.knownAssertions);
+  add("known-findings", scenario.knownFindings);
   add("expect", scenario.expect.kind === "valid" ? "valid" : { violation: scenario.expect.check });
   add("seed", seed);
   if (plan.bootSeed !== undefined) add("boot-seed", plan.bootSeed);

@@ -13,6 +13,7 @@ import type { NodeDelays } from "../servers/delays.ts";
 import type { GoroutineDelays } from "../servers/goroutine-delays.ts";
 import type { Drive, MachineContext, Route } from "../servers/machine.ts";
 import type { StepWatches } from "../servers/step-watches.ts";
+import type { KnownFindings } from "../trace/known-findings.ts";
 import type { Recorder } from "../trace/recorder.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { ClockFaults } from "./clock-faults.ts";
@@ -40,7 +41,7 @@ export interface ContextDependencies extends RandomSource {
   readonly diskModel: MachineContext["diskModel"];
   readonly epochMs: number;
   readonly streamTimeoutUs?: number | undefined;
-  readonly knownAssertions?: readonly string[] | undefined;
+  readonly knownFindings?: KnownFindings | undefined;
 }
 
 /** Timers are set less than this far ahead. */
@@ -93,8 +94,8 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     return streamTimeoutUs === undefined ? undefined : streamTimeoutUs / 1_000;
   }
 
-  get knownAssertions(): readonly string[] | undefined {
-    return this.deps.knownAssertions;
+  get knownFindings(): KnownFindings | undefined {
+    return this.deps.knownFindings;
   }
 
   get isDamaged(): boolean {

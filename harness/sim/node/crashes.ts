@@ -70,10 +70,13 @@ export class Crashes {
     if (place === undefined) site ??= witness?.waitingSite();
     // A crash at a step tears the same writes when shrinking moves that step to another time.
     const occasion = this.deps.steps.fired.has(by) ? hashText(by) : undefined;
+    // A Linux server nearly always has unsynced writes, such as those of its log.
+    const isExposed = witness === undefined && node.disk.isExposed;
     const loss = {
       ...diskFaults.crash(node, occasion),
       ...(before && { losses: witness!.lossesOf(before, node.disk, unsynced) }),
     };
+    if (isExposed && loss.lost + loss.torn > 0) recorder.knownFindings?.noteExposedLoss();
     mutation?.afterCrash(node);
     node.code?.onPowerCut?.();
     node.crashes++;

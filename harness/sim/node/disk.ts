@@ -109,6 +109,19 @@ export class SimDisk {
   /** While it is set, it collects the trace records of the writes that become durable. */
   committedRecords: number[] | undefined;
 
+  /** The last write that was unsynced when the node sent a message. */
+  private exposed: DiskWrite | undefined;
+
+  /** The node sends a message, which may tell of its unsynced writes. */
+  expose(): void {
+    this.exposed = this.recent.at(-1) ?? this.exposed;
+  }
+
+  /** Whether a write from before the node's last message is still unsynced. */
+  get isExposed(): boolean {
+    return this.exposed !== undefined && this.pending.includes(this.exposed);
+  }
+
   /** All unsynced writes, in order. */
   get pending(): DiskWrite[] {
     if (this.sorted.size === 0) return this.recent;

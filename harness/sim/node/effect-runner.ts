@@ -197,6 +197,7 @@ export class EffectRunner {
       if (loop.stop !== undefined) return false;
     }
     if (numbers[i] === channelNumber.request) this.deps.operations.recordReceiver(node, receiver);
+    if (this.deps.recorder.knownFindings !== undefined) node.disk.expose();
     transport.transmit(node, receiver, numbers[i]!, details[i], hashes[i]!, cause, sites?.[i]);
     return numbers[i] !== channelNumber.answer || this.observeResponse(details[i] as NodeResponse, node, receiver);
   }

@@ -8,6 +8,7 @@ import type { Cover, DiskModelName, DiskWrite } from "../contract/write-order.ts
 import type { FileDamage } from "../model/fault-target.ts";
 import type { RosterView } from "../model/membership.ts";
 import type { ConnectionBreak, ContainerOutput, MachineEvent, Statement } from "../model/trace.ts";
+import type { KnownFindings } from "../trace/known-findings.ts";
 import type { PathLoss } from "./activity.ts";
 import type { NodeDelays } from "./delays.ts";
 
@@ -162,8 +163,8 @@ export interface MachineContext extends Context {
   isGone(node: NodeId): boolean;
   /** The scenario's `stream-timeout`, if it has that key. */
   readonly streamTimeoutMs: number | undefined;
-  /** The messages of the assertions whose failure does not end the run. */
-  readonly knownAssertions?: readonly string[] | undefined;
+  /** The violations that do not end the run. */
+  readonly knownFindings?: KnownFindings | undefined;
   /** Whether a fault has changed bytes of its files. */
   readonly isDamaged: boolean;
   /** Only in a scenario whose members change. */

@@ -7,6 +7,7 @@ import type { Stop } from "../model/budgets.ts";
 import type { DiskRead } from "../model/disk-reads.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
 import type { Sample, TraceRecord } from "../model/trace.ts";
+import type { KnownFindings } from "./known-findings.ts";
 
 /** The kinds of things that the digest tells apart. The numbers are part of every digest and never change. */
 export const digestKind = {
@@ -50,6 +51,7 @@ export interface Exporter {
 
 export class Recorder {
   exporter: Exporter | undefined = undefined;
+  knownFindings: KnownFindings | undefined = undefined;
   readonly trace: TraceRecord[] = [];
   readonly samples: Sample[] = [];
   readonly diskReads: DiskRead[] = [];
@@ -103,6 +105,13 @@ export class Recorder {
     if (loop.stop !== undefined) return;
     loop.stop = { family, check, sentence, atUs: loop.nowUs, ...details };
     if (this.tracing) this.record("", this.trace.length, { kind: "violation", check, sentence, ...(overdue && { overdue }) });
+  }
+
+  /** Like `halt`, but the run goes on if this violation of an invariant is known. */
+  violate(check: string, sentence: string, details: Pick<Stop, "code" | "data">, overdue: boolean): void {
+    const violation = { check, sentence, ...details };
+    if (this.knownFindings?.has(violation) !== true) this.halt("invariant", check, sentence, details, overdue);
+    else if (this.loop.stop === undefined) this.knownFindings.add(violation);
   }
 
   digestText(): string {

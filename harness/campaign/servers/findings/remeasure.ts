@@ -35,7 +35,7 @@ export async function withRemeasured(
 
   // Limits and gaps concern all runs together. Those runs also supply the rows.
   let whole: Omit<NonNullable<Campaign["remeasured"]>, "rows"> = {};
-  if (compareLimits(campaign, known).length + widerGaps(campaign, known).length > 0) {
+  if (compareLimits(campaign, known).filter(({ isNew }) => isNew).length + widerGaps(campaign, known).length > 0) {
     const { baseSeed, runs } = known;
     const options = { baseSeed, runs, shrink: "none", analyses: false, interrupted } as const;
     const again = await runCampaign(executor, scenario, catalogue, pending.size > 0 ? { ...options, onRun } : options);
@@ -49,4 +49,19 @@ export async function withRemeasured(
   );
   for (const runs of await Promise.all(batches)) runs?.forEach(onRun);
   return { ...campaign, remeasured: { rows, ...whole } };
+}
+
+/** Adds `isUnchanged` to a campaign whose seeds are not those of its baseline, if those still give the recorded runs. */
+export async function withRecordedRuns(
+  executor: Executor,
+  catalogue: Catalogue,
+  campaign: Campaign,
+  known: KnownFigures,
+  interrupted: () => boolean,
+): Promise<Campaign> {
+  const { baseSeed, runs, digest } = known;
+  if (digest === undefined || campaign.findings === undefined || hasKnownSeeds(campaign, known)) return campaign;
+  const options = { baseSeed, runs, shrink: "none", analyses: false, interrupted } as const;
+  const again = await runCampaign(executor, campaign.scenario, catalogue, options);
+  return again.digest === digest ? { ...campaign, isUnchanged: true } : campaign;
 }

@@ -1,0 +1,145 @@
+/**
+ * Lists all findings of a campaign. A run ends at its first violation, so each failing seed runs again and goes on after those that have
+ * been found, until it shows no other.
+ */
+
+import { symptomOf } from "../../run/failure/symptom.ts";
+import { isUnfinished } from "../../run/failure/unfinished.ts";
+import { kindOf } from "../../run/failure/violation-shape.ts";
+import { type KnownViolation, withKnown } from "../../run/known-findings.ts";
+import type { Run, Violation } from "../../run/run.ts";
+import type { Scenario } from "../../scenario/index.ts";
+import { assertionsCheck } from "../../sim/servers/assertions.ts";
+import { type FindingId, findingIdOf, findingKey } from "../../sim/trace/known-findings.ts";
+import type { Campaign, Failure } from "../campaign.ts";
+import type { Executor } from "../executors/executor.ts";
+import { isExpected } from "../expectation.ts";
+import { runBatch } from "../unfinished-runs.ts";
+import type { Finding, Occurrence } from "./evidence.ts";
+import { seedsOf } from "./known-figures.ts";
+
+/** So many seeds are run at a time, which bounds the memory for their results. */
+const windowSize = 256;
+
+/** The failures that the scenario does not expect. */
+export function unexpectedFailures({ scenario, failures }: Campaign): Failure[] {
+  return failures.filter(({ violation }) => !isExpected(scenario, violation));
+}
+
+/** Runs one seed without the check of determinism. Returns undefined after an interrupt. */
+export async function runSeed(executor: Executor, scenario: Scenario, firstSeed: number): Promise<Run | undefined> {
+  return (await runBatch(executor, { kind: "batch", scenario, firstSeed, count: 1, once: true }))?.[0];
+}
+
+/**
+ * The findings are in the order in which they first occur. `likely` are passed from the start, which saves runs and changes no result.
+ * Returns undefined after an interrupt.
+ */
+export async function listFindings(
+  executor: Executor,
+  campaign: Campaign,
+  likely: readonly FindingId[],
+): Promise<Finding[] | undefined> {
+  const { scenario: own } = campaign;
+  const violations = unexpectedFailures(campaign).map(({ violation }) => violation);
+  // An assertion is passed in another way, which its check alone does not tell.
+  const knownFindings = [...(own.knownFindings ?? []), ...likely.filter(({ check }) => check !== assertionsCheck)];
+  const runner = new SeedRunner(executor, withKnown({ ...own, knownFindings }, violations));
+  const findings = new FindingList(own);
+  const settled = settledSeeds(campaign);
+  const seeds = failingSeeds(campaign, settled);
+  for (let from = 0; from < seeds.length; from += windowSize) {
+    const window = seeds.slice(from, from + windowSize);
+    const runs = await runner.runToEnd(window.filter((seed) => !settled.has(seed)));
+    if (runs === undefined) return undefined;
+    for (const seed of window) {
+      const { known = [], violation = settled.get(seed) } = runs.get(seed) ?? {};
+      for (const one of known) findings.add(seed, one, one.violation.atUs);
+      if (violation !== undefined) findings.add(seed, { violation, symptom: symptomOf(violation) }, undefined);
+    }
+  }
+  return findings.all;
+}
+
+/** The seeds that need no further run, with their violations: nothing can be judged after those, and a run may take very long. */
+function settledSeeds(campaign: Campaign): Map<number, Violation> {
+  const settled = new Map<number, Violation>();
+  for (const { seed, otherSeeds, violation, run } of unexpectedFailures(campaign)) {
+    const own = [seed, ...otherSeeds];
+    const isFinal = isUnfinished(run) || violation.check === "determinism" || violation.check === "async";
+    const stalls = violation.family === "liveness" ? (campaign.unconfirmedStalls ?? []) : [];
+    const unconfirmed = stalls.flatMap(({ likeSeed, seeds }) => (own.includes(likeSeed) ? seeds : []));
+    for (const one of isFinal ? own : unconfirmed) settled.set(one, violation);
+  }
+  return settled;
+}
+
+/** The seeds are in ascending order. A campaign keeps only the lowest seeds of a failure, so every later seed may be a failing one. */
+function failingSeeds(campaign: Campaign, settled: ReadonlyMap<number, Violation>): number[] {
+  const failures = unexpectedFailures(campaign);
+  const unconfirmed = (campaign.unconfirmedStalls ?? []).flatMap(({ seeds }) => seeds);
+  const seeds = new Set([...failures.flatMap(({ seed, otherSeeds }) => [seed, ...otherSeeds]), ...unconfirmed]);
+  const { baseSeed, runs } = seedsOf(campaign);
+  for (const { seed, otherSeeds, moreSeeds } of failures) {
+    if (moreSeeds === undefined || settled.has(seed)) continue;
+    for (let later = otherSeeds.at(-1) ?? seed; later < baseSeed + runs; later++) seeds.add(later);
+  }
+  return [...seeds].sort((a, b) => a - b);
+}
+
+class SeedRunner {
+  private readonly executor: Executor;
+  /** It passes all findings so far. */
+  private scenario: Scenario;
+
+  constructor(executor: Executor, scenario: Scenario) {
+    this.executor = executor;
+    this.scenario = scenario;
+  }
+
+  /** Returns the last run of each seed, or undefined after an interrupt. It has a violation only if no run can go on after that. */
+  async runToEnd(seeds: readonly number[]): Promise<Map<number, Run> | undefined> {
+    const last = new Map<number, Run>();
+    for (let pending = seeds; pending.length > 0; ) {
+      const { executor, scenario } = this;
+      const runs = await Promise.all(pending.map((seed) => runSeed(executor, scenario, seed)));
+      if (!runs.every((run) => run !== undefined)) return undefined;
+      for (const run of runs) last.set(run.seed, run);
+      const stopped = runs.filter((run) => run.violation && !isUnfinished(run) && !isPassedBy(scenario, run.violation));
+      this.scenario = withKnown(
+        scenario,
+        stopped.map(({ violation }) => violation!),
+      );
+      pending = stopped.map(({ seed }) => seed);
+    }
+    return last;
+  }
+}
+
+function isPassedBy(scenario: Scenario, violation: Violation): boolean {
+  const count = ({ knownAssertions = [], knownFindings = [] }: Scenario): number => knownAssertions.length + knownFindings.length;
+  return count(withKnown(scenario, [violation])) === count(scenario);
+}
+
+class FindingList {
+  private readonly scenario: Scenario;
+  private readonly byKey = new Map<string, Finding & { readonly seeds: Map<number, Occurrence> }>();
+
+  constructor(scenario: Scenario) {
+    this.scenario = scenario;
+  }
+
+  get all(): Finding[] {
+    return [...this.byKey.values()];
+  }
+
+  add(seed: number, { violation, symptom }: KnownViolation, atUs: number | undefined): void {
+    const { scenario, byKey } = this;
+    // The scenario itself accepts these.
+    if (isExpected(scenario, violation) || isPassedBy(scenario, violation)) return;
+    const id = findingIdOf(violation, scenario.servers);
+    const key = findingKey(id);
+    if (!byKey.has(key)) byKey.set(key, { id, kind: kindOf(violation), violation, seeds: new Map() });
+    byKey.get(key)!.seeds.set(seed, { symptom, atUs });
+  }
+}

@@ -1,0 +1,219 @@
+/** Decides for each finding of a campaign whether a baseline accounts for all its seeds. */
+
+import { couldSee, seedsAddedSince } from "../../compat/earlier-baselines.ts";
+import { coversCause, exitCauseIn } from "../../run/failure/violation-shape.ts";
+import { countOf } from "../../text/count.ts";
+import type { Campaign, ExaminedCampaign, Failure } from "../campaign.ts";
+import { idOf } from "../failure-groups.ts";
+import { hasFailureRates } from "../failure-rates.ts";
+import { unexpectedFailures } from "./all-findings.ts";
+import type { Comparer } from "./comparer.ts";
+import {
+  type BaselineStatus,
+  type Evidence,
+  type Finding,
+  type FindingNote,
+  type KnownBug,
+  matches,
+  type Ruling,
+} from "./evidence.ts";
+import { type FurtherFailures, followsKnown, isFailureOf } from "./further-failures.ts";
+import { seedsOf } from "./known-figures.ts";
+import { type Doubt, occurrencesIn, SeedComparison } from "./recorded-seeds.ts";
+
+/** So many seeds of a scenario are shrunk to settle a doubt. A further one is inconclusive. */
+const maxShrunk = 6;
+/** An unlisted check may be a rare consequence of a known bug if at most so many seeds violate it, and at most this share of the failing ones. */
+const rare = { seeds: 3, share: 0.1 } as const;
+/** How many seeds that fail only now are shrunk, for a baseline of an earlier release. */
+const maxAddedSeeds = 3;
+
+const advice = "replay it; if it is the known bug, record it with --update-baseline";
+
+/** Whether an entry has the check, service and cause of a finding. */
+export function isEntryOf({ check, service, cause }: KnownBug, { kind, id }: Finding): boolean {
+  return check === kind && (service ?? id.service) === id.service && coversCause(cause, id.cause === undefined ? [] : [id.cause]);
+}
+
+export class Attribution {
+  private readonly campaign: ExaminedCampaign;
+  private readonly known: readonly KnownBug[];
+  private readonly further: FurtherFailures;
+  private readonly comparer: Comparer;
+  private readonly failures: Failure[];
+  private readonly evidence = new Map<number | string, Evidence>();
+  private readonly notes: FindingNote[] = [];
+  /** The unlisted findings that have been reported. */
+  private readonly unlisted: Finding[] = [];
+  private shrunk = 0;
+
+  constructor(campaign: ExaminedCampaign, known: readonly KnownBug[], further: FurtherFailures, comparer: Comparer) {
+    this.campaign = campaign;
+    this.known = known;
+    this.further = further;
+    this.comparer = comparer;
+    this.failures = [...campaign.failures];
+  }
+
+  async result(): Promise<Pick<Campaign, "failures" | "evidence" | "findingNotes">> {
+    const { findings } = this.campaign;
+    for (const failure of unexpectedFailures(this.campaign)) await this.report(failure);
+    const unlisted = findings.filter((finding) => this.entriesOf(finding).length === 0);
+    this.unlisted.push(...unlisted.filter((finding) => this.isReported(finding)));
+    for (const finding of unlisted) if (!this.isReported(finding)) await this.attributeUnlisted(finding);
+    for (const finding of findings) if (!unlisted.includes(finding)) await this.attributeListed(finding);
+    if (!this.listsSeeds) await this.findAdded();
+    return { failures: this.failures, evidence: this.evidence, findingNotes: this.notes };
+  }
+
+  /** Releases up to 0.11.0 recorded only the first finding of a run, with few exceptions. */
+  private get listsSeeds(): boolean {
+    return this.known.some(({ seeds }) => seeds !== undefined);
+  }
+
+  /** Whether something is not shown to be known, so that further runs could not make the gate green. */
+  private get hasObjection(): boolean {
+    return this.unlisted.length > 0 || [...this.evidence.values()].some(({ ruling }) => ruling !== undefined);
+  }
+
+  private entriesOf(finding: Finding): KnownBug[] {
+    const all = this.known.filter((entry) => isEntryOf(entry, finding));
+    // An entry without a cause accepts any, but has the seeds of another finding.
+    const exact = all.filter(({ cause }) => exitCauseIn(cause) === finding.id.cause);
+    return exact.length > 0 ? exact : all;
+  }
+
+  private isReported(finding: Finding): boolean {
+    return this.campaign.failures.some((failure) => isFailureOf(failure, finding));
+  }
+
+  /** Undefined if its entries have no seeds, or if the user has deleted a signature to accept every failure of the check. */
+  private comparisonOf(finding: Finding): SeedComparison | undefined {
+    const entries = this.entriesOf(finding);
+    if (entries.some(({ signature, example }) => signature === undefined && example !== undefined)) return undefined;
+    const records = entries.flatMap(({ seeds }) => seeds ?? []);
+    return records.length === 0 ? undefined : new SeedComparison(finding, records, seedsOf(this.campaign));
+  }
+
+  /** Adds a failure to the result, with what the examples say about it. */
+  private async report(failure: Failure, ruling?: Ruling): Promise<void> {
+    const found = await this.comparer.compare(failure);
+    const finding = this.campaign.findings.find((one) => isFailureOf(failure, one));
+    const seeds = finding && this.comparisonOf(finding);
+    for (const [example, match] of found) if (match === "stale" && seeds?.mostlyRepeats) found.set(example, "same-seeds");
+    const isUnexplained = [...found.values()].every((match) => match === "gone" || match === "not-shrunk");
+    const [example] = finding === undefined ? [] : this.entriesOf(finding).flatMap((entry) => entry.example ?? []);
+    if (isUnexplained && seeds?.isRepetition && example !== undefined) found.set(example, "same-runs");
+    if (!this.failures.includes(failure)) this.failures.push(failure);
+    this.evidence.set(idOf(failure), { matches: found, errors: this.comparer.errors, ...(ruling && { ruling }) });
+  }
+
+  private note(
+    { kind, seeds }: Finding,
+    status: BaselineStatus,
+    remark: string,
+    seed: number = seeds.keys().next().value!,
+  ): void {
+    this.notes.push({ kind, seed, status, remark });
+  }
+
+  /** No entry has this finding, and in each of its runs another one comes first. */
+  private async attributeUnlisted(finding: Finding): Promise<void> {
+    const seeds = [...finding.seeds.keys()];
+    // What always comes with a new finding would only repeat its report.
+    if (seeds.every((seed) => this.unlisted.some((other) => other.seeds.has(seed)))) return;
+    const beside = this.campaign.findings.filter((other) => other !== finding && other.seeds.has(seeds[0]!));
+    const earlier = beside.filter((other) => this.entriesOf(other).length > 0).map(({ violation }) => violation);
+    const formats = this.known.flatMap(({ example }) => (example === undefined ? [] : Number(example.run["format"])));
+    if (!this.listsSeeds && !couldSee(finding.violation, earlier, this.campaign.failures[0]!.run.story === "servers", formats)) {
+      const remark =
+        "it follows a known failure, where the release that wrote the baseline did not look; record it with --update-baseline";
+      return this.note(finding, "known", remark);
+    }
+    const failure = await this.further.of(finding);
+    if (failure !== undefined && followsKnown(failure.scenario) && this.mayBeConsequence(finding, beside)) {
+      const remark = `it follows a known failure in ${countOf(seeds.length, "run")}, also when shrunk, and that is known to break other checks`;
+      return this.note(finding, "known", remark);
+    }
+    this.unlisted.push(finding);
+    if (failure === undefined) this.note(finding, "new", "it follows another failure, and the baseline does not list it");
+    else await this.report(failure);
+  }
+
+  /** Other seeds or other timing may show a further consequence of a bug that is recorded with several. */
+  private mayBeConsequence({ seeds }: Finding, beside: readonly Finding[]): boolean {
+    const failing = new Set(this.campaign.findings.flatMap((one) => [...one.seeds.keys()]));
+    if (seeds.size > Math.min(rare.seeds, rare.share * failing.size)) return false;
+    if (beside.every((other) => this.comparisonOf(other)?.isSteady === true)) return false;
+    const seedsIn = (entries: readonly KnownBug[]) => occurrencesIn(entries.flatMap((entry) => entry.seeds ?? []));
+    return beside.some((other) => {
+      const ofOtherChecks = seedsIn(this.known.filter(({ check }) => check !== other.kind));
+      return [...seedsIn(this.entriesOf(other)).keys()].some((seed) => ofOtherChecks.has(seed));
+    });
+  }
+
+  private async attributeListed(finding: Finding): Promise<void> {
+    if (!this.isReported(finding)) await this.checkExamples(finding);
+    const comparison = this.comparisonOf(finding);
+    if (comparison === undefined) return;
+    // The user may have deleted the counts, to accept any rate.
+    const acceptsAnyRate = hasFailureRates(this.campaign) && this.entriesOf(finding).some(({ runs }) => runs === undefined);
+    const worse = acceptsAnyRate ? undefined : comparison.worseSeeds();
+    const doubts = [...comparison.otherSymptoms(), ...(worse === undefined ? [] : [worse])];
+    for (const doubt of doubts.sort((a, b) => Number(a.mayBeChance) - Number(b.mayBeChance)))
+      if (!this.hasObjection) await this.settle(doubt, finding, comparison.symptoms);
+    const { before, now } = comparison.counts;
+    if (now > before && !this.hasObjection)
+      this.note(
+        finding,
+        "known",
+        `${now} of the recorded seeds violate it, and ${before} did; a shift of timing can explain that`,
+      );
+  }
+
+  /** Another bug may have taken the place of a known one that only ever follows another finding. */
+  private async checkExamples(finding: Finding): Promise<void> {
+    // The counterexample of a consequence adds nothing to that of its cause.
+    const standsAlone = ({ example }: KnownBug): boolean =>
+      example !== undefined && (example.run["known-findings"] ?? example.run["known-assertions"]) === undefined;
+    const entries = this.entriesOf(finding);
+    if (this.hasObjection || !entries.every(standsAlone) || (await this.comparer.recurs(entries))) return;
+    const failure = await this.further.of(finding);
+    if (failure !== undefined) await this.report(failure);
+  }
+
+  private async settle({ seed, why, mayBeChance }: Doubt, finding: Finding, recorded: readonly string[]): Promise<void> {
+    const { comparer } = this;
+    const failure = this.shrunk++ < maxShrunk ? await this.further.at(seed, finding, recorded) : undefined;
+    if (failure === undefined) return this.note(finding, "inconclusive", `${why}; ${advice}`, seed);
+    if (mayBeChance && (await this.isKnownStory(failure, finding))) return;
+    if (!mayBeChance && (await comparer.differsFromKnown(failure)))
+      return this.report(failure, { status: "new", remark: `${why}; its story differs from the known ones` });
+    const next = failure.shrinkRuns > 0 ? advice : matches["not-shrunk"].remark;
+    return this.report(failure, { status: "inconclusive", remark: `${why}; ${next}` });
+  }
+
+  private async isKnownStory(failure: Failure, finding: Finding): Promise<boolean> {
+    // Without a counterexample there is no story to compare.
+    if (this.entriesOf(finding).every(({ example }) => example === undefined)) return true;
+    return this.comparer.resemblesKnown(failure);
+  }
+
+  /** Such a baseline has no symptoms. A seed that fails only now counts if the known failures are unchanged, and its story differs. */
+  private async findAdded(): Promise<void> {
+    const { campaign, further } = this;
+    const recorded = this.known.find(({ example }) => example?.seeds !== undefined)?.example?.seeds;
+    if (recorded === undefined || !hasFailureRates(campaign) || this.hasObjection) return;
+    const failing = campaign.findings.flatMap(({ seeds }) => [...seeds.keys()]);
+    const added = seedsAddedSince(recorded, failing, seedsOf(campaign));
+    if (added.length === 0 || (await further.digestOf(recorded.failing[0]!)) !== recorded.digest) return;
+    // Shrinking may end at the known bug, so several seeds are tried.
+    for (const seed of added.slice(0, maxAddedSeeds)) {
+      const failure = await further.at(seed, campaign.findings.find(({ seeds }) => seeds.has(seed))!);
+      if (failure === undefined || !(await this.comparer.differsFromKnown(failure))) continue;
+      const remark =
+        "this seed passed when the baseline was recorded, the known failures are unchanged, and its story differs from theirs";
+      return this.report(failure, { status: "new", remark });
+    }
+  }
+}

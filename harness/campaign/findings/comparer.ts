@@ -1,0 +1,217 @@
+/**
+ * Compares a failure with the counterexamples of a baseline.
+ *
+ * Stories alone cannot tell: one bug shows in several ways, and two bugs of one check often look alike. So the known counterexample is run on
+ * the current code. While it fails in the same way, the known bug is still there. Once it passes, that bug is fixed, and a failure of the same
+ * check is another one. Stories decide only where a change of timing may have hidden the known bug.
+ */
+
+import { withKnown } from "../../run/known-findings.ts";
+import { latestFormat, legacyOf } from "../../compat/formats.ts";
+import { type Fingerprint, missingShare, type Recurrence } from "../../run/failure/fingerprint.ts";
+import { sameKind } from "../../run/failure/shrink/search.ts";
+import { shapeIn } from "../../run/failure/signature.ts";
+import { shapeInSymptom } from "../../run/failure/symptom.ts";
+import { causesOf, coversCause, exitCause, kindOf, violationShape } from "../../run/failure/violation-shape.ts";
+import type { Violation } from "../../run/run.ts";
+import type { Catalogue, Scenario } from "../../scenario/index.ts";
+import { findingIdOf } from "../../sim/trace/known-findings.ts";
+import type { Campaign, Failure } from "../campaign.ts";
+import type { Executor } from "../executors/executor.ts";
+import { unlessHung } from "../unfinished-runs.ts";
+import { runSeed } from "./all-findings.ts";
+import type { Example, KnownBug, Match } from "./evidence.ts";
+import { occurrencesIn } from "./recorded-seeds.ts";
+import { loadSavedRun, savedRunOf, type Unusable } from "../../scenario/saved-runs.ts";
+
+type Recorded = KnownBug & { readonly signature: string; readonly example: Example };
+
+/** A story resembles the known one if it lacks at most this share of its steps. */
+const maxMissingShare = 0.3;
+
+export const unfinished: Unusable = { error: "its run did not end" };
+
+export class Comparer {
+  /** Why examples could not be run. */
+  readonly errors = new Map<Example, string>();
+  private readonly executor: Executor;
+  private readonly catalogue: Catalogue;
+  private readonly campaign: Campaign;
+  private readonly known: readonly KnownBug[];
+  private readonly recurrences = new Map<Example, Recurrence | Unusable>();
+  private readonly fingerprints = new Map<Failure, Fingerprint | undefined>();
+
+  constructor(executor: Executor, catalogue: Catalogue, campaign: Campaign, known: readonly KnownBug[]) {
+    this.executor = executor;
+    this.catalogue = catalogue;
+    this.campaign = campaign;
+    this.known = known;
+  }
+
+  async compare(failure: Failure): Promise<Map<Example, Match>> {
+    const matches = new Map<Example, Match>();
+    for (const known of this.candidatesFor(failure)) {
+      const match = await this.matchWith(known, failure);
+      if (match !== undefined) matches.set(known.example, match);
+    }
+    for (const { example } of this.known)
+      if (example !== undefined && !matches.has(example) && (await this.isReclassified(example, failure)))
+        matches.set(example, "reclassified");
+    return matches;
+  }
+
+  /** Whether the counterexample of one of these entries still fails. */
+  async recurs(entries: readonly KnownBug[]): Promise<boolean> {
+    for (const known of entries.filter(isRecorded)) if ((await this.recurrenceOf(known)) === "recurs") return true;
+    return false;
+  }
+
+  /** Whether the shrunk story has the steps of a known one, and needs no lost write that the known one does without. */
+  async resemblesKnown(failure: Failure): Promise<boolean> {
+    const found = await this.fingerprintOf(failure);
+    const isLike = ({ signature, example: { fingerprint } }: Recorded): boolean =>
+      !losesMore(fingerprint, found!) && (signature === failure.signature || resembles(fingerprint, found!));
+    return found !== undefined && this.candidatesFor(failure).some(isLike);
+  }
+
+  /** Whether the shrunk story differs from every known one, in its signature, its steps or what it needs. */
+  async differsFromKnown(failure: Failure): Promise<boolean> {
+    const found = await this.fingerprintOf(failure);
+    const candidates = this.candidatesFor(failure);
+    const isSame = ({ signature, example: { fingerprint } }: Recorded): boolean =>
+      signature === failure.signature &&
+      fingerprint.needsFaults === found!.needsFaults &&
+      !losesMore(fingerprint, found!) &&
+      resembles(fingerprint, found!);
+    return found !== undefined && candidates.length > 0 && !candidates.some(isSame);
+  }
+
+  /** Undefined if the failure plainly is another one. */
+  private async matchWith(known: Recorded, failure: Failure): Promise<Match | undefined> {
+    const found = await this.fingerprintOf(failure);
+    const hasSameShape = hasShape(known, failure.violation);
+    if (!hasSameShape && !mayBeOtherSymptom(known, failure, found)) return found === undefined ? "not-shrunk" : undefined;
+    const recurrence = await this.recurrenceOf(known, failure.scenario.start);
+    if (typeof recurrence === "object") {
+      this.errors.set(known.example, recurrence.error);
+      return "unusable";
+    }
+    return hasSameShape || recurrence === "recurs" ? matchOf(recurrence, known, failure, found) : "gone";
+  }
+
+  /** Up to format 5, the same death of a server may have violated another check, such as liveness. */
+  private async isReclassified(example: Example, { scenario: explicit, violation }: Failure): Promise<boolean> {
+    if (exitCause(violation) === undefined || !legacyOf(Number(example.run["format"])).unjudgedExits) return false;
+    const scenario = this.load({ ...example, run: { ...example.run, format: latestFormat } }, explicit.start);
+    if ("error" in scenario) return false;
+    return sameKind((await runSeed(this.executor, scenario, scenario.explicit!.seed))?.violation, violation);
+  }
+
+  async exampleOf(failure: Failure): Promise<Example | undefined> {
+    const fingerprint = await this.fingerprintOf(failure);
+    if (fingerprint === undefined) return undefined;
+    const saved = savedRunOf(failure.scenario, this.campaign.scenario, this.catalogue);
+    // The run may be too large for a file.
+    return saved.run["plan"] === undefined ? undefined : { ...saved, fingerprint };
+  }
+
+  private candidatesFor({ violation, scenario }: Failure): Recorded[] {
+    const { service: own } = findingIdOf(violation, scenario.servers);
+    return this.known
+      .filter(isRecorded)
+      .filter(({ check, cause, service = own }) => check === kindOf(violation) && service === own && coversCause(cause, causesOf(violation)));
+  }
+
+  /** Releases up to 0.10.0 did not save how Linux servers had started, so `start` is the default. */
+  private load(example: Example, start: Scenario["start"]): Scenario | Unusable {
+    return loadSavedRun({ ...example, run: { ...(start && { start }), ...example.run } }, this.campaign.scenario, this.catalogue);
+  }
+
+  private async recurrenceOf(known: Recorded, start?: Scenario["start"]): Promise<Recurrence | Unusable> {
+    const { example } = known;
+    if (!this.recurrences.has(example)) this.recurrences.set(example, await this.replay(known, start));
+    return this.recurrences.get(example)!;
+  }
+
+  private async replay({ signature, example }: Recorded, start: Scenario["start"]): Promise<Recurrence | Unusable> {
+    const loaded = this.load(example, start);
+    if ("error" in loaded) return loaded;
+    const task = { kind: "recurrence", shape: shapeIn(signature), known: example.fingerprint } as const;
+    // Another finding of the campaign may now come first, and end the run.
+    const others = (this.campaign.findings ?? []).filter(({ kind }) => !task.shape.startsWith(kind));
+    const violations = others.map(({ violation }) => violation);
+    const run = async (scenario: Scenario): Promise<Recurrence | Unusable> =>
+      (await unlessHung(this.executor.submit({ ...task, scenario: withKnown(scenario, violations) }))) ?? unfinished;
+    const result = await run(loaded);
+    const isStartOpen = loaded.start !== undefined && (example.run["start"] ?? this.campaign.scenario.start) === undefined;
+    if (result === "recurs" || !isStartOpen) return result;
+    return run({ ...loaded, start: loaded.start === "warm" ? "first" : "warm" });
+  }
+
+  /** Undefined for a failure that was not shrunk, because its story has nearly every step. */
+  private async fingerprintOf(failure: Failure): Promise<Fingerprint | undefined> {
+    if (failure.shrinkRuns > 0 && !this.fingerprints.has(failure))
+      this.fingerprints.set(failure, await unlessHung(this.executor.submit({ kind: "fingerprint", scenario: failure.scenario })));
+    return this.fingerprints.get(failure);
+  }
+}
+
+function isRecorded(known: KnownBug): known is Recorded {
+  return known.signature !== undefined && known.example !== undefined;
+}
+
+/** Whether the check has failed in this way before: in the counterexample, or in one of the recorded seeds. */
+function hasShape({ signature, seeds }: Recorded, violation: Violation): boolean {
+  const shape = violationShape(violation);
+  const symptoms = Object.keys(seeds?.symptoms ?? {});
+  return shapeIn(signature) === shape || symptoms.some((symptom) => `${kindOf(violation)}: ${shapeInSymptom(symptom)}` === shape);
+}
+
+function matchOf(
+  recurrence: Recurrence,
+  { signature, example }: Recorded,
+  failure: Failure,
+  found: Fingerprint | undefined,
+): Match {
+  const known = example.fingerprint;
+  const hasSameSignature = failure.signature === signature;
+  switch (recurrence) {
+    case "recurs":
+      return found === undefined || hasSameSignature ? "same" : "other-story";
+    case "retimed":
+      if (found === undefined) return "not-shrunk";
+      return hasSameSignature || resembles(known, found) ? "similar-story" : "gone";
+    case "stale":
+      return "stale";
+    case "gone":
+      return found !== undefined && hasSameSignature && hasSameSteps(known, found) ? "same" : "gone";
+  }
+}
+
+/**
+ * One bug can break an invariant in several ways, and a baseline lists those that its own seeds showed. So another way may be the known bug
+ * if its seed is new and its story has the known steps. Other checks name a cause, such as an error's type, so theirs must be equal.
+ */
+function mayBeOtherSymptom(
+  { example, seeds: recorded }: Recorded,
+  { seed, violation }: Failure,
+  found: Fingerprint | undefined,
+): boolean {
+  const seeds = recorded === undefined ? example.seeds : { ...recorded, failing: [...occurrencesIn([recorded]).keys()] };
+  // Shrinking may have changed the way in which this very seed fails.
+  if (found === undefined) return violation.code === undefined && seeds?.failing.includes(seed) === true;
+  const isNewSeed = seeds !== undefined && (seed < seeds.first || seed > seeds.last);
+  return violation.family === "invariant" && isNewSeed && resembles(example.fingerprint, found);
+}
+
+function resembles(known: Fingerprint, found: Fingerprint): boolean {
+  return missingShare(known.steps, found.steps) <= maxMissingShare;
+}
+
+function losesMore(known: Fingerprint, found: Fingerprint): boolean {
+  return found.losesWrites === true && known.losesWrites !== true;
+}
+
+function hasSameSteps(one: Fingerprint, other: Fingerprint): boolean {
+  return one.steps === other.steps && one.needsFaults === other.needsFaults && one.losesWrites === other.losesWrites;
+}

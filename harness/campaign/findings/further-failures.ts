@@ -1,0 +1,89 @@
+/** Makes failures of the findings and seeds that a campaign has not reported by themselves. */
+
+import { plainSymptom } from "../../run/failure/symptom.ts";
+import { shrinkBudget } from "../../run/failure/shrink/shrink.ts";
+import { withKnown } from "../../run/known-findings.ts";
+import type { Run, Violation } from "../../run/run.ts";
+import type { Catalogue, Scenario } from "../../scenario/index.ts";
+import { findingIdOf, findingKey } from "../../sim/trace/known-findings.ts";
+import type { ExaminedCampaign, Failure } from "../campaign.ts";
+import type { Executor } from "../executors/executor.ts";
+import { lowestSeeds } from "../totals.ts";
+import { shrinkFailure } from "../unfinished-runs.ts";
+import { runSeed } from "./all-findings.ts";
+import type { Finding } from "./evidence.ts";
+
+/** A further failure gets this share of the runs that the campaign's own may take. */
+const budgetShare = 1 / 8;
+
+export function isFailureOf({ violation, scenario }: Pick<Failure, "violation" | "scenario">, { id }: Finding): boolean {
+  return findingKey(findingIdOf(violation, scenario.servers)) === findingKey(id);
+}
+
+/** Whether the counterexample passes a known finding on its way to the violation. */
+export function followsKnown({ knownAssertions, knownFindings }: Pick<Scenario, "knownAssertions" | "knownFindings">): boolean {
+  return (knownAssertions ?? knownFindings) !== undefined;
+}
+
+export class FurtherFailures {
+  private readonly executor: Executor;
+  private readonly catalogue: Catalogue;
+  private readonly campaign: ExaminedCampaign;
+
+  constructor(executor: Executor, catalogue: Catalogue, campaign: ExaminedCampaign) {
+    this.executor = executor;
+    this.catalogue = catalogue;
+    this.campaign = campaign;
+  }
+
+  /** The failure of a finding's lowest seed, which stands for the others. */
+  async of(finding: Finding): Promise<Failure | undefined> {
+    const [seed, ...others] = finding.seeds.keys();
+    const failure = await this.at(seed!, finding);
+    const otherSeeds = lowestSeeds(others);
+    const moreSeeds = others.length - otherSeeds.length;
+    return failure && { ...failure, otherSeeds, ...(moreSeeds > 0 && { moreSeeds }) };
+  }
+
+  /**
+   * The failure is shrunk if those of the campaign are, and takes on none of the `avoided` symptoms meanwhile. It is undefined if the
+   * finding cannot be made the verdict of that run.
+   */
+  async at(seed: number, finding: Finding, avoided: readonly string[] = []): Promise<Failure | undefined> {
+    const { executor, catalogue, campaign } = this;
+    const reported = campaign.failures.find((one) => one.seed === seed && isFailureOf(one, finding));
+    if (reported !== undefined) return reported;
+    const others = campaign.findings.filter((one) => one !== finding).map(({ violation }) => violation);
+    const own = plainSymptom(finding.seeds.get(seed)!.symptom);
+    const symptoms = [...new Set(avoided.map(plainSymptom))].filter((symptom) => symptom !== own);
+    const knownFindings = [...(campaign.scenario.knownFindings ?? []), ...symptoms.map((symptom) => ({ ...finding.id, symptom }))];
+    const scenario = withKnown({ ...campaign.scenario, ...(knownFindings.length > 0 && { knownFindings }) }, others);
+    const run = await runSeed(executor, scenario, seed);
+    if (run?.violation === undefined || !isFailureOf({ violation: run.violation, scenario }, finding)) return undefined;
+    const shrinks = campaign.failures.some(({ shrinkRuns }) => shrinkRuns > 0);
+    const task = { kind: "failure", scenario, run, budget: shrinks ? shrinkBudget(false) * budgetShare : 0, analyses: false } as const;
+    let found = await shrinkFailure(executor, task, catalogue);
+    // Shrinking may have moved an exit to a service that has no finding.
+    if (!isFailureOf(found, finding)) found = await shrinkFailure(executor, { ...task, budget: 0 }, catalogue);
+    const isOwnSeed = run.known === undefined && !campaign.failures.some((one) => one.seed === seed);
+    const knownBefore = campaign.findings.filter(({ seeds }) => seeds.has(seed)).indexOf(finding) || campaign.findings.length;
+    return { ...found, scenario: await this.withNeededKnown(found.scenario, found.run), otherSeeds: [], ...(!isOwnSeed && { knownBefore }) };
+  }
+
+  /** The digest of a seed's ordinary run. */
+  async digestOf(seed: number): Promise<string | undefined> {
+    return (await runSeed(this.executor, this.campaign.scenario, seed))?.digest;
+  }
+
+  /** Returns a counterexample that passes only the findings which its run meets, if that gives the same run. */
+  private async withNeededKnown(explicit: Scenario, { known = [], digest, violation }: Run): Promise<Scenario> {
+    if (!followsKnown(explicit)) return explicit;
+    const { knownAssertions, knownFindings = [], ...plain } = explicit;
+    const met: Violation[] = known.map((one) => one.violation);
+    const needed = withKnown(plain, met);
+    const again = await runSeed(this.executor, needed, needed.explicit!.seed);
+    if (again?.digest === digest && again.violation?.check === violation?.check) return needed;
+    const whole = knownFindings.filter(({ symptom }) => symptom === undefined);
+    return { ...plain, ...(knownAssertions && { knownAssertions }), ...(whole.length > 0 && { knownFindings: whole }) };
+  }
+}

@@ -1,0 +1,173 @@
+/**
+ * What a baseline keeps of the seeds of a finding, and how they compare with the present ones. A harmless edit makes about as many seeds
+ * pass as it makes fail. A second bug only adds failures, or brings them forward. This module is pure.
+ */
+
+import { shapeInSymptom } from "../../run/failure/symptom.ts";
+import { countOf } from "../../text/count.ts";
+import { fisherPValue } from "../failure-rates.ts";
+import type { Finding, Occurrence, RecordedSeeds } from "./evidence.ts";
+
+/** Consecutive seeds. */
+export interface SeedRange {
+  readonly baseSeed: number;
+  readonly runs: number;
+}
+
+/** A longer list would make the baseline hard to read. */
+const maxListed = 200;
+/** Chance explains a difference unless its probability is below this. */
+const significance = 0.01;
+/** The seeds that have got worse must be more than this many times those that have got better. */
+const imbalance = 3;
+/** A violation has come forward if it takes less than this share of its former time, and the reverse. */
+const earlierShare = 0.75;
+/** An edit has left the timing of a finding alone if this share of its seeds violate it at the same microsecond. */
+const steadyShare = 0.75;
+
+/** Records those seeds of a finding that have one of these symptoms. */
+export function recordSeeds({ seeds }: Finding, symptoms: readonly string[], { baseSeed, runs }: SeedRange): RecordedSeeds {
+  const last = Math.min([...seeds.keys()][maxListed - 1] ?? Number.POSITIVE_INFINITY, baseSeed + runs - 1);
+  const listOf = (wanted: string): string =>
+    [...seeds]
+      .filter(([seed, { symptom }]) => seed <= last && symptom === wanted)
+      .map(([seed, { atUs }]) => (atUs === undefined ? `${seed}` : `${seed}@${atUs}`))
+      .join(" ");
+  return { first: baseSeed, last, runs, symptoms: Object.fromEntries(symptoms.map((symptom) => [symptom, listOf(symptom)])) };
+}
+
+/** The occurrences that these records list, by seed. */
+export function occurrencesIn(records: readonly RecordedSeeds[]): Map<number, Occurrence> {
+  const lists = records.flatMap(({ symptoms }) => Object.entries(symptoms));
+  const entries = lists.flatMap(([symptom, list]) =>
+    (list.match(/\S+/g) ?? []).map((item) => {
+      const [seed, atUs] = item.split("@").map(Number);
+      return [seed!, { symptom, atUs }] as const;
+    }),
+  );
+  return new Map(entries);
+}
+
+/** A seed that its symptom does not attribute to a known bug. */
+export interface Doubt {
+  readonly seed: number;
+  /** It continues "is inconclusive: ". */
+  readonly why: string;
+  /** Whether chance explains it, so that a shrunk story like the known one settles it. */
+  readonly mayBeChance: boolean;
+}
+
+/** The seeds of one finding, then and now. */
+export class SeedComparison {
+  private readonly finding: Finding;
+  private readonly records: readonly RecordedSeeds[];
+  private readonly range: SeedRange;
+  /** These have only the seeds that both campaigns have run. */
+  private readonly before: ReadonlyMap<number, Occurrence>;
+  private readonly now: ReadonlyMap<number, Occurrence>;
+
+  /** `records` are those of all its entries, of which there is at least one. */
+  constructor(finding: Finding, records: readonly RecordedSeeds[], range: SeedRange) {
+    this.finding = finding;
+    this.records = records;
+    this.range = range;
+    const inBoth = (all: ReadonlyMap<number, Occurrence>) => new Map([...all].filter(([seed]) => this.isInBoth(seed)));
+    this.before = inBoth(occurrencesIn(records));
+    this.now = inBoth(finding.seeds);
+  }
+
+  /** How many seeds failed then and fail now, among those that both campaigns have run. */
+  get counts(): { readonly before: number; readonly now: number } {
+    return { before: this.before.size, now: this.now.size };
+  }
+
+  /** Whether the known failures are unchanged, so that a shift of timing explains no difference. */
+  get isSteady(): boolean {
+    const same = this.countRepeated((then, now) => then.atUs !== undefined && then.atUs === now.atUs);
+    return same > 0 && same >= steadyShare * this.before.size;
+  }
+
+  /** Whether at least half of the recorded seeds still fail with their symptom. */
+  get mostlyRepeats(): boolean {
+    const same = this.countRepeated((then, now) => then.symptom === now.symptom);
+    return same > 0 && 2 * same >= this.before.size;
+  }
+
+  /** Whether every seed that fails now is recorded, with the same symptom and time. */
+  get isRepetition(): boolean {
+    const same = this.countRepeated((then, now) => then.symptom === now.symptom && then.atUs === now.atUs);
+    return same > 0 && same === this.finding.seeds.size;
+  }
+
+  get symptoms(): string[] {
+    return this.records.flatMap(({ symptoms }) => Object.keys(symptoms));
+  }
+
+  /** Returns one doubt for each symptom that was not recorded. */
+  otherSymptoms(): Doubt[] {
+    const { symptoms } = this;
+    const bySymptom = new Map<string, number[]>();
+    for (const [seed, { symptom }] of this.finding.seeds) {
+      if (symptoms.includes(symptom)) continue;
+      if (!bySymptom.has(symptom)) bySymptom.set(symptom, []);
+      bySymptom.get(symptom)!.push(seed);
+    }
+    return [...bySymptom].map(([symptom, seeds]) => {
+      const recorded = { failed: 0, runs: Math.min(...this.records.map(({ runs }) => runs)) };
+      const now = { failed: Math.min(seeds.length, this.range.runs), runs: this.range.runs };
+      // The operations that contradict each other vary from run to run, whereas another error of a check is rarely a matter of timing.
+      const hasShapes = !["linearizable", "liveness"].includes(this.finding.violation.family);
+      const isOtherError = hasShapes && !symptoms.some((known) => shapeInSymptom(known) === shapeInSymptom(symptom));
+      const isCaused = (this.isSteady || isOtherError) && this.isInBoth(seeds[0]!);
+      const why = `${countOf(seeds.length, "run")} had the symptom "${symptom}", and no recorded run had it`;
+      return { seed: seeds[0]!, why, mayBeChance: !isCaused && fisherPValue(recorded, now) >= significance };
+    });
+  }
+
+  /** Returns a doubt if the seeds have got worse, and neither chance nor a shift of timing explains that. */
+  worseSeeds(): Doubt | undefined {
+    const [then, now] = [changesFrom(this.before, this.now), changesFrom(this.now, this.before)];
+    const isLopsided = (worse: number, better: number): boolean =>
+      worse > imbalance * better && signPValue(worse, better) < significance;
+    const [worse, better] = [now.only.length + now.earlier.length, then.only.length + then.earlier.length];
+    const isCaused = this.isSteady && worse > imbalance * better;
+    if (!isCaused && !isLopsided(worse, better) && !isLopsided(now.only.length, then.only.length)) return undefined;
+    const changes = [
+      ...(now.only.length > 0 ? [`${countOf(now.only.length, "seed")} that did not violate it`] : []),
+      ...(now.earlier.length > 0 ? [`${countOf(now.earlier.length, "seed")} that violated it much later`] : []),
+    ];
+    const why = `it has got worse in ${changes.join(" and ")} when the baseline was recorded, and better in ${better}`;
+    return { seed: [...now.only, ...now.earlier][0]!, why, mayBeChance: false };
+  }
+
+  private isInBoth(seed: number): boolean {
+    const { baseSeed, runs } = this.range;
+    return seed >= baseSeed && seed < baseSeed + runs && this.records.every(({ first, last }) => seed >= first && seed <= last);
+  }
+
+  private countRepeated(isSame: (then: Occurrence, now: Occurrence) => boolean): number {
+    return [...this.before].filter(([seed, then]) => this.now.has(seed) && isSame(then, this.now.get(seed)!)).length;
+  }
+}
+
+/** The seeds that fail only in `one`, and those that fail much earlier there. */
+function changesFrom(
+  one: ReadonlyMap<number, Occurrence>,
+  other: ReadonlyMap<number, Occurrence>,
+): { readonly only: number[]; readonly earlier: number[] } {
+  const seeds = [...one.keys()];
+  const isEarlier = (seed: number): boolean =>
+    (one.get(seed)!.atUs ?? Number.POSITIVE_INFINITY) < earlierShare * (other.get(seed)?.atUs ?? 0);
+  return { only: seeds.filter((seed) => !other.has(seed)), earlier: seeds.filter(isEarlier) };
+}
+
+/** The one-sided sign test: the probability of `heads` or more in `heads + tails` tosses of a fair coin. */
+export function signPValue(heads: number, tails: number): number {
+  const tosses = heads + tails;
+  let [sum, logChance] = [0, -tosses * Math.LN2];
+  for (let k = 0; k <= tails; k++) {
+    sum += Math.exp(logChance);
+    logChance += Math.log((tosses - k) / (k + 1));
+  }
+  return sum;
+}

@@ -1,0 +1,63 @@
+/** Lets a run go on after the findings that its scenario lists as known, and collects those with their symptoms. */
+
+import { type Finding, type Violation, valid } from "../check/checkers/checker.ts";
+import { violationOf } from "../check/checkers/invariants.ts";
+import type { Recording } from "../check/checkers/recording.ts";
+import { findingIdOf, isAmong } from "../sim/trace/known-findings.ts";
+import type { Scenario } from "../worlds/scenario.ts";
+import { plainSymptom, symptomOf } from "./failure/symptom.ts";
+
+/** A violation that has not decided the verdict of its run. */
+export interface KnownViolation {
+  readonly violation: Violation;
+  /** See `symptomOf`. */
+  readonly symptom: string;
+}
+
+/** The scenario whose runs also go on after these violations. An assertion is passed in dry runs too, since it may fail without faults. */
+export function withKnown(scenario: Scenario, violations: readonly Violation[]): Scenario {
+  const [assertions, findings] = [new Set(scenario.knownAssertions), [...(scenario.knownFindings ?? [])]];
+  for (const violation of violations) {
+    const id = findingIdOf(violation, scenario.servers);
+    if (violation.code === "assertion-failed") assertions.add(id.cause!);
+    else if (!isAmong(findings, id)) findings.push(id);
+  }
+  return {
+    ...scenario,
+    ...(assertions.size > 0 && { knownAssertions: [...assertions] }),
+    ...(findings.length > 0 && { knownFindings: findings }),
+  };
+}
+
+/** The known violations of one run: first those of its monitors, then those that its checkers find. */
+export class KnownViolations {
+  readonly all: KnownViolation[] = [];
+  private readonly scenario: Scenario;
+  private readonly recording: Recording;
+
+  constructor(scenario: Scenario, recording: Recording) {
+    this.scenario = scenario;
+    this.recording = recording;
+    for (const stop of recording.knownStops ?? []) {
+      const violation = violationOf("invariant", stop);
+      this.all.push({ violation, symptom: symptomOf(violation, undefined, recording) });
+    }
+  }
+
+  /** Clients may wait because of a server that is known not to recover, so their liveness cannot be judged. */
+  get hasLostServer(): boolean {
+    return this.all.some(({ violation }) => violation.code === "cannot-start");
+  }
+
+  /** Returns a valid finding in place of a known violation. */
+  pass(finding: Finding): Finding {
+    const { knownFindings, servers } = this.scenario;
+    if (knownFindings === undefined || finding.verdict !== "invalid") return finding;
+    const id = findingIdOf(finding.violation, servers);
+    if (!knownFindings.some(({ check }) => check === id.check)) return finding;
+    const symptom = symptomOf(finding.violation, finding.evidence, this.recording);
+    if (!isAmong(knownFindings, { ...id, symptom: plainSymptom(symptom) })) return finding;
+    this.all.push({ violation: finding.violation, symptom });
+    return valid;
+  }
+}
