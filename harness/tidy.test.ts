@@ -96,7 +96,7 @@ const mainPath = [
  */
 const knowServers: Readonly<Record<string, string>> = {
   sim: `cluster contract/write-order faultable-cluster model/fault-target model/trace node/context node/context-disk
-    node/crashes node/disk node/effect-runner node/handler-calls node/lifecycle node/node parts`,
+    node/crashes node/disk node/effect-runner node/handler-calls node/lifecycle model/finding-id node/node parts`,
   check: "checkers/recording",
   faults: "index rolling-restart upgrade",
   alerts: "monitoring/monitor",

@@ -7,13 +7,13 @@ import type { Code } from "../codes.ts";
 import type { Failure } from "../run/failure/failure.ts";
 import type { CampaignMetrics } from "../run/metrics/totals.ts";
 import type { NearbySearch } from "../run/servers/failure/nearby.ts";
+import type { Unusable } from "../scenario/saved-runs.ts";
 import type { CountedRemark } from "../sim/model/remarks.ts";
 import type { SimulationCosts } from "../worlds/reasons.ts";
 import type { Scenario, ScenarioHead } from "../worlds/scenario.ts";
 import type { Discoveries } from "./discoveries.ts";
 import type { Distinct } from "./distinct.ts";
 import type { Evidence, Example, Finding, FindingNote } from "./findings/evidence.ts";
-import type { Unusable } from "../scenario/saved-runs.ts";
 import type { CoveredFile } from "./servers/coverage.ts";
 
 export type { Failure };

@@ -4,8 +4,8 @@ import { findingOf } from "../check/coverage.ts";
 import type { FailureTask, FoundFailure } from "../run/failure/failure.ts";
 import { causesOf, crashSite, exitCause, kindOf, shapeKey } from "../run/failure/violation-shape.ts";
 import type { Run } from "../run/run.ts";
-import type { Failure } from "./campaign.ts";
 import type { SavedRun } from "../scenario/saved-runs.ts";
+import type { Failure } from "./campaign.ts";
 
 /** So many seeds of each group are kept, and the others are only counted. */
 export const maxSeeds = 1_000;

@@ -53,6 +53,14 @@ const campaignsOf = (text: string, catalogue: Catalogue, keys = "") =>
 const codesOf = (...args: Parameters<typeof campaignsOf>) => campaignsOf(...args).map(({ code }) => code);
 
 describe("a regression", () => {
+  it("is stale if one of its faults waits for a message that no longer exists", () => {
+    const waiting = counterexample(`${crashAt("after: 1")}, { name: late, crash: n1, after: { send: Flush }, for: 1ms }`);
+    expect(campaignsOf(waiting, store({ isFixed: true }))[1]).toMatchObject({
+      code: "stale",
+      reason: expect.stringContaining('late waits for "Flush"'),
+    });
+  });
+
   it.each([{ delayMs: 90 }, { logs: 1 }])("fails in a variation after the edit %j, and that run repeats", (edit) => {
     const catalogue = store(edit);
     const [replay, around] = campaignsOf(lostWrite, catalogue);
@@ -71,7 +79,7 @@ describe("a regression", () => {
     [idle, "around: 5 runs", ["green", "stale"]],
     [idle, "around: 0 runs", ["stale"]],
     [idle, "around: 5 runs, stale: ignore", ["green", "green"]],
-    [`${idle}, ${crashAt("after: 1")}`, "around: 2 runs", ["green", "green"]],
+    [`${idle.replace("send: Removed", "write: other")}, ${crashAt("after: 1")}`, "around: 2 runs", ["green", "green"]],
     ["", "around: 5 runs", ["green", "green"]],
   ])("is stale if it has faults and none has an effect (%#)", (faults, keys, codes) => {
     expect(codesOf(counterexample(faults), store({ isFixed: true }), keys)).toEqual(codes);
@@ -132,7 +140,7 @@ describe("the variations of two outages", () => {
   it.each(["pause: any, for", "crash: any, back-after"])("get their limit from the scenario's `%s`", (item) => {
     const load = (yaml: string) => loadScenario(yaml, "a.yaml", store());
     const origin = load(`${head}\nfaults: [{ name: nap, every: 100ms, ${item}: 10ms..120ms }]`);
-    expect(longestDurations(origin, load(text), store())).toEqual({ nap: "120ms" });
+    expect(longestDurations(origin, load(text), store())).toEqual({ nap: 120_000 });
   });
 
   it("refuse a limit for an unknown fault", () => {

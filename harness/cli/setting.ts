@@ -1,6 +1,5 @@
 /** What reports need from the command line: the catalogue, the output folder, colours. */
 
-import { recordOf, withStableCrashPoints } from "../run/failure/regression.ts";
 import { alertsDemand } from "../alerts/monitoring/checker.ts";
 import { alertsCheck } from "../alerts/monitoring/settings.ts";
 import type { Campaign } from "../campaign/campaign.ts";
@@ -11,6 +10,7 @@ import { deadlock } from "../check/servers/deadlock.ts";
 import { exitStatus } from "../check/servers/exit-status.ts";
 import { responses } from "../check/servers/responses.ts";
 import type { Setting } from "../report/index.ts";
+import { recordOf, withStableCrashPoints } from "../run/failure/regression.ts";
 import { holders } from "../run/metrics/holders.ts";
 import { worldOf } from "../scenario/catalogue.ts";
 import { type Catalogue, type Scenario, writeExplicit } from "../scenario/index.ts";

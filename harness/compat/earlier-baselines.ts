@@ -9,7 +9,12 @@ interface Violated {
 const firstFormatWithLater = 7;
 
 /** Whether the release whose counterexamples have these `formats` found a violation behind the `earlier` ones. */
-export function couldSee({ family, code }: Violated, earlier: readonly Violated[], isOfServers: boolean, formats: readonly number[]): boolean {
+export function couldSee(
+  { family, code }: Violated,
+  earlier: readonly Violated[],
+  isOfServers: boolean,
+  formats: readonly number[],
+): boolean {
   if (formats.length > 0 && formats.every((format) => format < firstFormatWithLater)) return false;
   const isStall = isOfServers && (family === "liveness" || code === "cannot-start");
   return earlier.every((one) => one.code === "assertion-failed" || (isStall && one.family === "linearizable"));

@@ -134,7 +134,11 @@ export async function inputsOf(given: readonly string[], own: OwnFiles | undefin
     const sources = [file, origins.get(file) ?? []].flat();
     const parts = sources.map((source) => namedIn(source, own, builtIn));
     const ofOrigin = { paths: sources.slice(1).map((source) => ({ path: resolve(source) })) };
-    return { file, inputs: joinInputs([...parts.map(({ inputs }) => inputs), ofOrigin]), modules: parts.flatMap(({ modules }) => modules) };
+    return {
+      file,
+      inputs: joinInputs([...parts.map(({ inputs }) => inputs), ofOrigin]),
+      modules: parts.flatMap(({ modules }) => modules),
+    };
   });
   const imports = await importsOf([...new Set(named.flatMap(({ modules }) => modules))]);
   return new Map(

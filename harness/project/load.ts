@@ -1,8 +1,5 @@
 /** Finds scenario files, reads them, and imports the registry of protocols and workloads. */
 
-import { outlineScenarios } from "../scenario/outline.ts";
-import { type FailureRecord, loadRecord } from "../scenario/saved-runs.ts";
-import { readYaml } from "../scenario/text/yaml.ts";
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { globSync } from "tinyglobby";
@@ -20,6 +17,9 @@ import {
   regressionScenarios,
   ScenarioError,
 } from "../scenario/index.ts";
+import { outlineScenarios } from "../scenario/outline.ts";
+import { type FailureRecord, loadRecord } from "../scenario/saved-runs.ts";
+import { readYaml } from "../scenario/text/yaml.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { workloads as coreWorkloads } from "../workloads/index.ts";
 import { fullName, type Scenario } from "../worlds/scenario.ts";
@@ -191,7 +191,11 @@ type ListedRegression = Regression & { readonly path: string; readonly originPat
 function suiteOf(file: string): readonly ListedRegression[] | undefined {
   const text = existsSync(file) ? readText(file) : "";
   const pathOf = (written: string): string => tidyPath(join(dirname(file), written));
-  return readSuite(text, file)?.map((one) => ({ ...one, path: pathOf(one.file), originPath: one.scenario && pathOf(one.scenario) }));
+  return readSuite(text, file)?.map((one) => ({
+    ...one,
+    path: pathOf(one.file),
+    originPath: one.scenario && pathOf(one.scenario),
+  }));
 }
 
 /** Like `suiteOf`, for callers that leave the reporting of errors to others. */
@@ -211,7 +215,9 @@ export function namedBy(file: string): readonly string[] {
 
 /** By the file of a regression in this suite: that of its scenario, if it exists. */
 export function originsIn(file: string): ReadonlyMap<string, string> {
-  return new Map(listedIn(file).flatMap(({ path, originPath }) => (originPath && existsSync(originPath) ? [[path, originPath]] : [])));
+  return new Map(
+    listedIn(file).flatMap(({ path, originPath }) => (originPath && existsSync(originPath) ? [[path, originPath]] : [])),
+  );
 }
 
 /** The saved run, combined with its scenario as that is now. If that is unknown or gone, the run has its own copy. */
@@ -223,7 +229,9 @@ function readRegression(one: ListedRegression, catalogue: Catalogue): Scenario {
     return { ...copy, notes: [...(copy.notes ?? []), `it runs from its own copy of the scenario, because ${why}`] };
   };
   if (!existsSync(originPath)) return ownCopy(`${originPath} no longer exists`);
-  const origin = readCases(originPath, catalogue).find((scenario) => (own === undefined ? !scenario.case : isCase(scenario, own)));
+  const origin = readCases(originPath, catalogue).find((scenario) =>
+    own === undefined ? !scenario.case : isCase(scenario, own),
+  );
   if (origin === undefined) return ownCopy(`${originPath} has other cases now`);
   const text = readText(path);
   const [yaml, head] = [readYaml(text), outlineScenarios(text, path)?.[0]];

@@ -17,10 +17,9 @@ import {
   needsFigures,
 } from "../campaign/findings/known-figures.ts";
 import { isExpected } from "../campaign/verdict.ts";
-import { causesOf, coversCause, kindOf } from "../run/failure/violation-shape.ts";
+import { causesOf, coversCause, findingIdOf, kindOf } from "../run/failure/violation-shape.ts";
 import { changesNote, describeSearch } from "../run/servers/failure/nearby.ts";
 import { limitName } from "../scenario/index.ts";
-import { findingIdOf } from "../sim/trace/known-findings.ts";
 import { fullName } from "../worlds/scenario.ts";
 import type { BaselineEntry } from "./baseline-file.ts";
 import { replayCommand } from "./words/names.ts";
@@ -165,7 +164,9 @@ function unlessUnchanged(ruling: Ruling, seed: number, campaign: Campaign, entri
 
 /** The status of a violation, with the reason if its check is listed. A known one has a remark where the evidence is weak. */
 function rulingOn(found: CurrentEntry, campaign: Campaign, entries: readonly BaselineEntry[], file: string): Ruling {
-  const ruling = found.evidence?.ruling ?? rulingOfEntries(found, campaign, entries, file);
+  const { ruling: ofSeeds, ...evidence } = found.evidence ?? {};
+  const ofEntries = rulingOfEntries({ ...found, evidence: found.evidence && (evidence as Evidence) }, campaign, entries, file);
+  const ruling = ofSeeds === undefined || ofEntries.status === "new" ? ofEntries : ofSeeds;
   return unlessUnchanged(ruling, found.failure!.seed, campaign, entries);
 }
 

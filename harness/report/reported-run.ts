@@ -87,7 +87,8 @@ export function replayOf(reported: ReportedRun, out: string): string {
 
 /** The command that repeats the run before it was shrunk. It does not apply to a finding of `seedquake race`. */
 export function asFound({ origin, run, failure }: ReportedRun): string {
-  if (origin.recorded?.isLastFailed === true) return `npx seedquake run ${argument(origin.file)} --last-failed${liveFlag(origin)}`;
+  if (origin.recorded?.isLastFailed === true)
+    return `npx seedquake run ${argument(origin.file)} --last-failed${liveFlag(origin)}`;
   if (origin.variations !== undefined) return `npx seedquake run ${argument(origin.variations.suite)}${liveFlag(origin)}`;
   const seed = origin.explicit === undefined ? (failure?.seed ?? run.seed) : undefined;
   return replayCommand(origin.file, seed, origin.case, seed === undefined ? undefined : origin.strategy) + liveFlag(origin);

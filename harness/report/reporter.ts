@@ -1,9 +1,8 @@
 /** The `Reporter` interface: a pure function from results to text. One file = one reporter or one file of a failure's folder. */
 
-import type { Failure } from "../campaign/campaign.ts";
-import type { FailureRecord } from "../scenario/saved-runs.ts";
 import type { Campaign, Failure, Suite } from "../campaign/campaign.ts";
 import type { HolderPeriod } from "../run/metrics/holders.ts";
+import type { FailureRecord } from "../scenario/saved-runs.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Scenario } from "../worlds/scenario.ts";

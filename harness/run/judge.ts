@@ -1,6 +1,5 @@
 /** Turns a recording into the result of its run: the verdict, what the checkers have remarked, and the figures for reports. */
 
-import { KnownViolations } from "./known-findings.ts";
 import type { Finding } from "../check/checkers/checker.ts";
 import { unlessMalformed } from "../check/checkers/malformed.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
@@ -8,6 +7,7 @@ import { isFinalRequest } from "../check/final-requests.ts";
 import { withAdvice } from "../sim/model/remarks.ts";
 import { firstEffects } from "../worlds/outages.ts";
 import type { Recorded } from "./kind.ts";
+import { KnownViolations } from "./known-findings.ts";
 import { type Figures, figuresOf } from "./metrics/figures.ts";
 import { countKinds } from "./metrics/operation-kinds.ts";
 import { additionsOf } from "./plan-additions.ts";

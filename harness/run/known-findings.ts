@@ -3,7 +3,7 @@
 import { type Finding, type Violation, valid } from "../check/checkers/checker.ts";
 import { violationOf } from "../check/checkers/invariants.ts";
 import type { Recording } from "../check/checkers/recording.ts";
-import { findingIdOf, isAmong } from "../sim/trace/known-findings.ts";
+import { findingIdOf, isAmong } from "../sim/model/finding-id.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { plainSymptom, symptomOf } from "./failure/symptom.ts";
 

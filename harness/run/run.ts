@@ -1,6 +1,5 @@
 /** The result of one run: its verdict, its digest, and what happened in it. Plain data. */
 
-import type { KnownViolation } from "./known-findings.ts";
 import type { Observed } from "../alerts/monitoring/observed.ts";
 import type { Scores } from "../alerts/monitoring/scores.ts";
 import type { Judgement, Violation } from "../check/checkers/checker.ts";
@@ -13,6 +12,7 @@ import type { ChangeCounts } from "../sim/model/membership.ts";
 import type { Remark } from "../sim/model/remarks.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
 import type { Plan } from "../worlds/scenario.ts";
+import type { KnownViolation } from "./known-findings.ts";
 import type { Extent } from "./metrics/extent.ts";
 import type { Figures } from "./metrics/figures.ts";
 import type { KindCounts } from "./metrics/operation-kinds.ts";

@@ -1,11 +1,11 @@
 /** Decides the verdict of one run by asking its checkers. campaign/verdict.ts decides that of a whole scenario. */
 
-import type { KnownViolations } from "./known-findings.ts";
 import { type Checker, type Finding, valid } from "../check/checkers/checker.ts";
 import { contract, invariants } from "../check/checkers/invariants.ts";
 import { liveness, nothingSucceeded, withoutSuccess } from "../check/checkers/liveness.ts";
 import { withSettleOf } from "../worlds/outages.ts";
 import type { Recorded } from "./kind.ts";
+import type { KnownViolations } from "./known-findings.ts";
 import type { Prepared } from "./prepared.ts";
 
 /** Returns the finding of one checker. */

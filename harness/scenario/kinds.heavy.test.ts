@@ -188,6 +188,12 @@ const keys: Readonly<Record<string, Kind>> = {
     ofApp("known-assertions: it holds"),
     ofApp("known-assertions: [1]"),
   ],
+  "known-findings": [
+    ofApp("known-findings: [{ check: starts, service: db }]"),
+    ofApp("known-findings: []"),
+    ofApp("known-findings: [starts]"),
+    ofApp("known-findings: [{ service: db }]"),
+  ],
   faults: [
     lines("faults: [{ crash: any }]"),
     lines("faults: { crash: any }"),
@@ -431,6 +437,10 @@ test("every key of a file", () => {
       3:19: known-assertions: expected a list of at least 1 item such as [the cache is warm], found an empty list.
       3:19: known-assertions: expected a list such as [the cache is warm], found the text "it holds".
       3:20: known-assertions[0]: expected text, found the number 1.
+    known-findings
+      3:17: known-findings: expected a list of at least 1 item such as [{ check: starts, service: db }], found an empty list.
+      3:18: known-findings[0]: expected a map, found the text "starts".
+      3:18: known-findings[0].check: missing; expected text.
     faults
       3:9: faults: expected a list of faults, found a map; begin each item with a dash.
       3:10: faults[0]: expected a fault with its target, found the text "crash"; write "- crash: any", or another target.
@@ -498,7 +508,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, known-assertions, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, known-assertions, known-findings, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.

@@ -88,7 +88,11 @@ export function loadSavedRun(saved: SavedRun, scenario: Scenario, catalogue: Cat
   try {
     const loaded = loadScenario(text, "counterexample.yaml", catalogue);
     if (loaded.explicit === undefined) return { error: "it has no plan" };
-    return { ...loaded, options: { ...options, ...Object.fromEntries(generated) }, settleUs: settleUs + (saved.extraSettleUs ?? 0) };
+    return {
+      ...loaded,
+      options: { ...options, ...Object.fromEntries(generated) },
+      settleUs: settleUs + (saved.extraSettleUs ?? 0),
+    };
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     return { error: error.problems[0]!.message.replace(/\.$/, "") };

@@ -1,6 +1,5 @@
 /** A simulated cluster, as a run uses it: the course of the run, and its results. The methods that faults call are inherited. */
 
-import type { KnownFindings } from "./trace/known-findings.ts";
 import type { NodeId, Tolerance } from "../protocol.ts";
 import type { FaultItem } from "../text/fault-words.ts";
 import { inWords } from "../text/flow.ts";
@@ -21,6 +20,7 @@ import type { StepPass } from "./servers/disk-steps.ts";
 import type { DiskContents } from "./servers/machine.ts";
 import type { Routes } from "./servers/routes.ts";
 import type { StepWatches } from "./servers/step-watches.ts";
+import type { KnownFindings } from "./trace/known-findings.ts";
 import type { Moment } from "./trace/moments.ts";
 import type { SilentCheck } from "./trace/monitors.ts";
 import { digestKind, type Recorder } from "./trace/recorder.ts";

@@ -7,10 +7,10 @@ import type { Roots } from "./core/chance.ts";
 import type { MembershipOptions } from "./membership/limits.ts";
 import type { Budgets } from "./model/budgets.ts";
 import type { NetworkConditions } from "./model/fault-target.ts";
+import type { FindingId } from "./model/finding-id.ts";
 import type { Mutation } from "./mutation/mutation.ts";
 import type { MutationSiteCollector } from "./mutation/survey.ts";
 import type { ServerSetup } from "./node/membership.ts";
-import type { FindingId } from "./trace/known-findings.ts";
 import type { Exporter } from "./trace/recorder.ts";
 
 /** A further node, which is neither server nor client. */

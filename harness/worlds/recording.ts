@@ -43,7 +43,10 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
     endUs: cluster.nowUs,
     settled,
     stop: cluster.stop,
-    ...(cluster.knownFindings && { knownStops: cluster.knownFindings.occurred, exposedLossUs: cluster.knownFindings.exposedLossUs }),
+    ...(cluster.knownFindings && {
+      knownStops: cluster.knownFindings.occurred,
+      exposedLossUs: cluster.knownFindings.exposedLossUs,
+    }),
     exceeded: exceededTolerance(setup, plan, cluster),
     ...(steps && { steps }),
     ...(cluster.delayCoverage && { delayCoverage: cluster.delayCoverage }),

@@ -7,8 +7,8 @@ import type { ContainerTraits, PlannedFault, PlannedMoment } from "../faults/fau
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
 import type { DiskModelName } from "../sim/contract/write-order.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
+import type { FindingId } from "../sim/model/finding-id.ts";
 import type { RunInputs } from "../sim/servers/inputs.ts";
-import type { FindingId } from "../sim/trace/known-findings.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
 import type { Service, ServiceTraffic, Silence } from "./servers/services.ts";
 
@@ -281,7 +281,10 @@ export interface RecordedFailure {
 }
 
 /** What is known of a scenario before its app has been built. */
-export type ScenarioHead = Pick<Scenario, "file" | "name" | "case" | "aliases" | "description" | "protocol" | "regression" | "recorded">;
+export type ScenarioHead = Pick<
+  Scenario,
+  "file" | "name" | "case" | "aliases" | "description" | "protocol" | "regression" | "recorded"
+>;
 
 /** "raft-harsh", or "raft-harsh.nodes-3" for a case: the name of a scenario in lists, reports and options. */
 export function fullName({ name, case: own }: ScenarioName): string {

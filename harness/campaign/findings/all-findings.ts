@@ -9,8 +9,7 @@ import { kindOf } from "../../run/failure/violation-shape.ts";
 import { type KnownViolation, withKnown } from "../../run/known-findings.ts";
 import type { Run, Violation } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/index.ts";
-import { assertionsCheck } from "../../sim/servers/assertions.ts";
-import { type FindingId, findingIdOf, findingKey } from "../../sim/trace/known-findings.ts";
+import { type FindingId, findingIdOf, findingKey } from "../../sim/model/finding-id.ts";
 import type { Campaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
 import { isExpected } from "../expectation.ts";
@@ -42,8 +41,7 @@ export async function listFindings(
 ): Promise<Finding[] | undefined> {
   const { scenario: own } = campaign;
   const violations = unexpectedFailures(campaign).map(({ violation }) => violation);
-  // An assertion is passed in another way, which its check alone does not tell.
-  const knownFindings = [...(own.knownFindings ?? []), ...likely.filter(({ check }) => check !== assertionsCheck)];
+  const knownFindings = [...(own.knownFindings ?? []), ...likely];
   const runner = new SeedRunner(executor, withKnown({ ...own, knownFindings }, violations));
   const findings = new FindingList(own);
   const settled = settledSeeds(campaign);

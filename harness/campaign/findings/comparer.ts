@@ -6,23 +6,23 @@
  * check is another one. Stories decide only where a change of timing may have hidden the known bug.
  */
 
-import { withKnown } from "../../run/known-findings.ts";
 import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import { type Fingerprint, missingShare, type Recurrence } from "../../run/failure/fingerprint.ts";
 import { sameKind } from "../../run/failure/shrink/search.ts";
 import { shapeIn } from "../../run/failure/signature.ts";
 import { shapeInSymptom } from "../../run/failure/symptom.ts";
 import { causesOf, coversCause, exitCause, kindOf, violationShape } from "../../run/failure/violation-shape.ts";
+import { withKnown } from "../../run/known-findings.ts";
 import type { Violation } from "../../run/run.ts";
 import type { Catalogue, Scenario } from "../../scenario/index.ts";
-import { findingIdOf } from "../../sim/trace/known-findings.ts";
+import { loadSavedRun, savedRunOf, type Unusable } from "../../scenario/saved-runs.ts";
+import { findingIdOf } from "../../sim/model/finding-id.ts";
 import type { Campaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
 import { unlessHung } from "../unfinished-runs.ts";
 import { runSeed } from "./all-findings.ts";
 import type { Example, KnownBug, Match } from "./evidence.ts";
 import { occurrencesIn } from "./recorded-seeds.ts";
-import { loadSavedRun, savedRunOf, type Unusable } from "../../scenario/saved-runs.ts";
 
 type Recorded = KnownBug & { readonly signature: string; readonly example: Example };
 
@@ -119,7 +119,10 @@ export class Comparer {
     const { service: own } = findingIdOf(violation, scenario.servers);
     return this.known
       .filter(isRecorded)
-      .filter(({ check, cause, service = own }) => check === kindOf(violation) && service === own && coversCause(cause, causesOf(violation)));
+      .filter(
+        ({ check, cause, service = own }) =>
+          check === kindOf(violation) && service === own && coversCause(cause, causesOf(violation)),
+      );
   }
 
   /** Releases up to 0.10.0 did not save how Linux servers had started, so `start` is the default. */

@@ -1,9 +1,9 @@
 /** What a baseline keeps of a known bug, and the possible results of comparing a failure with it. */
 
-import { savedRunSchema } from "../../scenario/saved-runs.ts";
 import { z } from "zod";
 import type { Violation } from "../../run/run.ts";
-import type { FindingId } from "../../sim/trace/known-findings.ts";
+import { savedRunSchema } from "../../scenario/saved-runs.ts";
+import type { FindingId } from "../../sim/model/finding-id.ts";
 
 const seed = z.int().min(0);
 
@@ -29,7 +29,10 @@ export const recordedSeedsSchema = z.strictObject({
   /** The number of runs in which the symptoms were collected. */
   runs: z.int().min(1),
   /** The seeds with each symptom, and the time of each violation in µs: "7@1520044 31@880210". */
-  symptoms: z.record(z.string(), z.string().regex(/^(?:\d+(?:@[\d.]+)?(?: |$))*$/, 'expected seeds such as "7@1520044 31@880210"')),
+  symptoms: z.record(
+    z.string(),
+    z.string().regex(/^(?:\d+(?:@[\d.]+)?(?: |$))*$/, 'expected seeds such as "7@1520044 31@880210"'),
+  ),
 });
 
 export type RecordedSeeds = z.output<typeof recordedSeedsSchema>;

@@ -1,14 +1,14 @@
 /** Makes failures of the findings and seeds that a campaign has not reported by themselves. */
 
-import { plainSymptom } from "../../run/failure/symptom.ts";
 import { shrinkBudget } from "../../run/failure/shrink/shrink.ts";
+import { plainSymptom } from "../../run/failure/symptom.ts";
 import { withKnown } from "../../run/known-findings.ts";
 import type { Run, Violation } from "../../run/run.ts";
 import type { Catalogue, Scenario } from "../../scenario/index.ts";
-import { findingIdOf, findingKey } from "../../sim/trace/known-findings.ts";
+import { findingIdOf, findingKey } from "../../sim/model/finding-id.ts";
 import type { ExaminedCampaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
-import { lowestSeeds } from "../totals.ts";
+import { lowestSeeds } from "../failure-groups.ts";
 import { shrinkFailure } from "../unfinished-runs.ts";
 import { runSeed } from "./all-findings.ts";
 import type { Finding } from "./evidence.ts";
@@ -56,18 +56,32 @@ export class FurtherFailures {
     const others = campaign.findings.filter((one) => one !== finding).map(({ violation }) => violation);
     const own = plainSymptom(finding.seeds.get(seed)!.symptom);
     const symptoms = [...new Set(avoided.map(plainSymptom))].filter((symptom) => symptom !== own);
-    const knownFindings = [...(campaign.scenario.knownFindings ?? []), ...symptoms.map((symptom) => ({ ...finding.id, symptom }))];
+    const knownFindings = [
+      ...(campaign.scenario.knownFindings ?? []),
+      ...symptoms.map((symptom) => ({ ...finding.id, symptom })),
+    ];
     const scenario = withKnown({ ...campaign.scenario, ...(knownFindings.length > 0 && { knownFindings }) }, others);
     const run = await runSeed(executor, scenario, seed);
     if (run?.violation === undefined || !isFailureOf({ violation: run.violation, scenario }, finding)) return undefined;
     const shrinks = campaign.failures.some(({ shrinkRuns }) => shrinkRuns > 0);
-    const task = { kind: "failure", scenario, run, budget: shrinks ? shrinkBudget(false) * budgetShare : 0, analyses: false } as const;
+    const task = {
+      kind: "failure",
+      scenario,
+      run,
+      budget: shrinks ? shrinkBudget(false) * budgetShare : 0,
+      analyses: false,
+    } as const;
     let found = await shrinkFailure(executor, task, catalogue);
     // Shrinking may have moved an exit to a service that has no finding.
     if (!isFailureOf(found, finding)) found = await shrinkFailure(executor, { ...task, budget: 0 }, catalogue);
     const isOwnSeed = run.known === undefined && !campaign.failures.some((one) => one.seed === seed);
     const knownBefore = campaign.findings.filter(({ seeds }) => seeds.has(seed)).indexOf(finding) || campaign.findings.length;
-    return { ...found, scenario: await this.withNeededKnown(found.scenario, found.run), otherSeeds: [], ...(!isOwnSeed && { knownBefore }) };
+    return {
+      ...found,
+      scenario: await this.withNeededKnown(found.scenario, found.run),
+      otherSeeds: [],
+      ...(!isOwnSeed && { knownBefore }),
+    };
   }
 
   /** The digest of a seed's ordinary run. */

@@ -9,7 +9,8 @@
 import { causesOf, kindOf } from "../../run/failure/violation-shape.ts";
 import type { NearbySearch } from "../../run/servers/failure/nearby.ts";
 import type { Catalogue } from "../../scenario/index.ts";
-import { findingIdOf } from "../../sim/trace/known-findings.ts";
+import { loadSavedRun, type Unusable } from "../../scenario/saved-runs.ts";
+import { findingIdOf } from "../../sim/model/finding-id.ts";
 import type { Campaign, ExaminedCampaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
 import { compareFailures, idOf } from "../failure-groups.ts";
@@ -21,7 +22,6 @@ import type { Evidence, Example, KnownBug } from "./evidence.ts";
 import { FurtherFailures, isFailureOf } from "./further-failures.ts";
 import { seedsOf } from "./known-figures.ts";
 import { recordSeeds } from "./recorded-seeds.ts";
-import { loadSavedRun, type Unusable } from "../../scenario/saved-runs.ts";
 
 export type { KnownBug };
 
@@ -39,6 +39,7 @@ export async function withEvidence(
   if (campaign.verdict !== "violation" || campaign.scenario.live === true || campaign.coverage !== undefined) return campaign;
   const known = entries.filter(({ check, verdict }) => verdict === "violation" && check !== undefined);
   if (known.length === 0 && !records) return campaign;
+  // A finding with a cause may be an assertion, which is passed in another way.
   const likely = known.flatMap(({ check, seeds, service, cause }) =>
     seeds === undefined || cause !== undefined ? [] : { check: check!.replace(/^\w+\//, ""), service },
   );
@@ -54,7 +55,11 @@ export async function withEvidence(
   return { ...examined, ...result, failures: result.failures.toSorted(compareFailures) };
 }
 
-async function record(campaign: ExaminedCampaign, further: FurtherFailures, comparer: Comparer): Promise<Pick<Campaign, "failures" | "evidence">> {
+async function record(
+  campaign: ExaminedCampaign,
+  further: FurtherFailures,
+  comparer: Comparer,
+): Promise<Pick<Campaign, "failures" | "evidence">> {
   const failures = unexpectedFailures(campaign);
   for (const finding of campaign.findings) {
     if (failures.some((failure) => isFailureOf(failure, finding))) continue;

@@ -235,7 +235,9 @@ function compareCell(campaign: Campaign, name: string, column: Column, known: Ro
   const worse = measured.find((row) => isWorseRow(column, allowed, known, row));
   if (worse === undefined) {
     // Other seeds give other times anyway, so those count only where they are a problem.
-    const risen = measured.find((row) => hasRisen(column, before, valueIn(row, column)!) && (row.seed === seed || valueIn(row, column)! > allowed));
+    const risen = measured.find(
+      (row) => hasRisen(column, before, valueIn(row, column)!) && (row.seed === seed || valueIn(row, column)! > allowed),
+    );
     return risen && { check, isNew: false, sentence: describe(risen) };
   }
   if (worse === measured[0]) return { check, isNew: true, sentence: describe(worse) };

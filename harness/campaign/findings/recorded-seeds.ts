@@ -164,10 +164,13 @@ function changesFrom(
 /** The one-sided sign test: the probability of `heads` or more in `heads + tails` tosses of a fair coin. */
 export function signPValue(heads: number, tails: number): number {
   const tosses = heads + tails;
-  let [sum, logChance] = [0, -tosses * Math.LN2];
-  for (let k = 0; k <= tails; k++) {
-    sum += Math.exp(logChance);
-    logChance += Math.log((tosses - k) / (k + 1));
+  // The weight of k tails is relative to the most likely k, so that nothing overflows. So many heads are just as likely.
+  let [tail, total] = [0, 0];
+  for (let k = Math.floor(tosses / 2), weight = 1; k >= 0; weight *= k / (tosses - k + 1), k--) {
+    for (const count of new Set([k, tosses - k])) {
+      total += weight;
+      if (count <= tails) tail += weight;
+    }
   }
-  return sum;
+  return tail / total;
 }

@@ -3,9 +3,9 @@
 import type { FailureTask, FoundFailure } from "../../run/failure/failure.ts";
 import { sameKind } from "../../run/failure/shrink/search.ts";
 import type { Catalogue, Scenario } from "../../scenario/index.ts";
+import { loadSavedRun, savedRunOf } from "../../scenario/saved-runs.ts";
 import { type Dispatch, type Steps, wait } from "../dispatch.ts";
 import type { ShrunkRun } from "../failure-groups.ts";
-import { loadSavedRun, savedRunOf } from "../../scenario/saved-runs.ts";
 
 /** `scenario`: that of the failure's campaign. */
 export function shrunkRunOf(found: FoundFailure, scenario: Scenario, catalogue: Catalogue): ShrunkRun {

@@ -1,8 +1,8 @@
 /** The rules on whether a regression still tests what it was saved for. */
 
 import { awaitedName } from "../../run/failure/regression.ts";
-import { holdsBySilence } from "../never.ts";
 import { countOf } from "../../text/count.ts";
+import { holdsBySilence } from "../never.ts";
 import type { Rule } from "./rule.ts";
 
 export const staleFaults: Rule = ({ scenario, faults }, { effects, runs }) => {
@@ -35,5 +35,8 @@ export const staleCheck: Rule = (prepared, totals) => {
     return { code: "stale", reason: `stale: its check "${check}" observed nothing in ${countOf(totals.runs, "run")}${waits}` };
   }
   if ([...invariants, ...checkers].some(({ name }) => name === check)) return undefined;
-  return { code: "stale", reason: `stale: its check "${check}" is no longer in the scenario, so this regression cannot show its bug` };
+  return {
+    code: "stale",
+    reason: `stale: its check "${check}" is no longer in the scenario, so this regression cannot show its bug`,
+  };
 };

@@ -12,8 +12,8 @@ import { outOption } from "../options.ts";
 import { packageFolder } from "../package.ts";
 import { add as addReplay } from "../replay/replay.ts";
 import { folderToRead } from "../reports-folder.ts";
+import { lastSummary } from "../run/last-failed.ts";
 import { add as addRun } from "../run/run.ts";
-import { lastSummary } from "../run/select.ts";
 import { exit, out, paint, takeProblems } from "../terminal.ts";
 
 export interface Stop {

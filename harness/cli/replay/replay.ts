@@ -1,6 +1,5 @@
 /** seedquake replay: repeats one run with its trace and checks it like `run`. */
 
-import { failureRecordSchema } from "../../scenario/saved-runs.ts";
 import { Option } from "commander";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
@@ -34,6 +33,7 @@ import {
   type StrategyName,
   workloadOf,
 } from "../../scenario/index.ts";
+import { failureRecordSchema } from "../../scenario/saved-runs.ts";
 import { parseMutation } from "../../sim/index.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import { type Add, registry } from "../command.ts";

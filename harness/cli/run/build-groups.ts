@@ -1,6 +1,5 @@
 /** Divides a suite into build groups, so that an app is built only when its scenarios are about to run. */
 
-import { LastFailed, lastSummary } from "./last-failed.ts";
 import type { SkippedScenario } from "../../campaign/campaign.ts";
 import { uncheckedWarning } from "../../campaign/verdict.ts";
 import { type InputsByFile, inputsOf } from "../../project/inputs.ts";
@@ -19,6 +18,7 @@ import { UsageError } from "../usage.ts";
 import { UserErrors } from "../user-errors.ts";
 import { destinations } from "./destinations.ts";
 import type { InputsByBuildGroup } from "./journals.ts";
+import { LastFailed, lastSummary } from "./last-failed.ts";
 import { type Choice, select } from "./select.ts";
 import { skipLines, withoutSkipped } from "./skipped.ts";
 import { tellWatcher } from "./watch-round.ts";

@@ -66,7 +66,14 @@ export class LastFailed {
       }
       const name = `${fullName(scenario)}.last-failed${i === 0 ? "" : `-${i + 1}`}`;
       const { file, line, description } = scenario;
-      const explicit = { ...loaded, name, file, line, description, recorded: { ...loaded.recorded!, isLastFailed: true as const } };
+      const explicit = {
+        ...loaded,
+        name,
+        file,
+        line,
+        description,
+        recorded: { ...loaded.recorded!, isLastFailed: true as const },
+      };
       const [seed, around] = [loaded.explicit!.seed, isExact ? 0 : usualAround];
       const entry = { file, line, seed, around, reach: [], longestUs: record.longestUs, stale: "fail", expect: "valid" } as const;
       return regressionScenarios(entry, explicit, file, catalogue);

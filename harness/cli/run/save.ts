@@ -1,7 +1,5 @@
 /** --save: writes a failure to scenarios/regressions/ and adds it to the suite that `run` runs first. */
 
-import type { FailureRecord } from "../../scenario/saved-runs.ts";
-import { formatUs } from "../../text/units.ts";
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { Campaign } from "../../campaign/campaign.ts";
@@ -13,7 +11,9 @@ import { chosenCheck, longestDurations, recordOf, withStableCrashPoints } from "
 import type { TracedRun, Violation } from "../../run/run.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import { type Catalogue, flow, fullName, type Scenario, withRegression, writeExplicit } from "../../scenario/index.ts";
+import type { FailureRecord } from "../../scenario/saved-runs.ts";
 import { readSuite, usualAround } from "../../scenario/suite.ts";
+import { formatUs } from "../../text/units.ts";
 import { UsageError } from "../usage.ts";
 
 /** The suite file, and the folder for its counterexamples. */

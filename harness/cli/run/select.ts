@@ -1,6 +1,5 @@
 /** Selects the scenarios that run, and their order: by name, by earlier failures, by changes. */
 
-import { LastFailed, lastSummary } from "./last-failed.ts";
 import { isSavedRegression } from "../../project/outlines.ts";
 import { fullName, isCase, isNamed } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
@@ -8,6 +7,7 @@ import { didYouMean } from "../../text/suggest.ts";
 import type { ScenarioHead } from "../../worlds/scenario.ts";
 import { UsageError } from "../usage.ts";
 import { affectedFiles, type LoadedFiles } from "./changed.ts";
+import { LastFailed, lastSummary } from "./last-failed.ts";
 
 export interface Choice {
   readonly grep?: string;

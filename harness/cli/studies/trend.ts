@@ -8,7 +8,7 @@ import type { Add } from "../command.ts";
 import { outOption } from "../options.ts";
 import { folderToRead } from "../reports-folder.ts";
 import { headCommit } from "../run/git.ts";
-import { lastSummary } from "../run/select.ts";
+import { lastSummary } from "../run/last-failed.ts";
 import { exit, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 

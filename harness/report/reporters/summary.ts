@@ -1,7 +1,7 @@
 /** Machine-readable results: summary.json for an invocation, and failure.json for one failure. */
 
-import { isExpected } from "../../campaign/verdict.ts";
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
+import { isExpected } from "../../campaign/verdict.ts";
 import { evidenceOf } from "../../run/evidence.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
 import { strategyOf } from "../../run/seeds.ts";

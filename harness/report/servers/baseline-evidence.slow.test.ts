@@ -135,7 +135,7 @@ it("passes the known bug from other base seeds, and after edits to messages or t
 
 it("reports a second bug beside the known one, although another seed fails first", async () => {
   const { passes, said, failures } = await gate({ ...syncsLate, drops: (value) => value === 5 }, lostWrite);
-  expect([passes, failures.length, said]).toEqual([false, 2, expect.stringContaining("this seed passed when")]);
+  expect([passes, failures.length, said]).toEqual([false, 2, expect.stringContaining("its story differs from the known ones")]);
   expect(failures[1]!.scenario.explicit!.plan.faults).toEqual([]);
 });
 
@@ -161,7 +161,7 @@ it("fails with the error of a counterexample that cannot be loaded, and does not
   expect(await gate(readsCopies, [broken])).toMatchObject({
     passes: false,
     fixed: 0,
-    said: expect.stringMatching(/is new: the known counterexample could not be run.*known\.json: nodes: .*2/),
+    said: expect.stringMatching(/is inconclusive: the known counterexample could not be run.*known\.json: nodes: .*2/),
   });
   expect((await record(readsCopies, [broken]))[0]!.note).toBe("issue 412");
 });

@@ -31,7 +31,21 @@ const losses: Limit[] = [{ figure: "lost-writes", quantile: "max", most: 3 }];
 const never: Disruption = { ...row("kill", 0), resumption: { kind: "never", waitedUs: 1 } };
 const skipped: Disruption = { ...row("kill", 0), resumption: { kind: "untested", reason: "too slow" } };
 
+const losesAll = (lost: number): Disruption => ({ ...row("kill", lost), writes: { acknowledged: 99, lost, losesAll: true } });
+
+it("remarks on a figure that has risen within its margin", () => {
+  const remarksOn = (now: Disruption) => compare(failing([row("kill", 4)]), failing([now])).remarks?.join() ?? "";
+  expect(remarksOn(row("kill", 5))).toContain(
+    'not counted as new: lost-writes was 5 in the row "kill" (seed 1), and the baseline has 4',
+  );
+  expect(remarksOn(row("kill", 4, 2))).toContain("writes-resume was 2");
+  expect(remarksOn(row("kill", 3))).not.toContain("not counted as new");
+});
+
 it.each<[string, boolean, Disruption, Disruption, Limit[]]>([
+  ["a loss that now reaches back to the last restart", false, row("kill", 10), losesAll(16), []],
+  ["the same within the margin", true, row("kill", 10), losesAll(15), []],
+  ["a loss that did so before", true, losesAll(10), losesAll(16), []],
   ["a first loss", false, row("kill", 0), row("kill", 1), []],
   ["a loss in a row that was not recorded", false, row("pause", 9), row("kill", 1), []],
   ["a loss that no read assigns to a row", false, row("kill", 0), { ...row("kill", 0), uncountedLosses: 4 }, []],

@@ -1,15 +1,15 @@
 /** Makes a regression of a failing run: what is saved so that it still fails after edits that leave the bug. */
 
-import { prepare } from "../prepare.ts";
-import type { Violation } from "../run.ts";
-import { type FailureRecord, savedRunOf } from "../../scenario/saved-runs.ts";
 import { isOutage, type PlannedFault } from "../../faults/fault.ts";
 import { itemOf } from "../../planner/common/groups.ts";
 import { usualLimitUs } from "../../planner/variations.ts";
 import { type Catalogue, faultOf } from "../../scenario/catalogue.ts";
+import { type FailureRecord, savedRunOf } from "../../scenario/saved-runs.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { parseRange } from "../../text/units.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
+import { prepare } from "../prepare.ts";
+import type { Violation } from "../run.ts";
 
 /** The type of the message or the name of the fact that a fault waits for, if it does. */
 export function awaitedName({ moment }: Pick<PlannedFault, "moment">): string | undefined {
@@ -42,7 +42,12 @@ export function chosenCheck(counterexample: Scenario, { check }: Violation, cata
  * The record of a counterexample that the campaign of `origin` has found. It is undefined if no scenario could be combined with it, because
  * `origin` is a single run or has a planted bug, or if the run is too large for a file.
  */
-export function recordOf(origin: Scenario, counterexample: Scenario, violation: Violation, catalogue: Catalogue): FailureRecord | undefined {
+export function recordOf(
+  origin: Scenario,
+  counterexample: Scenario,
+  violation: Violation,
+  catalogue: Catalogue,
+): FailureRecord | undefined {
   const { recorded } = origin;
   const isOwn = origin.explicit === undefined && origin.regression !== true && origin.testCommand === undefined;
   if ((!isOwn && recorded?.isLastFailed !== true) || (origin.mutant ?? origin.mutation) !== undefined) return undefined;

@@ -11,7 +11,11 @@ import { kindOf, violationShape } from "./violation-shape.ts";
 const afterLoss = " | after the loss of an unsynced write";
 
 /** Returns a text such as "read after write" for a lost write, or "read after read during write" for a read that goes back in time. */
-export function symptomOf(violation: Violation, evidence?: () => Evidence, recording?: Pick<Recording, "history" | "waitsIn" | "exposedLossUs">): string {
+export function symptomOf(
+  violation: Violation,
+  evidence?: () => Evidence,
+  recording?: Pick<Recording, "history" | "waitsIn" | "exposedLossUs">,
+): string {
   const shape = violationShape(violation).slice(kindOf(violation).length + 2);
   const isHang = violation.family === "liveness" || violation.code === "cannot-start";
   const { history = [], waitsIn = violation.waitsIn, exposedLossUs = Number.POSITIVE_INFINITY } = recording ?? {};

@@ -2,13 +2,13 @@
 
 import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";
+import type { Violation } from "../../check/checkers/violation.ts";
 import { releasedSentence } from "../../compat/released-sentences.ts";
 import { finish, hashText } from "../../sim/index.ts";
+import { exitCause, findingIdOf } from "../../sim/model/finding-id.ts";
 import { isAssertionCode } from "../../sim/servers/assertions.ts";
-import { exitCause } from "../../sim/trace/known-findings.ts";
-import type { Violation } from "../run.ts";
 
-export { exitCause };
+export { exitCause, findingIdOf };
 
 /** "invariant/election safety": violations of one check have one kind. */
 export function kindOf({ family, check }: Pick<Violation, "family" | "check">): string {

@@ -52,6 +52,13 @@ function complete(history: RecordedOperation[], last = row("kill"), missed: stri
 const countsOf = (...steps: (number | number[])[]) =>
   complete(historyOf(...steps)).map(({ writes }) => writes && `${writes.lost} of ${writes.acknowledged}`);
 
+it("says whether a loss reaches back to the last restart", () => {
+  const findings = { disruptions: [row("kill")], periods: { kill: { fromUs: 0, toUs: 45 } } };
+  const losesAll = (...restartsUs: number[]) =>
+    rowsOf(findings, historyOf(1, 2, 3, 4, [1, 2], [1, 2]), { restartsUs })[0]!.writes!.losesAll;
+  expect([losesAll(), losesAll(8, 35), losesAll(18, 35)]).toEqual([undefined, undefined, true]);
+});
+
 it("gives each disruption the writes that were missing after it", () => {
   expect(countsOf(1, 2, [1], 3, 4, [1, 3, 4], [1, 3, 4])).toEqual(["1 of 2", "0 of 2"]);
 });

@@ -1,9 +1,9 @@
 /** The functions that programs, apps and Linux servers supply to the path from a seed to its failure. */
 
-import { isAmong } from "../../sim/trace/known-findings.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
 import { directorOf } from "../../planner/servers/reactive/director.ts";
+import { isAmong } from "../../sim/model/finding-id.ts";
 import { endsWhenReady, makesDescription, purposeOf } from "../../worlds/purpose.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { Director } from "../../worlds/servers/stage.ts";

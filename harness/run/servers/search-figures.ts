@@ -57,7 +57,9 @@ function disruptionsOf(prepared: Prepared, recording: PlayedRecording, missed: r
   const { isRead } = clientFactsOf(prepared);
   const isWrite = ({ input }: RecordedOperation): boolean => !isRead(input);
   const source = { ...recording, writes: history.filter(isWrite), faults: playedPlan?.faults ?? [] };
-  const restartsUs = (recording.restarts ?? []).filter(({ node }) => !prepared.scenario.clients.includes(node)).map(({ atUs }) => atUs);
+  const restartsUs = (recording.restarts ?? [])
+    .filter(({ node }) => !prepared.scenario.clients.includes(node))
+    .map(({ atUs }) => atUs);
   const evidence = { history, findLostWrites: prepared.workload.findLostWrites, isWrite, missed, restartsUs };
   const rows = completeDisruptions(findings, evidence).map(({ row, lost }) => {
     const period = findings.periods?.[row.name];

@@ -35,7 +35,17 @@ const identifierFields: ReadonlySet<string> = new Set(
 );
 
 /** Signatures and goals are made of these fields, and of a sentence without a code. Public names stay masked in them, as baselines have them. */
-const storedFields: ReadonlySet<string> = new Set(["signature", "symptom", "cause", "waitsIn", "name", "goals", "facts", "data", "site"]);
+const storedFields: ReadonlySet<string> = new Set([
+  "signature",
+  "symptom",
+  "cause",
+  "waitsIn",
+  "name",
+  "goals",
+  "facts",
+  "data",
+  "site",
+]);
 
 /** A copy of a task's result without secrets. The operations of a plan keep references to them, so that it can be replayed. */
 export function withoutSecrets<Result>(result: Result, secrets: Secrets): Result {

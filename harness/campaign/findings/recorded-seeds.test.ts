@@ -1,0 +1,63 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { recordedSeedsSchema } from "./evidence.ts";
+import { occurrencesIn, recordSeeds, SeedComparison, signPValue } from "./recorded-seeds.ts";
+
+const range = { baseSeed: 1, runs: 300 };
+const seeds = (from: number, count: number): number[] => Array.from({ length: count }, (_, i) => from + i);
+
+function finding(failing: number[], timeOf = (_seed: number) => 1_000, symptomOf = (_seed: number) => "read after read") {
+  const violation = { family: "linearizable", check: "linearizable", sentence: "", atUs: 0 } as const;
+  const occurrences = new Map(failing.map((seed) => [seed, { symptom: symptomOf(seed), atUs: timeOf(seed) }]));
+  return { id: { check: "linearizable" }, kind: "linearizable", violation, seeds: occurrences };
+}
+
+const recorded = recordSeeds(finding(seeds(1, 20)), ["read after read"], range);
+const compare = (now: ReturnType<typeof finding>, own = range) => new SeedComparison(now, [recorded], own);
+const retimed = () => 1_100;
+
+it("judges the examples of the CI guide", () => {
+  expect(compare(finding(seeds(11, 22), retimed)).worseSeeds()).toBeUndefined();
+  expect(compare(finding(seeds(1, 29), retimed)).worseSeeds()).toMatchObject({ seed: 21, mayBeChance: false });
+  expect(compare(finding(seeds(1, 21))).worseSeeds()).toMatchObject({ seed: 21 });
+  expect(compare(finding(seeds(1, 21), retimed)).worseSeeds()).toBeUndefined();
+});
+
+it("sees a second bug that only makes the same seeds fail earlier", () => {
+  expect(compare(finding(seeds(1, 20), (seed) => (seed === 7 ? 300 : 1_000))).worseSeeds()).toMatchObject({ seed: 7 });
+  expect(compare(finding(seeds(1, 20), () => 900)).worseSeeds()).toBeUndefined();
+});
+
+it("compares only the seeds that both campaigns have run", () => {
+  expect(compare(finding(seeds(301, 25)), { baseSeed: 301, runs: 300 }).worseSeeds()).toBeUndefined();
+  expect(compare(finding(seeds(1, 10)), { baseSeed: 1, runs: 10 }).counts).toEqual({ before: 10, now: 10 });
+});
+
+it("leaves another symptom to chance only if it is rare and the timing has changed", () => {
+  const doubtsOf = (lost: number, timeOf?: () => number) =>
+    compare(finding(seeds(1, 20), timeOf, (seed) => (seed <= lost ? "read after write" : "read after read"))).otherSymptoms();
+  expect(doubtsOf(0)).toEqual([]);
+  expect([doubtsOf(1, retimed), doubtsOf(1), doubtsOf(8, retimed)].map(([doubt]) => doubt!.mayBeChance)).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});
+
+it("lists a limited number of seeds, and finds nothing in the campaign that it has recorded", () => {
+  const all = finding(seeds(1, 280), undefined, (seed) => (seed === 270 ? "read" : "read after read"));
+  const record = recordedSeedsSchema.parse(recordSeeds(all, ["read", "read after read"], range));
+  expect([record.last, occurrencesIn([record]).size]).toEqual([200, 200]);
+  const comparison = new SeedComparison(all, [record], range);
+  expect([comparison.worseSeeds(), comparison.otherSymptoms()]).toEqual([undefined, []]);
+});
+
+it("computes the sign test as counting all tosses does", () => {
+  const property = fc.property(fc.nat(6), fc.nat(6), (heads, tails) => {
+    const tosses = seeds(0, 2 ** (heads + tails));
+    const share = tosses.filter((bits) => bits.toString(2).replaceAll("0", "").length >= heads).length / tosses.length;
+    expect(signPValue(heads, tails)).toBeCloseTo(share, 10);
+  });
+  fc.assert(property, { seed: 1 });
+  expect(signPValue(2_000, 2_000)).toBeCloseTo(0.506, 2);
+});

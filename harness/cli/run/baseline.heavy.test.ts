@@ -1,0 +1,150 @@
+/** The gate on a small register whose bugs can be active together. */
+
+import { expect, it } from "vitest";
+import { ThisThread } from "../../campaign/executors/this-thread.ts";
+import { runCampaign } from "../../campaign/run-campaign.ts";
+import { tinyCatalogue } from "../../campaign/testing/tiny.ts";
+import type { Invariant, Protocol, Request } from "../../protocol.ts";
+import { type BaselineEntry, baselineText, compareWithBaseline, readBaseline, updateBaseline } from "../../report/baseline.ts";
+import { prepare } from "../../run/prepare.ts";
+import { runOnce } from "../../run/simulate.ts";
+import { loadScenario, writeExplicit } from "../../scenario/index.ts";
+import { examineCampaign } from "./baseline.ts";
+
+interface Code {
+  /** Every restart violates an invariant, which harms nothing else. */
+  readonly complains?: true;
+  readonly forgetsSync?: true;
+  /** Writes of this value are acknowledged and dropped. */
+  readonly drops?: number;
+  readonly throwsAt?: number;
+  readonly fact?: string;
+}
+
+const quiet: Invariant = {
+  name: "quiet",
+  states: "Nobody complains.",
+  never: true,
+  monitor: (_, fail) => ({ facts: { complaint: () => fail("it has complained") } }),
+};
+
+function catalogueOf({ complains, forgetsSync, drops, throwsAt, fact = "stored" }: Code) {
+  const create: Protocol["create"] = (ctx) => ({
+    onMessage() {},
+    onStart() {
+      if (complains && ctx.disk.read("started") === true) ctx.fact("complaint", {});
+      ctx.disk.write("started", true);
+      ctx.disk.sync();
+    },
+    onRequest(request: Request<{ f: string; value: number }>) {
+      const { f, value } = request.op;
+      if (f === "read") return ctx.reply(request, ctx.disk.read("value") ?? null);
+      if (value === throwsAt) throw new Error("boom");
+      if (value !== drops) ctx.disk.write("value", value);
+      if (!forgetsSync) ctx.disk.sync();
+      ctx.fact(fact, {});
+      ctx.reply(request, null);
+    },
+  });
+  return tinyCatalogue(create, { invariants: [quiet], client: { target: "any", tryMs: 300, timeoutMs: 300, retry: false } });
+}
+
+const text = `protocol: tiny
+nodes: 1
+workload: { register: { operations: 10, within: 1s, mix: { read: 1, write: 1 } } }
+faults: [{ crash: n1, every: 100ms..300ms, back-after: 5ms }]
+strategy: random
+runs: 12`;
+
+async function examine(code: Code, entries: readonly BaselineEntry[], updates: boolean, options = {}) {
+  const catalogue = catalogueOf(code);
+  const executor = new ThisThread(catalogue);
+  const scenario = loadScenario(text, "tiny.yaml", catalogue);
+  const campaign = await runCampaign(executor, scenario, catalogue, {
+    baseSeed: 1,
+    shrinkRuns: 200,
+    analyses: false,
+    ...options,
+  });
+  return examineCampaign(executor, catalogue, campaign, entries, { updates });
+}
+
+const record = async (code: Code, options = {}) =>
+  readBaseline(baselineText(updateBaseline([], [await examine(code, [], true, options)])), "known.json");
+
+async function gate(code: Code, entries: readonly BaselineEntry[], options = {}) {
+  const campaign = await examine(code, entries, false, options);
+  const { known, inconclusive, remarks = [], fixed, failures } = compareWithBaseline("known.json", [campaign], entries, false);
+  const status = known.has(campaign) ? "known" : inconclusive?.has(campaign) ? "inconclusive" : "new";
+  const others = campaign.failures.filter((failure) => failures!.get(failure) !== "known");
+  return { status, said: remarks.join("\n"), fixed: fixed.length, others };
+}
+
+const complains = { complains: true } as const;
+const both = { complains: true, forgetsSync: true } as const;
+
+it("finds a lost write behind a known invariant, with a counterexample that repeats it", async () => {
+  const entries = await record(complains);
+  expect(await gate(complains, entries)).toMatchObject({ status: "known", said: "" });
+  const { status, others } = await gate(both, entries);
+  expect([status, others.map(({ violation }) => violation.check)]).toEqual(["new", ["linearizable"]]);
+  const catalogue = catalogueOf(both);
+  const written = writeExplicit(others[0]!.scenario, catalogue);
+  expect(written).toContain("known-findings: [{ check: quiet }]");
+  const loaded = loadScenario(written, "a.yaml", catalogue);
+  expect(runOnce(prepare(loaded, catalogue), loaded.explicit!.seed).violation?.check).toBe("linearizable");
+});
+
+it("records a finding that another hides, and knows it before and after the fix of the other", async () => {
+  const entries = await record(both);
+  expect(entries.flatMap(({ check }) => check ?? [])).toEqual(["invariant/quiet", "linearizable"]);
+  expect(await gate(both, entries)).toMatchObject({ status: "known", fixed: 0 });
+  expect(await gate(both, entries, { baseSeed: 101 })).toMatchObject({ status: "known", fixed: 0 });
+  expect(await gate({ forgetsSync: true }, entries)).toMatchObject({ status: "known", fixed: 1 });
+  expect(await gate(complains, entries)).toMatchObject({ status: "known", fixed: 1 });
+});
+
+it("judges the history of a run that a known error has ended", async () => {
+  const { status, others } = await gate({ throwsAt: 4, drops: 1 }, await record({ throwsAt: 4 }));
+  expect([status, others[0]!.violation.check]).toEqual(["new", "linearizable"]);
+});
+
+it("separates a lost write from a known bug of the same check", async () => {
+  const { status, said } = await gate({ drops: 2, forgetsSync: true }, await record({ drops: 2 }));
+  expect([status === "known", said]).toEqual([false, expect.stringContaining("after the loss of an unsynced write")]);
+});
+
+it("notes a finding that the release of the baseline could not see", async () => {
+  const older = (await record(complains)).map(({ seeds: _seeds, ...entry }) => entry);
+  expect(await gate(both, older)).toMatchObject({ status: "known", said: expect.stringContaining("did not look") });
+});
+
+it("calls nothing new at other seeds while the recorded runs are unchanged", async () => {
+  const code = { complains: true, drops: 4 } as const;
+  const passing = await Promise.all([1, 2, 3, 4, 5, 6].map((baseSeed) => record(code, { baseSeed, runs: 1 })));
+  const entries = passing.find((one) => one.length === 2 && one.some(({ check }) => check === "invariant/quiet"))!;
+  expect(await gate(code, entries, { baseSeed: 101 })).toMatchObject({
+    status: "inconclusive",
+    said: expect.stringContaining("the recorded seeds run exactly as before"),
+  });
+  expect((await gate({ ...code, fact: "kept" }, entries, { baseSeed: 101 })).status).toBe("new");
+});
+
+it("examines the seeds that a campaign only counts", async () => {
+  const catalogue = catalogueOf(complains);
+  const executor = new ThisThread(catalogue);
+  const campaign = await runCampaign(executor, loadScenario(text, "tiny.yaml", catalogue), catalogue, {
+    baseSeed: 1,
+    shrink: "none",
+  });
+  const failures = campaign.failures.map((one) => ({ ...one, otherSeeds: one.otherSeeds.slice(0, 2), moreSeeds: 9 }));
+  const { findings } = await examineCampaign(executor, catalogue, { ...campaign, failures }, [], { updates: true });
+  expect(findings![0]!.seeds.size).toBe(12);
+});
+
+it("accepts no scenario without a judged run", async () => {
+  const campaign = { ...(await examine({}, [], false)), verdict: "unknown", code: "not-judged", valid: 0, unknown: 12 } as const;
+  const entries = [{ scenario: "tiny", verdict: "unknown", code: "not-judged" }] as const;
+  const isKnown = (unknown: number) => compareWithBaseline("known.json", [{ ...campaign, unknown }], entries, false).known.size;
+  expect([isKnown(12), isKnown(11), updateBaseline([], [campaign])]).toEqual([0, 1, []]);
+});

@@ -1,0 +1,46 @@
+/** Identifies what a run has violated by its check, its service and its cause. */
+
+import type { NodeId } from "../../protocol.ts";
+import { assertionCodes } from "../servers/assertions.ts";
+import type { Stop } from "./budgets.ts";
+
+/** What a run has violated. As a pattern, it matches any value of a field that it lacks. */
+export interface FindingId {
+  readonly check: string;
+  /** The role of the process that has ended or has not recovered. */
+  readonly service?: string | undefined;
+  /** Why that process has ended, or which assertion has failed. */
+  readonly cause?: string | undefined;
+  /** How a check of the history has failed. Only shrinking uses it, to keep a failure from turning into a known one. */
+  readonly symptom?: string | undefined;
+}
+
+export type Reported = Pick<Stop, "check" | "code" | "data">;
+export type Servers = readonly { readonly id: NodeId; readonly role: string }[];
+
+const exitCodes = ["handler-threw", "error-exit", "cannot-start"];
+
+/** Why a process has ended, or which assertion has failed; undefined for other violations. Different causes are different failures. */
+export function exitCause({ code = "", data }: Pick<Stop, "code" | "data">): string | undefined {
+  const cause = [...exitCodes, ...assertionCodes].includes(code) ? data?.["cause"] : undefined;
+  return typeof cause === "string" ? cause : undefined;
+}
+
+/** `servers` are those of the violation's scenario. */
+export function findingIdOf(violation: Reported, servers: Servers): FindingId {
+  const { check, code = "", data } = violation;
+  const service = exitCodes.includes(code) ? servers.find(({ id }) => id === data?.["node"])?.role : undefined;
+  const cause = exitCause(violation);
+  return { check, ...(service !== undefined && { service }), ...(cause !== undefined && { cause }) };
+}
+
+/** The text is equal for equal findings. */
+export const findingKey = ({ check, service, cause }: FindingId): string => JSON.stringify([check, service, cause]);
+
+/** Whether one of the patterns matches the finding. */
+export function isAmong(patterns: readonly FindingId[], found: FindingId): boolean {
+  return patterns.some(
+    ({ check, service = found.service, cause = found.cause, symptom = found.symptom }) =>
+      check === found.check && service === found.service && cause === found.cause && symptom === found.symptom,
+  );
+}
