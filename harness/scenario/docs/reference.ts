@@ -221,7 +221,7 @@ Simulated programs get these faults too, but apps, which use TCP, do not.
 
 With \`faults: [tolerated]\`, some runs [lose a membership change](protocols.md#lost-changes) instead of having independent faults, and some have [more clients](protocols.md#more-clients).
 
-Counterexamples contain the whole plan, so they replay without the strategy. With \`limits\` the default is \`random\`, so that the figures describe the scenario itself.
+Counterexamples contain the whole plan, so they replay without the strategy. With \`observe\`, or \`limits\` other than those of the standard disruptions and of staleness, the default is \`random\`, so that the figures describe the scenario itself.
 
 | strategy | what it does |
 |---|---|
@@ -246,7 +246,8 @@ ${Object.entries(profiles)
 
 A cluster repairs most of what one fault has done, so \`reactive\` begins each fault at the moment at which the last one has ended. It knows no protocol, and sees only who sends how much to whom, and which requests succeed.
 
-- **Times come from the system.** The run without faults ends by cutting off the leader and the busiest other servers, for up to 90 s or \`longest-outage\`, and measures how long the others need to serve again. A run lasts for about 4 to 16 failovers, fewer for costly servers, and ignores the workload's \`within\`.
+- **Times come from the system.** The dry run ends by cutting off the leader and the busiest other servers in turn, for up to 90 s or \`longest-outage\`, and measures how long the others need to serve again. By default it spares a single primary that reports its role, since [the first standard disruption](disruptions.md#a-primary-that-is-cut-off-or-paused) times that failover.
+- **A run lasts** for about 4 to 16 failovers, fewer for costly servers, and ignores the workload's \`within\`.
 - **Requests are aimed.** The leader is the server that [reports that role](recovery.md#roles-of-servers), or else the one that sends most during a write. A server that is cut off gets writes at once, and a read just after the others have acknowledged one. An aimed operation gets that server as \`server\`; an app that chooses its servers itself keeps doing so.
 - **An outage** is a partition, a hold, a pause or a crash of a minority. It ends when the others serve again, or at one of the first messages of their reaction.
 - **A failure is saved as an ordinary plan**, which repeats the run exactly and is shrunk like any other. Its story says after which message or response a fault came.
