@@ -10,13 +10,18 @@ it("has at most 1,300 words", () => {
   expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(1_300);
 });
 
-it("gives only bugs and current figures that the manual has", () => {
+const releases: readonly string[] = readPage("CHANGELOG.md").match(/(?<=^## )\d+\.\d+\.\d+$/gm)!;
+const releasesIn = (text: string): string[] => (text.match(/\d+(?:\.\d+){2,}/g) ?? []).filter((one) => releases.includes(one));
+
+it("gives only bugs and figures that the manual has, and the version of an old figure", () => {
   const software = section("Bugs found").match(/(?<=^\| \[)[^\]]+/gm)!;
   expect(software.filter((name) => !readPage("docs/bugs-found.md").includes(name))).toEqual([]);
-  const figures = section("How well it works").match(/\b\d+ of \d+\b/g)!;
+  const claims = section("How well it works");
+  const figures = claims.match(/\b\d+ of \d+\b/g)!;
   const measured = ["measurements", "measurements-web", "corpus"].map((name) => readPage(`docs/internals/${name}.md`)).join("");
-  const current = measured.replace(/^.*†.*$/gm, "");
-  expect(figures.filter((figure) => !current.includes(`**${figure}**`))).toEqual([]);
+  const isQuotable = (line: string): boolean => releasesIn(line).every((one) => one === releases[0] || claims.includes(one));
+  const quotable = measured.split("\n").filter(isQuotable).join("\n");
+  expect(figures.filter((figure) => !quotable.includes(`**${figure}**`))).toEqual([]);
 });
 
 it.each([
@@ -24,9 +29,6 @@ it.each([
   "docs/internals/measurements.md",
   "docs/internals/measurements-web.md",
   "docs/internals/corpus.md",
-])("%s names no release of seedquake outside its method", (page) => {
-  const releases = readPage("CHANGELOG.md").match(/(?<=^## )\d+\.\d+\.\d+$/gm)!;
-  const text = readPage(page).replace(/^## Method\n.*?(?=^## )/ms, "");
-  const versions: readonly string[] = text.match(/\d+(?:\.\d+){2,}/g) ?? [];
-  expect(releases.filter((release) => versions.includes(release))).toEqual([]);
+])("%s names a release of seedquake only as the version of a figure", (page) => {
+  expect(releasesIn(readPage(page).replace(/\| [\d.]+ \||version [\d.]+/gi, ""))).toEqual([]);
 });

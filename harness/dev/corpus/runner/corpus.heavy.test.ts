@@ -158,10 +158,9 @@ describe("results", () => {
 
   it("show the latest search for each bug by its origin, and the entries that do not count apart", () => {
     const text = withTables("<!-- results: begin -->\n<!-- results: end -->", some, searches);
-    expect(text).toContain("| Published by others | 1 of 1 | 0 of 0 | 0 | 1 |");
-    expect(text).toContain("| Planted | 1 of 1 | 0 of 1 | 0 | 0 |");
-    expect(text).toContain("| Discovered by seedquake | 0 of 0 | 1 of 1 | 1 | 0 |");
-    expect(text).toContain("found **0 of 1**, including the entries that do not count");
+    expect(text).toContain("| Published by others | 1 of 1 | **0 of 1** | 0 |");
+    expect(text).toContain("| Planted | 1 of 1 | **0 of 1** | 0 |");
+    expect(text).toContain("| Discovered by seedquake | 0 of 0 | **1 of 1** | 1 |");
     expect(text).toContain("| `torn-commit` | run 1, 5 s | 100 runs, 60 s | 8 |");
     expect(text).toContain("| `raft-late-sync` (set aside) | **missed** | 100 runs, 60 s | 0 | 1 |");
     expect(text.split("### Entries that do not count")[1]!.match(/^\| `.*/gm)).toEqual([

@@ -43,16 +43,10 @@ function describeCorrected(results: readonly Result[]): string {
   return `With ${labels}, the corrected releases of ${countOf(results.length, "bug")} had ${countOf(violations, "violation")} in ${countOf(runs, "run")}.`;
 }
 
+/** Leaving out the misses that do not count would flatter the search, so the totals have every entry. */
 function summaryOf(name: string, rows: readonly Row[]): string[] {
-  const counted = rows.filter(({ bug }) => isCounted(bug));
-  const [tuning, setAside] = [false, true].map((is) => describeFound(counted.filter(({ bug }) => bug.setAside === is)));
-  return [
-    name,
-    tuning!,
-    setAside!,
-    String(counted.filter((row) => !isSearched(row)).length),
-    String(rows.length - counted.length),
-  ];
+  const [tuning, setAside] = [false, true].map((is) => describeFound(rows.filter(({ bug }) => bug.setAside === is)));
+  return [name, tuning!, `**${setAside!}**`, String(rows.filter((row) => !isSearched(row)).length)];
 }
 
 function groupSection(name: string, rows: readonly Row[]): string[] {
@@ -93,15 +87,12 @@ export function withTables(page: string, bugs: readonly Bug[], results: readonly
   const byOrigin = Object.entries(groups).map(
     ([origin, name]) => [name, rows.filter(({ bug }) => bug.origin === origin)] as const,
   );
-  // Leaving out the misses that do not count would flatter the search, so this figure has them all.
-  const published = describeFound(rows.filter(({ bug }) => bug.setAside && bug.origin === "published"));
   const parts = [
     table(
-      ["origin", "found, used for tuning", "found, set aside", "not searched", "not counted"],
+      ["origin", "found, used for tuning", "found, set aside", "not searched"],
       byOrigin.map(([name, own]) => summaryOf(name, own)),
     ),
     [
-      `Of the bugs that were set aside and that others had published, the searches found **${published}**, including the entries that do not count.`,
       describeCorrected(rowsOf(entries, results, "corrected").flatMap(({ result }) => result ?? [])),
       `This version's search is ${editionLabel}; the times of an earlier edition may no longer hold.`,
     ].join("\n"),
