@@ -27,12 +27,13 @@ Flags that Linux ignores are ignored. In a container, a device or top-level entr
 const degrees = ["full", "partial", "absent", "missing"];
 const codes = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ");
 
-/** Names with the same degree and note share a row. */
+/** Names with the same degree and note share a row. A missing one needs a row only for its note. */
 function rowsOf(entries: readonly (readonly [string, Support])[], prefix = ""): string[] {
   const rows = new Map<string, string[]>();
   for (const [name, { degree, note = "" }] of entries.toSorted(
     ([, a], [, b]) => degrees.indexOf(a.degree) - degrees.indexOf(b.degree),
   )) {
+    if (degree === "missing" && note === "") continue;
     const cells = `${degree} | ${note}`;
     rows.set(cells, [...(rows.get(cells) ?? []), name]);
   }

@@ -56,7 +56,7 @@ export function reference(catalogue: Catalogue): string {
       "Shared options of faults",
     ),
     "## Workloads",
-    ...sections(workloads, "Shared settings of workloads"),
+    ...workloadSections(workloads),
     "## Protocols",
     `These are included: ${catalogue.protocols.map(({ name }) => `\`${name}\``).join(", ")}.`,
     protocolsIntro,
@@ -164,6 +164,8 @@ faults:
 \`\`\`
 
 The item \`tolerated\` stands for every fault that a [protocol](protocols.md#tolerated-faults), a [program](maelstrom.md#faults) or an [app](machine.md#tolerated-faults) declares it tolerates: \`faults: [tolerated]\`.
+
+A fault takes one of these targets, unless its section says otherwise:
 
 | target | meaning |
 |---|---|
@@ -313,9 +315,31 @@ function sections(parts: readonly (readonly [string, Part])[], title: string): s
     : [`### ${title}`, "Each section below lists those that it takes.", formatRows(shared), ...own];
 }
 
+/** Nearly all workloads have the same `operations` and `within`, so the page gives those once and names the exceptions. */
+function workloadSections(workloads: readonly (readonly [string, Part])[]): string[] {
+  const { operations, within } = workloads.find(([name]) => name === "register")![1].properties!;
+  const usual = { operations: operations!, within: within! };
+  const usualRows = rowsOf(usual, Object.keys(usual));
+  const isUsual = ({ properties = {}, required }: Part): boolean =>
+    usualRows.every((row) => rowsOf(properties, required).includes(row));
+  const exceptions = workloads.filter(([, part]) => !isUsual(part)).map(([name]) => `\`${name}\``);
+  const own = workloads.map(([name, part]) => {
+    const properties = Object.entries(part.properties ?? {}).filter(([key]) => !isUsual(part) || !Object.hasOwn(usual, key));
+    return [name, { ...part, properties: Object.fromEntries(properties) }] as const;
+  });
+  return [
+    `Every workload takes these settings, except ${exceptions.join(", ")}, whose sections list all of theirs.`,
+    formatRows(usualRows),
+    ...sections(own, "Shared settings of workloads"),
+  ];
+}
+
 /** An editor shows the whole description of these keys. The manual has it elsewhere. */
 const describedElsewhere: Readonly<Record<string, string>> = {
   supports: "See the words for [apps](machine.md#tolerated-faults) and [Maelstrom nodes](maelstrom.md#faults).",
+  disk: "It is [`strict` or `ext4`](disk.md).",
+  start: "It selects [a `warm` or a `first` start](disk.md#files-from-the-first-start); with either, no seeds share a boot.",
+  limits: "See [below](#limits), and [those of the standard disruptions](disruptions.md#limits).",
   format: "The number selects [the behaviour that it was saved with](formats.md).",
   cases: "See [below](#several-scenarios-in-one-file).",
   matrix: "See [below](#several-scenarios-in-one-file).",
@@ -334,8 +358,15 @@ function withOwnOptions({ description = "", properties }: Part): Part {
   // Links to the table of targets above. Repeating the list in each fault's table would hide what is special to that fault.
   const options = Object.entries(properties!)
     .filter(([key]) => !Object.hasOwn(envelope, key))
-    .map(([key, part]) => [key, { ...part, description: linkTargets(part.description) }] as const);
+    .map(([key, part]) => [key, { ...part, description: linkTargets(part.description) }] as const)
+    .filter(([, part]) => !isPlainTarget(part));
   return { description, properties: Object.fromEntries(options) };
+}
+
+/** Returns whether an option's row would only repeat the table of targets. */
+function isPlainTarget({ description = "", examples = [] }: Part): boolean {
+  const usual = ["any", "all", "leader", "minority", "n1"];
+  return description.endsWith(": a [target](#faults)") && examples.every((one) => usual.includes(String(one)));
 }
 
 function linkTargets(description = ""): string {

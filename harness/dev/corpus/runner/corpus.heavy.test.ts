@@ -161,8 +161,8 @@ describe("results", () => {
     expect(text).toContain("| Published by others | 1 of 1 | **0 of 1** | 0 |");
     expect(text).toContain("| Planted | 1 of 1 | **0 of 1** | 0 |");
     expect(text).toContain("| Discovered by seedquake | 0 of 0 | **1 of 1** | 1 |");
-    expect(text).toContain("| `torn-commit` | run 1, 5 s | 100 runs, 60 s | 8 |");
-    expect(text).toContain("| `raft-late-sync` (set aside) | **missed** | 100 runs, 60 s | 0 | 1 |");
+    expect(text).toContain("Found: `torn-commit`.");
+    expect(text).toContain("| `raft-late-sync` (set aside) | 100 runs, 60 s | 1 |");
     expect(text.split("### Entries that do not count")[1]!.match(/^\| `.*/gm)).toEqual([
       "| `unproven` (set aside) | published | missed in 60 s | not yet shown: no run |",
     ]);

@@ -5,7 +5,7 @@ import { countOf } from "../../../text/count.ts";
 import type { Bug, Release } from "./bugs.ts";
 import type { Result } from "./results.ts";
 import { isCounted, standingOf } from "./standing.ts";
-import { describeFirst, nameOf, table, timeOf } from "./tables.ts";
+import { nameOf, table, timeOf } from "./tables.ts";
 
 /** The label of this version's default search. */
 export const editionLabel = `edition ${edition}`;
@@ -49,17 +49,19 @@ function summaryOf(name: string, rows: readonly Row[]): string[] {
   return [name, tuning!, `**${setAside!}**`, String(rows.filter((row) => !isSearched(row)).length)];
 }
 
+/** A miss holds only for the time that it was searched, so only the misses have figures. */
 function groupSection(name: string, rows: readonly Row[]): string[] {
   const counted = rows.filter(({ bug }) => isCounted(bug));
-  const cells = counted.flatMap(({ bug, result }) => {
-    if (result === undefined) return [];
-    const searched = `${countOf(result.runs, "run")}, ${timeOf(result)}`;
-    return [[nameOf(bug), describeFirst(result), searched, String(result.found.length), result.label.replace(/^edition /, "")]];
+  const misses = counted.flatMap(({ bug, result }) => {
+    if (result === undefined || result.found.length > 0) return [];
+    return [[nameOf(bug), `${countOf(result.runs, "run")}, ${timeOf(result)}`, result.label.replace(/^edition /, "")]];
   });
+  const found = counted.filter(isFound).map(({ bug }) => nameOf(bug));
   const unsearched = counted.filter((row) => !isSearched(row)).map(({ bug }) => nameOf(bug));
   return [
     ...(counted.length === 0 ? [] : [`### ${name}`]),
-    ...(cells.length === 0 ? [] : [table(["bug", "first found", "searched", "failing runs", "edition"], cells)]),
+    ...(found.length === 0 ? [] : [`Found: ${found.join(", ")}.`]),
+    ...(misses.length === 0 ? [] : [table(["missed", "searched", "edition"], misses)]),
     ...(unsearched.length === 0 ? [] : [`Not searched: ${unsearched.join(", ")}.`]),
   ];
 }
