@@ -5,6 +5,7 @@ import { latestFormat, legacyOf } from "../compat/formats.ts";
 import type { Fault, Params } from "../faults/fault.ts";
 import { flow } from "../text/flow.ts";
 import { parseDuration, parseRange } from "../text/units.ts";
+import { randomFrom } from "../workloads/random.ts";
 import type { Op, PlannedOperation } from "../workloads/workload.ts";
 import { withSettleOf } from "../worlds/outages.ts";
 import type { FaultItem, Plan, RangeUs, Scenario } from "../worlds/scenario.ts";
@@ -13,7 +14,6 @@ import { type Catalogue, clusterOf, faultOf, protocolOf, workloadOf } from "./ca
 import { formatOf } from "./format.ts";
 import { requireSingleValue } from "./items.ts";
 import { healAt } from "./plan/plan.ts";
-import { randomFrom } from "./plan/random.ts";
 import { sized } from "./plan/sizes.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import type { ScenarioFile } from "./schema.ts";

@@ -3,24 +3,47 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { Model } from "../check/model.ts";
+import { finish, mix } from "../sim/index.ts";
 import { json } from "../text/data.ts";
+import { arbitraryOf, GeneratedOperation, type WithArbitraries } from "./generated-values.ts";
 import { checkTimed, finalRequestNumber, generateTimed, type Timed, timed, withinUs } from "./timed.ts";
-import type { Op, Workload } from "./workload.ts";
+import type { Op, PlannedOperation, Workload } from "./workload.ts";
 
 export interface SimpleWorkload<State, Input extends Op, Output> {
   readonly name: string;
   readonly doc: string;
-  /** The operations by name. `n` is unique and grows within a run, so it can serve as a value that is written once. */
-  readonly operations: Readonly<Record<string, (n: number) => Input>>;
+  /**
+   * The operations by name. `n` is unique and grows within a run, so it can serve as a value that is written once. A fast-check arbitrary
+   * may stand for any value, or for the whole operation: `() => ({ f: "put", text: fc.string() })`. It must generate JSON values, and
+   * those of a failure are shrunk.
+   */
+  readonly operations: Readonly<Record<string, (n: number) => Input | WithArbitraries<NoInfer<Input>>>>;
   /** Judges the responses; without a model only the protocol's invariants judge. */
   readonly model?: Model<State, Input, Output>;
 }
 
-/** In a scenario: `./mine.ts: { operations: 30, within: 3s }`. After the heal every client asks each operation once. */
+/** Which operation a plan has at its place `n`. */
+type Choice = { readonly f: string; readonly kind: number; readonly n: number };
+
+/** In a scenario: `./mine.ts: { operations: 30, within: 3s }`. After the heal every client asks each operation once, with its simplest values. */
 export function simpleWorkload<State, Input extends Op, Output>(simple: SimpleWorkload<State, Input, Output>): Workload<Timed> {
   const { name, doc, operations, model } = simple;
   const kinds = Object.values(operations);
   if (kinds.length === 0) throw new Error(`the workload "${name}": expected at least one operation, found none`);
+  const generatorOf = (template: unknown, kind: number): GeneratedOperation | undefined => {
+    const arbitrary = arbitraryOf(template);
+    return (
+      arbitrary && new GeneratedOperation(arbitrary, `the operation "${Object.keys(operations)[kind]}" of the workload "${name}"`)
+    );
+  };
+  const planOf = ({ op: { kind, n }, ...planned }: PlannedOperation & { op: Choice }): PlannedOperation => {
+    const template = kinds[kind]!(n);
+    const generator = generatorOf(template, kind);
+    if (generator === undefined) return { ...planned, op: template as Op };
+    // The time is random already. A further random number would change the runs of workloads without arbitraries.
+    const seed = finish(mix(mix(n, kind), planned.atUs));
+    return { ...planned, op: generator.generate(seed), origin: { kind, n, seed, path: [] } };
+  };
   return {
     name,
     doc,
@@ -28,10 +51,23 @@ export function simpleWorkload<State, Input extends Op, Output>(simple: SimpleWo
     withinUs,
     check: checkTimed,
     draw: (settings, clients) =>
-      generateTimed(settings, clients, fc.nat({ max: kinds.length - 1 }), (n, kind) => kinds[kind]!(n)),
-    probes: (_settings, client, round) => kinds.map((kind) => kind(finalRequestNumber(client, round))),
+      generateTimed(settings, clients, fc.nat({ max: kinds.length - 1 }), (n, kind): Choice => ({ f: "", kind, n })).map(
+        (choices) => (choices as (PlannedOperation & { op: Choice })[]).map(planOf),
+      ),
+    probes: (_settings, client, round) =>
+      kinds.map((make, kind) => {
+        const template = make(finalRequestNumber(client, round));
+        return generatorOf(template, kind)?.simplest() ?? (template as Op);
+      }),
     ...(model === undefined ? {} : { model: model as unknown as Model<unknown, Op, unknown> }),
     simpler: () => [],
+    *shrinkValues({ origin, ...planned }) {
+      if (origin === undefined) return;
+      const { kind, n, seed, path } = origin;
+      let index = 0;
+      for (const op of generatorOf(kinds[kind]!(n), kind)?.shrink(seed, path) ?? [])
+        yield { ...planned, op, origin: { ...origin, path: [...path, index++] } };
+    },
     history: (op, result) => ({ f: op.f, value: result ?? argumentsOf(op), ok: true }),
     describe: (op, result) =>
       [
@@ -48,6 +84,7 @@ function argumentsOf({ f: _name, ...rest }: Op): unknown {
   return fields.length > 1 ? rest : (fields[0] ?? null);
 }
 
+/** A string is quoted unless it is made of words, as it might otherwise be invisible or read as part of the sentence. */
 function text(value: unknown): string {
-  return typeof value === "string" ? value : (json(value) ?? "undefined");
+  return typeof value === "string" && /^\w+(?:[ ./:-]\w+)*$/.test(value) ? value : (json(value) ?? "undefined");
 }

@@ -146,6 +146,8 @@ export interface Workload<Settings = unknown> {
   readonly checkers?: readonly Checker[];
   /** Simpler operations to try when shrinking (a cas becomes a write), simplest first. */
   simpler(op: Op): readonly Op[];
+  /** For an operation with an `origin`: the same with smaller values. Shrinking goes on from the first one that still fails. */
+  shrinkValues?(planned: PlannedOperation): Iterable<PlannedOperation>;
   /** For history.jsonl; `result` is undefined on an invoke. `ok: false` writes a `fail` line (a compare-and-set that found another value). */
   history(op: Op, result: unknown): HistoryFields & { readonly ok: boolean };
   /** "write x = 7", "write x = 7 -> ok": for stories and timelines. */

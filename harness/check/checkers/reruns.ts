@@ -16,6 +16,8 @@ export interface PlannedOperation {
   readonly op: Op;
   /** The server that an app is given for it. Default: the seed chooses. */
   readonly via?: NodeId;
+  /** If arbitraries have generated its values: how `shrinkValues` of its workload finds them again. Counterexamples do not store it. */
+  readonly origin?: { readonly kind: number; readonly n: number; readonly seed: number; readonly path: readonly number[] };
 }
 
 /** A fault at a step of a request. `restartedAtUs`: when the killed process was started again. */

@@ -7,9 +7,9 @@ import * as fc from "fast-check";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import type { Cluster, Fault, Params, PlannedFault, PlannedMoment } from "../../faults/fault.ts";
 import type { PlanSource } from "../../planner/common/context.ts";
+import { randomFrom } from "../../workloads/random.ts";
 import type { FaultItem, Plan, RangeUs, Scenario } from "../../worlds/scenario.ts";
 import { type Catalogue, clusterOf, faultOf, workloadOf } from "../catalogue.ts";
-import { randomFrom } from "./random.ts";
 import { withMembers } from "./sizes.ts";
 
 /** Plans as a fast-check arbitrary, always generated without bias. It shrinks any plan, also one from a file, by removing parts. */

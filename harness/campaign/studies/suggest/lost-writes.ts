@@ -6,7 +6,7 @@ import { withFaults } from "../../../planner/common/groups.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import { scenarioOfSeed } from "../../../run/seeds.ts";
 import { record } from "../../../run/simulate.ts";
-import { randomFrom } from "../../../scenario/plan/random.ts";
+import { randomFrom } from "../../../workloads/random.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
 
 const crashesPerRun = 16;

@@ -101,9 +101,23 @@ export function simplerOperations(search: Search): void {
     const planned = search.operation(id)!;
     if (isMaintenance(planned.op)) continue;
     search.prepared.workload.simpler(planned.op).some((op) => search.accepts(search.withOperation({ ...planned, op })));
+    shrinkValues(search, id);
   }
+  // Other names and numbers may be none that the user's arbitraries generate.
+  if (search.best.plan.operations.some(({ origin }) => origin !== undefined)) return;
   // The operations of a script refer to each other, so their fields cannot be renamed one by one.
   if (search.prepared.workload.script === undefined) plainNames(search);
+}
+
+/** Follows fast-check's search for the smallest values of one operation. */
+function shrinkValues(search: Search, id: string): void {
+  for (let isSmaller = true; isSmaller; ) {
+    isSmaller = false;
+    for (const candidate of search.prepared.workload.shrinkValues?.(search.operation(id)!) ?? []) {
+      isSmaller = search.accepts(search.withOperation(candidate));
+      if (isSmaller || search.over) break;
+    }
+  }
 }
 
 /** Simplifies the keys and values of operations: uses fewer distinct strings, and renumbers integers from 1. */
