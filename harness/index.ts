@@ -41,6 +41,7 @@ export {
 } from "./scenario/index.ts";
 export { type DrawnFault, faultArbitrary, operationsArbitrary } from "./scenario/plan/arbitraries.ts";
 export type { TraceRecord } from "./sim/model/trace.ts";
+export { inMacrotask } from "./sim/tasks/drain.ts";
 export { type SimpleWorkload, simpleWorkload } from "./workloads/simple.ts";
 export type { Op, PlannedOperation, Workload } from "./workloads/workload.ts";
 export type { Expectation, Plan, Scenario } from "./worlds/scenario.ts";

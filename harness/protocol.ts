@@ -3,8 +3,8 @@
  *
  * ## Nodes
  * A node is an object with event handlers, as in papers ("upon receiving ..."). The simulator calls one handler at a time. A handler runs
- * to its end synchronously and returns nothing. Returning a value (such as a Promise) or throwing an error is a violation. `ctx` can be
- * used only inside the handler that is running; anywhere else it throws.
+ * to its end, or to an `await`. It returns nothing, except the response to a call, and throwing an error is a violation. `ctx` can be
+ * used only inside the node's handlers; anywhere else it throws.
  *
  *     boot        create(ctx, options), then onStart()
  *     onRequest   a client asks for an operation. Respond now or later with ctx.reply, ctx.fail or ctx.redirect
@@ -21,6 +21,12 @@
  * to disk before you respond" is the order of two lines in your source, and the wrong order is a bug that will be found. A broadcast is
  * one send for each receiver, in a random order, and a crash may fall between them. now, elapsed, random and disk reads return at once. A
  * node handles no other event until its last effect has been applied.
+ *
+ * ## Async handlers
+ * Any handler may be `async`, and await ctx.rpc, ctx.sleep, ctx.disk.flush and promises that the node creates. **Other handlers of the node
+ * run while it waits.** The code after an `await` is part of the event that settled the promise, and its effects are applied as above. A
+ * crash discards the waiting code, without running `catch` or `finally`. An uncaught RpcTimeoutError or QuorumError ends the handler, and
+ * leaves its request unanswered. Any other unhandled rejection is a violation, and so is waiting for something outside the simulation.
  *
  * ## Data
  * Messages, disk records, facts, timer data and results are plain data: null, booleans, finite numbers, strings, bigints, arrays and
@@ -137,12 +143,13 @@ export interface MembershipChange {
   readonly server: NodeId;
 }
 
-/** The event handlers of a node. Only `onMessage` is required. */
+/** The event handlers of a node. Only `onMessage` is required. All but `inspect` may be async. */
 export interface Node<Msg = unknown, Op = unknown> {
   /** Called at boot and after every restart: the first moment at which the node may act. */
   onStart?(): void;
   /** A client asks for an operation. Respond with ctx.reply, ctx.fail or ctx.redirect, in this or a later handler, or not at all. */
   onRequest?(request: Request<Op>): void;
+  /** A message has arrived. If it was sent with ctx.rpc, what this returns or resolves to is the response, even if that is undefined. */
   onMessage(from: NodeId, message: Msg): void;
   onTimer?(name: string, data?: unknown): void;
   /** The operator gives one of the protocol's orders. */
@@ -160,8 +167,14 @@ export interface Node<Msg = unknown, Op = unknown> {
   inspect?(): unknown;
 }
 
-/** What a node may do, only while one of its handlers runs. */
-export interface Context<Msg = unknown, Result = unknown> {
+/** The default for the responses of a context, which leaves them unchecked. It is `any`, so that such a context fits every node. */
+type Unchecked = ReturnType<typeof JSON.parse>;
+
+/**
+ * What a node may do, only while one of its handlers runs. `Responses` has the type of the response to each call, by the call's `type`:
+ * `{ read: number; write: boolean }`.
+ */
+export interface Context<Msg = unknown, Result = unknown, Responses = Unchecked> {
   readonly id: NodeId;
   readonly role: string;
   /** All other servers without the spares, in the order of their declaration. */
@@ -181,6 +194,17 @@ export interface Context<Msg = unknown, Result = unknown> {
   send(to: NodeId, message: Msg): void;
   /** Sends the message to each receiver (default: all peers), in a random order. */
   broadcast(message: Msg, to?: readonly NodeId[]): void;
+  /**
+   * Sends the message once, and resolves to what the receiver's onMessage returns. The network treats both like any other message, so the
+   * receiver may handle a call twice. A response without a `type` travels as "<type of the call>-response". It is dropped if the caller
+   * has crashed meanwhile.
+   * @throws RpcTimeoutError, as a rejection, if no response arrives in time. The call may still take effect.
+   */
+  rpc<Call extends Msg & { readonly type: keyof Responses & string }>(
+    to: NodeId,
+    message: Call,
+    options: RpcOptions,
+  ): Promise<Responses[Call["type"]]>;
   /** Responds that the operation happened, with its result. */
   reply(request: Request, result: Result): void;
   /** Responds that the operation did not happen and never will. If that is not certain, send no response: the client will record "info". */
@@ -191,6 +215,8 @@ export interface Context<Msg = unknown, Result = unknown> {
   /** Sets a timer that fires once, after `afterMs` on the node's stopwatch. It replaces an earlier timer of the same name. */
   setTimer(name: string, afterMs: Ms, data?: unknown): void;
   cancelTimer(name: string): void;
+  /** Resolves after `ms` on the node's stopwatch. */
+  sleep(ms: Ms): Promise<void>;
 
   /** Adds a line to the log of the run. It costs nothing when no log is kept. */
   log(message: string, data?: unknown): void;
@@ -207,11 +233,109 @@ export interface Context<Msg = unknown, Result = unknown> {
   observe(name: string, value: number, labels?: Labels): void;
 }
 
+/** The options of ctx.rpc. */
+export interface RpcOptions {
+  /** How long to wait for the response, in ms on the caller's stopwatch. With Infinity, a lost message makes it wait forever. */
+  readonly timeoutMs: Ms;
+}
+
+/** An error without a stack trace. Its stack would show only the simulator, and capturing it would take a tenth of a run's time. */
+class StacklessError extends Error {
+  constructor(message: string) {
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
+    super(message);
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
+
+/** A call of ctx.rpc got no response in time. */
+export class RpcTimeoutError extends StacklessError {
+  readonly peer: NodeId;
+
+  constructor(peer: NodeId, type: string, timeoutMs: Ms) {
+    super(`no response to ${type} from ${peer} within ${timeoutMs} ms`);
+    this.name = "RpcTimeoutError";
+    this.peer = peer;
+  }
+}
+
+/** So many calls have timed out or were refused that `quorum` cannot get enough responses. */
+export class QuorumError<Response = unknown> extends StacklessError {
+  /** The responses that `accept` has refused so far. */
+  readonly refused: readonly Response[];
+
+  constructor(needed: number, calls: number, refused: readonly Response[], timeouts: number) {
+    super(`needed ${needed} of ${calls} responses, but ${refused.length} refused and ${timeouts} timed out`);
+    this.name = "QuorumError";
+    this.refused = refused;
+  }
+}
+
+/** Whether the error only says that responses are missing: an RpcTimeoutError, a QuorumError, or what Promise.any makes of these. */
+export function isUnanswered(error: unknown): error is Error {
+  if (error instanceof AggregateError) return error.errors.length > 0 && error.errors.every(isUnanswered);
+  return error instanceof RpcTimeoutError || error instanceof QuorumError;
+}
+
+/** The options of `quorum`. */
+export interface QuorumOptions<Response> {
+  /** How many responses are needed. Default: more than half of the calls. */
+  readonly count?: number;
+  /** Whether a response counts. Default: every one does. */
+  accept?(response: Response): boolean;
+}
+
+/**
+ * Resolves to the first responses that form a majority of the calls, in the order of their arrival.
+ * @throws QuorumError, as a rejection, as soon as too many calls have timed out or were refused. Any other error of a call is passed on,
+ * as an unhandled rejection if it comes after the result.
+ */
+export function quorum<Response>(
+  calls: readonly (Response | PromiseLike<Response>)[],
+  { count = Math.floor(calls.length / 2) + 1, accept }: QuorumOptions<Response> = {},
+): Promise<Response[]> {
+  return new Promise((resolve, reject) => {
+    if (!(Number.isInteger(count) && count >= 0))
+      throw new RangeError(`quorum: expected a whole count, 0 or more, found ${count}`);
+    const accepted: Response[] = [];
+    const refused: Response[] = [];
+    let timeouts = 0;
+    let isOpen = true;
+    const decide = (): void => {
+      if (accepted.length >= count) resolve(accepted);
+      else if (calls.length - refused.length - timeouts < count) reject(new QuorumError(count, calls.length, refused, timeouts));
+      else return;
+      isOpen = false;
+    };
+    const onError = (error: unknown): void => {
+      if (isUnanswered(error)) {
+        timeouts++;
+        if (isOpen) decide();
+      } else if (isOpen) {
+        isOpen = false;
+        reject(error);
+      } else throw error;
+    };
+    const onResponse = (response: Response): void => {
+      if (!isOpen) return;
+      try {
+        (accept === undefined || accept(response) ? accepted : refused).push(response);
+        decide();
+      } catch (error) {
+        onError(error);
+      }
+    };
+    for (const call of calls) Promise.resolve(call).then(onResponse, onError);
+    decide();
+  });
+}
+
 /** Distinguishes metrics of the same name. */
 export type Labels = Readonly<Record<string, string | number>>;
 
 /** The context of a protocol's own client. */
-export interface ClientContext<Msg = unknown, Result = unknown> extends Context<Msg, Result> {
+export interface ClientContext<Msg = unknown, Result = unknown, Responses = Unchecked> extends Context<Msg, Result, Responses> {
   /** Records the outcome "info": the operation may or may not have happened, or may still happen. `timedOut` tells reports that no response came, as opposed to an error. */
   giveUp(request: Request, reason: string, how?: { readonly timedOut?: boolean }): void;
 }
@@ -238,6 +362,11 @@ export interface Disk {
   log<Entry = unknown>(name: string): Log<Entry>;
   /** Makes all earlier writes durable, once this effect has been applied; with a name only those to this record or log. */
   sync(name?: string): void;
+  /**
+   * Resolves when all earlier writes are durable, which takes 0.5 to 5 ms on a healthy disk. Unlike with `sync`, the node handles other
+   * events meanwhile. What it writes in that time is not covered.
+   */
+  flush(): Promise<void>;
 }
 
 /** An append-only log on a disk. Indexes start at 0. Its methods throw a DiskError like those of Disk. */

@@ -184,6 +184,9 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/journal/input-state.ts": "files",
   "harness/campaign/journal/journal.ts": "files",
   "harness/run/failure/outside-reads.ts": "watches what protocol code reads from outside",
+  "harness/sim/tasks/drain.ts": "Node's queue of promise callbacks",
+  "harness/sim/tasks/escapes.ts": "watches what protocol code waits for",
+  "harness/sim/tasks/promises.ts": "V8's promise hooks",
   "harness/report/own-files.ts": "files",
   "harness/report/write.ts": "files",
   "harness/workloads/servers/large-values.ts": "waits for an app's `operate`, inside its client",
@@ -245,8 +248,8 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
   {
     what: /\b(async|await)\b(?! and)/,
     instead: "plain calls: a run is synchronous",
-    // Its patterns hold the word, as it is the name of a check.
-    allowed: ["harness/compat/released-messages.ts"],
+    // The patterns of the first hold the word, as it is the name of a check. CASPaxos has async handlers.
+    allowed: ["harness/compat/released-messages.ts", "protocols/caspaxos/caspaxos.ts", "protocols/caspaxos/mutants.ts"],
   },
   {
     what: /\.toLocale\w*\(|\blocaleCompare\b|\bIntl\./,

@@ -10,6 +10,7 @@ import { prepare } from "../harness/run/prepare.ts";
 import { runOnce, runTraced } from "../harness/run/simulate.ts";
 import { relay } from "../harness/run/testing/relay.ts";
 import { type Catalogue, loadScenario } from "../harness/scenario/index.ts";
+import { inMacrotask } from "../harness/sim/tasks/drain.ts";
 import { workloads } from "../harness/workloads/index.ts";
 import type { Scenario } from "../harness/worlds/scenario.ts";
 import { protocols } from "./index.ts";
@@ -18,6 +19,9 @@ import { protocols } from "./index.ts";
 const all = [...protocols, relay];
 const catalogue: Catalogue = { protocols: all, workloads, faults };
 const scenariosFolder = join(import.meta.dirname, "..", "scenarios");
+
+/** A test that runs a protocol, which may use promises. */
+const itRuns = (title: string, body: () => void) => it(title, () => inMacrotask(body));
 
 /** The protocol without faults, under its first workload. */
 function calm(protocol: Protocol, more = ""): Scenario {
@@ -42,7 +46,7 @@ it.each([
 });
 
 describe.each(all.map((protocol) => [protocol.name, protocol] as const))("%s", (name, protocol) => {
-  it("boots, and answers everything without faults", () => {
+  itRuns("boots, and answers everything without faults", () => {
     const prepared = prepare(calm(protocol), catalogue);
     for (let seed = 1; seed <= 10; seed++) {
       const run = runOnce(prepared, seed);
@@ -52,7 +56,7 @@ describe.each(all.map((protocol) => [protocol.name, protocol] as const))("%s", (
     }
   });
 
-  it("comes back after each of its nodes has been restarted", () => {
+  itRuns("comes back after each of its nodes has been restarted", () => {
     const crashes = calm(protocol).servers.map(({ id }, i) => `  - { crash: ${id}, at: ${500 + i * 800}ms, back-after: 200ms }`);
     const scenario = { ...calm(protocol, `faults:\n${crashes.join("\n")}`), check: [] };
     const prepared = prepare(scenario, catalogue);
@@ -63,7 +67,7 @@ describe.each(all.map((protocol) => [protocol.name, protocol] as const))("%s", (
     }
   });
 
-  it("gives the same digest for the same seed, with and without its trace, and another for another", () => {
+  itRuns("gives the same digest for the same seed, with and without its trace, and another for another", () => {
     const prepared = prepare(calm(protocol), catalogue);
     const digests = [1, 2, 3].map((seed) => runOnce(prepared, seed).digest);
     expect([1, 2, 3].map((seed) => runOnce(prepared, seed).digest)).toEqual(digests);

@@ -4,6 +4,7 @@ import type { Protocol } from "../harness/protocol.ts";
 import { abdRegister } from "./abd-register/index.ts";
 import { benOr } from "./ben-or/index.ts";
 import { cache } from "./cache/index.ts";
+import { casPaxos } from "./caspaxos/index.ts";
 import { cassandra } from "./cassandra/index.ts";
 import { chainReplication } from "./chain-replication/index.ts";
 import { chubby } from "./chubby/index.ts";
@@ -31,6 +32,7 @@ export const protocols: readonly Protocol[] = [
   abdRegister,
   benOr,
   cache,
+  casPaxos,
   cassandra,
   chainReplication,
   chubby,

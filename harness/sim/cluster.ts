@@ -39,6 +39,11 @@ export class Cluster extends FaultableCluster {
 
   // The course of a run
 
+  /** Lets the nodes of a protocol use promises, until the returned function is called. See `Promises.watch`. */
+  watchPromises(watchesResources = true): () => boolean {
+    return this.parts.promises.watch(watchesResources);
+  }
+
   boot(): void {
     for (const node of this.parts.membership.nodes) this.parts.lifecycle.boot(node);
   }

@@ -14,5 +14,6 @@ export { type Mutation, mutationId, operators, parseMutation } from "./mutation/
 export type { MutationSeen } from "./mutation/mutator.ts";
 export { type EffectSite, MutationSiteCollector } from "./mutation/survey.ts";
 export { defaultEpochMs, epochUs as wallClockAtStartUs } from "./node/clock.ts";
+export { isPersisting } from "./node/crash-points.ts";
 export { type MomentWord, momentOf } from "./trace/moments.ts";
 export { Monitors, type SilentCheck } from "./trace/monitors.ts";

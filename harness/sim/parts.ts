@@ -32,6 +32,8 @@ import { likelyLeader } from "./servers/likely-leader.ts";
 import { Routes } from "./servers/routes.ts";
 import { StepWatches } from "./servers/step-watches.ts";
 import { clientTimeoutsPerRequest, requestThroughClient } from "./servers/through-clients.ts";
+import { Promises } from "./tasks/promises.ts";
+import { TaskTrace } from "./tasks/task-trace.ts";
 import { FaultEffects } from "./trace/fault-effects.ts";
 import { KnownFindings } from "./trace/known-findings.ts";
 import { Watches } from "./trace/moments.ts";
@@ -53,6 +55,7 @@ export interface ClusterParts {
   /** Only in a run with a planted bug. */
   readonly mutator: Mutator | undefined;
   readonly handler: ActiveHandler;
+  readonly promises: Promises;
   readonly membership: Membership;
   readonly operations: Operations;
   readonly routes: Routes;
@@ -94,6 +97,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
   const effects = mutator?.effects ?? survey?.effects ?? new Effects();
   if (recorder.tracing && options.sites !== false) effects.sites = [];
   const handler = new ActiveHandler({ loop, recorder, effects, mutation: mutator, survey, beat: options.beat });
+  const promises = new Promises(handler, recorder.tracing ? new TaskTrace(loop, recorder, nodes) : undefined);
   const hasOwnClients = options.createClient !== undefined;
   const membership = new Membership({ nodes, servers, hasOwnClients, handler });
   const operations = new Operations({
@@ -167,6 +171,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     faultEffects,
     watches,
     handler,
+    promises,
     effectRunner,
     transport,
     operations,
@@ -188,6 +193,8 @@ export function createParts(options: ClusterOptions): ClusterParts {
     random,
     recorder,
     handler,
+    promises,
+    timers,
     membership,
     clockFaults,
     diskFaults,
@@ -235,6 +242,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     transport,
     mutator,
     handler,
+    promises,
     membership,
     operations,
     routes,

@@ -30,19 +30,37 @@ export const simulated: World = {
   run: simulate,
 };
 
+/** The protocols that have used promises and Node's own resources in one run, if only to print. Watching them changes nothing in a run. */
+const withResources = new WeakSet<object>();
+
 function simulate(setup: Setup, plan: Plan, seed: number, options: WorldOptions): Recording {
+  const { trace, observer, survey, step } = options;
+  // Those who follow a run must not see it twice.
+  const watchesResources = trace === true || (observer ?? survey ?? step) !== undefined || withResources.has(setup.protocol);
   const run = new Simulation(setup, plan, seed, options);
-  return run.perform(() => {
-    run.boot();
-    if (endsWhenReady(run.purpose)) return run.record();
-    run.start();
-    run.runPlan();
-    if (run.awaitsHeal) {
-      run.heal();
-      run.settleMembership();
-      run.sendFinalRequests({ isHosted: false });
-    }
-    run.end();
-    return run.record();
-  });
+  const release = run.cluster.watchPromises(watchesResources);
+  let recording: Recording;
+  let hasMissedResources: boolean;
+  try {
+    recording = run.perform(() => play(run));
+  } finally {
+    hasMissedResources = release();
+  }
+  if (!hasMissedResources) return recording;
+  withResources.add(setup.protocol);
+  return simulate(setup, plan, seed, options);
+}
+
+function play(run: Simulation): Recording {
+  run.boot();
+  if (endsWhenReady(run.purpose)) return run.record();
+  run.start();
+  run.runPlan();
+  if (run.awaitsHeal) {
+    run.heal();
+    run.settleMembership();
+    run.sendFinalRequests({ isHosted: false });
+  }
+  run.end();
+  return run.record();
 }

@@ -1,6 +1,6 @@
 /** ctx for a component inside a node: passes everything to the node's own ctx; subclasses override parts of it. */
 
-import type { Context, Disk, Labels, Ms, NodeId, Random, Request } from "../../harness/protocol.ts";
+import type { Context, Disk, Labels, Ms, NodeId, Random, Request, RpcOptions } from "../../harness/protocol.ts";
 
 export class InnerContext implements Context {
   readonly id: NodeId;
@@ -37,6 +37,13 @@ export class InnerContext implements Context {
   }
   broadcast(message: unknown, to: readonly NodeId[] = this.peers): void {
     this.outer.broadcast(message, to);
+  }
+  /** A call would bypass a subclass that overrides `send`. */
+  rpc(to: NodeId, _message: unknown, _options: RpcOptions): never {
+    throw new Error(`a component of ${this.id} called ctx.rpc(${to}), which it cannot; use ctx.send`);
+  }
+  sleep(ms: Ms): Promise<void> {
+    return this.outer.sleep(ms);
   }
   reply(request: Request, result: unknown): void {
     this.outer.reply(request, result);

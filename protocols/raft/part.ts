@@ -138,6 +138,9 @@ class PartDisk implements Disk {
   sync(): void {
     this.disk.sync();
   }
+  flush(): Promise<void> {
+    return this.disk.flush();
+  }
 }
 
 /** The invariant, applied to the component of this name. `members` lists the servers on which it runs; default: all. */

@@ -11,6 +11,8 @@ export interface Setting<Message> {
 }
 
 export class FakeContext<Message> implements Context<Message> {
+  readonly rpc = unused;
+  readonly sleep = unused;
   readonly id: NodeId;
   readonly role: string;
   readonly peers: readonly NodeId[];
@@ -79,6 +81,7 @@ export class FakeContext<Message> implements Context<Message> {
 
 /** A test may change its contents to simulate a crash. */
 export class FakeDisk implements Disk {
+  readonly flush = unused;
   readonly records = new Map<string, unknown>();
   readonly logs = new Map<string, unknown[]>();
   recordEffect: (line: string) => void = () => undefined;

@@ -82,7 +82,7 @@ beforeAll(() => {
         onMessage() {}
         onRequest(request) {
           this.ctx.reply(request, 1);
-          if (request.serial === 2) void Promise.resolve().then(() => this.ctx.log("later"));
+          if (request.serial === 2) process.getBuiltinModule("node:timers").setImmediate(() => { try { this.ctx.log("later"); } catch {} });
         }
       }
       class Unreplicated {

@@ -146,8 +146,9 @@ function split(place: string): [file: string, line: number] {
 
 // Lines that no run reached
 
-const callOnCtx = /\b(?:ctx|context)\s*\.\s*(?:send|broadcast|reply|fail|redirect|giveUp|setTimer|cancelTimer)\s*\(/;
-const callOnDisk = /\bdisk\s*\.\s*(?:write|sync)\s*\(|\blog\b\s*(?:<[^()]*>)?(?:\([^()]*\))?\s*\.\s*(?:append|truncate)\s*\(/i;
+const callOnCtx = /\b(?:ctx|context)\s*\.\s*(?:send|rpc|sleep|broadcast|reply|fail|redirect|giveUp|setTimer|cancelTimer)\s*\(/;
+const callOnDisk =
+  /\bdisk\s*\.\s*(?:write|sync|flush)\s*\(|\blog\b\s*(?:<[^()]*>)?(?:\([^()]*\))?\s*\.\s*(?:append|truncate)\s*\(/i;
 
 /** The source lines that appear to have an effect, judging by the usual variable names for the context and the disk. */
 export function actLines(source: string): readonly number[] {

@@ -6,6 +6,7 @@ export const benchmarks: Readonly<Record<string, string>> = {
   cpython: "how many of CPython's tests of system calls pass in the simulation",
   api: "the races that are found in twelve small back ends, and false violations in correct ones",
   simulation: "the simulator's events and runs per second",
+  async: "the speed of a protocol with async handlers, compared with its synchronous twin",
   peers: "the simulator's speed, compared with turmoil, madsim and Stateright",
   check: "the time to check histories of up to a million operations",
   stories: "how many stories of mutants show the faulty step",

@@ -2,6 +2,9 @@
 
 export const registry = new URL("../../registry.js", import.meta.url).href;
 
+/** The benchmarks that sample mutants leave out CASPaxos, so that their figures compare with those of earlier releases. */
+export const isSampled = ({ name }: { readonly name: string }): boolean => name !== "caspaxos";
+
 /** 5 nodes, 4 clients, 60 operations, 10 virtual seconds, faults, settle; generated as they stand, so that figures of all versions compare. */
 export const judged = `
 description: five Raft nodes under faults, judged

@@ -11,6 +11,7 @@ import { catalogueFor, findScenarioFiles, inOrder, readAny } from "../../project
 import { prepare } from "../../run/prepare.ts";
 import { runOnce } from "../../run/simulate.ts";
 import { isExample } from "../../scenario/example-folders.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const released = join(import.meta.dirname, "released");
@@ -20,13 +21,15 @@ const files = findScenarioFiles([join(root, "scenarios")]).filter((file) => !isE
 const catalogue = await catalogueFor(registry, files);
 
 describe("a seed is a seed", () => {
-  it("runs every scenario file as it was pinned", () => {
+  it("runs every scenario file as it was pinned", async () => {
     const pins = join(released, "digests.json");
     const digests: Record<string, string> = {};
     for (const file of inOrder(files)) {
       // Its first case: the failures of the others are pinned by their counterexamples.
       const [scenario] = readAny(file, catalogue);
-      digests[file.slice(file.lastIndexOf("scenarios/"))] = runOnce(prepare(scenario!, catalogue), 1).digest;
+      digests[file.slice(file.lastIndexOf("scenarios/"))] = await inMacrotask(
+        () => runOnce(prepare(scenario!, catalogue), 1).digest,
+      );
     }
     if (process.env["SEEDQUAKE_UPDATE"] !== undefined) writeFileSync(pins, `${JSON.stringify(digests, null, 2)}\n`);
     expect(digests).toEqual(JSON.parse(readFileSync(pins, "utf8")));

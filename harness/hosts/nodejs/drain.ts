@@ -1,31 +1,3 @@
-/** Runs all pending ticks and promise callbacks inside a synchronous call. */
+/** Apps run their promise callbacks in the same way as protocols do. */
 
-/** Node's own loop over ticks and microtasks. It works wherever no microtask is running: see `canDrain`. */
-const runTicks = (process as unknown as { readonly _tickCallback: () => void })._tickCallback;
-
-export function drain(): void {
-  runTicks();
-}
-
-/** False inside a microtask (after an `await`), because Node does not nest microtasks. */
-export function canDrain(): boolean {
-  let done = false;
-  void Promise.resolve().then(() => {
-    done = true;
-  });
-  runTicks();
-  return done;
-}
-
-/** Runs `work` in a new macrotask, so that asynchronous callers can run apps. */
-export function inMacrotask<T>(work: () => T): Promise<T> {
-  return new Promise((resolve, reject) => {
-    setImmediate(() => {
-      try {
-        resolve(work());
-      } catch (error) {
-        reject(error);
-      }
-    });
-  });
-}
+export { canDrain, drain, inMacrotask } from "../../sim/tasks/drain.ts";

@@ -3,7 +3,7 @@
 import type { PlannedMoment } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import { handlerKind, messageTypeOf } from "../../sim/contract/handler-kinds.ts";
-import { type Effects, effectKind, type MomentWord, momentOf, type Observer } from "../../sim/index.ts";
+import { type Effects, effectKind, isPersisting, type MomentWord, momentOf, type Observer } from "../../sim/index.ts";
 import type { Chance } from "./chance.ts";
 
 /** A kind of event: a named effect, a message arriving, or a timer firing. */
@@ -77,7 +77,7 @@ export class Census {
     let persists = false;
     let sends = false;
     for (let i = 0; i < count; i++) {
-      if (kinds[i] === effectKind.disk) persists = true;
+      if (isPersisting(kinds[i]!)) persists = true;
       if (kinds[i] === effectKind.send) sends = true;
       const moment = momentOf(kinds[i]!, subjects[i], details[i], numbers[i]!);
       if (moment !== undefined && moment.what !== "effect") this.count(moment.what, moment.name, node);

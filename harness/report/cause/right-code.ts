@@ -64,7 +64,7 @@ function findDivergence(traces: Traces, besides: ReadonlySet<TraceRecord["kind"]
 
 /** Compares two records, ignoring source lines and record numbers, which shift with the ignored records. */
 function isSame(a: TraceRecord, b: TraceRecord): boolean {
-  const text = ({ n: _n, cause: _cause, site: _site, ...rest }: TraceRecord): string => json(rest);
+  const text = ({ n: _n, cause: _cause, site: _site, task: _task, ...rest }: TraceRecord): string => json(rest);
   return a.atUs === b.atUs && a.kind === b.kind && text(a) === text(b);
 }
 

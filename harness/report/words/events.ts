@@ -79,6 +79,7 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
     case "timer": {
       // A process of an app has one timer without a name, for whatever it waits for.
       const name = visible(record.name);
+      if (record.settles) return say("@", wakeupText(record), withData(name, record.data));
       return say("@", name === "" ? "continues" : `acts on its ${name} timer`, withData(name, record.data));
     }
     case "write":
@@ -148,6 +149,13 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
   }
 }
 
+/** For a timer that settles a promise. */
+function wakeupText({ name, data }: RecordOf<"timer">): string {
+  if (name !== "timeout") return name === "sleep" ? "ends a sleep" : "ends a flush";
+  const { type, to } = data as { readonly type: string; readonly to: string };
+  return `times out on its call ${visible(type)} to ${to}`;
+}
+
 /** " (crash-1)": the faults that are responsible, if any. */
 function blame(by: readonly string[] = []): string {
   const names = by.filter((id) => id !== "").join(", ");
@@ -173,13 +181,14 @@ export function receiptText(record: RecordOf<"deliver">, detail = ""): string {
 
 /** "on Vote from n1", "on its election timer": what a node was handling. Empty if that says nothing. */
 export function occasionText(record: TraceRecord | undefined, adjective = ""): string {
+  if (record?.kind === "timer" && record.settles) return `when it ${wakeupText(record)}`;
   if (record?.kind === "timer") return record.name === "" ? "" : `on its ${visible(record.name)} timer`;
   return record?.kind === "deliver" ? `on ${adjective}${messageName(record)} from ${record.from}` : "";
 }
 
 /** "leader {term: 2}". The body of an HTTP request goes before the status: "POST /add {by: 3} -> 200". */
 function logText(record: RecordOf<"log">): string {
-  if (isOfPlatform(record)) return visible(record.message);
+  if (isOfPlatform(record) || record.event?.kind === "uncaught") return visible(record.message);
   const container = containerOf(record);
   return `logs${container === undefined ? "" : ` in the container ${visible(container)}`}: ${visible(record.message)}`;
 }
@@ -243,16 +252,22 @@ export function withoutImportPath(line: string): string {
   return visible(line.replace(/^[^/]*\.[^/]*\/(?:.*\/)?([^/]+\/[^/]+)$/, "$1"));
 }
 
+/** The label of the step in which a flush makes writes durable. */
+const flushHandler = "timer disk.flush";
+
 /** `fault`: the description of the fault, to show beside its id. `unsynced`: how many writes could have been lost. */
 export function crashText(
   { how, lost, torn, cut, by, why, site, losses }: RecordOf<"crash">,
   { fault, unsynced = 0 }: { readonly fault?: string | undefined; readonly unsynced?: number } = {},
 ): string {
   const next = site === undefined ? "" : `, before ${shortSite(site)}`;
+  const isInFlush = cut?.handler === flushHandler;
   const inHandler =
     cut === undefined
       ? ""
-      : ` in its handler of ${visible(cut.handler.trim())}, after ${cut.after} of ${count(cut.of, "effect")}${next}`;
+      : isInFlush
+        ? ` just ${cut.after === 1 ? "before" : "after"} its flush${site === undefined ? "" : ` at ${shortSite(site)}`} is complete`
+        : ` in its handler of ${visible(cut.handler.trim())}, after ${cut.after} of ${count(cut.of, "effect")}${next}`;
   // A Linux server has no handlers.
   const inServer = site === undefined ? "" : ` at ${shortSite(site)}`;
   const place = losses === undefined ? inHandler : inServer;

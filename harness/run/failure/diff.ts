@@ -38,7 +38,7 @@ export function difference(left: Trace, right: Trace): Difference | undefined {
 /** Equal records have equal texts. */
 function text(record: TraceRecord | undefined): string {
   if (record === undefined) return "";
-  const { site: _site, ...rest } = record;
+  const { site: _site, task: _task, ...rest } = record;
   return JSON.stringify(rest, (_key, value: unknown) => (typeof value === "bigint" ? `${value}n` : value));
 }
 
@@ -51,7 +51,7 @@ export interface FieldDifference {
 
 /** Every place in which two records differ, the innermost of each; numbers and lines of the source do not count. */
 export function places(left: TraceRecord, right: TraceRecord): FieldDifference[] {
-  const bare = ({ n: _n, site: _site, ...rest }: TraceRecord): object => rest;
+  const bare = ({ n: _n, site: _site, task: _task, ...rest }: TraceRecord): object => rest;
   return [...findDifferingPlaces("", bare(left), bare(right))];
 }
 

@@ -19,41 +19,23 @@ const never = (): never => {
 };
 
 describe("a handler that returns something", () => {
-  const promised =
-    "n1 returned a Promise from start; a handler runs to completion, synchronously, and returns nothing. Code that needs `await` can run as an app: see docs/guides/apps.md in the seedquake package";
-
-  it("as every async handler does, ends the run", () => {
-    const handlers = { onStart: async () => undefined } as Handlers;
-    expect(returning(handlers.onStart!)).toBe(promised);
-    expect(returning(() => Promise.resolve(1))).toBe(promised);
-  });
-
   it.each([
     [0, "a number"],
     [false, "a boolean"],
     ["ok", "a string"],
-    [null, "a object"],
-  ])("such as %s ends it too", (value, kind) => {
+    [null, "null"],
+  ])("such as %s ends the run", (value, kind) => {
     expect(returning(() => value)).toBe(
-      `n1 returned ${kind} from start; a handler runs to completion, synchronously, and returns nothing`,
+      `n1 returned ${kind} from start; a handler returns nothing, except the response to ctx.rpc. Respond to a client with ctx.reply`,
     );
   });
 
-  it("applies none of its effects, and causes no unhandled rejection", async () => {
-    const rejections: unknown[] = [];
-    const note = (error: unknown): void => void rejections.push(error);
-    process.on("unhandledRejection", note);
-    const cluster = returningCluster(async (ctx: Context) => {
+  it("applies none of its effects", () => {
+    const cluster = returningCluster((ctx: Context) => {
       ctx.send("n2", { type: "early" });
-      await Promise.resolve();
-      ctx.send("n2", { type: "late" });
+      return 1;
     });
-    // Node reports unhandled rejections before the next turn of its event loop.
-    await new Promise((resolve) => setImmediate(resolve));
-    process.off("unhandledRejection", note);
-    expect(cluster.stop?.sentence).toBe(promised);
-    expect(records(cluster, "send")).toEqual([]);
-    expect(rejections).toEqual([]);
+    expect([cluster.stop?.code, records(cluster, "send")]).toEqual(["handler-returned", []]);
   });
 
   function returning(onStart: (ctx: Context) => unknown): string | undefined {

@@ -23,6 +23,8 @@ export const effectKind = {
   delay: 18,
   step: 19,
   syncBegins: 20,
+  flush: 21,
+  flushEnds: 22,
 } as const;
 
 /** An effect that a mutation left out. It keeps its place among the others. */
@@ -67,6 +69,8 @@ export interface Refusal {
  *     delay        Delay               the DelayRule                                    of the line and the time
  *     step         the function that begins a fault at this step on the disk
  *     syncBegins   a sync begins that ends with `synced`
+ *     flush        the Flush that begins
+ *     flushEnds    nothing: it lets a crash fall before the sync that follows it, whose detail is the Flush
  *     terminated   the process that got SIGTERM has ended
  *     skipped      SkippedEffect: a mutation left it out
  */

@@ -13,11 +13,19 @@ export class AmbientError extends Error {
   readonly instead: string;
 
   constructor(source: string, instead: string) {
-    super(`${source} was used inside a handler, which makes the run nondeterministic; use ${instead}`);
+    super(`${source} was used inside a handler, which makes the run nondeterministic; use ${withPromises[source] ?? instead}`);
     this.source = source;
     this.instead = instead;
   }
 }
+
+/** Takes the place of `instead` in the message. Baselines store the words of `instead`, so those stay. */
+const withPromises: Readonly<Record<string, string>> = {
+  setTimeout: "ctx.setTimer or ctx.sleep",
+  fetch: "ctx.send or ctx.rpc",
+  queueMicrotask: "a promise",
+  "process.nextTick": "a promise",
+};
 
 const instead: Readonly<Record<string, string>> = {
   Date: "ctx.now() for the wall clock or ctx.elapsed() for durations",

@@ -45,6 +45,57 @@ export function callSite(): string | undefined {
   return site;
 }
 
+/** A line of the user's code that waits for a promise, with `await` or else with a method such as `then`. */
+export interface AwaitSite {
+  readonly site: string;
+  readonly isAwait: boolean;
+}
+
+const promiseHooks = "node:internal/promise_hooks";
+const contractFile = /\/harness\/protocol\.[jt]s$/;
+const knownAwaits = new Map<string, AwaitSite | undefined>();
+
+/** Inside `hook`, which V8 calls for a new promise: the line that waits. Undefined if it is one of the simulator or of `quorum`. */
+export function awaitSite(hook: (...args: never[]) => unknown): AwaitSite | undefined {
+  const above = hook as () => unknown;
+  const place = captureStack(above, 8, (_error, frames) =>
+    frames.flatMap((frame) =>
+      frame.getFileName() === promiseHooks ? [] : `${frame.getFileName() ?? ""}:${frame.getPosition()}`,
+    ),
+  ).join(" ");
+  if (knownAwaits.has(place)) return knownAwaits.get(place);
+  const frames = writtenFrames(above, 8).filter(({ file }) => file !== promiseHooks);
+  const end = frames.findIndex(({ file }) => simulator.test(file) || contractFile.test(file));
+  const frame = preferOwn(end < 0 ? frames : frames.slice(0, end));
+  // V8's own methods have no file.
+  const found = frame && { site: formatLine(frame), isAwait: !place.startsWith(":") };
+  knownAwaits.set(place, found);
+  return found;
+}
+
+/** Inside a hook of node:async_hooks: the function of Node that the user's code has called, and from which line. */
+export function builtinCall(): {
+  readonly name: string | undefined;
+  readonly site: string | undefined;
+  readonly isPrinting: boolean;
+} {
+  const calls = captureStack(builtinCall, deepest, (_error, frames) =>
+    frames.map((frame) => ({ file: frame.getFileName() ?? "node:", name: frame.getFunctionName() ?? undefined })),
+  );
+  const first = calls.findIndex(({ file }) => file.startsWith("node:"));
+  const caller = calls.findIndex(({ file }, i) => i > first && !file.startsWith("node:"));
+  const frame = preferOwn(writtenFrames(builtinCall, deepest).filter(({ file }) => !simulator.test(file)));
+  return {
+    name: calls.slice(first, caller).findLast(({ file }) => file !== "node:")?.name,
+    site: frame && formatLine(frame),
+    isPrinting: calls.some(({ file }) => file.startsWith("node:internal/console/")),
+  };
+}
+
+function preferOwn(frames: readonly Frame[]): Frame | undefined {
+  return frames.find(({ file }) => !file.includes("/node_modules/")) ?? frames[0];
+}
+
 /** The lines of user code that led to this call on ctx, the innermost first; empty when the simulator itself called. */
 export function callPath(): readonly string[] {
   let way = captureStack(callPath, usualDepth, rawPath);
@@ -82,8 +133,8 @@ const builtins =
 /** The first line of an error's stack that is neither in the simulator nor, if there is another one, in a package. */
 export function siteOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
-  const frames = framesOf(error.stack ?? "").filter(({ file }) => !simulator.test(file) && !builtins.test(file));
-  const frame = frames.find(({ file }) => !file.includes("/node_modules/")) ?? frames[0];
+  const isOurs = (file: string): boolean => simulator.test(file) || builtins.test(file) || contractFile.test(file);
+  const frame = preferOwn(framesOf(error.stack ?? "").filter(({ file }) => !isOurs(file)));
   return frame === undefined ? undefined : formatLine(frame);
 }
 

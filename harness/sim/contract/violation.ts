@@ -29,9 +29,18 @@ export interface ContractViolation {
 
 const frozen = /read only property|not extensible|Cannot delete property|Cannot add property|Cannot redefine property/;
 
-/** `handler`: the label of the one that threw. `isProcess`: the node is a hosted program, whose author knows nothing of handlers. */
-export function violationFromError(node: string, handler: string, error: unknown, isProcess = false): ContractViolation {
-  const site = siteOf(error);
+/**
+ * `handler`: the label of the one that threw. `isProcess`: the node is a hosted program, whose author knows nothing of handlers.
+ * `otherSite`: the line to name if the error's stack has none.
+ */
+export function violationFromError(
+  node: string,
+  handler: string,
+  error: unknown,
+  isProcess = false,
+  otherSite?: string,
+): ContractViolation {
+  const site = siteOf(error) ?? otherSite;
   const where = site === undefined ? {} : { where: site };
   const text = error instanceof Error ? error.message : String(error);
   // The timer of an app has no name, which leaves a space behind its kind.
@@ -61,15 +70,11 @@ export function violationFromError(node: string, handler: string, error: unknown
 
 /** A handler returned `result`, which is not undefined. */
 export function violationFromResult(node: string, handler: string, result: unknown): ContractViolation {
-  const promise = typeof result === "object" && result !== null && typeof (result as { then?: unknown }).then === "function";
-  // Otherwise the rejection of a Promise that nobody awaits would end the process.
-  if (promise) (result as PromiseLike<unknown>).then(undefined, () => undefined);
-  const found = promise ? "a Promise" : `a ${typeof result}`;
-  const advice = promise ? ". Code that needs `await` can run as an app: see docs/guides/apps.md in the seedquake package" : "";
+  const value = result === null ? "null" : `${typeof result === "object" ? "an" : "a"} ${typeof result}`;
   return {
-    sentence: `${node} returned ${found} from ${handler}; a handler runs to completion, synchronously, and returns nothing${advice}`,
+    sentence: `${node} returned ${value} from ${handler}; a handler returns nothing, except the response to ctx.rpc. Respond to a client with ctx.reply`,
     code: "handler-returned",
-    data: { node, handler, found },
+    data: { node, handler, found: `a ${typeof result}` },
   };
 }
 

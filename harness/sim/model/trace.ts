@@ -23,6 +23,20 @@ interface RecordBase {
   readonly stack?: CallStack;
   /** Only for apps: the delivery that set this work going, if the process has waited since. */
   readonly follows?: number;
+  /** Only for the events of a protocol that uses promises. */
+  readonly task?: TaskNotes;
+}
+
+/** What an event has to do with code that waits. Like `site`, it is left out when two runs are compared. */
+export interface TaskNotes {
+  /** The line at which the event's own handler first waits. */
+  readonly waitsAt?: string;
+  /** The earlier events whose handlers continue in this one, each with the line of its `await`. */
+  readonly continues?: readonly { readonly n: number; readonly site?: string }[];
+  /** The lines at which its handler still waits at the end of the run, the innermost first. */
+  readonly unfinished?: { readonly sites: readonly string[]; readonly sinceUs: number };
+  /** The message is the response to a call. "unexpected": no call waits for it any more. */
+  readonly response?: "expected" | "unexpected";
 }
 
 /** A protocol's message, a client's request, or the response to one. */
@@ -112,6 +126,8 @@ export type MachineEvent =
   | { readonly kind: "command"; readonly name: string; readonly exit?: ProcessEnd }
   /** A thread has crashed. The following lines have its stack. */
   | { readonly kind: "thread-crash" }
+  /** A handler of a protocol has not caught the timeout of a call or a quorum. */
+  | { readonly kind: "uncaught" }
   | PlatformEvent
   /** The node is no server, but stands for the ClusterIP of this Service. */
   | { readonly kind: "service"; readonly name: string }
@@ -199,7 +215,14 @@ export type TraceRecord = RecordBase &
     /** The node received an order from the operator. `by`: the fault that gave it. */
     | { readonly kind: "order"; readonly order: string; readonly by: string; readonly breaks?: ConnectionBreak }
     /** `scheduledBy`: for an app, the record of the handler that scheduled the task which now runs. */
-    | { readonly kind: "timer"; readonly name: string; readonly data?: unknown; readonly scheduledBy?: number }
+    | {
+        readonly kind: "timer";
+        readonly name: string;
+        readonly data?: unknown;
+        readonly scheduledBy?: number;
+        /** It settles a promise. Its name is "sleep", "flushed" or "timeout", and the data of a timeout is the call's `to` and `type`. */
+        readonly settles?: true;
+      }
     /** `change`: for a directory of a machine, what the program did. */
     | { readonly kind: "write"; readonly record: string; readonly value: unknown; readonly change?: NameChange }
     /** `path`: for a file of a machine, its present path, if that differs from `log`. */
@@ -207,9 +230,15 @@ export type TraceRecord = RecordBase &
     | { readonly kind: "truncate"; readonly log: string; readonly length: number }
     /**
      * `of`: the record or log, if it covered only that. For Linux servers, `covers` has the numbers of the records that it made durable,
-     * and `isPretended` says that a fault made it lie.
+     * and `isPretended` says that a fault made it lie. `later`: for a flush, how many of the last writes it did not cover.
      */
-    | { readonly kind: "sync"; readonly of?: string; readonly covers?: readonly number[]; readonly isPretended?: true }
+    | {
+        readonly kind: "sync";
+        readonly of?: string;
+        readonly covers?: readonly number[];
+        readonly isPretended?: true;
+        readonly later?: number;
+      }
     | ({ readonly kind: "fact"; readonly data: unknown } & StatedFact)
     | ({ readonly kind: "statement" } & Statement)
     | { readonly kind: "goal"; readonly name: string }

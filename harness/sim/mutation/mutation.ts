@@ -10,7 +10,7 @@ import { typeOf } from "../trace/moments.ts";
  * wrong order.
  *
  *     no-sync       the sync does nothing
- *     late-sync     the sync comes after the next messages of the same handler
+ *     late-sync     the sync comes after the next messages of the same handler; a flush is not awaited
  *     no-write      the write, append or truncate is left out
  *     late-write    the write comes after the next messages of the same handler, behind its sync
  *     no-send       the message is not sent; for a broadcast, to no receiver
@@ -76,6 +76,7 @@ export interface Act {
 export function actOf(kind: number, subject: unknown, detail: unknown, channel: number): Act | undefined {
   switch (kind) {
     case effectKind.sync:
+    case effectKind.flush:
       return { word: "sync", name: "" };
     case effectKind.disk:
       return { word: "write", name: (subject as DiskWrite).name };

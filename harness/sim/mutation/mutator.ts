@@ -7,6 +7,7 @@ import { channelNumber, eventKind, type ScheduledEvent } from "../model/events.t
 import { Damaged, type DiskWrite } from "../node/disk.ts";
 import type { MutationHooks } from "../node/hooks.ts";
 import type { SimNode } from "../node/node.ts";
+import type { Flush } from "../node/wakeups.ts";
 import { typeOf } from "../trace/moments.ts";
 import type { Recorder } from "../trace/recorder.ts";
 import { type ActWord, actOf, actOfOperator, type Mutation, matchesAct } from "./mutation.ts";
@@ -27,6 +28,8 @@ export interface MutationSeen {
 interface Window {
   /** How many messages the whole run had sent when the handler began. */
   readonly messages: number;
+  /** It is that of a flush, which outlasts the handler. */
+  readonly isFlush?: true;
 }
 
 interface Dependencies {
@@ -71,7 +74,9 @@ export class Mutator implements MutationHooks {
   handlerBegins(node: SimNode): void {
     this.node = node;
     this.late.length = 0;
-    if (this.windows.has(node) && (this.word === "sync" || node.disk.unsynced === 0)) this.windows.delete(node);
+    const window = this.windows.get(node);
+    if (window !== undefined && ((this.word === "sync" && !window.isFlush) || node.disk.unsynced === 0))
+      this.windows.delete(node);
   }
 
   /** Decides whether an effect is left out; undefined when it is recorded as usual. */
@@ -85,6 +90,10 @@ export class Mutator implements MutationHooks {
     const act = actOf(kind, subject, detail, number);
     if (act === undefined || act.word !== word || !matchesAct(mutation, act, callPath)) return undefined;
     const changes = kind !== effectKind.disk || this.changes(subject as DiskWrite, hash);
+    if (this.isLate && kind === effectKind.flush) {
+      this.returnEarly(subject as Flush);
+      return undefined;
+    }
     if (this.isLate) {
       if (changes) this.late.push(this.effects.count);
       else this.counts.executed++;
@@ -97,6 +106,15 @@ export class Mutator implements MutationHooks {
     const matters = word === "write" || word === "send" || word === "reply" ? true : undefined;
     if (matters) this.counts.mattered++;
     return { kind, subject, detail, number, hash, matters };
+  }
+
+  private returnEarly(flush: Flush): void {
+    this.counts.executed++;
+    if (!this.covers(this.effects.count)) return;
+    this.counts.mattered++;
+    flush.returnsEarly = true;
+    this.windows.set(this.node!, { messages: this.deps.messages(), isFlush: true });
+    this.log(this.node!, "here a flush is not awaited");
   }
 
   /** Whether the disk holds something else after this write. */
@@ -258,6 +276,7 @@ function describeSkipped({ kind, subject }: SkippedEffect): string {
   const name = kind === effectKind.disk ? ` of ${(subject as DiskWrite).name}` : typeof subject === "string" ? ` ${subject}` : "";
   const words: Readonly<Record<number, string>> = {
     [effectKind.sync]: "sync",
+    [effectKind.flush]: "flush",
     [effectKind.disk]: "write",
     [effectKind.send]: "send",
     [effectKind.done]: "answer",
@@ -269,7 +288,7 @@ function describeSkipped({ kind, subject }: SkippedEffect): string {
 
 /** Whether the effect would have changed something now. */
 function mattersNow(node: SimNode, { kind, subject, number, hash }: SkippedEffect): boolean {
-  if (kind === effectKind.sync) return node.disk.unsynced > 0;
+  if (kind === effectKind.sync || kind === effectKind.flush) return node.disk.unsynced > 0;
   const timer = node.timers.get(subject as string);
   if (kind === effectKind.cancelTimer) return timer?.armed === true;
   return !(timer?.armed === true && timer.dueElapsedUs === number && timer.hash === hash);

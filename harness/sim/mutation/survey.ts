@@ -1,6 +1,6 @@
 /** Collects the places in protocol code that a mutation could change, by the calls that lead to them. Changes nothing in the run. */
 
-import { Effects } from "../contract/effects.ts";
+import { Effects, effectKind } from "../contract/effects.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
 import { callPath } from "../contract/sites.ts";
 import { typeOf } from "../trace/moments.ts";
@@ -45,7 +45,11 @@ export class MutationSiteCollector {
     const way: EffectSite = { ...act, path, precedesSend: false };
     this.note(way);
     if (act.word === "write") this.written.push(way);
-    else if (act.word === "sync") {
+    else if (kind === effectKind.flush) {
+      // What waits for it is sent in a later handler.
+      this.note({ ...way, precedesSend: true });
+      this.written = [];
+    } else if (act.word === "sync") {
       this.synced = [way, ...this.written];
       this.written = [];
     } else if (act.word === "send" || act.word === "reply") {

@@ -15,6 +15,7 @@ import {
 import { InternalError } from "../core/assert.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { lastLines } from "../model/budgets.ts";
+import type { Task } from "../tasks/task.ts";
 import type { Recorder } from "../trace/recorder.ts";
 import type { MutationHooks } from "./hooks.ts";
 import type { SimNode } from "./node.ts";
@@ -38,6 +39,12 @@ export class ActiveHandler {
   /** Which handler is running, or ran last: its kind, and what it was called with. */
   kind = 0;
   subject: unknown = undefined;
+  /** The trace record of its event. */
+  record = 0;
+  /** The task whose code is running, which an earlier handler may have begun. Undefined until the handler uses a promise. */
+  task: Task | undefined = undefined;
+  /** The ctx of the node whose constructor is running. */
+  constructing: { readonly id: NodeId } | undefined = undefined;
   private readonly deps: Dependencies;
   private closed = false;
 
@@ -61,6 +68,8 @@ export class ActiveHandler {
     if (beat !== undefined) beat(events, node.index, loop.nowUs);
     this.kind = kind;
     this.subject = subject;
+    this.record = recorder.trace.length;
+    this.task = undefined;
     this.effects.clear();
     if (mutation !== undefined) mutation.handlerBegins(node);
     if (survey !== undefined) survey.enter(kind, subject);
@@ -69,7 +78,7 @@ export class ActiveHandler {
   }
 
   /** The handler threw. A disk error makes the process die once its effects so far are applied; anything else ends the run. */
-  threw(node: SimNode, error: unknown): void {
+  threw(node: SimNode, error: unknown, site?: string): void {
     leaveHandler();
     // It ended the run where it was thrown.
     if (error instanceof ContractError) return;
@@ -79,12 +88,18 @@ export class ActiveHandler {
     }
     if (error instanceof CannotHostError) this.deps.recorder.halt("budget", "cannot-host", error.message);
     else if (error instanceof InternalError || node.code?.isExternal === true) this.reachLimit(describeOwnError(node.id, error));
-    else this.reportViolation(violationFromError(node.id, this.label(), error, node.code?.onKernel !== undefined));
+    else this.reportViolation(violationFromError(node.id, this.taskLabel(), error, node.code?.onKernel !== undefined, site));
   }
 
   /** "message AppendEntries": how reports and crash points name the handler. */
   label(): string {
     return handlerLabel(this.kind, this.subject);
+  }
+
+  /** The label of the handler whose code is running. After an `await`, that is not the one of the current event. */
+  taskLabel(): string {
+    const { kind, subject } = this.task ?? this;
+    return handlerLabel(kind, subject);
   }
 
   /** Ends the run because protocol code broke its contract, and returns the error to throw. */
@@ -101,7 +116,8 @@ export class ActiveHandler {
   /** Ends the run, and returns the error to throw. */
   reportViolation(violation: ContractViolation): ContractError {
     const { sentence, invariant, ...details } = violation;
-    if (this.closed) recordLateViolation(violation);
+    // If the run has already failed by waiting for something outside, that is the better explanation.
+    if (this.closed && this.deps.loop.stop?.code !== "async") recordLateViolation(violation);
     const printed = this.lastLogLines();
     const data = printed === "" ? violation.data : { ...violation.data, printed };
     this.deps.recorder.halt(invariant === undefined ? "contract" : "invariant", invariant ?? "contract", sentence, {

@@ -68,7 +68,7 @@ export class ContextChecks {
 
   /** Ends the run with a sentence about this node and its handler. */
   refuse(what: string, code: string, data: ViolationData): never {
-    const handler = this.handler.label();
+    const handler = this.handler.taskLabel();
     throw this.handler.breakContract(`${this.id} ${what}, in ${handler}`, code, { ...data, node: this.id, handler });
   }
 }

@@ -7,12 +7,13 @@ import { hashText } from "../core/chance.ts";
 import type { Drive } from "../servers/machine.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { ContextChecks } from "./context-checks.ts";
+import type { WaitingContext } from "./context-waits.ts";
 import type { DiskWrite } from "./disk.ts";
 import { type DiskFaults, faultOf } from "./disk-faults.ts";
 import type { SimNode } from "./node.ts";
 
 export class ContextDisk implements Disk {
-  protected readonly context: ContextChecks;
+  protected readonly context: WaitingContext;
   protected readonly handler: ActiveHandler;
   protected readonly faults: DiskFaults;
   protected readonly node: SimNode;
@@ -20,7 +21,7 @@ export class ContextDisk implements Disk {
   /** The records that were read or written since a restart. They are kept only beside a trace. */
   protected readonly touched: Set<string> | undefined;
 
-  constructor(context: ContextChecks, handler: ActiveHandler, faults: DiskFaults, node: SimNode) {
+  constructor(context: WaitingContext, handler: ActiveHandler, faults: DiskFaults, node: SimNode) {
     this.context = context;
     this.handler = handler;
     this.faults = faults;
@@ -59,6 +60,10 @@ export class ContextDisk implements Disk {
   sync(name?: string): void {
     this.context.check("disk.sync");
     this.handler.effects.add(effectKind.sync, name, undefined, 0, name === undefined ? 0 : hashText(name));
+  }
+
+  flush(): Promise<void> {
+    return this.context.waits.flush() as Promise<void>;
   }
 
   record(write: DiskWrite, hash: number): void {
@@ -129,6 +134,7 @@ function directDisk(node: SimNode): Disk {
     read: <T>(name: string) => node.disk.read(name) as T | undefined,
     write: (name, value) => commit({ kind: "write", name, value }),
     sync() {},
+    flush: () => Promise.resolve(),
     log: <Entry>(name: string): Log<Entry> => ({
       get length() {
         return node.disk.log(name).length;

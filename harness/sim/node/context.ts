@@ -1,7 +1,7 @@
 /** ctx: records the effects of the running handler, and gives it synchronous access to time, randomness and the disk. */
 
 import { type Legacy, legacyOf } from "../../compat/formats.ts";
-import type { Disk, Labels, Ms, NodeId, Random, Request } from "../../protocol.ts";
+import type { Disk, Labels, Ms, NodeId, Random, Request, RpcOptions } from "../../protocol.ts";
 import { describeEnd, type ProcessEnd } from "../../text/exits.ts";
 import type { AskingContext, NodeResponse } from "../contract/client-context.ts";
 import { effectKind, logKind } from "../contract/effects.ts";
@@ -15,21 +15,17 @@ import type { Drive, MachineContext, Route } from "../servers/machine.ts";
 import type { StepWatches } from "../servers/step-watches.ts";
 import type { KnownFindings } from "../trace/known-findings.ts";
 import type { Recorder } from "../trace/recorder.ts";
-import type { ActiveHandler } from "./active-handler.ts";
-import type { ClockFaults } from "./clock-faults.ts";
 import { ContextChecks } from "./context-checks.ts";
 import { ContextDisk, MachineDrive } from "./context-disk.ts";
-import { ContextRandom, type RandomSource, randomKey } from "./context-random.ts";
-import type { DiskFaults } from "./disk-faults.ts";
+import { ContextRandom, randomKey } from "./context-random.ts";
+import { ContextWaits, type WaitDependencies } from "./context-waits.ts";
 import type { Membership } from "./membership.ts";
 import type { SimNode } from "./node.ts";
+import { farthestMs } from "./timers.ts";
 
 /** What ctx needs from the rest of the simulator. */
-export interface ContextDependencies extends RandomSource {
-  readonly handler: ActiveHandler;
+export interface ContextDependencies extends WaitDependencies {
   readonly membership: Membership;
-  readonly clockFaults: ClockFaults;
-  readonly diskFaults: DiskFaults;
   readonly steps: StepWatches;
   readonly delays: GoroutineDelays;
   readonly recorder: Recorder;
@@ -44,9 +40,6 @@ export interface ContextDependencies extends RandomSource {
   readonly knownFindings?: KnownFindings | undefined;
 }
 
-/** Timers are set less than this far ahead. */
-const farthestMs = 1e9;
-
 export class NodeContext extends ContextChecks implements AskingContext, MachineContext {
   readonly role: string;
   readonly peers: readonly NodeId[];
@@ -55,6 +48,7 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   readonly random: Random;
   private readonly deps: ContextDependencies;
   private ownDelays: NodeDelays | undefined;
+  #waits: ContextWaits | undefined;
 
   constructor(deps: ContextDependencies, node: SimNode) {
     super(deps.handler, node);
@@ -141,6 +135,19 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     for (const receiver of order) {
       effects.add(effectKind.send, this.server(receiver, "ctx.broadcast"), message, channelNumber.message, hash);
     }
+  }
+
+  get waits(): ContextWaits {
+    this.#waits ??= new ContextWaits(this, this.deps, this.node);
+    return this.#waits;
+  }
+
+  rpc<Response>(to: NodeId, message: unknown, options: RpcOptions): Promise<Response> {
+    return this.waits.rpc(to, message, options, () => this.server(to, "ctx.rpc")) as Promise<Response>;
+  }
+
+  sleep(ms: Ms): Promise<void> {
+    return this.waits.sleep(ms) as Promise<void>;
   }
 
   reply(request: Request, result: unknown): void {

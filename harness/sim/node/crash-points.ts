@@ -16,7 +16,11 @@ const observed: ReadonlySet<number> = new Set([
   effectKind.delay,
   effectKind.step,
   effectKind.syncBegins,
+  effectKind.flush,
 ]);
+
+/** Whether a handler with such an effect is one that `between: persists` waits for. */
+export const isPersisting = (kind: number): boolean => kind === effectKind.disk || kind === effectKind.flushEnds;
 
 const isAction = (kind: number): boolean => !observed.has(kind);
 const isLog = (kind: number): boolean => kind === effectKind.log;

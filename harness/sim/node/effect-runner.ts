@@ -19,13 +19,14 @@ import { type MomentWord, momentOf, type Side, type Watches } from "../trace/mom
 import type { Monitors } from "../trace/monitors.ts";
 import { digestKind, type Recorder } from "../trace/recorder.ts";
 import type { ActiveHandler } from "./active-handler.ts";
-import { effectsBefore, placesToCrash, pointAfter } from "./crash-points.ts";
+import { effectsBefore, isPersisting, placesToCrash, pointAfter } from "./crash-points.ts";
 import type { Crashes, CrashPlace } from "./crashes.ts";
 import type { DiskWrite } from "./disk.ts";
 import type { DiskFaults, FailedSync } from "./disk-faults.ts";
 import type { MutationHooks, OperationHooks, Outcome } from "./hooks.ts";
 import type { ArmedCrash, BusyState, SimNode } from "./node.ts";
 import type { Timers } from "./timers.ts";
+import { Flush } from "./wakeups.ts";
 
 interface Dependencies {
   readonly loop: EventLoop;
@@ -113,7 +114,14 @@ export class EffectRunner {
         case effectKind.disk:
           this.write(node, subjects[i] as DiskWrite, hash, cause, site);
           break;
+        case effectKind.flush:
+          (subjects[i] as Flush).covers = node.disk.pending.slice();
+          break;
         case effectKind.sync: {
+          if (details[i] instanceof Flush) {
+            this.flush(node, details[i] as Flush, cause, site);
+            break;
+          }
           const delayUs = node.disk.sound ? 0 : deps.diskFaults.syncDelayUs(node);
           if (delayUs > 0) {
             const rest = effects.rest(i);
@@ -290,8 +298,16 @@ export class EffectRunner {
       }
       const places = placesToCrash(effects);
       if (places.length === 0) continue;
-      if (where === "persists" && !kinds.slice(0, count).includes(effectKind.disk)) continue;
-      if (where === "sends" && !kinds.slice(0, count).includes(effectKind.send)) continue;
+      const own = kinds.slice(0, count);
+      if (where === "persists" && !own.some(isPersisting)) continue;
+      if (where === "sends" && !own.includes(effectKind.send)) continue;
+      // The end of a flush is a place in this work too, but in another handler.
+      if (
+        where !== "sends" &&
+        own.includes(effectKind.flush) &&
+        randomForFault(random.roots, crash.id, `flush ${label}`) % 2 === 0
+      )
+        continue;
       const place = places[randomForFault(random.roots, crash.id, `cut ${label}`) % places.length]!;
       const keepsFacts = randomForFault(random.roots, crash.id, `facts ${label}`) < 0x8000_0000;
       return { crash, after: keepsFacts ? place.next : place.previous + 1 };
@@ -346,6 +362,24 @@ export class EffectRunner {
     const isPretended = [...node.disk.defects.values()].some(({ kind }) => kind === "lies");
     const result = covers && { covers, ...(isPretended && { isPretended }) };
     recorder.record(node.id, cause, { kind: "sync", ...(name !== undefined && { of: name }), ...result }, site);
+  }
+
+  /** Makes durable what was written before the flush began. */
+  private flush(node: SimNode, { covers }: Flush, cause: number, site: string | undefined): void {
+    const { recorder, loop, diskFaults } = this.deps;
+    const { disk } = node;
+    const sync = (name?: string, cover?: Cover): void =>
+      disk.sound ? disk.sync(loop.nowUs, name, 0, cover) : diskFaults.sync(node, name, 0, cover);
+    if (disk.pending.at(-1) === covers.at(-1)) sync();
+    else {
+      const covered = new Set(covers);
+      for (const name of new Set(covers.map((write) => write.name)))
+        sync(name, (own) => new Set(own.filter((one) => covered.has(one))));
+    }
+    recorder.addToDigest(digestKind.sync, node.key, 0);
+    if (!recorder.tracing) return;
+    const later = disk.pending.filter((write) => !covers.includes(write)).length;
+    recorder.record(node.id, cause, { kind: "sync", ...(later > 0 && { later }) }, site);
   }
 
   /** A skipped write or sync counts in the digest like a real one, so a digest differs only by what follows from the mutation. */

@@ -14,6 +14,8 @@ import type { ConnectionNews } from "../network/connections.ts";
 import type { Transport } from "../network/transport.ts";
 import type { MachineNode } from "../servers/machine.ts";
 import { Transfers } from "../servers/transfers.ts";
+import { envelopeOf, unwrap } from "../tasks/envelope.ts";
+import type { Promises } from "../tasks/promises.ts";
 import type { FaultEffects } from "../trace/fault-effects.ts";
 import { typeOf, type Watches } from "../trace/moments.ts";
 import type { Afterwards, Monitors } from "../trace/monitors.ts";
@@ -21,11 +23,13 @@ import { digestKind, linkHash, type Recorder } from "../trace/recorder.ts";
 import { toDisplayValue } from "../trace/shown.ts";
 import type { StateHistory } from "../trace/states.ts";
 import type { ActiveHandler } from "./active-handler.ts";
+import type { WaitingContext } from "./context-waits.ts";
 import type { EffectRunner } from "./effect-runner.ts";
 import type { MutationHooks, OperationHooks } from "./hooks.ts";
 import { inspect } from "./inspect.ts";
 import type { Intervals } from "./intervals.ts";
 import type { Order, SimNode, Timer } from "./node.ts";
+import { Flush, OwnTimer, type Wakeup } from "./wakeups.ts";
 
 interface Dependencies {
   readonly loop: EventLoop;
@@ -34,6 +38,7 @@ interface Dependencies {
   readonly watches: Watches;
   readonly monitors: Monitors;
   readonly handler: ActiveHandler;
+  readonly promises: Promises;
   readonly effectRunner: EffectRunner;
   readonly transport: Transport;
   readonly operations: OperationHooks;
@@ -127,7 +132,9 @@ export class HandlerCalls {
       handler.begin(node, handlerKind.message, subject);
       let result: unknown;
       try {
-        result = code.onMessage === undefined ? this.missing(node, "onMessage") : code.onMessage(from.id, subject);
+        if (this.deps.promises.isUsed && envelopeOf(subject) !== undefined)
+          result = this.handleRpc(node, from as SimNode, subject);
+        else result = code.onMessage === undefined ? this.missing(node, "onMessage") : code.onMessage(from.id, subject);
       } catch (error) {
         handler.threw(node, error);
       }
@@ -157,6 +164,16 @@ export class HandlerCalls {
     }
     this.end(node, result, cause);
     if (afterwards !== undefined) this.confirm(node, code, afterwards);
+  }
+
+  /** The message is a call of ctx.rpc, or the response to one. */
+  private handleRpc(node: SimNode, from: SimNode, message: unknown): unknown {
+    const envelope = envelopeOf(message)!;
+    const { waits } = node.context as WaitingContext;
+    if (envelope.form !== "call") return waits.receive(message, envelope);
+    const code = node.code!;
+    if (code.onMessage === undefined) this.missing(node, "onMessage");
+    return waits.respond(from, message, envelope, code.onMessage(from.id, unwrap(message, envelope)));
   }
 
   /** Shows monitors what the node is about to handle. */
@@ -249,6 +266,12 @@ export class HandlerCalls {
     timer.armed = false;
     const { name, data } = timer;
     recorder.addToDigest(digestKind.timer, node.key, mix(hashText(name), timer.hash));
+    if (data instanceof OwnTimer) {
+      node.timers.delete(timer.key);
+      if (data instanceof Flush) this.completeFlush(node, timer, data);
+      else this.wake(node, timer, data as Wakeup);
+      return;
+    }
     let cause = 0;
     if (recorder.tracing) {
       const record = data === undefined ? ({ kind: "timer", name } as const) : ({ kind: "timer", name, data } as const);
@@ -263,6 +286,25 @@ export class HandlerCalls {
       handler.threw(node, error);
     }
     this.end(node, result, cause);
+  }
+
+  private wake(node: SimNode, timer: Timer, { name, call, settle }: Wakeup): void {
+    const { recorder } = this.deps;
+    const cause = recorder.tracing
+      ? recorder.record(node.id, timer.cause, { kind: "timer", name, ...(call && { data: call }), settles: true }, timer.site)
+      : 0;
+    this.call(node, handlerKind.timer, name, cause, () => settle());
+  }
+
+  /** It is a handler without code, so that faults can fall before and after its sync. In the trace, that follows from the call of flush. */
+  private completeFlush(node: SimNode, { cause, site }: Timer, flush: Flush): void {
+    const { effects } = this.deps.handler;
+    this.call(node, handlerKind.timer, flush.name, cause, () => {
+      effects.add(effectKind.flushEnds, undefined, undefined, 0, 0);
+      effects.add(effectKind.sync, undefined, flush, 0, 0);
+      if (!flush.returnsEarly) effects.add(effectKind.setTimer, flush.wakeup.name, flush.wakeup, 0, 0);
+      effects.sites?.fill(site, 0, effects.count);
+    });
   }
 
   start(node: SimNode, cause: number): void {
@@ -299,8 +341,9 @@ export class HandlerCalls {
 
   /** The call has returned: its effects are applied. */
   private end(node: SimNode, result: unknown, cause: number): void {
+    const { loop, handler, promises, effectRunner, faultEffects, mutation, monitors, states, intervals, observer } = this.deps;
+    if (promises.isUsed || result !== undefined) result = promises.settle(node, result);
     leaveHandler();
-    const { loop, handler, effectRunner, faultEffects, mutation, monitors, states, intervals, observer } = this.deps;
     handler.context = undefined;
     if (result !== undefined) handler.reportViolation(violationFromResult(node.id, handler.label(), result));
     if (loop.stop !== undefined) return;

@@ -83,6 +83,9 @@ export class Lifecycle {
     if (!node.isClient) monitors.node(isBoot ? "onStart" : "onRestart", node.id);
     else if (!isBoot && !node.isMonitor) monitors.node("onClientRestart", node.id);
     handler.kind = handlerKind.start;
+    handler.record = cause;
+    handler.task = undefined;
+    handler.constructing = context;
     enterHandler();
     try {
       node.code = create(context, node);
@@ -90,6 +93,7 @@ export class Lifecycle {
       handler.threw(node, error);
     }
     leaveHandler();
+    handler.constructing = undefined;
     if (node.code === undefined || loop.stop !== undefined) return;
     calls.start(node, cause);
     if (!node.isClient) transport.nodeStarted(node);

@@ -29,6 +29,8 @@ export interface Order {
  */
 export interface Timer {
   readonly name: string;
+  /** Its name, or the key of an `OwnTimer`. */
+  readonly key: string | number;
   data: unknown;
   armed: boolean;
   /** On the node's stopwatch. */
@@ -84,7 +86,7 @@ export class SimNode implements NodeIdentity {
   /** Whether its last `inspect()` has read a clock. */
   inspectReadClock = false;
   incarnation = 0;
-  timers = new Map<string, Timer>();
+  timers = new Map<string | number, Timer>();
   busy: BusyState | undefined = undefined;
   /** Its elapsed time when it last started, or continued after being paused or busy. */
   punctualSinceUs = 0;
@@ -102,6 +104,8 @@ export class SimNode implements NodeIdentity {
   /** Counts the random numbers of one millisecond, for the keys of ctx.random. */
   drawMs = -1;
   draws = 0;
+  /** Counts its calls, sleeps and flushes over all incarnations, so that each has a number of its own. */
+  waits = 0;
   crashes = 0;
   /** A machine of an app whose process was killed, and not started since. */
   killed = false;

@@ -3,6 +3,10 @@
 import type { EventLoop } from "../core/loop.ts";
 import { eventKind, type ScheduledEvent } from "../model/events.ts";
 import type { SimNode, Timer } from "./node.ts";
+import { Flush, OwnTimer } from "./wakeups.ts";
+
+/** Timers are set less than this far ahead. */
+export const farthestMs = 1e9;
 
 export class Timers {
   private readonly loop: EventLoop;
@@ -22,12 +26,13 @@ export class Timers {
     site: string | undefined,
   ): void {
     const { loop } = this;
-    let timer = node.timers.get(name);
-    const dueUs = Math.max(loop.nowUs, node.clock.trueAt(dueElapsedUs));
+    const key = data instanceof OwnTimer ? data.key : name;
+    let timer = node.timers.get(key);
+    const dueUs = Math.max(loop.nowUs, data instanceof Flush ? data.endsUs : node.clock.trueAt(dueElapsedUs));
     const order = loop.nextOrder();
     if (timer === undefined) {
-      timer = { name, data, armed: true, dueElapsedUs, dueUs, order, queuedUs: -1, queuedOrder: -1, cause, hash, site };
-      node.timers.set(name, timer);
+      timer = { name, key, data, armed: true, dueElapsedUs, dueUs, order, queuedUs: -1, queuedOrder: -1, cause, hash, site };
+      node.timers.set(key, timer);
       this.enqueue(node, timer);
       return;
     }
@@ -44,12 +49,19 @@ export class Timers {
     if (node.overdue.length > 0) node.overdue = node.overdue.filter((other) => other !== timer);
   }
 
+  /** Cancels a timer whose key is never used again. */
+  remove(node: SimNode, key: number): void {
+    const timer = node.timers.get(key);
+    if (timer !== undefined) timer.armed = false;
+    node.timers.delete(key);
+  }
+
   /** The timer of an event that came out of the queue, if it is due now. Otherwise it was set to a later time, or is gone. */
   due(node: SimNode, event: ScheduledEvent): Timer | undefined {
     const { nowUs } = this.loop;
     const timer = event.subject as Timer;
     // A timer of an earlier incarnation, or an event whose timer has a newer one in the queue.
-    if (node.timers.get(timer.name) !== timer || timer.queuedUs !== nowUs || timer.queuedOrder !== event.hash) return undefined;
+    if (node.timers.get(timer.key) !== timer || timer.queuedUs !== nowUs || timer.queuedOrder !== event.hash) return undefined;
     timer.queuedUs = -1;
     if (!timer.armed) return undefined;
     if (timer.dueUs <= nowUs && timer.order === event.hash) return timer;
@@ -61,7 +73,7 @@ export class Timers {
   rateChanged(node: SimNode): void {
     const { nowUs } = this.loop;
     for (const timer of node.timers.values()) {
-      if (!timer.armed || node.overdue.includes(timer)) continue;
+      if (!timer.armed || timer.data instanceof Flush || node.overdue.includes(timer)) continue;
       timer.dueUs = Math.max(nowUs, node.clock.trueAt(timer.dueElapsedUs));
       if (timer.queuedUs < 0 || timer.queuedUs > timer.dueUs) this.enqueue(node, timer);
     }

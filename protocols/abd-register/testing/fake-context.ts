@@ -4,6 +4,8 @@ import type { Context, Disk, Log, Ms, NodeId, Random, Request } from "../../../h
 import type { Copy, Message, Result } from "../messages.ts";
 
 export class FakeContext implements Context<Message, Result> {
+  readonly rpc = unused;
+  readonly sleep = unused;
   readonly id: NodeId;
   readonly role = "replica";
   readonly peers: readonly NodeId[];
@@ -59,6 +61,7 @@ export class FakeContext implements Context<Message, Result> {
 
 /** Everything written survives: only the simulator loses unsynced writes. */
 export class FakeDisk implements Disk {
+  readonly flush = unused;
   readonly records = new Map<string, unknown>();
   recordEffect: (line: string) => void = () => undefined;
 

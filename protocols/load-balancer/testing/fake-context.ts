@@ -6,6 +6,8 @@ import type { AssignedFact, LoadsFact } from "../messages.ts";
 export const workers: readonly NodeId[] = ["worker1", "worker2", "worker3"];
 
 export class FakeContext implements Context {
+  readonly rpc = unused;
+  readonly sleep = unused;
   readonly id: NodeId;
   readonly role: string;
   readonly peers = workers;
@@ -54,7 +56,7 @@ export class FakeContext implements Context {
   observe(): void {}
   log(): void {}
   readonly random: Random = { integer: (min) => min, real: unused, pick: (list) => list[0]!, shuffle: (list) => [...list] };
-  readonly disk: Disk = { read: unused, write: unused, log: unused, sync: unused };
+  readonly disk: Disk = { read: unused, write: unused, log: unused, sync: unused, flush: unused };
   redirect = unused;
   cancelTimer = unused;
   now = unused;

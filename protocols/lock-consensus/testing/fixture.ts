@@ -1,11 +1,14 @@
 /** A ctx for stories of one node, with a Raft inside or not: records effects as short lines, fires timers as time goes by, keeps a disk. */
 
 import type { ClientContext, Disk, Log, Ms, Node, NodeId, Random, Request, Torn } from "../../../harness/protocol.ts";
+import { unused } from "../../testing/unused.ts";
 
 /** Raft's own facts and effects are covered by its own tests. */
 const ofRaft = /^fact (term|leader|appended|committed|applied|recovered|truncated|compacted|changed|stepped-down)/;
 
 export class Fixture implements ClientContext {
+  readonly rpc = unused;
+  readonly sleep = unused;
   readonly id: NodeId;
   readonly role: string;
   readonly spares: readonly NodeId[] = [];
@@ -139,6 +142,7 @@ export class Fixture implements ClientContext {
 
 /** Everything written survives: only the simulator loses unsynced writes. */
 class FakeDisk implements Disk {
+  readonly flush = unused;
   private readonly records = new Map<string, unknown>();
   private readonly logs = new Map<string, unknown[]>();
 

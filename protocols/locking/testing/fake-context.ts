@@ -3,6 +3,8 @@
 import type { ClientContext, Disk, Log, Ms, NodeId, Random, Request, Torn } from "../../../harness/protocol.ts";
 
 export class FakeContext implements ClientContext {
+  readonly rpc = unused;
+  readonly sleep = unused;
   readonly id: NodeId;
   readonly role: string;
   readonly peers: readonly NodeId[];
@@ -73,6 +75,7 @@ export class FakeContext implements ClientContext {
 
 /** Everything written survives: only the simulator loses unsynced writes. */
 export class FakeDisk implements Disk {
+  readonly flush = unused;
   private readonly records = new Map<string, unknown>();
   /** By name: what a test may take entries out of, or tear. */
   readonly logs = new Map<string, unknown[]>();

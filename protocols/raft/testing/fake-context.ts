@@ -1,6 +1,7 @@
 /** A ctx for tests of single handlers: records effects in order, keeps a disk in memory, and lets the test move the clock. */
 
 import type { Context, Disk, Log, Ms, NodeId, Random, Request, Torn } from "../../../harness/protocol.ts";
+import { unused } from "../../testing/unused.ts";
 import type { Message } from "../messages.ts";
 
 export type Effect =
@@ -17,6 +18,8 @@ export type Effect =
   | { readonly do: "sometimes"; readonly goal: string };
 
 export class FakeContext implements Context<Message> {
+  readonly rpc = unused;
+  readonly sleep = unused;
   readonly id: NodeId;
   readonly role = "server";
   readonly peers: readonly NodeId[];
@@ -111,6 +114,7 @@ export class FakeContext implements Context<Message> {
 }
 
 export class FakeDisk implements Disk {
+  readonly flush = unused;
   record: (effect: Effect) => void = () => undefined;
   readonly records = new Map<string, unknown>();
   readonly logs = new Map<string, unknown[]>();

@@ -6,6 +6,8 @@ import type { Message, Result, Work } from "../messages.ts";
 const participants = ["participant1", "participant2", "participant3"];
 
 export class FakeContext implements Context<Message, Result> {
+  readonly rpc = unused;
+  readonly sleep = unused;
   readonly id: NodeId;
   readonly role: string;
   readonly peers: readonly NodeId[];
@@ -61,6 +63,7 @@ export class FakeContext implements Context<Message, Result> {
 
 /** One log, of which a test may take away the end. */
 export class FakeDisk implements Disk {
+  readonly flush = unused;
   entries: unknown[] = [];
   recordEffect: (line: string) => void = () => undefined;
 

@@ -11,6 +11,7 @@ import { runOnce } from "../../../run/simulate.ts";
 import { isExample } from "../../../scenario/example-folders.ts";
 import { type Catalogue, fullName, type Scenario } from "../../../scenario/index.ts";
 import { finish, hashText } from "../../../sim/index.ts";
+import { isSampled } from "../common.ts";
 
 /** One mutant in one scenario. */
 export interface HiddenBug {
@@ -39,7 +40,7 @@ export function plantBugs(catalogue: Catalogue): HiddenBug[] {
   const correct = scenarioFiles()
     .flatMap((file) => readCases(file, catalogue))
     .filter((scenario) => scenario.mutant === undefined && thoroughnessOf(scenario, 100) !== undefined);
-  return catalogue.protocols.flatMap(({ name: protocol, mutants }) => {
+  return catalogue.protocols.filter(isSampled).flatMap(({ name: protocol, mutants }) => {
     const own = correct.filter((scenario) => scenario.protocol === protocol);
     const general = own.find(({ file }) => file.endsWith(harshScenario(protocol)));
     const others = own.filter(({ file }) => file !== general?.file);

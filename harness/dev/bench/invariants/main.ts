@@ -18,7 +18,7 @@ import { runOnce } from "../../../run/simulate.ts";
 import { type Catalogue, loadScenario, type Scenario } from "../../../scenario/index.ts";
 import { writeCase } from "../../../scenario/plan/expand.ts";
 import { workloads } from "../../../workloads/index.ts";
-import { row } from "../common.ts";
+import { isSampled, row } from "../common.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
 const runs = 100;
@@ -43,9 +43,12 @@ function firstFailure(scenario: Scenario, from: number, count: number): Run | un
   return undefined;
 }
 
-const chosen = protocols.flatMap(({ mutants }) => mutants).filter((_, i) => i % 4 === 0);
+const chosen = protocols
+  .filter(isSampled)
+  .flatMap(({ mutants }) => mutants)
+  .filter((_, i) => i % 4 === 0);
 const total = { mutants: 0, free: 0, promised: 0, protocols: 0, alarms: 0 };
-for (const protocol of protocols) {
+for (const protocol of protocols.filter(isSampled)) {
   const file = `scenarios/${harshScenario(protocol.name)}`;
   if ((named.length > 0 && !named.includes(protocol.name)) || !existsSync(file)) continue;
   const { promises: _, ...general } = generalScenario(file);

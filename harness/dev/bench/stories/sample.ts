@@ -10,6 +10,7 @@ import { prepare } from "../../../run/prepare.ts";
 import { runOnce } from "../../../run/simulate.ts";
 import { type Catalogue, loadScenario, loadScenarios, type Scenario, writeExplicit } from "../../../scenario/index.ts";
 import { workloads } from "../../../workloads/index.ts";
+import { isSampled } from "../common.ts";
 
 export const catalogue: Catalogue = { protocols, workloads, faults };
 
@@ -19,7 +20,7 @@ const maxRuns = 4_000;
 export function sampleOfMutants(offset: number, size = 60): MutantJob[] {
   const read = (path: string) => loadScenarios(readFileSync(join("scenarios", path), "utf8"), `scenarios/${path}`, catalogue);
   const all = mutantScenarios(
-    protocols.filter(({ mutants }) => mutants.length > 0),
+    protocols.filter(isSampled).filter(({ mutants }) => mutants.length > 0),
     read,
     maxRuns,
   );

@@ -10,6 +10,7 @@ export function memoryDisk(): Disk {
     read: <T>(name: string) => records.get(name) as T | undefined,
     write: (name, value) => void records.set(name, value),
     sync: () => {},
+    flush: () => Promise.resolve(),
     log<Entry>(name: string): Log<Entry> {
       const entries = (logs.get(name) ?? []) as Entry[];
       logs.set(name, entries);

@@ -18,14 +18,19 @@ function unsyncedWrites(trace: Trace, { n, node, lost, torn }: Crash): Write[] {
   if (lost + torn === 0) return [];
   const found: Write[] = [];
   const synced = new Set<string>();
+  // A flush leaves out what was written while it took its time.
+  let left = Number.POSITIVE_INFINITY;
   for (let i = n - 2; i >= 0; i--) {
     const record = trace[i]!;
     if (record.node !== node) continue;
     if (record.kind === "crash" && record.how !== "kill" && record.how !== "terminate") break;
-    if (record.kind === "sync" && record.of === undefined) break;
-    if (record.kind === "sync") synced.add(record.of!);
+    if (record.kind === "sync" && record.of === undefined) left = Math.min(left, record.later ?? 0);
+    else if (record.kind === "sync") synced.add(record.of!);
+    if (left === 0) break;
     const isWrite = record.kind === "write" || record.kind === "append" || record.kind === "truncate";
-    if (isWrite && !synced.has(nameOf(record))) found.push(record);
+    if (!isWrite || synced.has(nameOf(record))) continue;
+    found.push(record);
+    left--;
   }
   return found.reverse();
 }

@@ -14,6 +14,8 @@ const minScore = 0.35;
 const factors = {
   /** It changed a role or a flag. */
   switched: 1.1,
+  /** It changed what another handler had changed while it waited. */
+  overwrote: 1.2,
   recordedFact: 0.95,
   changed: 0.9,
   /** Every node starts, and the step of a crash already shows its restart. */
@@ -27,8 +29,9 @@ const factors = {
   repeatElsewhere: 0.8,
 } as const;
 
-function factorOf({ record, changes, effects, updates }: Event, clients: ReadonlySet<string>): number {
+function factorOf({ record, changes, effects, updates, overwrites }: Event, clients: ReadonlySet<string>): number {
   if (record.kind === "start" || record.kind === "restart") return factors.start;
+  if (overwrites.length > 0) return factors.overwrote;
   if (changes.some(isSignificant)) return factors.switched;
   if (effects.some(({ kind }) => kind === "fact")) return factors.recordedFact;
   if (updates.length > 0) return factors.changed;

@@ -4,7 +4,7 @@ import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { groupBy } from "../../../text/group-by.ts";
 import { causesIn } from "../../failure/story-lines.ts";
-import { dropText, eventWords, fateText, type OperationWords, type RecordOf } from "../../words/events.ts";
+import { dropText, eventWords, fateText, type OperationWords, type RecordOf, shortSite } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
 import { cut, formatRoughDuration, ms, visible, wordsOf } from "../../words/text.ts";
 import { createdAs } from "../faults/crash.ts";
@@ -15,7 +15,17 @@ import type { CauseStep } from "../step.ts";
 import { withoutFaultIds } from "../unnamed.ts";
 import type { Event } from "./events.ts";
 
-const max = { shortFact: 20, rareLosses: 3, logs: 1, sends: 2, files: 2, changes: 3, content: 60, briefMessage: 25 } as const;
+const max = {
+  continued: 2,
+  shortFact: 20,
+  rareLosses: 3,
+  logs: 1,
+  sends: 2,
+  files: 2,
+  changes: 3,
+  content: 60,
+  briefMessage: 25,
+} as const;
 const responseVerbs: Readonly<Record<string, string>> = { redirect: "redirects", fail: "refuses" };
 /** A message that was in flight this long is shown with its send time. */
 const longInFlightUs = 100_000;
@@ -127,7 +137,21 @@ export function describerOf(run: TracedRun, operations: OperationWords): (event:
     return `${eventWords(result, operations).text}${from}${after}`;
   };
 
-  return ({ record, effects, changes }) => {
+  /** "continues prepare {ballot: 3} from n1 at node.ts:40": the handlers that go on after an `await` in this event. */
+  const continuedIn = ({ task }: TraceRecord): string[] =>
+    (task?.continues ?? []).slice(0, max.continued).flatMap(({ n, site }) => {
+      const began = trace[n - 1];
+      if (began === undefined) return [];
+      const what =
+        began.kind === "deliver"
+          ? `${contentOf(began, false)} from ${began.from}`
+          : began.kind === "invoke"
+            ? `"${cut(operations.asked(began.op), max.content)}"`
+            : `its ${began.kind === "timer" ? `${visible(began.name)} timer` : began.kind}`;
+      return `continues ${what}${site === undefined ? "" : ` at ${shortSite(site)}`}`;
+    });
+
+  return ({ record, effects, changes, overwrites }) => {
     const { n, atUs, node } = record;
     const site = effects.find((one) => one.site !== undefined)?.site ?? record.site;
     const step = { n, atUs, who: node, ...(site !== undefined && { site }) };
@@ -142,17 +166,27 @@ export function describerOf(run: TracedRun, operations: OperationWords): (event:
       record.kind === "invoke" && (byId.get(record.op)?.returnedAtUs ?? Number.POSITIVE_INFINITY) <= run.violation!.atUs;
     if (isRepeated && effects.every((one) => one.kind === "send" && fateOf(one) === "")) return undefined;
     const facts = factsOf(effects);
-    const logs = effects.flatMap((one) => (one.kind === "log" && one.message !== "" ? [`logs "${logText(one)}"`] : []));
+    const lines = effects.filter((one) => one.kind === "log");
+    const uncaught = lines.filter(({ event }) => event?.kind === "uncaught");
+    const logs = lines.flatMap((one) => (one.message !== "" && !uncaught.includes(one) ? [`logs "${logText(one)}"`] : []));
+    const { waitsAt, response } = record.task ?? {};
     const said = facts.length === 0 ? logs.slice(0, max.logs) : [`records ${facts.join(" and ")}`];
     const words = wordsOf(facts.join(" "));
     const news = changes.filter(({ after, lost }) => lost || typeof after === "object" || !words.has(String(after)));
     const did = [
+      ...continuedIn(record),
+      ...(overwrites.length === 0 ? [] : [`overwrites ${visible(overwrites[0]!)}, which had changed during its wait`]),
       ...said,
       ...(facts.length + changes.length === 0 ? writesOf(effects) : []),
       ...sendsOf(effects, facts.length > 0 || record.kind === "invoke"),
+      ...uncaught.slice(0, max.logs).map(logText),
+      ...(waitsAt === undefined ? [] : [`waits at ${shortSite(waitsAt)}`]),
     ];
+    // A response may count towards a quorum, and a flush has made writes durable.
+    const hasHiddenEffect = response === "expected" || (record.kind === "timer" && record.settles && record.name === "flushed");
     // A crash or a delay may have come before its first effect.
-    const isIdle = effects.length === 0 && changes.length === 0 && !isInterrupted(record);
+    const isIdle = effects.length + changes.length + did.length === 0 && !hasHiddenEffect && !isInterrupted(record);
+    const idle = response === "unexpected" ? ", for which no call waits any more" : ", with no visible effect";
     // The timers of a program have no names.
     const isSilent = record.kind === "fact" || (record.kind === "timer" && record.name === "");
     if (did.length + news.length === 0 && (isSilent || ["start", "restart", "connect"].includes(record.kind))) return undefined;
@@ -162,7 +196,7 @@ export function describerOf(run: TracedRun, operations: OperationWords): (event:
         : eventWords(withoutFaultIds(run, record), operations).text;
     return {
       ...step,
-      text: `${[...(isSilent ? [] : [input]), ...did].join("; ")}${isIdle && record.kind !== "invoke" ? ", with no visible effect" : ""}`,
+      text: `${[...(isSilent ? [] : [input]), ...did].join("; ")}${isIdle && record.kind !== "invoke" ? idle : ""}`,
       changes: describeChanges(news, mentioned).slice(0, max.changes - Math.min(1, facts.length)),
       weight: record.kind === "invoke" ? "operation" : facts.length > 0 || changes.length > 0 ? "fact" : "message",
     };

@@ -28,10 +28,12 @@ export interface Event {
   readonly values: Set<string>;
   /** The event before it at its node. */
   readonly previous: Event | undefined;
-  /** The events that received its messages or its timers. */
+  /** The events that received its messages or its timers, or in which its handler continued. */
   readonly receivers: Event[];
   /** How its message arrived, if not in the usual way: as a second copy, or after one that was sent later on the same link. */
   readonly arrival: "again" | "overtaken" | undefined;
+  /** The fields and records that it changes after an `await`, although another handler has changed them during that wait. */
+  overwrites: readonly string[];
   /** Equal for events that react to the same kind of input in the same way, whatever their nodes and values. */
   pattern: string;
 }
@@ -110,19 +112,22 @@ export function eventsOf({ trace, states, history, violation, story = "protocol"
         previous: latest.get(node),
         receivers: [],
         arrival: arrivalOf(record),
+        overwrites: [],
         pattern: "",
       };
       all.push(event);
       latest.set(node, event);
       if (kind === "deliver" || kind === "timer") byRecord[cause]?.receivers.push(event);
+      for (const began of record.task?.continues ?? []) byRecord[began.n]?.receivers.push(event);
     }
     if (outputs.has(kind)) event?.effects.push(record);
     byRecord[n] = event;
   }
   const writers = findUpdates(all);
   const holders = new Map<string, Event[]>();
+  findOverwrites(all);
   for (const event of all) {
-    event.pattern = patternOf(event);
+    event.pattern = patternOf(event, trace);
     for (const value of collectValues(event)) (holders.get(value) ?? holders.set(value, []).get(value)!).push(event);
   }
   return { all, of: (n) => byRecord[n], writers, holders, clients, byPattern: groupBy(all, ({ pattern }) => pattern) };
@@ -172,6 +177,26 @@ function findUpdates(all: readonly Event[]): Events["writers"] {
   return writers;
 }
 
+/** Such an event may act on what it had read before its wait. */
+function findOverwrites(all: readonly Event[]): void {
+  const lastRuns = new Map<number, number>();
+  for (const event of all) {
+    const { n, task } = event.record;
+    const began = (task?.continues ?? []).map((one) => one.n);
+    if (began.length === 0) continue;
+    // If several handlers continue, the change may be that of the one that has waited least.
+    const since = Math.max(...began.map((first) => lastRuns.get(first) ?? first));
+    for (const first of began) lastRuns.set(first, n);
+    // In other events, a handler of their own has run too, and may have made the change.
+    if (!("settles" in event.record) && task?.response === undefined) continue;
+    const changed = new Set(event.updates.flatMap(({ place, previous }) => ((previous?.record.n ?? 0) > since ? place : [])));
+    event.overwrites = [
+      ...event.changes.flatMap(({ field }) => (changed.has(`field ${field}`) ? field : [])),
+      ...event.effects.flatMap((one) => (one.kind === "write" && changed.has(`disk ${one.record}`) ? one.record : [])),
+    ];
+  }
+}
+
 function collectValues({ record, effects, changes, values }: Event): Set<string> {
   for (const one of [record, ...effects]) {
     if ("message" in one && one.kind !== "log") addValues(values, contentOf(one.message));
@@ -192,9 +217,11 @@ function contentOf(message: unknown): unknown {
   return typeof message === "object" && message !== null && "type" in message ? { ...message, type: undefined } : message;
 }
 
-function patternOf({ record, effects, changes, arrival }: Event): string {
+function patternOf({ record, effects, changes, arrival, overwrites }: Event, trace: Trace): string {
   const reactions = [...effects.map(nameOf), ...changes.map(({ field }) => field.split(".")[0]!)];
-  return withoutNumbers(`${nameOf(record)} ${arrival ?? ""}: ${[...new Set(reactions)].sort().join()}`);
+  const continued = (record.task?.continues ?? []).flatMap(({ n }) => trace[n - 1] ?? []).map(nameOf);
+  const input = [nameOf(record), ...continued, ...(overwrites.length > 0 ? ["overwrites"] : [])].join(" ");
+  return withoutNumbers(`${input} ${arrival ?? ""}: ${[...new Set(reactions)].sort().join()}`);
 }
 
 function nameOf(record: TraceRecord): string {

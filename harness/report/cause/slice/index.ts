@@ -23,6 +23,8 @@ export interface SliceOptions extends Named {
 
 /** What the time and the node of a step take of a line. */
 const headLength = 20;
+/** How much of its length a step counts if handlers wait. Their work is spread over more events, each of which says what it continues. */
+const shareWithWaits = 0.7;
 
 /** Unsorted, and without the step of the violation. */
 export function sliceSteps(run: TracedRun, words: OperationWords, options: SliceOptions): CauseStep[] {
@@ -50,7 +52,8 @@ export function sliceSteps(run: TracedRun, words: OperationWords, options: Slice
   // The step of a crash shows its restart.
   const stepOf = (event: Event): CauseStep | undefined => (restarts.has(event) && !hasFacts(event) ? undefined : describe(event));
   const whole = slice(events, [...starts, ...startsOfFaults(run, events)]);
-  const chosen = chooseEvents(events, whole, (event) => lengthOf(stepOf(event)));
+  const share = trace.some(({ task }) => task !== undefined) ? shareWithWaits : 1;
+  const chosen = chooseEvents(events, whole, (event) => lengthOf(stepOf(event), share));
   const steps = [
     ...faults,
     ...chosen.map((event) => (restarts.has(event) ? { ...stepOf(event)!, changes: [] } : stepOf(event)!)),
@@ -60,6 +63,6 @@ export function sliceSteps(run: TracedRun, words: OperationWords, options: Slice
 
 const hasFacts = ({ effects }: Event): boolean => effects.some(({ kind }) => kind === "fact");
 
-function lengthOf(step: CauseStep | undefined): number | undefined {
-  return step && headLength + step.text.length + step.changes.join("; ").length;
+function lengthOf(step: CauseStep | undefined, share: number): number | undefined {
+  return step && share * (headLength + step.text.length + step.changes.join("; ").length);
 }

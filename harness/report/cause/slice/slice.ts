@@ -12,6 +12,10 @@ const shares = {
   sender: 0.85,
   /** To the event that set its timer. */
   timer: 0.6,
+  /** To the event whose handler continues in it. */
+  began: 0.85,
+  /** The same if it overwrites what was changed during its wait: the two events are the halves of a race. */
+  beganRace: 1,
   /** To the event that had last changed what it changes. */
   overwritten: 0.85,
   /** To the event that had last changed any other part of its node's state, since a trace does not show what a handler reads. */
@@ -63,10 +67,13 @@ export function linksToState({ writers }: Events, node: string, n: number): Link
 const maxHolders = 200;
 
 function linksOf(events: Events, event: Event): Link[] {
-  const { record, updates, values, previous, receivers } = event;
+  const { record, updates, values, previous, receivers, overwrites } = event;
   const { n, node, kind, cause } = record;
   return [
     [events.of(cause), kind === "timer" ? shares.timer : shares.sender],
+    ...(record.task?.continues ?? []).map(
+      (began): Link => [events.of(began.n), overwrites.length > 0 ? shares.beganRace : shares.began],
+    ),
     [previous, shares.previous],
     ...updates.map(
       (update): Link => [update.previous, shares.overwritten * rarity(events.writers.get(node)!.get(update.place)!.length)],

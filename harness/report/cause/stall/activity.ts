@@ -95,7 +95,9 @@ function matchResponses(
       continue;
     }
     const { node, to, cause, tcp } = record;
-    const handled = trace[cause - 1];
+    // After an `await`, a handler continues in a later event.
+    const began = (trace[cause - 1]?.task?.continues ?? []).map(({ n }) => trace[n - 1]!);
+    const handled = began.find((one) => one.kind === "deliver" && one.from === to && !inferred.has(one.n)) ?? trace[cause - 1];
     const request =
       repliesTo !== undefined
         ? byId.get(`${node} ${to} ${repliesTo}`)

@@ -12,6 +12,7 @@ import { findMissingResponses } from "./missing-responses.ts";
 import { describeRepeat, findRepeats, type Repeat } from "./repeats.ts";
 import { describeNode } from "./standstill.ts";
 import { findSuspect } from "./suspect.ts";
+import { stuckSentence } from "./waits.ts";
 
 /** A part of a story that describes a lasting condition, and so has no single time. */
 export interface Section {
@@ -57,8 +58,10 @@ export function stallOf(run: TracedRun, operations: readonly RecordedOperation[]
   const loop = repeats.find(({ isLoop }) => isLoop);
   const left = lastingFaults(run);
   const afterHeal = left === undefined ? "After the faults had ended" : `After the heal (with ${left})`;
+  const stuck = stuckSentence(activity);
   const sentences = [
     ...(suspect === undefined ? [] : [`${suspect.node} ${suspect.finding}.`]),
+    ...(stuck === undefined ? [] : [stuck]),
     ...(progress?.sentence === undefined ? [] : [progress.sentence]),
     ...(loop === undefined ? [] : [`${afterHeal}, ${describeRepeat(loop)}.`]),
   ];

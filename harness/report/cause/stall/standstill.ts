@@ -7,6 +7,7 @@ import { finalState, shortValue } from "./fields.ts";
 import { describeMessages, logText, shapeOf, times } from "./messages.ts";
 import { describeMissingResponses, type MessagesWithoutResponse } from "./missing-responses.ts";
 import { lastsUntil } from "./repeats.ts";
+import { waitLines } from "./waits.ts";
 
 const max = { withoutResponse: 3, ongoing: 4, logLines: 2, links: 2, stateLength: 420 } as const;
 
@@ -29,6 +30,7 @@ export function describeNode(
     return last.atUs >= activity.calmUs || (isSuspect && precedent !== undefined);
   };
   return [
+    ...waitLines(activity, node),
     ...withoutResponse
       .filter(isRecent)
       .slice(0, max.withoutResponse)
@@ -68,11 +70,14 @@ function stoppedTimers({ records, calmUs, endUs, changes }: Activity, node: stri
   const isPrompted = records.some(
     (record) => record.kind === "deliver" && record.node === node && record.n > last.n && record.atUs > calmUs,
   );
-  return isPrompted ? [] : [`no timer has fired since its ${visible(last.name)} timer at ${ms(last.atUs)} ms`];
+  if (isPrompted || (last.settles && last.name !== "sleep")) return [];
+  return [`no timer has fired since its ${visible(last.name)} timer at ${ms(last.atUs)} ms`];
 }
 
 function repeatedLines(activity: Activity, node: string): string[] {
-  const logs = activity.records.filter((record) => record.kind === "log").filter((record) => record.node === node);
+  const logs = activity.records
+    .filter((record) => record.kind === "log")
+    .filter((record) => record.node === node && record.event?.kind !== "uncaught");
   return [...groupBy(logs, ({ message }) => shapeOf(String(message))).values()]
     .filter((all) => isOngoing(activity, all))
     .slice(-max.logLines)

@@ -154,6 +154,7 @@ function readOnlyDisk(contents: DiskContents): Disk {
     read: <T>(name: string) => contents.read(name) as T | undefined,
     write: refuse,
     sync: refuse,
+    flush: () => Promise.resolve(),
     log<T>(name: string): Log<T> {
       const entries = contents.log(name) as readonly T[];
       return {

@@ -1,0 +1,89 @@
+/** Detects that a node waits for something outside the simulation, which would complete in real time, after the run. */
+
+import { AsyncResource, createHook } from "node:async_hooks";
+import { handlerLabel } from "../contract/handler-kinds.ts";
+import { builtinCall } from "../contract/sites.ts";
+import type { ContractViolation } from "../contract/violation.ts";
+import type { Task } from "./task.ts";
+
+/** By the resource types of node:async_hooks: what it is, and what to use instead. */
+const resources: readonly (readonly [type: RegExp, what: string, instead: string])[] = [
+  [/^(?:Timeout|Immediate)$/, "a real timer", "ctx.sleep"],
+  [/^(?:FSREQ|FILEHANDLE|DIRHANDLE|FSEVENT)/, "the real file system", "ctx.disk"],
+  [/^(?:GETADDRINFO|GETNAMEINFO|QUERYWRAP|TCP|UDP|PIPECONNECT)/, "the real network", "ctx.rpc or ctx.send"],
+  [/^(?:PROCESSWRAP|WORKER)$/, "another process or thread", "a role of its own"],
+  [/^ZLIB$|REQUEST$/, "Node's thread pool", "the synchronous function"],
+];
+
+/** Node numbers its resources, such as timers and requests for files. This takes the next number. */
+export const nextResourceId = (): number => new AsyncResource("seedquake", { requireManualDestroy: true }).asyncId();
+
+interface Escape {
+  readonly task: Task;
+  readonly what: string;
+  readonly advice: string;
+  readonly site: string | undefined;
+  /** For work that the synchronous function creates too. */
+  readonly job?: object;
+}
+
+export class Escapes {
+  private readonly currentTask: () => Task | undefined;
+  private readonly started: Escape[] = [];
+  /** The waits for promises that the node has not created. They are harmless if those are already settled. */
+  private readonly waits = new Map<object, Escape>();
+
+  constructor(currentTask: () => Task | undefined) {
+    this.currentTask = currentTask;
+  }
+
+  /** Watches Node's resources until the returned function is called. */
+  watch(): () => void {
+    const hook = createHook({
+      init: (_id, type, _trigger, resource) => {
+        if (type !== "PROMISE") this.created(type, resource);
+      },
+    }).enable();
+    return () => void hook.disable();
+  }
+
+  private created(type: string, resource: object): void {
+    const task = this.currentTask();
+    const [, what, instead] = resources.find(([types]) => types.test(type)) ?? [];
+    if (task === undefined || what === undefined) return;
+    const { name, site, isPrinting } = builtinCall();
+    if (isPrinting) return;
+    const job = type === "ZLIB" || type.endsWith("REQUEST") ? { job: resource } : {};
+    this.started.push({ task, what: name === undefined ? what : `${what} (${name})`, advice: `use ${instead}`, site, ...job });
+  }
+
+  waitsForOther(promise: object, task: Task, site: string | undefined): void {
+    const advice = "create the promise in a handler of this node, or await it at the top level of the module";
+    this.waits.set(promise, { task, what: "a promise that it has not created", advice, site });
+  }
+
+  continues(promise: object): void {
+    if (this.waits.size > 0) this.waits.delete(promise);
+  }
+
+  /** After the callbacks of a handler have run: the first escape among them. */
+  take(): ContractViolation | undefined {
+    if (this.started.length + this.waits.size === 0) return undefined;
+    const found = [...this.started.splice(0), ...this.waits.values()].find(({ job }) => job === undefined || hasCallback(job));
+    this.waits.clear();
+    if (found === undefined) return undefined;
+    const { task, what, advice, site } = found;
+    const [node, handler] = [task.context.id, handlerLabel(task.kind, task.subject)];
+    return {
+      sentence: `${node}, in ${handler}, waits for ${what}, which is outside the simulation; ${advice}`,
+      code: "async",
+      data: { node, handler, why: "outside the simulation" },
+      ...(site !== undefined && { where: site }),
+    };
+  }
+}
+
+/** Node gives a job of node:crypto or node:zlib a callback only if it runs in the thread pool. */
+function hasCallback({ ondone, cb }: { readonly ondone?: unknown; readonly cb?: unknown }): boolean {
+  return typeof (ondone ?? cb) === "function";
+}

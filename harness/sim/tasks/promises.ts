@@ -1,0 +1,181 @@
+/**
+ * Runs the promise callbacks of a node as part of its handler. After each handler the microtask queue is drained, so a callback runs
+ * in the event that resolved its promise, and none is left for another node or a later run. All this begins with the first promise
+ * that a node creates, so a synchronous protocol pays nothing for it.
+ */
+
+import { promiseHooks } from "node:v8";
+import { isUnanswered } from "../../protocol.ts";
+import { effectKind, logKind } from "../contract/effects.ts";
+import { enterHandler, leaveHandler } from "../contract/guards.ts";
+import { handlerKind, handlerLabel } from "../contract/handler-kinds.ts";
+import { awaitSite } from "../contract/sites.ts";
+import { ContractError, violationFromResult } from "../contract/violation.ts";
+import type { ActiveHandler } from "../node/active-handler.ts";
+import type { SimNode } from "../node/node.ts";
+import { canDrain, drain } from "./drain.ts";
+import { Escapes, nextResourceId } from "./escapes.ts";
+import { catchRejections } from "./rejections.ts";
+import { assign, isThenable, type Task, taskOf } from "./task.ts";
+import type { TaskTrace } from "./task-trace.ts";
+
+const misplaced =
+  'a protocol that uses promises was run inside a promise callback (after an await, in a test, or at the top level of a module), where Node cannot run the protocol\'s own promises; write `await inMacrotask(() => ...)` around the call, with inMacrotask from "seedquake", or use runScenarios';
+
+export class Promises {
+  /** Whether a node has created a promise in this run. */
+  isUsed = false;
+  /** Only in a traced run. */
+  readonly trace: TaskTrace | undefined;
+  private readonly handler: ActiveHandler;
+  private readonly escapes = new Escapes(() => this.currentTask());
+  /** What removes the hooks and listeners. Empty while promises are not watched. */
+  private readonly releases: (() => void)[] = [];
+  /** The node whose callbacks are being drained. */
+  private node: SimNode | undefined = undefined;
+  /** The queue may also hold callbacks of the program around the simulator. This is set while no callback of a node runs. */
+  private isOutside = false;
+  private hasDrained = false;
+  private watchesResources = true;
+  /** Set at the first promise, if resources are only counted. */
+  private firstResourceId: number | undefined;
+
+  constructor(handler: ActiveHandler, trace: TaskTrace | undefined) {
+    this.handler = handler;
+    this.trace = trace;
+  }
+
+  /**
+   * Lets nodes use promises until the returned function is called. Watching the resources that Node creates slows every promise down.
+   * Without `watchesResources`, that function returns whether there were any, so that the run has to be repeated with it.
+   */
+  watch(watchesResources: boolean): () => boolean {
+    this.watchesResources = watchesResources;
+    this.releases.push(promiseHooks.onInit(this.created) as () => void);
+    return () => {
+      const hasMissedResources = this.firstResourceId !== undefined && nextResourceId() > this.firstResourceId + 1;
+      for (const release of this.releases.splice(0)) release();
+      // Node stops numbering promises only in a microtask. Until then, the next run would take them for resources.
+      if (this.hasDrained && watchesResources) drain();
+      this.trace?.close();
+      return hasMissedResources;
+    };
+  }
+
+  /**
+   * The handler has returned `result`. Runs all callbacks that are ready, and returns what is left of the result.
+   * @throws if the run was started inside a microtask
+   */
+  settle(node: SimNode, result: unknown): unknown {
+    if (this.releases.length === 0) return result;
+    const isPromise = isThenable(result);
+    if (isPromise) this.follow(node, result);
+    if (!this.isUsed) return result;
+    const { handler } = this;
+    const isMessage = handler.kind === handlerKind.message;
+    this.node = node;
+    this.leaveCallback();
+    if (this.hasDrained) drain();
+    else this.drainFirst();
+    this.isOutside = false;
+    this.node = undefined;
+    const escaped = this.escapes.take();
+    if (escaped !== undefined) handler.reportViolation(escaped);
+    this.trace?.settled(handler.record);
+    handler.task = undefined;
+    // A handler cannot tell a call from another message, so it may return a response to either.
+    return isPromise || isMessage ? undefined : result;
+  }
+
+  private follow(node: SimNode, result: PromiseLike<unknown>): void {
+    const task = this.currentTask()!;
+    Promise.resolve(result).then(
+      (value) => {
+        if (value === undefined || task.kind === handlerKind.message) return;
+        this.handler.reportViolation(violationFromResult(node.id, handlerLabel(task.kind, task.subject), value));
+      },
+      (error: unknown) => this.rejected(task, error),
+    );
+  }
+
+  /** Undefined if no code of a node is running. */
+  private currentTask(): Task | undefined {
+    const { handler } = this;
+    const context = handler.context ?? handler.constructing;
+    if (context === undefined || this.isOutside) return undefined;
+    handler.task ??= { context, kind: handler.kind, subject: handler.subject, record: handler.record };
+    return handler.task;
+  }
+
+  /** `parent` is the promise that the new one waits for, after an `await` or a `then`. */
+  private readonly created = (promise: object, parent: object | undefined): void => {
+    const task = this.currentTask();
+    if (task === undefined) return;
+    if (!this.isUsed) this.begin();
+    assign(promise, task);
+    if (parent === undefined) return;
+    if (taskOf(parent)?.context !== task.context) this.escapes.waitsForOther(promise, task, awaitSite(this.created)?.site);
+    this.trace?.waits(promise, parent, task, awaitSite(this.created));
+  };
+
+  private begin(): void {
+    this.isUsed = true;
+    if (this.watchesResources) this.releases.push(this.escapes.watch());
+    else this.firstResourceId = nextResourceId();
+  }
+
+  private drainFirst(): void {
+    this.hasDrained = true;
+    this.releases.push(
+      promiseHooks.createHook({
+        before: (promise) => this.enterCallback(promise),
+        after: () => this.leaveCallback(),
+      }) as () => void,
+      catchRejections((error, promise) => {
+        const task = taskOf(promise);
+        if (task !== undefined) this.rejected(task, error);
+        return task !== undefined;
+      }),
+    );
+    if (!canDrain()) throw new Error(misplaced);
+  }
+
+  private enterCallback(promise: object): void {
+    const task = taskOf(promise);
+    if (task === undefined) return;
+    const { handler } = this;
+    if (task.context !== handler.context) {
+      const node = this.node!.id;
+      const whose = task.context.id === node ? `an earlier incarnation or run of ${node}` : task.context.id;
+      const sentence = `${node}, in ${handler.label()}, resolved a promise for which ${whose} was waiting; nodes share no memory, so keep promises in the node object and not in a module`;
+      handler.breakContract(sentence, "async", { node, why: "shared promise" });
+    }
+    this.isOutside = false;
+    handler.task = task;
+    enterHandler();
+    this.escapes.continues(promise);
+    this.trace?.continues(promise, task);
+  }
+
+  private leaveCallback(): void {
+    this.isOutside = true;
+    leaveHandler();
+  }
+
+  /** Nothing has caught the error. A missing response only ends the task, and any other error counts as if a handler had thrown it. */
+  private rejected(task: Task, error: unknown): void {
+    const { handler, node } = this;
+    if (node === undefined || error instanceof ContractError) return;
+    handler.task = task;
+    if (!isUnanswered(error)) {
+      handler.threw(node, error, this.trace?.lastSiteOf(task));
+      return;
+    }
+    const { effects } = handler;
+    const text = `its handler of ${handlerLabel(task.kind, task.subject)} ends with an uncaught ${error.name}: ${error.message}`;
+    effects.add(effectKind.log, text, uncaught, logKind.event, 0);
+    if (effects.sites !== undefined) effects.sites[effects.count - 1] = this.trace?.lastSiteOf(task);
+  }
+}
+
+const uncaught = Object.freeze({ kind: "uncaught" });

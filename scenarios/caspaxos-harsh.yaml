@@ -1,0 +1,23 @@
+description: CASPaxos on three to five servers stays linearizable under all faults that it claims to tolerate
+protocol: caspaxos
+nodes: 3..5
+clients: { count: 5, try: 400ms, timeout: 800ms }
+workload:
+  register: { operations: 60, within: 5s }
+network:
+  latency: { heavy-tail: { min: 1ms, median: 4ms, max: 300ms } }
+  loss: 0.2%
+  duplicate: 1%
+faults:
+  - { crash: any, every: 1s..4s, back-after: 20ms..500ms }
+  - { name: mid-write, crash: any, between: persists, every: 200ms..600ms, back-after: 2ms..30ms }
+  - { partition: random-halves, every: 1s..3s, for: 100ms..500ms }
+  - { hold: any, clients: keep, every: 300ms..1s, for: 50ms..300ms }
+  - { pause: any, every: 1s..3s, for: 50ms..300ms }
+  - { loss: all, clients: keep, every: 1s..3s, for: 200ms..1s, share: 10%..40% }
+  - { duplicate: all, clients: keep, at: 0s..1s, share: 5%..40% }
+  - { clock-drift: any, every: 2s..4s, for: 1s..3s }
+settle: 4s
+check: [linearizable, invariants]
+require: { answered: 60% }
+runs: 300
