@@ -217,6 +217,7 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
     // PromQL uses it as a calendar.
     allowed: [
       "harness/sim/contract/guards.ts",
+      "harness/sim/contract/locale.ts",
       "harness/protocol.ts",
       "harness/alerts/promql/functions.ts",
       "harness/alerts/promql/template-functions.ts",

@@ -19,6 +19,7 @@ import { checkersOf } from "../workloads/checkers.ts";
 import { intactValues } from "../workloads/servers/intact-values.ts";
 import { describeWithMaintenance } from "../workloads/servers/maintenance.ts";
 import { pageParts } from "./page-parts.ts";
+import { thisPlatform } from "./platform.ts";
 import { describeSettingPlace } from "./setting-places.ts";
 import { linesOf, sourceLines } from "./source-lines.ts";
 import { missingParts, paint } from "./terminal.ts";
@@ -91,5 +92,6 @@ export function setting(catalogue: Catalogue, outDir: string, failures: readonly
     page: pageParts(),
     out: outDir.replaceAll("\\", "/"),
     paint,
+    platform: thisPlatform(),
   };
 }

@@ -29,5 +29,5 @@ export function sourceLines(site: string, own: readonly string[] = []): SourceLi
 }
 
 export function linesOf(path: string): readonly string[] | undefined {
-  return orElse(() => readFileSync(path, "utf8").split("\n"), undefined);
+  return orElse(() => readFileSync(path, "utf8").split(/\r?\n/), undefined);
 }

@@ -1,7 +1,7 @@
 /** Finds scenario files, reads them, and imports the registry of protocols and workloads. */
 
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join, relative, sep } from "node:path";
+import { basename, dirname, join, relative, sep } from "node:path";
 import { globSync } from "tinyglobby";
 import { TextDecoding } from "../check/formats/bytes.ts";
 import { FormatError } from "../check/formats/index.ts";
@@ -281,6 +281,8 @@ export interface RecordedDigest {
   readonly where: string;
   /** Beside a counterexample: the contents of its failure.json. */
   readonly failure?: unknown;
+  /** For a seed: the contents of the failure.json in the folder that the summary names. */
+  readonly report?: unknown;
 }
 
 /**
@@ -301,15 +303,21 @@ export function readRecorded(file: string, scenario: Scenario, seed: number, out
     | {
         readonly campaigns?: readonly {
           readonly scenario: { readonly name: string; readonly case?: string };
-          readonly failures: readonly { readonly seed: number; readonly foundDigest?: string; readonly unconfirmed?: true }[];
+          readonly failures: readonly {
+            readonly seed: number;
+            readonly foundDigest?: string;
+            readonly folder?: string;
+            readonly unconfirmed?: true;
+          }[];
         }[];
       }
     | undefined;
   const campaign = summary?.campaigns?.find(
     ({ scenario: { name, case: own } }) => name === scenario.name && own === scenario.case,
   );
-  const digest = campaign?.failures.find((failure) => failure.seed === seed && failure.unconfirmed !== true)?.foundDigest;
-  return digest === undefined ? undefined : { digest, where };
+  const found = campaign?.failures.find((failure) => failure.seed === seed && failure.unconfirmed !== true);
+  if (found?.foundDigest === undefined) return undefined;
+  return { digest: found.foundDigest, where, report: readJson(join(outDir, basename(String(found.folder)), "failure.json")) };
 }
 
 /** A file of the reports folder, as data; undefined when there is none, or it is no JSON: reports come and go. */

@@ -13,6 +13,7 @@ import type { ProgramMode } from "../hosts/maelstrom/prepare.ts";
 import { type OwnFiles, ownPath, textsOf } from "../scenario/index.ts";
 import type { PlatformApp } from "../scenario/servers/platform.ts";
 import { documentPaths, type ExportedModule, exportKey, programPaths, statedFormat } from "../scenario/user-files.ts";
+import { withLf } from "../text/line-ends.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { ExportError } from "./git-export.ts";
 import { buildAdvice, exportOldFile, oldVersionsIn } from "./old-versions.ts";
@@ -120,7 +121,7 @@ function hashesOf({ code, map }: Bundle): Pick<OwnFiles, "sha256" | "sourceHashe
 
 function hashOf(code: string): string {
   // The bundle imports seedquake by its address, which differs from one checkout to the next.
-  const portable = code.replaceAll(new URL("../../", import.meta.url).href, "");
+  const portable = withLf(code).replaceAll(new URL("../../", import.meta.url).href, "");
   return createHash("sha256").update(portable).digest("hex");
 }
 

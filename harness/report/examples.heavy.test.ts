@@ -1,5 +1,5 @@
 /**
- * The reports in reports/examples/, compared byte by byte except for `timing` and source line numbers. SEEDQUAKE_UPDATE=1 rewrites them: read the
+ * The reports in reports/examples/, compared byte by byte except for `timing`, `platform` and source line numbers. SEEDQUAKE_UPDATE=1 rewrites them: read the
  * difference before you commit it. The pages are not kept: their data has a golden file of its own, html/testing/page.golden.
  */
 
@@ -78,7 +78,10 @@ function files(folder: string): string[] {
 }
 
 function lessTiming(text: string): string {
-  return text.replace(/"timing": \{[^}]*\}/g, '"timing": {}').replace(/(\.ts):\d+/g, "$1");
+  return text
+    .replace(/\n *"platform": \{[^}]*\},/, "")
+    .replace(/"timing": \{[^}]*\}/g, '"timing": {}')
+    .replace(/(\.ts):\d+/g, "$1");
 }
 
 function report(name: string, text: string): string {

@@ -81,6 +81,14 @@ export interface Setting extends MissingPartSink {
   readonly maxLiveRuns?: number;
   /** The lowest level written to run.log. Default: "debug", which includes everything. */
   readonly logLevel?: LogLevel;
+  readonly platform?: Platform;
+}
+
+/** The computer that has made the runs, as `process.platform`, `process.arch` and `process.versions.node` name it. */
+export interface Platform {
+  readonly os: string;
+  readonly arch: string;
+  readonly node: string;
 }
 
 /** The script and the style of the HTML pages, each one text. Both are empty in a build that was made without them. */

@@ -4,6 +4,7 @@ import { createHash, randomBytes, scryptSync } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { isFile, isOutput, shownPath } from "../../project/inputs.ts";
 import type { Inputs } from "../../scenario/inputs.ts";
+import { withLf } from "../../text/line-ends.ts";
 
 /** A file may hold nothing but a password, so there is one slow, salted hash of all, and none of each. */
 export interface InputState {
@@ -18,9 +19,9 @@ const maxBytes = 2 ** 22;
 const maxNamed = 3;
 
 /** A file that cannot be read is reported by the run that needs it. */
-function contentsOf(file: string): Buffer | string {
+function contentsOf(file: string): string {
   try {
-    return readFileSync(file);
+    return withLf(readFileSync(file, "latin1"));
   } catch (error) {
     return String(Object(error).code);
   }
@@ -34,7 +35,8 @@ export function stateOf({ paths }: Inputs, salt = randomBytes(8).toString("hex")
   for (const name of new Set(files.map(({ path }) => shownPath(path)).sort())) {
     const { size, mtimeMs } = statSync(name);
     modifiedMs.set(name, mtimeMs);
-    contents.update(`${size}\0`).update(size > maxBytes ? "" : contentsOf(name));
+    const text = size > maxBytes ? "" : contentsOf(name);
+    contents.update(`${size > maxBytes ? size : text.length}\0`).update(text, "latin1");
   }
   const hash = scryptSync(contents.digest(), salt, 16, { cost: 2 ** 12 }).toString("hex");
   return { salt, hash, modifiedMs: Object.fromEntries(modifiedMs) };

@@ -9,6 +9,7 @@ import { catalogueFor, readScenarios } from "../../project/load.ts";
 import type { Run } from "../../run/run.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import type { Catalogue, Scenario } from "../../scenario/index.ts";
+import { withLf } from "../../text/line-ends.ts";
 import type { Executor } from "../executors/executor.ts";
 import { campaignKey, withoutHash } from "../journal/journal.ts";
 import { describeTransfer, findImageMismatch, listImages } from "../servers/journal/images.ts";
@@ -22,7 +23,10 @@ const bundle = fileURLToPath(new URL("../../../bundle/seedquake.js", import.meta
 
 /** Git may change the ends of lines. */
 function hashOf(file: string): string {
-  return createHash("sha256").update(readFileSync(file, "latin1").replaceAll("\r\n", "\n")).digest("hex").slice(0, 12);
+  return createHash("sha256")
+    .update(withLf(readFileSync(file, "latin1")))
+    .digest("hex")
+    .slice(0, 12);
 }
 
 function packagesAbove(folder: string): string {

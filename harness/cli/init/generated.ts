@@ -3,13 +3,14 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { withLf } from "../../text/line-ends.ts";
 import type { Search } from "./search.ts";
 
 const mark =
   /^(?:\/\/|#|--) Written by `seedquake init`, which replaces this file only while it is unchanged \(([\da-f]{8})\)\.\r?\n/m;
 
 /** Git may convert the line ends. */
-const checksumOf = (text: string): string => createHash("sha256").update(text.replaceAll("\r\n", "\n")).digest("hex").slice(0, 8);
+const checksumOf = (text: string): string => createHash("sha256").update(withLf(text)).digest("hex").slice(0, 8);
 
 /** Whether `init` wrote the file with this text, whatever became of it afterwards. */
 export const isFromInit = (text: string): boolean => mark.test(text);

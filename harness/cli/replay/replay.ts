@@ -39,6 +39,7 @@ import type { Remark } from "../../sim/model/remarks.ts";
 import { type Add, registry } from "../command.ts";
 import { loadNamed, requireRepeating, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, futuresOption, logLevelOption, outOption, strategyOption, withStrategy } from "../options.ts";
+import { platformHint } from "../platform.ts";
 import { findRaceFile } from "../race/race-file.ts";
 import { withReportsFolder } from "../reports-folder.ts";
 import { saveRegression } from "../run/save.ts";
@@ -329,7 +330,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       const executables =
         bare.inputs !== undefined && scenario.inputs === undefined ? "an executable or a file that it reads, " : "";
       complain(
-        `${other}: ${violation === undefined ? "if you have fixed the bug, confirm that with `seedquake run`; " : ""}your code, ${executables}the scenario, seedquake or the Node.js version has changed (apps run on Node's built-in modules; this is ${process.version}); a counterexample.yaml keeps its plan despite such changes`,
+        `${other}: ${violation === undefined ? "if you have fixed the bug, confirm that with `seedquake run`; " : ""}your code, ${executables}the scenario, seedquake or the Node.js version has changed (apps run on Node's built-in modules; this is ${process.version}); a counterexample.yaml keeps its plan despite such changes${platformHint(recorded.failure ?? recorded.report)}`,
         "other-digest",
       );
       return exit.undecided;

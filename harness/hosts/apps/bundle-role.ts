@@ -20,6 +20,7 @@ import {
   toSimulatedPath,
 } from "../nodejs/modules/bundle.ts";
 import { listRoleFiles } from "../nodejs/modules/role-files.ts";
+import { readCode } from "../nodejs/modules/sources.ts";
 import type { BundledRole } from "../simulated-databases/service.ts";
 import type { HostedRole } from "./hosted-app.ts";
 
@@ -117,7 +118,9 @@ function noEntry(role: string, entry: string, path: string, root: string): strin
 /** Packs the initial disk contents into a separate file, because WebAssembly can make them too large for a module. */
 export function packFiles(paths: readonly string[], root: string, empty: StartFiles, keepsModes = false): Bundle<Buffer> {
   const modeOf = (path: string): [mode?: number] => (keepsModes ? [modeOfCopy(statSync(path))] : []);
-  const copies = paths.map((path) => [toSimulatedPath(path, root), readFileSync(path), ...modeOf(path)] as const);
+  // The files of Linux servers keep their bytes as well as their modes.
+  const read = (path: string): Buffer => (keepsModes ? readFileSync(path) : readCode(path));
+  const copies = paths.map((path) => [toSimulatedPath(path, root), read(path), ...modeOf(path)] as const);
   const text = encodeFiles([...empty, ...copies]);
   return { name: `${createHash("sha256").update(text).digest("hex").slice(0, 16)}.files`, text };
 }

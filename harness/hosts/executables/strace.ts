@@ -1,6 +1,6 @@
 /** Describes system calls in the manner of strace(1). */
 
-import { constants } from "node:os";
+import { errno } from "../machine/linux-numbers.ts";
 import { decodeText } from "../syscalls/abi/text.ts";
 import { Failure } from "../syscalls/failure.ts";
 import type { Blocked } from "../syscalls/task.ts";
@@ -9,8 +9,7 @@ import type { Call, Thread } from "./tasks/tasks.ts";
 const takesPathFirst = /^(?:open|creat|l?stat|statfs|access|readlink|mkdir|rmdir|unlink|rename|chdir|chmod|truncate)$/;
 const takesPathSecond = /^(?:openat|newfstatat|statx|faccessat2?|readlinkat|mkdirat|unlinkat|renameat2?)$/;
 
-const nameOfError = (error: number): string =>
-  Object.entries(constants.errno).find(([, one]) => one === error)?.[0] ?? `error ${error}`;
+const nameOfError = (error: number): string => Object.entries(errno).find(([, one]) => one === error)?.[0] ?? `error ${error}`;
 
 function pathOf(thread: Thread, { entry: { name }, args }: Call): string {
   if (name === "execve") return ` ${thread.process.argv.join(" ")}`;

@@ -6,8 +6,8 @@
 import crypto from "node:crypto";
 import process from "node:process";
 import zlib from "node:zlib";
+import { localMethods } from "../../sim/contract/locale.ts";
 import { type AppProcess, currentProcess } from "./app-process.ts";
-import { localMethods } from "./builtins/date.ts";
 import { closeParsers } from "./builtins/parsers.ts";
 import { compileHere, webAssembly } from "./builtins/webassembly.ts";
 import { zlibStreams } from "./builtins/zlib.ts";

@@ -1,11 +1,11 @@
 /** How a system call fails. */
 
-import { constants } from "node:os";
 import { DiskError } from "../../protocol.ts";
 import { FileError } from "../machine/disk/file-error.ts";
+import { errno } from "../machine/linux-numbers.ts";
 
 /** Node.js lacks some. */
-const errorNumbers = { ...constants.errno, ESOCKTNOSUPPORT: 94 };
+const errorNumbers = { ...errno, ESOCKTNOSUPPORT: 94 };
 
 export type ErrorName = keyof typeof errorNumbers;
 
@@ -22,7 +22,6 @@ export function fail(code: ErrorName): never {
   throw new Failure(code);
 }
 
-/** The simulation runs only on Linux, so these are the numbers that the program expects. */
 export const errorNumber = (code: ErrorName): number => errorNumbers[code];
 
 /** The error that the program gets for what a handler has thrown. Undefined for anything else, which must not reach the program. */

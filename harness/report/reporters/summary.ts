@@ -194,6 +194,7 @@ export const failureFile: RunFile = {
         schemaVersion,
         scenario: scenarioFields(reported.origin),
         ...failureFields(failure, reported, setting),
+        platform: setting.platform,
         run: { events, messages, operations, settledUs, effects, goals, metrics },
       },
       2,

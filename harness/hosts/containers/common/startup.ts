@@ -1,11 +1,11 @@
 /** Merges what a platform says about a container's process with the settings of its image, as container engines do. */
 
 import { readFileSync } from "node:fs";
-import { constants } from "node:os";
 import type { ImageSettings, ListedImage } from "../../images/archive.ts";
 import { ImageError, quoted } from "../../images/error.ts";
 import type { FileTree } from "../../images/file-tree.ts";
 import { realFileOf } from "../../images/store.ts";
+import { signals } from "../../machine/linux-numbers.ts";
 import { SIGRTMAX } from "../../syscalls/abi/signals.ts";
 import { type Credentials, credentialsFor } from "../../syscalls/container.ts";
 import type { Startup } from "./spec.ts";
@@ -60,7 +60,7 @@ export function accountOf(own: ProcessSettings, image: ListedImage, tree: FileTr
 
 function stopSignalOf({ name, stopSignal }: ProcessSettings, settings: ImageSettings): number {
   const written = (stopSignal || settings.StopSignal || "TERM").toUpperCase().replace(/^SIG/, "");
-  const number = Number(Object(constants.signals)[`SIG${written}`] ?? written);
+  const number = Number(Object(signals)[`SIG${written}`] ?? written);
   if (Number.isInteger(number) && number > 0 && number <= SIGRTMAX) return number;
   throw new ImageError(`expected a signal such as SIGINT or a number as the stop signal of ${name}, found ${quoted(written)}`);
 }

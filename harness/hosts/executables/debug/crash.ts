@@ -1,12 +1,12 @@
 /** Describes the crashes of a machine's programs, and logs their stacks. */
 
-import { constants } from "node:os";
 import { basename } from "node:path/posix";
 import type { CallStack, StackFrame } from "../../../sim/servers/activity.ts";
 import { shortened } from "../../../text/data.ts";
 import { parseLogLine } from "../../../text/log-lines.ts";
 import { remark } from "../../machine/activity.ts";
 import type { Crash } from "../../machine/crash.ts";
+import { signals } from "../../machine/linux-numbers.ts";
 import { formOf, lastLineIn, type PrintedLine, readCrash } from "../../machine/printed.ts";
 import { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGPIPE, SIGSEGV, SIGSYS, SIGTRAP } from "../../syscalls/abi/signals.ts";
 import { FailedCalls } from "../../syscalls/exits/failed-calls.ts";
@@ -37,7 +37,7 @@ const assertionMessage = /\bassert(?:ion)?\b.*\bfail|\bfailed assert|\bcheck fai
 type Calls = ReturnType<FailedCalls["explain"]>;
 
 export const nameOfSignal = (signal: number): string =>
-  Object.entries(constants.signals).find(([, number]) => number === signal)?.[0] ?? `signal ${signal}`;
+  Object.entries(signals).find(([, number]) => number === signal)?.[0] ?? `signal ${signal}`;
 
 const isOutsideRuntime = ({ isLibrary, isDependency }: StackFrame): boolean => isLibrary !== true || isDependency === true;
 

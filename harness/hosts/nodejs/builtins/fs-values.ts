@@ -1,14 +1,13 @@
 /** The values that node:fs takes and returns: paths, flags, bytes, errors, stats. */
 
 import fs from "node:fs";
-import { fileURLToPath } from "node:url";
-import { getSystemErrorMap } from "node:util";
 import type { Files } from "../../machine/disk/files.ts";
 import type { Entry } from "../../machine/disk/image.ts";
+import { fileConstants as constants, systemErrors } from "../../machine/linux-numbers.ts";
 import { wrongType, wrongValue } from "./arguments.ts";
+import { fileURLToPath } from "./url.ts";
 
-const { constants } = fs;
-const described = new Map([...getSystemErrorMap()].map(([errno, [code, text]]) => [code, { errno, text }]));
+const described = new Map([...systemErrors].map(([errno, [code, text]]) => [code, { errno, text }]));
 
 /** As Node words it: "ENOENT: no such file or directory, open '/data/count'". */
 export function fileError(code: string, syscall: string, path?: string, dest?: string): Error {

@@ -3,6 +3,7 @@
 import { EventEmitter } from "node:events";
 import fs from "node:fs";
 import { callbackify, promisify } from "node:util";
+import { fileConstants } from "../../machine/linux-numbers.ts";
 import type { AppProcess } from "../app-process.ts";
 import { notice } from "../diagnostics/notices.ts";
 import { checkFunction } from "./arguments.ts";
@@ -28,7 +29,7 @@ const onDescriptor = /^(?:f(?:sync|datasync|stat|truncate|chmod|chown|utimes)|cl
 
 export function makeFs(proc: AppProcess): { module(): Module; readonly promises: Module } {
   const calls = makeFileCalls(proc);
-  const promises: Module = { constants: fs.constants };
+  const promises: Module = { constants: fileConstants };
   const promised: AsyncCall = (name, ...given) =>
     new Promise((resolve, reject) => {
       const args = name === "read" ? readArguments(given) : given;
@@ -128,7 +129,7 @@ export function makeFs(proc: AppProcess): { module(): Module; readonly promises:
       openAsBlob: async (path: PathLike, options?: object) => new Blob([calls.readFile(path)], options),
     });
     refuseRest(fs, module);
-    return like(fs, module);
+    return like(fs, { ...module, constants: fileConstants });
   }
   return { module: exported, promises };
 }

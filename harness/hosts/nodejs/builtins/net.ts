@@ -5,8 +5,8 @@
 
 import net from "node:net";
 import { Duplex } from "node:stream";
-import { getSystemErrorMap } from "node:util";
 import { isLoopback, isOfService, roleFor } from "../../common/hosts.ts";
+import { systemErrors } from "../../machine/linux-numbers.ts";
 import type { SocketEnd } from "../../machine/network/connection.ts";
 import type { Connection } from "../../machine/network/tcp.ts";
 import { isMutated } from "../acts.ts";
@@ -28,7 +28,7 @@ function afterMicrotasks(run: () => void): void {
 }
 
 const loopback = "127.0.0.1";
-const numbers = new Map([...getSystemErrorMap()].map(([errno, [code]]) => [code, errno]));
+const numbers = new Map([...systemErrors].map(([errno, [code]]) => [code, errno]));
 
 /** An error as a system call of a socket gives it: "connect ECONNREFUSED 10.0.0.1:3000". */
 export function socketError(code: string, syscall: string, address?: string, port?: number | string): Error {

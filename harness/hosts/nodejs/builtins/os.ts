@@ -1,13 +1,23 @@
 /** Implements node:os. It describes the same small machine wherever the simulation runs. */
 
+import crypto from "node:crypto";
 import os from "node:os";
+import { dlopen, errno, fileConstants, signals } from "../../machine/linux-numbers.ts";
 import type { AppProcess } from "../app-process.ts";
 import { like } from "./like.ts";
+
+/** node:constants, which old packages use. */
+export function makeConstants(): object {
+  return { ...dlopen, ...errno, ...os.constants.priority, ...signals, ...fileConstants, ...crypto.constants };
+}
 
 export function makeOs(proc: AppProcess): Record<string, unknown> {
   const { host } = proc;
   const cpu = { model: "simulated", speed: 1000, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } };
   return like(os, {
+    EOL: "\n",
+    devNull: "/dev/null",
+    constants: { ...os.constants, dlopen, errno, signals },
     hostname: () => host.id,
     cpus: () => [cpu],
     availableParallelism: () => 1,

@@ -32,6 +32,13 @@ const emitting = [
   "getMaxListeners",
 ] as const;
 
+const refusedCalls = Object.fromEntries(
+  ["setuid", "setgid", "seteuid", "setegid", "setgroups", "initgroups", "_linkedBinding", "execve"].map((name) => [
+    name,
+    () => refuse(`process.${name} would reach out of the simulated process; leave the call out in the test`),
+  ]),
+);
+
 function readVariable(all: object, name: string | symbol): unknown {
   if (typeof name === "string" && !(name in all))
     observe(() => ({ kind: "unset-variable", name, isOwn: packagesNow().length === 0 }));
@@ -88,8 +95,6 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
     if (code !== undefined) deprecated.add(code);
   };
   const memory = { rss: 5e7, heapTotal: 2e7, heapUsed: 1e7, external: 1e6, arrayBuffers: 1e5 };
-  const refused = (name: string) => () =>
-    refuse(`process.${name} would reach out of the simulated process; leave the call out in the test`);
   const env = new Proxy<Record<string, string>>(
     { ...proc.env },
     {
@@ -140,6 +145,7 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
     geteuid: () => 1000,
     getgid: () => 1000,
     getegid: () => 1000,
+    getgroups: () => [1000],
     send: undefined,
     connected: false,
     constrainedMemory: () => 0,
@@ -155,11 +161,8 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
       if (listener !== null) bus.on("uncaughtException", listener);
     },
     report: undefined,
-    setuid: refused("setuid"),
-    setgid: refused("setgid"),
-    _linkedBinding: refused("_linkedBinding"),
+    ...refusedCalls,
     dlopen: (_module: unknown, file: string) => refuseAddOn(file),
-    execve: refused("execve"),
     _getActiveHandles: () => [],
     _getActiveRequests: () => [],
     mainModule: undefined,

@@ -12,7 +12,7 @@ import { reportPaths } from "../../common/inputs.ts";
 import { type Outline, OutlineCache, outlineOf, type Trait, wayOf } from "./outline.ts";
 import { isInPackage, splitName } from "./resolve.ts";
 import { codeOfProject, filesOfPackages } from "./shown.ts";
-import { isProvided, type Packed, Sources } from "./sources.ts";
+import { isProvided, type Packed, readCode, Sources } from "./sources.ts";
 import { statelessPackages } from "./stateless.ts";
 
 export { toSimulatedPath } from "./sources.ts";
@@ -66,7 +66,7 @@ export class MissingEntry extends BundleError {}
 /** `entry`: the path of the program's first file, or the name of a package. @throws BundleError */
 export async function bundleProgram(entry: string, options: BundleOptions): Promise<ProgramBundle> {
   const { from, modules = [], replace = {} } = options;
-  const root = realpathSync(options.root);
+  const root = realpathSync.native(options.root);
   const sources = new Sources({ root, replace, sources: {}, packageFiles: {}, links: {} });
   const find = (name: string): string | undefined => sources.resolver.find(name, join(resolve(from), "app.ts"), "import");
   const file = sources.resolver.findEntry(entry, join(resolve(from), "app.ts"), "import");
@@ -116,8 +116,7 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
   for (const [path, outline] of outlines) hash.update(`${path}\0${outline.hash}`);
   // A module that is imported by a computed name may be missing from the bundle. So the hash then covers all code of the project.
   if (!own && all().some((one) => !isInPackage(one.file) && one.traits.includes("computes a name")))
-    for (const one of codeOfProject(root, [file, resolve(from)]))
-      hash.update(`${sources.pathOf(one)}\0`).update(readFileSync(one));
+    for (const one of codeOfProject(root, [file, resolve(from)])) hash.update(`${sources.pathOf(one)}\0`).update(readCode(one));
   const usesFiles = all().some(({ names }) => names.some(([name]) => /^(?:node:)?fs(?:\/promises)?$/.test(name)));
   const shown = [...ofProject, ...filesOfPackages(all())];
   return { name: `${hash.digest("hex").slice(0, 16)}.code.json`, text: JSON.stringify(packed), entry: file, shown, usesFiles };

@@ -5,10 +5,10 @@
 
 import { builtinModules, isBuiltin, SourceMap } from "node:module";
 import { posix } from "node:path";
-import { fileURLToPath } from "node:url";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { refuseAddOn } from "../add-ons/refusal.ts";
 import type { AppProcess } from "../app-process.ts";
+import { fileURLToPath } from "../builtins/url.ts";
 import { coverageRecorder } from "../coverage/recorder.ts";
 import { noteUnresolved } from "../diagnostics/missing-package.ts";
 import { notice } from "../diagnostics/notices.ts";

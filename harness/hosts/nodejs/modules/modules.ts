@@ -7,6 +7,7 @@ import channels from "node:diagnostics_channel";
 import { createRequire } from "node:module";
 import util from "node:util";
 import v8 from "node:v8";
+import { systemErrorName, systemErrors } from "../../machine/linux-numbers.ts";
 import { makeStandIn } from "../add-ons/stand-ins.ts";
 import type { AppProcess } from "../app-process.ts";
 import { makeCrypto } from "../builtins/crypto.ts";
@@ -16,18 +17,19 @@ import { makeFs } from "../builtins/fs.ts";
 import { type HttpModule, makeHttp } from "../builtins/http.ts";
 import { like } from "../builtins/like.ts";
 import { makeNet } from "../builtins/net.ts";
-import { makeOs } from "../builtins/os.ts";
+import { makeConstants, makeOs } from "../builtins/os.ts";
 import { makeRefused } from "../builtins/refused.ts";
 import { makeHttps, makeTls } from "../builtins/tls.ts";
+import { makeUrl } from "../builtins/url.ts";
 import { makeVm } from "../builtins/vm.ts";
 import { makeZlib } from "../builtins/zlib.ts";
 import { afterRun, watchShared } from "../leftovers.ts";
 
 const nodeRequire = createRequire(import.meta.url);
 
-/** Builtins that are passed through unchanged, because they use no time, randomness, network or disk. */
+/** Builtins that are passed through unchanged, because they use no time, randomness, network or disk, and are alike on all systems. */
 const passed =
-  /^(?:assert|buffer|constants|events|path|punycode|querystring|readline|stream|_stream_(?!wrap)\w+|string_decoder|sys|url|util\/types)(?:\/|$)/;
+  /^(?:assert|buffer|events|punycode|querystring|readline|stream|_stream_(?!wrap)\w+|string_decoder|path\/\w+|util\/types)(?:\/|$)/;
 
 type Loaders = Readonly<Record<string, () => unknown>>;
 
@@ -56,13 +58,11 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
     http: () => http().module,
     https: () => makeHttps(http(), tls()),
     tls: () => tls().module,
-    util: () =>
-      like(util, {
-        // Node's own would warn on the real terminal, once for each simulated process.
-        deprecate: (old: unknown) => old,
-        parseArgs: (config?: util.ParseArgsConfig) =>
-          util.parseArgs({ ...config, args: config?.args ?? (proc.globals["process"] as NodeJS.Process).argv.slice(2) }),
-      }),
+    util: () => makeUtil(proc),
+    sys: () => builtin("util"),
+    path: () => builtin("path/posix"),
+    url: makeUrl,
+    constants: makeConstants,
     fs: () => fs().module(),
     "fs/promises": () => fs().promises,
     crypto: () => crypto().module(),
@@ -101,6 +101,19 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
   };
 
   return { builtin, http, webCrypto: () => crypto().web };
+}
+
+function makeUtil(proc: AppProcess): object {
+  const messageOf = (number: number): string => systemErrors.get(number)?.[1] ?? systemErrorName(number);
+  return like(util, {
+    // Node's own would warn on the real terminal, once for each simulated process.
+    deprecate: (old: unknown) => old,
+    parseArgs: (config?: util.ParseArgsConfig) =>
+      util.parseArgs({ ...config, args: config?.args ?? (proc.globals["process"] as NodeJS.Process).argv.slice(2) }),
+    getSystemErrorMap: () => new Map(systemErrors),
+    getSystemErrorName: systemErrorName,
+    ...("getSystemErrorMessage" in util && { getSystemErrorMessage: messageOf }),
+  });
 }
 
 /** The SDK of Stripe asks for the name of the system before its first request. Every other command is refused. */

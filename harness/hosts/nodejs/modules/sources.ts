@@ -8,6 +8,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { withLf } from "../../../text/line-ends.ts";
 import { hasStandIn, withStandIns } from "../add-ons/rewrites.ts";
 import { withoutAlias } from "./aliases.ts";
 import { type Outline, type OutlineCache, outlineOf } from "./outline.ts";
@@ -141,9 +142,16 @@ export function toSimulatedPath(path: string, root: string): string {
   return `/app/${inside}`;
 }
 
+/** A file's bytes. The project's own scripts and JSON get LF, which means the same in them, so that every checkout gives the same run. */
+export function readCode(file: string): Buffer {
+  const bytes = readFileSync(file);
+  const isConverted = /\.(?:[cm]?[jt]sx?|json)$/.test(file) && !isInPackage(file) && bytes.includes("\r\n");
+  return isConverted ? Buffer.from(withLf(bytes.toString("latin1")), "latin1") : bytes;
+}
+
 /** A package is known by its folder, or else by the name in its package.json. */
 function readWithStandIns(file: string): string {
-  const text = readFileSync(file, "utf8");
+  const text = readCode(file).toString();
   const changed = withStandIns(file, text);
   return changed === text ? withStandIns(withoutAlias(file.replaceAll("\\", "/")), text) : changed;
 }

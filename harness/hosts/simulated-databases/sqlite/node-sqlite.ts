@@ -1,7 +1,7 @@
 /** node:sqlite as Node 24 has it, on every version of Node. */
 
-import { fileURLToPath } from "node:url";
 import type { AppProcess } from "../../nodejs/app-process.ts";
+import { fileURLToPath } from "../../nodejs/builtins/url.ts";
 import { Connection, converting, type Prepared, recordOf } from "./connection.ts";
 import { beginCopy, failureOf } from "./copies.ts";
 import { bytesOfView, engineOf, type Failure, fitsInteger, openFlags, type SqliteValue } from "./engine.ts";

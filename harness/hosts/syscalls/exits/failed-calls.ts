@@ -1,8 +1,8 @@
 /** Remembers the system calls that have failed because of the disk or of another server. They may explain why a process stops. */
 
-import { getSystemErrorName } from "node:util";
 import type { NodeId } from "../../../protocol.ts";
 import { DiskErrors } from "../../machine/disk/disk-errors.ts";
+import { systemErrorName } from "../../machine/linux-numbers.ts";
 import type { Exit, PeerError } from "../../machine/process.ts";
 import { isDiskError } from "../dispatch.ts";
 import { errorNumber } from "../failure.ts";
@@ -69,9 +69,7 @@ export class FailedCalls {
       this.failed = { name, file: task.descriptors.find(args[0]) };
       own.onFailure(nowMs);
       this.disk.onFailure(nowMs);
-      this.lastDiskError = isShort
-        ? `a full disk cut ${name} short`
-        : `${name} failed with ${getSystemErrorName(result as number)}`;
+      this.lastDiskError = isShort ? `a full disk cut ${name} short` : `${name} failed with ${systemErrorName(result as number)}`;
     } else if (syncCalls.has(name) || this.repeatsFailedCall(task, name, args[0], result)) {
       this.disk.onSuccess(nowMs);
       this.diskByProcess.get(task.process)?.onSuccess(nowMs);
