@@ -71,6 +71,9 @@ const selectedGroups = groups
   .map((group) => select(group, "SEEDQUAKE_AREA", areas, areaOf))
   .map((group) => select(group, "SEEDQUAKE_PART", partNames, (file) => partOf(file, parts)));
 
+// The package's scripts set this variable through an option, because cmd and sh have no common syntax for it.
+if (process.argv.join(" ").includes(" --mode update")) process.env["SEEDQUAKE_UPDATE"] = "1";
+
 const plugins = [constantImports(import.meta.dirname)];
 
 export default defineConfig({

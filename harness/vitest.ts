@@ -200,16 +200,17 @@ expect.extend({
   },
 });
 
-interface LinearizableMatcher<R> {
+interface LinearizableMatcher {
   /**
    * Whether an ordering that respects real time explains every result. Takes a HistoryRecorder, or events in Jepsen's words; the model is one
    * of ours by name, or one's own.
    */
-  toBeLinearizable(model: string | Model, options?: LinearizableOptions): R;
+  toBeLinearizable(model: string | Model, options?: LinearizableOptions): void;
 }
 
 declare module "vitest" {
-  interface Matchers<T> extends LinearizableMatcher<T> {}
+  // Its type parameters differ between the versions of vitest. All have defaults, so they can be left out.
+  interface Matchers extends LinearizableMatcher {}
 }
 
 export { type Asked, DidNotHappen, type HistoryEvent, HistoryRecorder, type OpenOperation } from "./check/recorder.ts";

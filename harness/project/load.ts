@@ -113,7 +113,7 @@ export function findScenarioFiles(paths: readonly string[]): string[] {
           caseSensitiveMatch: false,
         }).map((file) => join(path, file))
       : /[*?[{]/.test(path)
-        ? globSync(path, { absolute: false, expandDirectories: false })
+        ? globSync(path.replaceAll(sep, "/"), { absolute: false, expandDirectories: false })
         : [];
     if (files.length === 0) {
       throw new LoadError(

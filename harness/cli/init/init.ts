@@ -1,19 +1,8 @@
 /** seedquake init: writes a small project, or adds what an existing one lacks, and prints the next steps. */
 
-import { spawnSync } from "node:child_process";
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { argument } from "../../report/words/names.ts";
@@ -35,6 +24,8 @@ import { initKubernetes } from "./kubernetes/init-kubernetes.ts";
 import { isChart, kubernetesInputsOf } from "./kubernetes/inputs.ts";
 import { findDatabases, unsimulatedServices } from "./live/databases.ts";
 import { initCommand, initLiveNode } from "./live/init-live.ts";
+import { forLinuxServers } from "./other-platform.ts";
+import { writeTarball } from "./pack.ts";
 import { type Folder, planProject, projectName, withAdditions } from "./project.ts";
 import { type Search, searchBriefly } from "./search.ts";
 import { findServer, namedServer } from "./server.ts";
@@ -166,13 +157,13 @@ interface Result {
 /** Adds the files for the server with this entry, and changes nothing else. @throws UsageError */
 async function setUpNamed(entries: readonly string[], folder: string, limits: TimeLimits): Promise<Result> {
   const inputs = kubernetesInputsOf(folder, entries);
-  if (inputs !== undefined) return initKubernetes(inputs, storeOptionsOf(folder, limits));
-  if (entries.every(isYaml)) return initCompose(entries, storeOptionsOf(folder, limits));
+  if (inputs !== undefined) return forLinuxServers(await initKubernetes(inputs, storeOptionsOf(folder, limits)));
+  if (entries.every(isYaml)) return forLinuxServers(await initCompose(entries, storeOptionsOf(folder, limits)));
   if (entries.length > 1)
     throw new UsageError("--app can be repeated only for compose files, manifests, or a chart and its values", "init");
   const entry = entries[0]!;
   const executable = initNamedExecutable(folder, entry);
-  if (executable !== undefined) return executable;
+  if (executable !== undefined) return forLinuxServers(executable);
   const isFolder = statSync(resolve(folder, entry), { throwIfNoEntry: false })?.isDirectory() === true;
   // In a Go module, what is no path may be the import path of a tool.
   if (
@@ -221,7 +212,7 @@ async function setUp(
     const isNew = !existsSync(join(target, "package.json"));
     const base = isNew ? undefined : readCodebase(target);
     const hasPackage = from === undefined && base !== undefined && base.uses(ourPackage.name).length > 0;
-    const packed = hasPackage ? "" : provideTarball(from ?? fileURLToPath(packageFolder), staging);
+    const packed = hasPackage ? "" : await provideTarball(from ?? fileURLToPath(packageFolder), staging);
     // It lies in the project, so that the project can be installed wherever it goes.
     const tarball = `vendor/${packed}`;
     const server = base && findServer(folder, base);
@@ -280,7 +271,7 @@ async function setUpOtherKind(folder: string, from: string | undefined, options:
   if (isGoProject(folder)) return withComposeNote(folder, await initGo(folder));
   const isForeign = existsSync(folder) && !existsSync(join(folder, "package.json"));
   const built = isForeign ? initBuiltProgram(folder) : undefined;
-  if (built !== undefined) return withComposeNote(folder, built);
+  if (built !== undefined) return withComposeNote(folder, forLinuxServers(built));
   const others = isForeign ? serversWithoutPackage(folder) : [];
   if (others.length > 0)
     return withComposeNote(folder, {
@@ -289,9 +280,10 @@ async function setUpOtherKind(folder: string, from: string | undefined, options:
       hasFailed: true,
     });
   const composeFile = findComposeFile(folder);
-  if (composeFile !== undefined && from === undefined && !hasOtherSubject(folder)) return initCompose([composeFile], options);
+  if (composeFile !== undefined && from === undefined && !hasOtherSubject(folder))
+    return forLinuxServers(await initCompose([composeFile], options));
   if (isChart(folder) && from === undefined && !hasOtherSubject(folder))
-    return initKubernetes({ chart: resolve(folder) }, options);
+    return forLinuxServers(await initKubernetes({ chart: resolve(folder) }, options));
   return undefined;
 }
 
@@ -360,7 +352,7 @@ function isBelowRepository(folder: string): boolean {
 }
 
 /** Puts the package as a tarball into `into`; returns the tarball's name. */
-function provideTarball(from: string, into: string): string {
+async function provideTarball(from: string, into: string): Promise<string> {
   const stat = statSync(from, { throwIfNoEntry: false });
   const wanted = `--package ${from}: expected a tarball of ${ourPackage.name}, or a folder with it`;
   if (stat === undefined) throw new UsageError(`${wanted}, found nothing`, "init");
@@ -376,24 +368,13 @@ function containsSeedquake(bytes: Buffer): boolean {
 }
 
 /** Packs a folder as it is: nothing is built, so that nothing else is needed. */
-function pack(folder: string, into: string, wanted: string): string {
+function pack(folder: string, into: string, wanted: string): Promise<string> {
   const name = nameOf(join(folder, "package.json"));
   if (name !== ourPackage.name)
     throw new UsageError(`${wanted}, found ${name === undefined ? "no package in it" : `the package ${name}`}`, "init");
   if (!existsSync(join(folder, "schema.json")))
     throw new UsageError(`${wanted}, found one that is not built; run \`npm run build\` there first`, "init");
-  const args = ["pack", "--ignore-scripts", "--silent", "--pack-destination", into];
-  // On Windows npm is a script of the shell.
-  const { status, stderr, error } = spawnSync("npm", args, {
-    cwd: folder,
-    encoding: "utf8",
-    shell: process.platform === "win32",
-  });
-  if (status !== 0) {
-    const why = error === undefined ? stderr.trim() : error.message;
-    throw new UsageError(`--package ${folder}: \`npm pack\` failed there (${why}); pass a tarball instead`, "init");
-  }
-  return readdirSync(into)[0]!;
+  return writeTarball(folder, into);
 }
 
 function nameOf(file: string): string | undefined {
@@ -412,6 +393,9 @@ const lastSteps = {
   time: "npx seedquake init --time 10m   # continues with more time",
 };
 
+/** Neither cmd nor an interactive zsh, the shell of macOS, knows comments. */
+const withoutComment = (step: string): string => (process.platform === "linux" ? step : step.replace(/ +#.*/, ""));
+
 function lastStepOf(app: Written | undefined, hasServer: boolean, hasExample: boolean): keyof typeof lastSteps | undefined {
   if (!hasServer || app?.isRunnable === true) return hasExample ? "example" : app?.isLive === true ? "live" : "run";
   return app && (app.needsTime === true ? "time" : "init");
@@ -429,9 +413,9 @@ function nextSteps(
   const way = relative(process.cwd(), target);
   const steps = [
     ...(installs ? ["npm install"] : []),
-    ...(last === undefined ? [] : [lastSteps[last]]),
+    ...(last === undefined ? [] : [withoutComment(lastSteps[last])]),
     ...(isNew ? ["npm test"] : []),
   ];
-  const cd = way === "" ? [] : [`cd ${/\s/.test(way) ? JSON.stringify(way) : way}`];
+  const cd = way === "" ? [] : [`cd ${argument(way.replaceAll(sep, "/"))}`];
   return steps.length === 0 ? [] : ["next", ...[...cd, ...steps].map((step) => `  ${step}`)];
 }

@@ -5,7 +5,7 @@ import type { Campaign, Failure } from "../../campaign/campaign.ts";
 import { codeOf } from "../../campaign/verdict.ts";
 import { describeCoverage } from "../../check/coverage.ts";
 import { type ReportedRun, reportedFailures } from "../../report/reported-run.ts";
-import { shellQuote } from "../../report/words/names.ts";
+import { posixQuote } from "../../report/words/names.ts";
 import { MetricsTotals } from "../../run/metrics/totals.ts";
 import { nameOf } from "../../web/races/call.ts";
 import { conflictingStatementsOf } from "../../web/test-suites/causes.ts";
@@ -21,7 +21,7 @@ import { appNode, digestOf, tracedRunOf } from "./traced-run.ts";
 export const campaignName = "race";
 const maxNameLength = 80;
 
-export const commandLineOf = ({ command }: Invocation): string => command.map(shellQuote).join(" ");
+export const commandLineOf = ({ command }: Invocation): string => command.map(posixQuote).join(" ");
 
 /** "POST /orders/{id}/pay" -> "POST-orders-id-pay", with the check if that is not the usual one. A long path loses its start, and gets a hash. */
 export function fileNameOf({ violation: { check, code }, race }: SuiteFinding): string {

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { InvalidArgumentError, Option } from "commander";
 import { inFolder } from "../../report/index.ts";
-import { shellQuote } from "../../report/words/names.ts";
+import { posixQuote } from "../../report/words/names.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { Add } from "../command.ts";
 import { duration, outOption } from "../options.ts";
@@ -103,7 +103,7 @@ function invocationOf(command: readonly string[], flags: RaceFlags): Invocation 
     );
   if (/\s/.test(program) && !existsSync(program))
     throw new UsageError(
-      `"${program}": expected a program and its arguments as separate words; remove the quotes, or write -- sh -c ${shellQuote(program)}`,
+      `"${program}": expected a program and its arguments as separate words; remove the quotes, or write -- sh -c ${posixQuote(program)}`,
       "test-command",
     );
   const { setup, start, isolation, host: hosts = [], env = [], skip = [], ignore = [], failOn = [] } = flags;

@@ -47,6 +47,7 @@ interface BuildGroupFlags extends Choice {
   readonly seed?: number;
   readonly runs?: number;
   readonly live?: boolean;
+  readonly failOnSkip?: boolean;
   readonly suggest?: boolean;
   readonly strategy?: StrategyName;
 }
@@ -62,6 +63,8 @@ export class BuildGroups {
   private readonly opened: Opened;
   private readonly flags: BuildGroupFlags;
   private readonly note: (line: string) => void;
+  /** By the reason for a skip: the first file that had it. */
+  private readonly firstSkips = new Map<string, string>();
 
   constructor(opened: Opened, flags: BuildGroupFlags, note: (line: string) => void) {
     this.opened = opened;
@@ -168,10 +171,10 @@ export class BuildGroups {
 
   /** Sets aside the scenarios that cannot run here, and says so. */
   private admit({ scenarios: selected, catalogue, inputs }: LoadedBuildGroup): PreparedBuildGroup {
-    const { live, strategy, suggest } = this.flags;
-    const { runnable, skipped } = withoutSkipped(selected, catalogue, live === true, this.opened.names);
+    const { strategy, suggest } = this.flags;
+    const { runnable, skipped } = withoutSkipped(selected, catalogue, this.flags, this.opened.names);
     const scenarios = runnable.flatMap((scenario) => this.withLastFailures(withStrategy(scenario, strategy), catalogue));
-    for (const line of skipLines(skipped)) this.note(line);
+    for (const line of skipLines(skipped, this.firstSkips)) this.note(line);
     for (const scenario of suggest === true ? [] : scenarios) {
       const prepared = prepare(scenario, catalogue);
       // The runs of such a protocol cannot pass. Other systems get the warning with their result.

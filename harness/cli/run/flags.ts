@@ -9,6 +9,7 @@ import {
   caseOption,
   count,
   duration,
+  failOnSkipOption,
   futuresOption,
   logLevelOption,
   outOption,
@@ -54,6 +55,7 @@ export interface RunFlags {
   readonly suggest?: boolean;
   readonly resume?: boolean;
   readonly live?: boolean;
+  readonly failOnSkip?: boolean;
   readonly strategy?: StrategyName;
   /** The results of shards. They are combined instead of running the seeds. */
   readonly merged?: MergeResult;
@@ -115,6 +117,7 @@ function addOtherFlags(command: Command): void {
     .addOption(new Option("--reporter <name...>", reporterDoc).default(["console"]))
     .option("--baseline <file>", "a file with known failures, which do not fail the run, e.g. scenarios/baseline.json")
     .option("--update-baseline", "replace the contents of the baseline with the current failures")
+    .addOption(failOnSkipOption())
     .addOption(new Option("--retries [n]").hideHelp())
     .option("--watch", "watch the files and run the affected scenarios after every change")
     .addOption(logLevelOption("the lowest level that run.log contains"))

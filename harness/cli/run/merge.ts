@@ -7,7 +7,7 @@ import type { Shrinking } from "../../campaign/shrink-failures.ts";
 import type { StrategyName } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
 import type { Add } from "../command.ts";
-import { outOption, shrinkOption, workersOption } from "../options.ts";
+import { failOnSkipOption, outOption, shrinkOption, workersOption } from "../options.ts";
 import { folderToRead } from "../reports-folder.ts";
 import { out } from "../terminal.ts";
 import { reporterDoc } from "./destinations.ts";
@@ -16,6 +16,7 @@ interface MergeFlags {
   readonly out: string;
   readonly reporter: readonly string[];
   readonly baseline?: string;
+  readonly failOnSkip?: boolean;
   readonly shrink?: Shrinking;
   readonly workers: number;
 }
@@ -27,6 +28,7 @@ export const add: Add = (cli, end) => {
     .argument("<folders...>", "the reports folders of all shards, or their journals")
     .addOption(new Option("--reporter <name...>", reporterDoc).default(["console"]))
     .option("--baseline <file>", "a file with known failures, which do not fail the run, e.g. scenarios/baseline.json")
+    .addOption(failOnSkipOption())
     .addOption(shrinkOption("which failing seeds are shrunk (default: as in the shards, or first if they shrank none)"))
     .addOption(outOption())
     .addOption(workersOption())
@@ -61,6 +63,7 @@ async function merge(folders: string[], flags: MergeFlags): Promise<number> {
     // Shards that make nothing small leave it to this one.
     shrink: flags.shrink ?? (asked.shrink === "all" ? "all" : "first"),
     checkDeterminism: asked.twice,
+    failOnSkip: flags.failOnSkip === true,
     merged,
     ...(asked.case === undefined ? {} : { case: asked.case }),
     ...(asked.grep === undefined ? {} : { grep: asked.grep }),

@@ -4,8 +4,9 @@ import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import { exitStatus } from "../../campaign/verdict.ts";
 import { totalCpuMs } from "../../hosts/live/supervisor/family.ts";
 import { noPaint, type Setting } from "../../report/index.ts";
-import { describeSkipped } from "../../report/words/skipped.ts";
 import { writePage, writeReports } from "../../report/write.ts";
+import { visible } from "../../text/data.ts";
+import { fullName } from "../../worlds/scenario.ts";
 import type { Add } from "../command.ts";
 import { withReportsFolder } from "../reports-folder.ts";
 import { complain, exit, noteProblem, write } from "../terminal.ts";
@@ -130,11 +131,11 @@ function finalStatus({ campaigns, skipped = [] }: Suite, counted: readonly Campa
   const lost = lostFailures(journals, campaigns);
   for (const sentence of lost) complain(sentence, "other-digest");
   if (skipped.length > 0 && campaigns.length === 0) {
-    complain(`nothing was tested, because every scenario was skipped; ${skipped[0]!.reason}`);
+    complain("nothing was tested, because every scenario was skipped");
     return exit.undecided;
   }
   const required = skipped.find(({ isError }) => isError);
-  if (required !== undefined) complain(describeSkipped(required));
+  if (required !== undefined) complain(`${visible(fullName(required.scenario))} was skipped, and had to run`);
   const isIncomplete = lost.length > 0 || required !== undefined;
   const result = exitStatus(counted);
   return result === exit.asExpected && isIncomplete ? exit.undecided : result;

@@ -7,31 +7,49 @@ import type { Scenario } from "../../worlds/scenario.ts";
 
 const needsLive = "add --live to run on real processes";
 
-/** `isLive`: whether the command has `--live`. `isNamed`: whether it names this file, and not only its folder. */
+interface SkipFlags {
+  readonly live?: boolean;
+  readonly failOnSkip?: boolean;
+}
+
+/** `isNamed`: whether the command names this file, and not only its folder. To leave out `--live` is a choice, and never an error. */
 export function withoutSkipped(
   scenarios: readonly Scenario[],
   catalogue: Catalogue,
-  isLive: boolean,
+  { live, failOnSkip }: SkipFlags,
   isNamed: (file: string) => boolean,
 ): { readonly runnable: readonly Scenario[]; readonly skipped: readonly SkippedScenario[] } {
   const runnable: Scenario[] = [];
   const skipped: SkippedScenario[] = [];
   for (const scenario of scenarios) {
     const { unavailable } = protocolOf(scenario, catalogue);
-    if (scenario.live === true && !isLive && !isNamed(scenario.file))
+    if (scenario.live === true && live !== true && !isNamed(scenario.file))
       skipped.push({ scenario, reason: needsLive, isError: false });
     else if (unavailable === undefined) runnable.push(scenario);
-    else skipped.push({ scenario, reason: unavailable.reason, isError: unavailable.isError || isNamed(scenario.file) });
+    else
+      skipped.push({
+        scenario,
+        reason: unavailable.reason,
+        isError: unavailable.isError || failOnSkip === true || isNamed(scenario.file),
+      });
   }
   return { runnable, skipped };
 }
 
-/** What the terminal shows before the first run: a line for all live scenarios, and one for each other file. */
-export function skipLines(skipped: readonly SkippedScenario[]): string[] {
+/**
+ * What the terminal shows before the first run: a line for all live scenarios, and one for each other file. Each reason is given once:
+ * `firstFiles` has the file for which that was done, and gets the new ones.
+ */
+export function skipLines(skipped: readonly SkippedScenario[], firstFiles: Map<string, string>): string[] {
   const others = skipped.filter(({ reason }) => reason !== needsLive);
   const live = skipped.length - others.length;
+  const lines = others.map(({ scenario: { file }, reason }) => {
+    const first = firstFiles.get(reason) ?? file;
+    firstFiles.set(reason, first);
+    return first === file ? `skipping ${file}: ${reason}` : `skipping ${file}, for the same reason as ${first}`;
+  });
   return [
     ...(live === 0 ? [] : [`skipping ${countOf(live, "live scenario")}; --live runs them, on real processes`]),
-    ...new Set(others.map(({ scenario, reason }) => `skipping ${scenario.file}: ${reason}`)),
+    ...new Set(lines),
   ];
 }

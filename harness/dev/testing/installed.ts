@@ -5,6 +5,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, type TestOptions } from "vitest";
+import { packedFiles } from "../../cli/init/pack.ts";
 import { lacks } from "../../hosts/live/databases/testing/servers.ts";
 import { writeFiles } from "../../hosts/nodejs/testing/project.ts";
 import { entries } from "../build/entries.ts";
@@ -57,6 +58,10 @@ describe("the package", () => {
     expect(template).toContain("dist/harness/cli/init/template/scenarios/mirror.test.ts");
     const rest = files.filter((path) => !template.includes(path));
     expect(rest.filter((path) => /\.test\.|\/testing\/|\/bench\/|vitest\.config|tsbuildinfo|^harness\//.test(path))).toEqual([]);
+  });
+
+  it("has the same files when init packs it", gate, () => {
+    expect(packedFiles(root)).toEqual(files.toSorted());
   });
 
   it("is smaller than 6.9 MB, and has its code once and no source maps", gate, () => {

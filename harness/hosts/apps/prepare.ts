@@ -23,7 +23,7 @@ import {
 import { needsOf } from "../common/needs.ts";
 import { markFilesLoaded } from "../common/real-files.ts";
 import type { PreparedContainers } from "../containers/common/images.ts";
-import { unsupportedPlatform } from "../executables/limits.ts";
+import { unsupportedPlatform, unsupportedSystem } from "../executables/limits.ts";
 import { readDefinition } from "../nodejs/describe.ts";
 import { inMacrotask } from "../nodejs/drain.ts";
 import {
@@ -201,8 +201,16 @@ function availabilityOf(name: string, app: App, from: string): { unavailable: Sy
   const needs = needsOf(app);
   reportPrograms(app, from);
   const missing = findMissing(name, needs, from);
-  const reason = needs.length === 0 && !hasContainers(app) ? undefined : unsupportedPlatform();
+  const reason = platformObstacleOf(app, needs.length > 0);
   return { unavailable: reason === undefined ? missing : { reason, isError: false }, isSupported: reason === undefined };
+}
+
+/** `--live` is no way out for containers, or on Windows. */
+function platformObstacleOf(app: App, hasExecutables: boolean): string | undefined {
+  if (hasContainers(app)) return unsupportedPlatform();
+  const hasGo = [...Object.values(app.roles ?? {}), app.client].some((fields) => "go" in Object(fields));
+  const reason = hasExecutables ? unsupportedPlatform() : hasGo ? unsupportedSystem() : undefined;
+  return reason === undefined || process.platform === "win32" ? reason : `${reason}, or add --live to run on real processes`;
 }
 
 /** An app before it is written as a module. */

@@ -3,12 +3,14 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { CacheEntry } from "./disk-cache/entry.ts";
+import { plugAndPlayProject } from "./plug-and-play.ts";
 
 let ourModules: string | undefined;
 
 /** The folder of all caches: the one that `SEEDQUAKE_CACHE` names, or one in this `node_modules` if the variable is unset or empty. */
 export function cacheFolder(nodeModules: string): string {
-  return process.env["SEEDQUAKE_CACHE"] || join(nodeModules, ".cache/seedquake");
+  const writable = plugAndPlayProject === undefined ? nodeModules : join(plugAndPlayProject, "node_modules");
+  return process.env["SEEDQUAKE_CACHE"] || join(writable, ".cache/seedquake");
 }
 
 /** The file that holds all of seedquake's code once it is built. What is cached depends on it. */

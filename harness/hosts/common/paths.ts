@@ -2,11 +2,14 @@
 
 import { accessSync, constants, realpathSync, statSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, sep } from "node:path";
 import { orElse } from "../../text/or-else.ts";
 
+const isBelow = (path: string, folder: string, separator: string): boolean =>
+  path.startsWith(folder.endsWith(separator) ? folder : folder + separator);
+
 export const isWithin = (path: string, folder: string): boolean =>
-  path === folder || path.startsWith(folder.endsWith("/") ? folder : `${folder}/`);
+  path === folder || isBelow(path, folder, "/") || (sep !== "/" && isBelow(path, folder, sep));
 
 /** The path and the folders above it, without the root. */
 export const ancestorsOf = (path: string): string[] => (path === dirname(path) ? [] : [path, ...ancestorsOf(dirname(path))]);

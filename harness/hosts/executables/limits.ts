@@ -36,13 +36,29 @@ function realProcessor(field: string): string {
 
 export const realProcessorName = (): string => realProcessor("model name") || "unknown";
 
-/** Why executables cannot be simulated on this computer, as the end of a sentence; undefined if they can. */
+type Platform = Pick<NodeJS.Process, "platform" | "arch">;
+
+const systemNames: Partial<Record<NodeJS.Platform, string>> = { linux: "Linux", darwin: "macOS", win32: "Windows" };
+
+/** A container or a virtual machine has the processor of its host. */
+function otherComputer({ platform, arch }: Platform): string {
+  if (arch !== "x64") return "on such a computer, for example in CI";
+  return platform === "win32" ? "in WSL 2" : "in a Linux container or virtual machine";
+}
+
+/** Why this system or architecture cannot simulate Linux servers, and what to do, as the end of a sentence; undefined if it can. */
+export function unsupportedSystem(here: Platform = process): string | undefined {
+  const { platform, arch } = here;
+  if (platform === "linux" && arch === "x64") return undefined;
+  return `Linux servers are simulated only on Linux with x86-64, and this is ${systemNames[platform] ?? platform} with ${arch}; run seedquake ${otherComputer(here)}`;
+}
+
+/** The same for executables, which also need certain instructions. */
 export function unsupportedPlatform(): string | undefined {
-  const { platform, arch } = process;
-  if (platform !== "linux" || arch !== "x64")
-    return `executables are simulated only on Linux with x86-64, and this is ${platform} with ${arch}; use WSL, a container or a virtual machine, or ${live}`;
+  const reason = unsupportedSystem();
+  if (reason !== undefined) return reason;
   const features = realProcessor("flags").split(" ");
   const lacking = requiredFeatures.filter((feature) => !features.includes(feature));
   if (lacking.length === 0) return undefined;
-  return `executables are simulated only on a processor with x86-64-v3, and this one lacks ${lacking.join(", ")}; ${live}`;
+  return `Linux servers are simulated only on a processor with x86-64-v3, and this one lacks ${lacking.join(", ")}; run seedquake on another computer`;
 }

@@ -4,8 +4,9 @@ import { getSystemErrorMap } from "node:util";
 import { expect, it } from "vitest";
 import { dlopen, errno, fileConstants, signals, systemErrorName, systemErrors } from "./linux-numbers.ts";
 
-it("has the numbers that Node.js has on Linux with x86-64", (test) => {
-  test.skip(process.platform !== "linux" || process.arch !== "x64", "needs Linux on x86-64");
+const isReference = process.platform === "linux" && process.arch === "x64";
+
+it.runIf(isReference)("has the numbers of Node.js itself (only on Linux with x86-64)", () => {
   expect({ errno, signals, dlopen }).toEqual({
     errno: os.constants.errno,
     signals: os.constants.signals,

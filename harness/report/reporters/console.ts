@@ -44,7 +44,7 @@ import {
   standing,
 } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
-import { skippedCounts } from "../words/skipped.ts";
+import { skippedCounts, skippedLine } from "../words/skipped.ts";
 import { warningLines } from "../words/tested.ts";
 import { count, percent, visible } from "../words/text.ts";
 import { usualWidth, wrapped } from "../words/wrap.ts";
@@ -359,7 +359,13 @@ export function endLines(suite: Suite, setting: Setting): string[] {
   const { paint, width } = setting;
   const isBrief = suite.campaigns.every((campaign) => isBriefPass(campaign, setting));
   const could = isBrief ? [] : confidenceLines(suite, setting.measured ?? [], setting.scored).map((line) => paint("dim", line));
-  const notes = [...notRunLine(suite), ...baselineLines(setting), ...missingLines(setting), ...liveLine(suite, setting)];
+  const notes = [
+    ...skippedLine(suite),
+    ...notRunLine(suite),
+    ...baselineLines(setting),
+    ...missingLines(setting),
+    ...liveLine(suite, setting),
+  ];
   return [
     ...comparisonLines(suite.campaigns, setting),
     // Lines are not wrapped in a file or a pipe, so that they can be searched.

@@ -1,6 +1,6 @@
 /** Annotations of GitHub's workflows: a line of the log for each scenario that went wrong, shown at its line in the pull request. */
 
-import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
+import type { Campaign, Failure, SkippedScenario, Suite } from "../../campaign/campaign.ts";
 import { visible, withoutCommands } from "../../text/data.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import { describeBaselineEntry } from "../baseline.ts";
@@ -45,6 +45,21 @@ function describeFailure(failure: Failure, setting: Setting): string {
   return violation.sentence + baselineMark(failure, setting) + (fromTest === undefined ? "" : `\ntest: ${fromTest.test}`);
 }
 
+/** An error for each scenario that had to run. GitHub shows only ten warnings, so the others share one for each reason. */
+function skipAnnotations(skipped: readonly SkippedScenario[], setting: Setting): string[] {
+  const optional = skipped.filter(({ isError }) => !isError);
+  const namesFor = (why: string): string[] =>
+    optional.flatMap(({ scenario, reason }) => (reason === why ? fullName(scenario) : []));
+  return [
+    ...skipped
+      .filter(({ isError }) => isError)
+      .map((one) => formatCommand("error", { file: fromRoot(one.scenario.file, setting) }, describeSkipped(one))),
+    ...[...new Set(optional.map(({ reason }) => reason))].map((why) =>
+      formatCommand("warning", {}, `${namesFor(why).join(", ")} skipped: ${why}`),
+    ),
+  ];
+}
+
 export function github(suite: Suite, setting: Setting): string {
   const { campaigns, notRun = [], skipped = [] } = suite;
   const reported = reportedFailures(campaigns);
@@ -80,9 +95,7 @@ export function github(suite: Suite, setting: Setting): string {
   const isRace = campaigns.some(({ scenario }) => scenario.testCommand !== undefined);
   const lines = [
     ...inOrder.map(lineOf),
-    ...skipped
-      .filter(({ isError }) => isError)
-      .map((one) => formatCommand("error", { file: fromRoot(one.scenario.file, setting) }, describeSkipped(one))),
+    ...skipAnnotations(skipped, setting),
     ...(notRun.length === 0 ? [] : [formatCommand("warning", {}, `${count(notRun.length, "scenario")} ${whyNotRun(suite)}`)]),
     ...(baseline?.fixed ?? []).map((entry) =>
       formatCommand(

@@ -2,11 +2,12 @@
 
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
-import type { Campaign, Suite } from "../../campaign/campaign.ts";
+import type { Campaign, SkippedScenario, Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import { type BaselineEntry, describeBaselineEntry, failuresOf, signatureField } from "../baseline.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { baselineMark, baselineStatusOf, standing } from "../words/sentences.ts";
+import { describeSkipped } from "../words/skipped.ts";
 import { json } from "../words/text.ts";
 import { fromRoot } from "./github.ts";
 import { junit } from "./junit.ts";
@@ -55,11 +56,23 @@ function findings(campaign: Campaign, setting: Setting): object[] {
   });
 }
 
-export function codeQuality({ campaigns }: Suite, setting: Setting): string {
-  return `${json(
-    campaigns.flatMap((campaign) => findings(campaign, setting)),
-    2,
-  )}\n`;
+function skipFinding(skipped: SkippedScenario, setting: Setting): object {
+  const { scenario, isError } = skipped;
+  return {
+    description: describeSkipped(skipped),
+    check_name: "seedquake/skipped",
+    fingerprint: fingerprint({ scenario: fullName(scenario), verdict: "inconclusive", check: "skipped" }),
+    severity: isError ? severities.inconclusive : "info",
+    location: { path: fromRoot(scenario.file, setting), lines: { begin: 1 } },
+  };
+}
+
+export function codeQuality({ campaigns, skipped = [] }: Suite, setting: Setting): string {
+  const all = [
+    ...campaigns.flatMap((campaign) => findings(campaign, setting)),
+    ...skipped.map((one) => skipFinding(one, setting)),
+  ];
+  return `${json(all, 2)}\n`;
 }
 
 export const gitlabReporter: Reporter = {

@@ -37,9 +37,19 @@ describe("the folder of a report", () => {
 describe("the replay command", () => {
   it("is one line that can be pasted into a shell", () => {
     expect(replayCommand("scenarios/a.yaml", 408)).toBe("npx seedquake replay scenarios/a.yaml --seed 408");
-    expect(replayCommand("my scenarios/it's.yaml")).toBe(`npx seedquake replay 'my scenarios/it'\\''s.yaml'`);
+    expect(replayCommand("my scenarios/it's.yaml")).toBe(`npx seedquake replay "my scenarios/it's.yaml"`);
     expect(replayCommand("-rf.yaml")).toBe("npx seedquake replay ./-rf.yaml");
     expect(shellQuote("$(reboot)")).toBe("'$(reboot)'");
+  });
+
+  it("has only the quotes that cmd knows, unless a shell would interpret something between them", () => {
+    expect(["prøject/a.yaml", "C:\\my files\\a.yaml", "a&b"].map(shellQuote)).toEqual([
+      '"prøject/a.yaml"',
+      '"C:\\my files\\a.yaml"',
+      '"a&b"',
+    ]);
+    for (const word of ["a $b", "a`b", 'a"b', "a!b", "a %b%", "a\nb", "a\\", "\\\\a", "a\u201db"])
+      expect(shellQuote(word)).toBe(`'${word}'`);
   });
 
   it("names the counterexample of a failure, and the scenario with its seed as it was found", () => {

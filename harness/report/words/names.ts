@@ -19,9 +19,17 @@ export function folderName(scenario: NameParts, seed: number | string): string {
   return `${safe.slice(-longest) || "scenario"}-${seed}`;
 }
 
-/** Quotes a command-line word if it contains shell metacharacters. */
+const isPlain = (word: string): boolean => /^[\w./:@%+=,-]+$/.test(word);
+
+/** Quotes a word for sh if it contains shell metacharacters. */
+export const posixQuote = (word: string): string => (isPlain(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
+
+/** What sh, cmd or PowerShell interprets even between double quotes. PowerShell also ends a string at a typographic quote. */
+const activeInQuotes = /["$`!%\p{Cc}\u201c-\u201e]|\\(?:\\|$)/u;
+
+/** Quotes a word so that sh, cmd and PowerShell read it alike, since a command from CI may be pasted anywhere. If none does, it is for sh. */
 export function shellQuote(word: string): string {
-  return /^[\w./:@%+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+  return isPlain(word) || activeInQuotes.test(word) ? posixQuote(word) : `"${word}"`;
 }
 
 /** A path as the argument of a command: never read as an option. */

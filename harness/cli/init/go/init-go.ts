@@ -6,6 +6,7 @@ import { GoBuildError } from "../../../hosts/go/toolchain.ts";
 import { argument } from "../../../report/words/names.ts";
 import { UsageError } from "../../usage.ts";
 import { type Started, usersText, writeAndDescribe } from "../generated.ts";
+import { forLinuxServers } from "../other-platform.ts";
 import { registerScenarioText } from "../register-texts.ts";
 import { filesOf, folder as scenarios } from "../server.ts";
 import { clientText } from "./client-text.ts";
@@ -33,7 +34,9 @@ export async function initGo(project: string, named?: string): Promise<Started> 
   mkdirSync(join(project, scenarios), { recursive: true });
   const results = chosen.map((main) => writeFiles(project, withUniqueName(main, mains)));
   const steps = results.flatMap(({ next }) => next).map((step) => `  ${step}`);
-  return { lines: [...results.flatMap(({ lines }) => lines), ...notes], next: ["next", ...steps] };
+  const started = { lines: [...results.flatMap(({ lines }) => lines), ...notes], next: ["next", ...steps] };
+  // A node for Maelstrom is compiled to WebAssembly, which runs anywhere.
+  return chosen.every(({ kind }) => kind === "node") ? started : forLinuxServers(started);
 }
 
 /** A module for Maelstrom often has a node for each workload. Of several servers, most are tools or examples, which lie deeper. */

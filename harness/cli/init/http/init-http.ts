@@ -2,6 +2,7 @@
 
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { unsupportedPlatform } from "../../../hosts/executables/limits.ts";
 import { maxRuns } from "../../../planner/servers/reactive/disruptions/services.ts";
 import { usersText, writeAndDescribe } from "../generated.ts";
 import { observerFor } from "../stores/observing.ts";
@@ -96,8 +97,9 @@ export async function initHttp(survey: Survey, all: readonly Candidate[], option
   const selection = stack.select(kept, folder, unharmed);
   const lacksImages = selection.images.some(({ name }) => images.problems.has(name));
   const isUsers = usersText(file) !== undefined;
+  const isBlocked = lacksImages || unsupportedPlatform() !== undefined;
   let confirmed: Confirmed | undefined;
-  if (selection.problem === undefined && !lacksImages && !isUsers) {
+  if (selection.problem === undefined && !isBlocked && !isUsers) {
     announceStart(kept, options);
     const candidates = all.filter(({ service }) => kept.includes(service));
     confirmed = await confirm(candidates, (one) => textOf(survey, selection, one), observerFor(file, options.limitMs));
@@ -105,7 +107,7 @@ export async function initHttp(survey: Survey, all: readonly Candidate[], option
   const isHttp = confirmed?.isHttp ?? all.some(({ isLikely }) => isLikely);
   if (!isHttp && !existsSync(file)) return undefined;
   const problems = [selection.problem ?? [], images.explain(selection.images) ?? []].flat();
-  const untried = selection.problem !== undefined ? "fails" : lacksImages ? "blocked" : "works";
+  const untried = selection.problem !== undefined ? "fails" : isBlocked ? "blocked" : "works";
   const outcome = confirmed?.outcome ?? untried;
   const chosen = confirmed?.chosen ?? first;
   const written = write(file, textOf(survey, selection, chosen), survey, outcome);

@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { findDrivers } from "../../../hosts/apps/connect/drivers.ts";
+import { unsupportedPlatform } from "../../../hosts/executables/limits.ts";
 import { usersText, writeAndDescribe } from "../generated.ts";
 import { applicationsAmong } from "../http/applications.ts";
 import { connectOf } from "./entry.ts";
@@ -151,7 +152,8 @@ async function initStore(survey: Survey, store: Recognized, file: string, option
   const setUp = new StoreSetUp(survey, store);
   const guess = setUp.guess(images);
   const { toPull, steps, problems } = obstaclesOf(setUp, guess, images);
-  const [isBlocked, isUsers] = [steps.length + problems.length > 0, usersText(file) !== undefined];
+  const isBlocked = steps.length + problems.length > 0 || unsupportedPlatform() !== undefined;
+  const isUsers = usersText(file) !== undefined;
   const settled = isBlocked || isUsers ? undefined : await observeStore(setUp, guess, file, options);
   const { draft = guess, outcome } = settled ?? {};
   const lines = [

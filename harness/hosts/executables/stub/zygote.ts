@@ -1,6 +1,7 @@
 /** Creates the processes of stubs. Each thread of seedquake starts one stub that never runs a program, and forks it, which is far cheaper than a spawn. */
 
 import { type ChildProcess, spawn } from "node:child_process";
+import { chmodSync, statSync } from "node:fs";
 import { getSystemErrorName } from "node:util";
 import { wordIn } from "../../syscalls/abi/structures.ts";
 import { Affinity } from "./affinity.ts";
@@ -31,7 +32,17 @@ function blockingEnd(child: ChildProcess, theirs: number): number {
   return pipe._handle.fd;
 }
 
+/** In a package that was packed on Windows, no file is executable. @throws StubError */
+function makeExecutable(file: string): void {
+  try {
+    if ((statSync(file).mode & 0o111) === 0) chmodSync(file, 0o755);
+  } catch {
+    throw new StubError(`${file} cannot be executed (its owner can allow that with \`chmod +x\`)`);
+  }
+}
+
 function startZygote(file: string): Zygote {
+  makeExecutable(file);
   // It stays in our session, which Linux may schedule as one group, and leaves only the process group.
   const child = spawn(file, [], { env: {}, cwd: "/", stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"] });
   child.on("error", () => {}).unref();

@@ -5,16 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
 import type { GoSettings } from "../toolchain.ts";
-import { simulatedLinux, unsupportedPlatform } from "./target.ts";
+import { simulatedLinux } from "./target.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-goroot-"));
 afterAll(() => rmSync(folder, { recursive: true }));
-
-it("only Linux on amd64 is supported", () => {
-  expect(unsupportedPlatform({ platform: "linux", arch: "x64" })).toBeUndefined();
-  expect(unsupportedPlatform({ platform: "linux", arch: "arm64" })).toMatch(/only on Linux with amd64.*arm64.*--live/);
-  expect(unsupportedPlatform({ platform: "darwin", arch: "x64" })).toContain("this is darwin");
-});
 
 it("a release of Go to which the overlay does not apply builds nothing", async () => {
   const [build, list] = [vi.fn(), vi.fn()];

@@ -1,5 +1,6 @@
 /** Builds a Go package as an executable that runs only inside the simulation. */
 
+import { unsupportedSystem } from "../../executables/limits.ts";
 import { architecture } from "../../syscalls/abi/amd64.ts";
 import type { GoTarget } from "../build.ts";
 import { overlayFor } from "../overlay.ts";
@@ -9,11 +10,8 @@ import { changes, compilerFlags } from "./overlay.ts";
 /** The releases of Go that the overlay is tested with. */
 const supportedReleases = ["1.26", "1.27"] as const;
 
-/** Why no Go server can be simulated on this computer; undefined if one can. */
-export function unsupportedPlatform({ platform, arch }: Pick<NodeJS.Process, "platform" | "arch"> = process): string | undefined {
-  if (platform === "linux" && arch === architecture.node) return undefined;
-  return `a Go server can be simulated only on Linux with ${architecture.go}, and this is ${platform} with ${arch}; use such a machine, or run with --live`;
-}
+/** Why no Go server can be simulated on this computer; undefined if one can. Any processor with x86-64 will do. */
+export const unsupportedPlatform = (): string | undefined => unsupportedSystem();
 
 /** The package may well be correct, but the simulation cannot build it. */
 export class GoLimitError extends GoBuildError {}

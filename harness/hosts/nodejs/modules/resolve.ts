@@ -4,6 +4,7 @@ import { readFileSync, realpathSync, type Stats, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { createPathsMatcher, getTsconfig, type TsConfigResult } from "get-tsconfig";
 import { resolveExports, resolveImports } from "resolve-pkg-maps";
+import { plugAndPlayPackage } from "../../common/plug-and-play.ts";
 
 /** How a module is asked for. Packages may have another file for each. */
 export type LoadKind = "import" | "require";
@@ -134,15 +135,22 @@ export class Resolver {
     const exported = (manifest: Manifest) =>
       mapped(manifest, (conditions) => resolveExports(manifest.exports!, inner, conditions));
     if (own?.name === pack && own.exports) return exported(own);
+    for (const place of this.placesOf(pack, folder)) {
+      const manifest = this.manifestIn(place);
+      if (manifest?.exports) return exported(manifest);
+      const found = this.atPath(join(place, inner), endings, name.endsWith("/"));
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  /** Where a package may be for the files in `folder`, the nearest place first. */
+  private *placesOf(pack: string, folder: string): Generator<string> {
+    const archived = plugAndPlayPackage(pack, folder);
+    if (archived !== undefined) yield resolve(archived);
     for (let at = folder; ; at = dirname(at)) {
-      const packages = join(at, "node_modules");
-      if (this.stat(packages) !== undefined) {
-        const manifest = this.manifestIn(join(packages, pack));
-        if (manifest?.exports) return exported(manifest);
-        const found = this.atPath(join(packages, name), endings, name.endsWith("/"));
-        if (found !== undefined) return found;
-      }
-      if (dirname(at) === at) return undefined;
+      if (this.stat(join(at, "node_modules")) !== undefined) yield join(at, "node_modules", pack);
+      if (dirname(at) === at) return;
     }
   }
 }

@@ -1,6 +1,6 @@
 /** Which changes of a project make its `setup` run again. */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -14,7 +14,7 @@ import { withNode } from "../../nodejs/node-process.ts";
 import { writeFiles } from "../../nodejs/testing/project.ts";
 import { isUnchanged, recordingReads } from "./setup-reads.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "setup-reads-"));
+const folder = realpathSync.native(mkdtempSync(join(tmpdir(), "setup-reads-")));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const files = {

@@ -68,12 +68,17 @@ export class RealVolume implements Volume {
   /** Called whenever a program opens a file. */
   readonly openWatchers = new Set<(path: string, contents: Contents) => void>();
   private readonly realRoot: string;
+  private readonly isExecutable: boolean;
   private readonly nodes = new Map<string, Node | undefined>();
   private readonly contents = new Map<string, Contents | undefined>();
   private readonly listings = new Map<string, readonly Listed[]>();
 
-  /** `realRoot`: a file, a folder or a symbolic link. Links are resolved in the machine's tree, so they never lead to other real files. */
-  constructor(at: string, realRoot: string) {
+  /**
+   * `realRoot`: a file, a folder or a symbolic link. Links are resolved in the machine's tree, so they never lead to other real files.
+   * `isExecutable`: whatever the real mode is, which a package from Windows has lost.
+   */
+  constructor(at: string, realRoot: string, { isExecutable = false } = {}) {
+    this.isExecutable = isExecutable;
     this.at = at;
     this.realRoot = realRoot;
   }
@@ -145,7 +150,7 @@ export class RealVolume implements Volume {
     if (stats === undefined) watchFile(realPath, undefined);
     if (stats === undefined || type === undefined) return undefined;
     const status: Status = {
-      mode: type | ((stats.mode & 0o111) === 0 ? 0o644 : 0o755),
+      mode: type | ((stats.mode & 0o111) === 0 && !this.isExecutable ? 0o644 : 0o755),
       device: devices.real,
       inode: inodeOfPath(path),
       size: type === S_IFDIR ? PAGE_SIZE : stats.size,

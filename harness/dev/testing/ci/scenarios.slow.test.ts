@@ -1,4 +1,5 @@
 /** The full run gives every shipped scenario all of its seeds. A script stands in for Node.js here, so nothing is simulated. */
+// @module-tag gate
 
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

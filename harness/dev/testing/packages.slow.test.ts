@@ -1,4 +1,5 @@
 /** The store of packages, with a shell script in place of npm. */
+// @module-tag gate
 
 import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
