@@ -17,7 +17,7 @@ jobs:
       fail-fast: false
       matrix:
         # The parts in .ci/parts.txt, except "cases", whose data is not in the repository.
-        part: [scenarios, app-scenarios, go-scenarios, executables, programs, containers, apps, examples, bugs, live, maintenance, clients, test-suites, races, packages, contract, commands, core]
+        part: [scenarios, app-scenarios, go-scenarios, executables, programs, containers, apps, examples, bugs, live, maintenance, clients, test-suites, races, packages, platforms, contract, commands, core]
     steps:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
