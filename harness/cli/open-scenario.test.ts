@@ -58,7 +58,7 @@ describe("one scenario", () => {
     ["raft-harsh.yaml", "did you mean scenarios/raft-harsh.yaml?"],
     ["scenarios/raft-figure-8.yaml", "did you mean scenarios/mutants/raft-figure-8.yaml?"],
     ["scenarios/raft-hrash.yaml", "did you mean scenarios/raft-harsh.yaml?"],
-    ["only (one) [here]/look.yaml", "did you mean 'only (one) [here]/lock.yaml'?"],
+    ["only (one) [here]/look.yaml", 'did you mean "only (one) [here]/lock.yaml"?'],
     ["scenarios/paxos-harsh.yaml", "did you mean node_modules/seedquake/scenarios/paxos-harsh.yaml?"],
     ["paxos-harsh", "did you mean node_modules/seedquake/scenarios/paxos-harsh.yaml?"],
     ["raft", "scenarios/raft-harsh.yaml, scenarios/mutants/raft-figure-8.yaml? `seedquake run --grep raft`"],

@@ -23,7 +23,7 @@ it("removes the folders of processes that have ended, and nothing else", () => {
     writeFileSync(join(parent, name, "own.mjs"), "");
   }
   const link = `${prefix}${endedPid}-linked`;
-  symlinkSync(join(parent, "data"), join(parent, link));
+  symlinkSync(join(parent, "data"), join(parent, link), "junction");
   removeAbandonedFolders(parent);
   expect(readdirSync(parent).sort()).toEqual([...kept, link].sort());
   expect(existsSync(join(parent, "data/own.mjs"))).toBe(true);

@@ -77,7 +77,7 @@ it("is found through a link, as in a package that was installed from a folder", 
     join(folder, "scenarios/linked.yaml"),
     "app: ./counter.app.ts\nworkload: { counter: { operations: 10, within: 1s } }\n",
   );
-  symlinkSync(join(folder, "scenarios"), join(folder, "linked"), "dir");
+  symlinkSync(join(folder, "scenarios"), join(folder, "linked"), "junction");
   const { protocols } = await catalogueFor(registry, [join(folder, "linked/linked.yaml")]);
   expect(protocols.some(({ name }) => name.endsWith("linked/counter.app.ts"))).toBe(true);
 });

@@ -14,6 +14,9 @@ beforeEach(() => {
 });
 afterEach(() => fs.rmSync(folder, { recursive: true }));
 
+/** On Windows, a symbolic link needs a privilege. */
+const withLinks = it.skipIf(process.platform === "win32");
+
 const at = (name: string): string => join(folder, name);
 const link = (name: string, linkname: string): TarEntry => ({ name, type: "symlink", linkname });
 
@@ -45,7 +48,7 @@ async function layerOf(name: string): Promise<string | undefined> {
   return (await contentsOf(name)).get(image!.layers[0]!.member);
 }
 
-it("follows links within a layout, in a folder and in a tar file", async () => {
+withLinks("follows links within a layout, in a folder and in a tar file", async () => {
   const members = await writeLayout((blob, i) => [
     link(blob.name, `../../link-${i}`),
     link(`link-${i}`, `files/${i}`),
@@ -56,7 +59,7 @@ it("follows links within a layout, in a folder and in a tar file", async () => {
   for (const name of ["layout", "layout.tar", "alias"]) expect(await layerOf(name), name).toContain("in the layer");
 });
 
-it.each([
+withLinks.each([
   ["to a folder beside it", (i: number) => `../../../layout-2/${i}`],
   ["by an absolute path", (i: number) => at(`layout-2/${i}`)],
   ["through a linked folder", (i: number) => `../../out/${i}`],
@@ -69,7 +72,7 @@ it.each([
   expect([...(await contentsOf("layout"))].flatMap(([name, text]) => (text === "" ? [] : name))).toEqual(["index.json"]);
 });
 
-it("does not list a folder of blobs that is outside", async () => {
+withLinks("does not list a folder of blobs that is outside", async () => {
   await writeLayout((blob) => [{ ...blob, name: `../${blob.name}` }]);
   fs.symlinkSync("../blobs", at("layout/blobs"));
   expect([...(await contentsOf("layout")).keys()]).toEqual(["index.json"]);

@@ -60,7 +60,8 @@ function start(script = work): { readonly cluster: Cluster; save(): { files: obj
   return { cluster, save };
 }
 
-describe("--save-disks", () => {
+// Only Linux servers have this feature.
+describe.runIf(process.platform === "linux")("--save-disks", () => {
   it("writes the changed files and the whole data folder, and lists what is unsynced or deleted", () => {
     const { cluster, save } = start();
     runUntil(cluster, 15);

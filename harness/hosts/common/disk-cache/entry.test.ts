@@ -45,7 +45,7 @@ describe("an entry", () => {
     expect(fs.readFileSync(join(folder, name), "utf8")).toBe(earlier);
   });
 
-  it("can be read only by its owner if it is private", () => {
+  it.skipIf(process.platform === "win32")("can be read only by its owner if it is private (Windows has no modes)", () => {
     expect(fs.statSync(written("a", { isPrivate: true }).file).mode & 0o777).toBe(0o600);
   });
 
@@ -79,7 +79,8 @@ describe("eviction", () => {
     const lookalike = (key: string): string => new CacheEntry(folder, key).file;
     old.lock(() => false);
     fs.copyFileSync(old.file, `${old.file}.backup`);
-    fs.symlinkSync(`${old.file}.backup`, lookalike("link"));
+    // On Windows, a link to a file needs a privilege.
+    if (process.platform !== "win32") fs.symlinkSync(`${old.file}.backup`, lookalike("link"));
     fs.mkdirSync(lookalike("folder"));
     fs.writeFileSync(lookalike("file"), "mine");
     for (const name of ["notes.txt", sha256("")]) fs.writeFileSync(join(folder, name), "mine");

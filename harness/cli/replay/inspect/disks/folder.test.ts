@@ -45,7 +45,8 @@ function pathsBelow(path: string): string[] {
   return readdirSync(bytes, "latin1").flatMap((name) => [`${path}/${name}`, ...pathsBelow(`${path}/${name}`)]);
 }
 
-describe("the folder for saved disks", () => {
+// Only Linux servers have this feature.
+describe.runIf(process.platform === "linux")("the folder for saved disks", () => {
   it("must be new or empty, and is checked without being created", () => {
     const at = join.bind(undefined, scratchFolder());
     for (const name of ["full", "empty", "shared"]) mkdirSync(at(name));

@@ -104,7 +104,8 @@ describe("a capture", () => {
   });
 });
 
-describe("the file of a capture", () => {
+// Only Linux servers have this feature.
+describe.runIf(process.platform === "linux")("the file of a capture", () => {
   const blocks = (): Buffer[] => [...encodePcapng([], [])];
 
   it("is private, and replaces an earlier capture without changing its other names", () => {

@@ -9,6 +9,6 @@ import { onTestFinished } from "vitest";
 export function scratchFolder(): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-inspect-")));
   // Node 20 cannot remove names that are not UTF-8.
-  onTestFinished(() => void execFileSync("rm", ["-rf", folder]));
+  onTestFinished(() => void execFileSync("/bin/rm", ["-rf", folder]));
   return folder;
 }
