@@ -31,10 +31,12 @@ function measure(files: readonly string[]): Lengths {
   rmSync(folder, { recursive: true });
 
   const lengths = new Map<string, number[]>(files.map((file) => [file, []]));
-  for (const { message, location } of JSON.parse(stdout).diagnostics as readonly Diagnostic[]) {
+  // On Windows, Biome does not escape the backslashes of paths.
+  const json = stdout.replace(/"path": ?"[^"]*"/g, (path) => path.replace(/\\+/g, "/"));
+  for (const { message, location } of JSON.parse(json).diagnostics as readonly Diagnostic[]) {
     const lines = /too many lines \((\d+)\)/.exec(message)?.[1];
     if (lines === undefined) throw new Error(`${location.path}: ${message}`);
-    lengths.get(location.path.replaceAll("\\", "/"))!.push(Number(lines));
+    lengths.get(location.path)!.push(Number(lines));
   }
   for (const list of lengths.values()) list.sort((a, b) => b - a);
   return lengths;

@@ -11,7 +11,7 @@ import type { Workload } from "../workloads/workload.ts";
 import type { System } from "../worlds/world.ts";
 import { finishedImport } from "./foreign-code.ts";
 import { importModule } from "./import-module.ts";
-import { canonical } from "./places.ts";
+import { canonical, pathOfName } from "./places.ts";
 import { findShapeError } from "./shapes.ts";
 import { bundleFiles, nextFile, saveBundle, UserModuleError } from "./user-bundle.ts";
 import { writeStacks } from "./written-stacks.ts";
@@ -70,7 +70,7 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles, mak
       if (wrong !== undefined) throw new UserModuleError(`${name}: ${wrong}`, "own-export");
     }
     if (here.length > 0 || module.document !== undefined) continue;
-    const source = existsSync(name) ? readFileSync(name, "utf8") : "";
+    const source = sourceOf(name);
     // A file without exports is bundled as if it had a default one.
     const exported = Object.keys(module).filter((key) => key !== "default" || source.includes("export default"));
     const what = exported.length === 0 ? "no exports" : `only ${exported.join(", ")}`;
@@ -104,7 +104,7 @@ function whoCouldServe(modules: Readonly<Record<string, OwnModule>>, name: strin
   const protocols = Object.values(modules).flatMap(({ protocol }) => protocol ?? []);
   const [only] = protocols;
   if (only === undefined) {
-    const hint = suggestExport(existsSync(name) ? readFileSync(name, "utf8") : "");
+    const hint = suggestExport(sourceOf(name));
     return `no file of this scenario exports a protocol${hint}`;
   }
   const written = protocols.length === 1 ? `, which currently lists ${only.workloads.join(", ") || "none"}` : "";
@@ -137,4 +137,9 @@ function formatErrorWithPlace(error: unknown): string {
     if (path !== ourselves) return `${canonical(path)}:${line}:${column}: ${error.message}`;
   }
   return error.message;
+}
+
+function sourceOf(name: string): string {
+  const path = pathOfName(name);
+  return existsSync(path) ? readFileSync(path, "utf8") : "";
 }

@@ -3,3 +3,6 @@
 import { forgetLoadedFiles } from "../../hosts/common/real-files.ts";
 
 forgetLoadedFiles();
+
+// esbuild's process stays in the folder in which the module was loaded. Windows could not remove a test's folder then.
+if (process.platform === "win32") await import("esbuild");

@@ -83,7 +83,7 @@ function digestsOn(computer: Computer, project: string, paths: readonly string[]
 }
 
 const apps = ["scenarios/apps/counter/counter.yaml", "scenarios/apps/gossip/gossip.yaml"];
-const sample = ["scenarios/{abd-register-zones,failure-detector-harsh}.yaml", apps[0]!];
+const sample = ["scenarios/{abd-register-zones,caspaxos-calm,failure-detector-harsh}.yaml", apps[0]!];
 
 describe("every included protocol, and two apps", () => {
   const paths = ["scenarios/*-harsh.yaml", "scenarios/primary-backup.yaml", ...apps];
