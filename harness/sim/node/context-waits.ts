@@ -98,8 +98,8 @@ export class ContextWaits {
     return deferred.promise;
   }
 
-  /** A call has arrived, and onMessage has returned `result` for it. Returns a promise if the response is still to come. */
-  respond(caller: SimNode, call: unknown, { id }: Envelope, result: unknown): unknown {
+  /** A call has arrived, and onMessage has returned `result` for it. */
+  respond(caller: SimNode, call: unknown, { id }: Envelope, result: unknown): void {
     const { handler, promises } = this.deps;
     const { record } = handler;
     const send = (value: unknown): void => {
@@ -108,7 +108,8 @@ export class ContextWaits {
       handler.effects.add(effectKind.send, caller, response, channelNumber.message, mix(hash, id));
       promises.trace?.responds(record);
     };
-    return isThenable(result) ? Promise.resolve(result).then(send) : send(result);
+    if (isThenable(result)) promises.follow(this.node, result, send);
+    else send(result);
   }
 
   /** A response has arrived. It is dropped if it is a copy, comes too late, or is meant for an earlier incarnation. */

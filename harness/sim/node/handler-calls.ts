@@ -132,8 +132,7 @@ export class HandlerCalls {
       handler.begin(node, handlerKind.message, subject);
       let result: unknown;
       try {
-        if (this.deps.promises.isUsed && envelopeOf(subject) !== undefined)
-          result = this.handleRpc(node, from as SimNode, subject);
+        if (this.deps.promises.isUsed && envelopeOf(subject) !== undefined) this.handleRpc(node, from as SimNode, subject);
         else result = code.onMessage === undefined ? this.missing(node, "onMessage") : code.onMessage(from.id, subject);
       } catch (error) {
         handler.threw(node, error);
@@ -167,13 +166,13 @@ export class HandlerCalls {
   }
 
   /** The message is a call of ctx.rpc, or the response to one. */
-  private handleRpc(node: SimNode, from: SimNode, message: unknown): unknown {
+  private handleRpc(node: SimNode, from: SimNode, message: unknown): void {
     const envelope = envelopeOf(message)!;
     const { waits } = node.context as WaitingContext;
-    if (envelope.form !== "call") return waits.receive(message, envelope);
     const code = node.code!;
-    if (code.onMessage === undefined) this.missing(node, "onMessage");
-    return waits.respond(from, message, envelope, code.onMessage(from.id, unwrap(message, envelope)));
+    if (envelope.form !== "call") waits.receive(message, envelope);
+    else if (code.onMessage === undefined) this.missing(node, "onMessage");
+    else waits.respond(from, message, envelope, code.onMessage(from.id, unwrap(message, envelope)));
   }
 
   /** Shows monitors what the node is about to handle. */

@@ -87,15 +87,16 @@ export class Promises {
     return isPromise || isMessage ? undefined : result;
   }
 
-  private follow(node: SimNode, result: PromiseLike<unknown>): void {
+  /** Waits for the promise that the running handler has returned. `respond` is given if its value is the response to a call. */
+  follow(node: SimNode, result: PromiseLike<unknown>, respond?: (value: unknown) => void): void {
     const task = this.currentTask()!;
-    Promise.resolve(result).then(
-      (value) => {
+    const onValue =
+      respond ??
+      ((value: unknown): void => {
         if (value === undefined || task.kind === handlerKind.message) return;
         this.handler.reportViolation(violationFromResult(node.id, handlerLabel(task.kind, task.subject), value));
-      },
-      (error: unknown) => this.rejected(task, error),
-    );
+      });
+    Promise.resolve(result).then(onValue, (error: unknown) => this.rejected(task, error));
   }
 
   /** Undefined if no code of a node is running. */

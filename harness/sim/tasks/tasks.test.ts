@@ -117,6 +117,17 @@ describe("a call", () => {
     expect(logs(cluster)).toEqual(['2 {"ok":false,"heard":false}']);
   });
 
+  it.each([
+    ["throws", () => Promise.reject(new Error("no")), "n2 threw in message ask: Error: no"],
+    ["returns what is no plain data", () => Promise.resolve(new Map()), "n2 passed a Map to the caller of ctx.rpc, at response;"],
+  ])("is a violation at the peer if that %s", async (_what, onMessage, sentence) => {
+    const cluster = await run({
+      n1: (ctx) => ({ onStart: () => ctx.rpc("n2", { type: "ask" }, options) }),
+      n2: () => ({ onMessage }),
+    });
+    expect(cluster.stop?.sentence).toContain(sentence);
+  });
+
   it("may be forwarded as an ordinary message", async () => {
     const cluster = await run({
       n1: (ctx) => ({ onStart: () => ctx.rpc("n2", { type: "ask" }, options) }),
