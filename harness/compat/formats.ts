@@ -185,6 +185,9 @@ const lastFormatWith = {
   onlyStores: 8,
   /** The root of a pod's volume keeps its first owner and mode. */
   fixedVolumeRoots: 8,
+
+  /** Without `start-offsets`, all Node.js servers start in the same millisecond. */
+  simultaneousStarts: 9,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -9,6 +9,8 @@ import { type Catalogue, clusterOf, planGenerator, planSource } from "../scenari
 import { type Observer, roots } from "../sim/index.ts";
 import { forReason } from "../worlds/reasons.ts";
 import type { Plan, StrategyName } from "../worlds/scenario.ts";
+import { startOffsetsOf } from "../worlds/start-offsets.ts";
+import { transportOf } from "../worlds/world.ts";
 import { aimOperations } from "./aim.ts";
 import type { SeedPlans } from "./kind.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
@@ -51,7 +53,16 @@ export class Plans implements SeedPlans {
 
   /** Returns the explicit plan, one that the workload has found, or one that the strategy has made from a generated plan. */
   plan(seed: number): Plan {
-    return this.explicitPlan(seed) ?? this.foundPlan(seed) ?? this.complete(this.planner.plan(seed), seed);
+    return (
+      this.explicitPlan(seed) ?? this.foundPlan(seed) ?? this.withStartOffsets(this.complete(this.planner.plan(seed), seed), seed)
+    );
+  }
+
+  /** They are stored in the plan, so that shrinking keeps them when it removes a server or tries another seed. */
+  private withStartOffsets(plan: Plan, seed: number): Plan {
+    const { scenario, system, workload } = this.prepared;
+    const startOffsetsUs = startOffsetsOf({ scenario, protocol: system, workload }, plan, rootSeed(scenario, seed));
+    return startOffsetsUs === undefined ? plan : { ...plan, startOffsetsUs };
   }
 
   covered(baseSeed: number, runs: number): string | undefined {
@@ -110,7 +121,7 @@ export class Plans implements SeedPlans {
       survivesWithout,
       unharmed,
       needsOverlap: workload.needsOverlap === true,
-      allowsReordering: system.transport === "datagram",
+      allowsReordering: transportOf(system, scenario) === "datagram",
       ignoresWallClock: system.ignoresWallClock === true,
       orders: system.orders ?? {},
       startUpUs: () => 0,

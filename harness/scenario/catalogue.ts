@@ -7,7 +7,7 @@ import { lease, leaseWithConsecutiveTokens } from "../workloads/lease.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { simulated } from "../worlds/simulated.ts";
-import { hasDamagedFiles, type System, survivalOf, toleranceOf, type World } from "../worlds/world.ts";
+import { hasDamagedFiles, type System, survivalOf, toleranceOf, transportOf, type World } from "../worlds/world.ts";
 import type { OwnFiles } from "./user-files.ts";
 
 export interface Catalogue {
@@ -70,11 +70,12 @@ export function clusterOf(
     | "toleratesFailover"
     | "services"
     | "format"
+    | "hasReliableLinks"
   >,
   catalogue: Catalogue,
 ): Cluster {
   const protocol = protocolOf(scenario, catalogue);
-  const { selectors, transport, orders, client, createClient, bears } = protocol;
+  const { selectors, orders, client, createClient, bears } = protocol;
   const hasMachines = worldOf(protocol).nodeKind === "machines";
   const { unharmed, relays = [], testerRoles = [], containers = new Map() } = worldOf(protocol);
   const testers = scenario.servers.filter((server) => testerRoles.includes(server.role)).map(({ id }) => id);
@@ -91,7 +92,7 @@ export function clusterOf(
       ...(scenario.old ? ["old", "new"] : []),
     ],
     ...(scenario.old && { versions: scenario.old }),
-    transport,
+    transport: transportOf(protocol, scenario),
     usesTcp: hasMachines,
     hasSignals: hasMachines,
     containers,

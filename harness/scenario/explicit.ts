@@ -10,7 +10,7 @@ import type { Op, PlannedOperation } from "../workloads/workload.ts";
 import { withSettleOf } from "../worlds/outages.ts";
 import type { FaultItem, Plan, RangeUs, Scenario } from "../worlds/scenario.ts";
 import { startOf } from "../worlds/servers/first-start.ts";
-import { type Catalogue, clusterOf, faultOf, protocolOf, workloadOf } from "./catalogue.ts";
+import { type Catalogue, clusterOf, faultOf, protocolOf, workloadOf, worldOf } from "./catalogue.ts";
 import { formatOf } from "./format.ts";
 import { requireSingleValue } from "./items.ts";
 import { healAt } from "./plan/plan.ts";
@@ -20,7 +20,7 @@ import type { ScenarioFile } from "./schema.ts";
 import { isBound } from "./values/limits.ts";
 
 /** Keys that only explicit scenarios have. */
-const keys = ["seed", "boot-seed", "heal", "plan", "inputs"] as const;
+const keys = ["seed", "boot-seed", "start-offsets", "heal", "plan", "inputs"] as const;
 
 /** Whether the file is explicit. Reports a file that has only some of the keys of one. */
 export function isExplicit(file: ScenarioFile, report: Report): boolean {
@@ -111,7 +111,25 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
   const withinUs = workloadOf(scenario, catalogue).withinUs(scenario.workload.settings);
   const healAtUs = file.heal === undefined ? healAt(withinUs, faults, scenario.faults) : parseDuration(file.heal)!;
   const bootSeed = file["boot-seed"];
-  return { operations, faults, healAtUs, ...(bootSeed !== undefined && { bootSeed }) };
+  const offsets = readStartOffsets(file, scenario, catalogue, report);
+  return { operations, faults, healAtUs, ...(bootSeed !== undefined && { bootSeed }), ...offsets };
+}
+
+/** Under `--live`, real processes start as fast as they can. */
+function readStartOffsets(
+  file: ScenarioFile,
+  scenario: Scenario,
+  catalogue: Catalogue,
+  report: Report,
+): Pick<Plan, "startOffsetsUs"> {
+  const written = file["start-offsets"];
+  const { nodeJsRoles = [], isLive } = worldOf(protocolOf(scenario, catalogue));
+  if (written === undefined || isLive === true) return {};
+  const known = scenario.servers.flatMap(({ id, role }) => (nodeJsRoles.includes(role) ? id : []));
+  const instead = known.length === 0 ? "remove the key" : `expected one of ${known.join(", ")}`;
+  for (const node of Object.keys(written).filter((one) => !known.includes(one)))
+    report(["start-offsets", node], "unknown-name", `there is no Node.js server "${node}"; ${instead}`, "key");
+  return { startOffsetsUs: Object.fromEntries(Object.entries(written).map(([node, time]) => [node, parseDuration(time)!])) };
 }
 
 /** The duration that `for` gives the item, or the fault's alias of that key. */

@@ -126,9 +126,14 @@ const conditions = z.strictObject({
     "The share of messages that arrive twice (default: 0%). Not for protocols on streams.",
     "0.1%",
   ).optional(),
+  reliable: doc(
+    z.boolean(),
+    "For a program: the links between servers are streams, so each message arrives once and in order unless its sender or receiver crashes. Partitions and losses only delay messages.",
+    true,
+  ).optional(),
   "stream-timeout": doc(
     duration,
-    "A connection breaks after this time without traffic (default: 3s). Only for protocols on streams, and for simulated apps, where it limits how long TCP retransmits (default: 5s; Linux: 15m).",
+    "A connection breaks after this time without traffic (default: 3s). Only for protocols on streams, for reliable links (default: never), and for simulated apps, where it limits how long TCP retransmits (default: 5s; Linux: 15m).",
     "500ms",
   ).optional(),
   links: doc(

@@ -54,6 +54,7 @@ const keys = {
   matrix: "file",
   seed: "file",
   "boot-seed": "file",
+  "start-offsets": "file",
   heal: "file",
   plan: "file",
   inputs: "file",

@@ -293,6 +293,12 @@ const keys: Readonly<Record<string, Kind>> = {
     lines(...explicit, "boot-seed: 1.5"),
     lines(...explicit, "boot-seed: one"),
   ],
+  "start-offsets": [
+    lines(...explicit, "start-offsets: {}"),
+    lines("start-offsets: {}"),
+    lines(...explicit, "start-offsets: { n1: 2ms }"),
+    lines(...explicit, "start-offsets: { n1: 2 }"),
+  ],
   heal: [lines(...explicit, "heal: 3s"), lines("heal: 3s"), lines(...explicit, "heal: 3"), lines(...explicit, "heal: soon")],
   inputs: [
     lines(...explicit, "inputs: { processor: a, files: { /app/server: b } }"),
@@ -518,6 +524,10 @@ test("every key of a file", () => {
       3:1: boot-seed: only an explicit scenario has this key; add "format: 10", or remove the key.
       6:12: boot-seed: expected a whole number such as 2, found the number 1.5.
       6:12: boot-seed: expected a whole number such as 2, found the text "one".
+    start-offsets
+      3:1: start-offsets: only an explicit scenario has this key; add "format: 10", or remove the key.
+      6:18: start-offsets.n1: there is no Node.js server "n1"; remove the key.
+      6:22: start-offsets.n1: expected a duration such as 500ms or 2s, found the number 2; write 2s or 2ms.
     heal
       3:1: heal: only an explicit scenario has this key; add "format: 10", or remove the key.
       6:7: heal: expected a duration such as 500ms or 2s, found the number 3; write 3s or 3ms.

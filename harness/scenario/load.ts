@@ -9,7 +9,7 @@ import { closest } from "../text/suggest.ts";
 import { parseDuration, parseShare } from "../text/units.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { fullName, type Scenario, type ScenarioHead, type ScenarioName } from "../worlds/scenario.ts";
-import type { System } from "../worlds/world.ts";
+import { type System, transportOf } from "../worlds/world.ts";
 import { type Variant, variants } from "./cases.ts";
 import { type Catalogue, clusterOf, protocolOf, workloadOf, worldOf } from "./catalogue.ts";
 import {
@@ -55,7 +55,7 @@ import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
 import { compileInvariants } from "./values/invariants.ts";
 import { compileLimits } from "./values/limits.ts";
 import { changingRole } from "./values/membership.ts";
-import { compileNetwork, streamTimeout } from "./values/network.ts";
+import { compileNetwork, reliableLinks, streamTimeout } from "./values/network.ts";
 import { checkNamedFaults, compileObservation, type ObserveContext } from "./values/observe.ts";
 import { compileOptions, openOptions } from "./values/options.ts";
 import { longestOutage } from "./values/outage.ts";
@@ -297,6 +297,7 @@ function compile(
     protocol: protocol.name,
     servers: [...members, ...compileSpares(file, protocol, members, changing, report)],
     ...claimsOf(file),
+    ...reliableLinks(file.network, world, report),
     ...compileServices(file, protocol, members),
     ...(changing && { membership: changing.name }),
     clients: compileClients(file, report),
@@ -365,11 +366,10 @@ function compile(
     ...compileArguments(file.args, world, report),
     ...(explicit || old ? {} : openOptions(file.options, protocol)),
     workload: { name: serving, settings },
-    weather: compileNetwork(file.network, cluster, protocol.transport, report),
+    ...networkOf(file, protocol, cluster, report),
     ...diskModel(file, worldOf(protocol), report),
     ...firstStart(file, worldOf(protocol), report),
     ...dated,
-    ...streamTimeout(file.network, worldOf(protocol).nodeKind === "machines" ? "stream" : protocol.transport, report),
     faults,
     ...longestOutage(file, faults, catalogue, report),
     settleUs,
@@ -395,6 +395,19 @@ function compile(
     ...(old && workload.script && !explicit && { strategy: "random" as const }),
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),
     line: variant.name === undefined ? lineOf(["protocol"]) : lineOfCase(variant.name, yaml),
+  };
+}
+
+function networkOf(
+  { network }: ScenarioFile,
+  protocol: System,
+  cluster: Pick<Scenario, "servers" | "clients" | "hasReliableLinks">,
+  report: Report,
+): Pick<Scenario, "weather" | "streamTimeoutUs"> {
+  const transport = transportOf(protocol, cluster);
+  return {
+    weather: compileNetwork(network, cluster, transport, report),
+    ...streamTimeout(network, worldOf(protocol).nodeKind === "machines" ? "stream" : transport, report),
   };
 }
 

@@ -56,6 +56,7 @@ const runKeys = [
   "start",
   "seed",
   "boot-seed",
+  "start-offsets",
   "heal",
   "faults",
   "plan",

@@ -91,6 +91,21 @@ function settingsFor(schema: z.ZodType): string {
   return needed.length === 0 ? "{}" : `{ ${needed.map((key) => `${key}: ...`).join(", ")} }`;
 }
 
+/** What the seed of a generated run has decided, apart from its faults and operations. */
+const seedKeys = {
+  seed: doc(z.int(), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
+  "boot-seed": doc(
+    z.int(),
+    "Explicit scenarios: the seed until the app is ready, if the run shared its boot with others (default: seed).",
+    2,
+  ).optional(),
+  "start-offsets": doc(
+    z.record(z.string(), duration),
+    "Explicit scenarios: when each Node.js server starts. The others start at 0 (default: a few milliseconds apart, by the seed).",
+    { n0: "2ms", n1: "0ms" },
+  ).optional(),
+};
+
 /** The entries of `supports`. */
 const claims = z.enum([
   "persistence",
@@ -260,14 +275,9 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     format: doc(
       z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]),
-      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 also checks the final state before the final requests, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate. In format 4, a rename between directories syncs neither of them. In format 5, the seed makes the choices that Linux leaves open, and the disk and sockets follow Linux more closely. In format 6, every server must serve again at the end of the run, and every exit of a process is judged. In format 7, the system must become as healthy as it was without faults. In format 8, replication must recover too, and restarted servers are watched for longer. In format 9, a run waits less. Format 10 is the current one for apps and Maelstrom nodes.",
+      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 also checks the final state before the final requests, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate. In format 4, a rename between directories syncs neither of them. In format 5, the seed makes the choices that Linux leaves open, and the disk and sockets follow Linux more closely. In format 6, every server must serve again at the end of the run, and every exit of a process is judged. In format 7, the system must become as healthy as it was without faults. In format 8, replication must recover too, and restarted servers are watched for longer. In format 9, a run waits less. In format 10, the current one for apps and Maelstrom nodes, Node.js servers start at different times.",
     ).optional(),
-    seed: doc(z.int(), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
-    "boot-seed": doc(
-      z.int(),
-      "Explicit scenarios: the seed until the app is ready, if the run shared its boot with others (default: seed).",
-      2,
-    ).optional(),
+    ...seedKeys,
     heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),
     plan: doc(z.array(planned), "Explicit scenarios: every operation of every client.").optional(),
     inputs: doc(

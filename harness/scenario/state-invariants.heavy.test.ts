@@ -230,7 +230,7 @@ invariants: [{ equal-at-end: commitIndex }, { one-at-a-time: role, is: leader, p
 });
 
 it.each([
-  ["{ one-at-a-time: granted.holder }", "reads a field of a protocol's inspect()"],
+  ["{ one-at-a-time: holds, at: start }", "expected end"],
   ["{ one-at-a-time: holds, per: node }", "always holds"],
   ["{ one-at-a-time: role, is: [a] }", "expected a word, a number, true or false"],
   ["{ equal-at-end: items, per: key }", "equal-at-end takes only name, found per"],

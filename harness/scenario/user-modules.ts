@@ -49,10 +49,12 @@ export function withOwn(catalogue: Catalogue, files: OwnFiles, modules: OwnModul
   );
   // A protocol that supports "queue" supports every workload of that name, also a user's own.
   const allWorkloads = [...catalogue.workloads, ...workloads.map(({ workload }) => workload)];
+  const isForApps = ({ script, runsCommands, runsToEnd }: Workload): boolean =>
+    (script ?? runsCommands ?? runsToEnd) !== undefined;
   const serving = (protocol: Protocol): readonly string[] =>
-    // An app returns what its file makes of an operation: that may be any. One without `operate` lists those that need none.
-    worldOf(protocol).nodeKind === "machines" && protocol.workloads.length === 0
-      ? allWorkloads.map(({ name }) => name)
+    // The code of an app or a program may perform any operation. One that performs only some lists their workloads.
+    worldOf(protocol).nodeKind !== "handlers" && protocol.workloads.length === 0
+      ? allWorkloads.filter((one) => worldOf(protocol).nodeKind === "machines" || !isForApps(one)).map(({ name }) => name)
       : [
           ...protocol.workloads,
           ...workloads.filter(({ own }) => protocol.workloads.includes(own)).map(({ workload }) => workload.name),

@@ -14,6 +14,7 @@ import type { DiskRead } from "./model/disk-reads.ts";
 import type { FaultId } from "./model/fault-target.ts";
 import type { NodeState, Sample, TraceRecord } from "./model/trace.ts";
 import type { MutationSeen } from "./mutation/mutator.ts";
+import type { SimNode } from "./node/node.ts";
 import type { ClusterOptions } from "./options.ts";
 import { createParts } from "./parts.ts";
 import type { StepPass } from "./servers/disk-steps.ts";
@@ -44,8 +45,15 @@ export class Cluster extends FaultableCluster {
     return this.parts.promises.watch(watchesResources);
   }
 
+  /** Starts all nodes, and runs until the last has started. Clients start with the last server. */
   boot(): void {
-    for (const node of this.parts.membership.nodes) this.parts.lifecycle.boot(node);
+    const { nodes } = this.parts.membership;
+    const lastUs = Math.max(0, ...nodes.map(({ startOffsetUs = 0 }) => startOffsetUs));
+    const timeOf = ({ isClient, startOffsetUs = 0 }: SimNode): number => (isClient ? lastUs : startOffsetUs);
+    for (const node of nodes.toSorted((a, b) => timeOf(a) - timeOf(b))) {
+      if (timeOf(node) > this.nowUs) this.runUntil(timeOf(node));
+      if (timeOf(node) <= this.nowUs) this.parts.lifecycle.boot(node);
+    }
   }
 
   /** The system is ready. `isWarm`: what its nodes have written so far becomes durable, as if they had been up for a while. */

@@ -40,6 +40,8 @@ export interface ClusterOptions {
   readonly policy: ClientPolicy;
   /** How servers exchange messages; default: datagrams. */
   readonly transport?: "datagram" | "stream";
+  /** When these servers start. They also never restart in the same millisecond. Default: all at time 0. */
+  readonly startOffsetsUs?: Readonly<Record<NodeId, number>> | undefined;
   /** How long a stream survives without traffic. */
   readonly streamTimeoutUs?: number;
   /** The run goes on after these violations of invariants and assertions. */

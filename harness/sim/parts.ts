@@ -79,7 +79,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
   recorder.knownFindings = options.knownFindings && new KnownFindings(options.knownFindings, options.servers, loop);
   const faultEffects = new FaultEffects(loop);
   const states = recorder.tracing && options.states !== false ? new StateHistory(recorder) : undefined;
-  const nodes = createNodes(servers, options.clients, [...monitorsOf(options).keys()]);
+  const nodes = createNodes(servers, options.clients, [...monitorsOf(options).keys()], options.startOffsetsUs);
   recorder.exporter = options.monitoring?.exporter;
   const watches = new Watches();
   const monitors = createMonitors(options, recorder);

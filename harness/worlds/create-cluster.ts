@@ -9,7 +9,8 @@ import { isMaintenance } from "../workloads/servers/maintenance.ts";
 import { membershipOf } from "./membership.ts";
 import type { Monitoring } from "./monitored.ts";
 import type { Plan, Scenario } from "./scenario.ts";
-import { hasDamagedFiles, type Setup, toleranceDuring, type WorldOptions } from "./world.ts";
+import { startOffsetsOf } from "./start-offsets.ts";
+import { hasDamagedFiles, type Setup, toleranceDuring, transportOf, type WorldOptions } from "./world.ts";
 
 /** Thrown out of the event loop in the place of the handler that `halt` names. */
 export const halted = Symbol("halted");
@@ -37,19 +38,20 @@ export function createCluster(
   // A mutant of the servers keeps the protocol's own clients.
   const clients = mutant?.createClient === undefined ? protocol : mutant;
   const { observer } = options;
-  const { streamTimeoutUs = scenario.streamTimeoutUs } = plan;
+  const { streamTimeoutUs = scenario.streamTimeoutUs ?? (scenario.hasReliableLinks && Number.POSITIVE_INFINITY) } = plan;
   const beat = heartbeatOf(options, () => cluster);
   let sharedView: ClusterView | undefined;
   const cluster: Cluster = make({
     roots: rootsOf(plan.bootSeed ?? seed, options),
     servers: scenario.servers,
     clients: scenario.clients,
+    startOffsetsUs: startOffsetsOf(setup, plan, seed),
     monitoring: monitoring?.options,
     conditions: scenario.weather,
     knownFindings: knownFindingsOf(scenario),
     ...(streamTimeoutUs === undefined ? {} : { streamTimeoutUs }),
     policy: scenario.policy,
-    transport: protocol.transport,
+    transport: transportOf(protocol, scenario),
     create: (ctx) =>
       setup.old?.world === undefined && cluster.versions?.of(ctx.id) === "old"
         ? setup.old!.create(ctx, scenario.old!.options)

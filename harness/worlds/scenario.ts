@@ -203,6 +203,8 @@ export interface Scenario {
   readonly weather: NetworkConditions;
   /** For protocols on streams: after how long without traffic a connection breaks. */
   readonly streamTimeoutUs?: number;
+  /** Set by `network: { reliable: true }`: the nodes of a program use streams, which do not time out unless `streamTimeoutUs` says so. */
+  readonly hasReliableLinks?: true;
   /** The disk model of all machines. Absent: each has its default. */
   readonly disk?: DiskModelName;
   /**
@@ -311,6 +313,8 @@ export interface Plan {
   readonly options?: Options;
   /** Takes the place of the run's seed until the system is ready. */
   readonly bootSeed?: number | undefined;
+  /** When these servers start, by their names. Default: see `startOffsetsOf`. */
+  readonly startOffsetsUs?: Readonly<Record<NodeId, number>> | undefined;
   /** Instead of the scenario's. */
   readonly streamTimeoutUs?: number | undefined;
   /**

@@ -36,6 +36,8 @@ export interface World extends ServerWorld {
    *   not declare how many servers they can lose. Their own client code can perform any workload.
    */
   readonly nodeKind: "handlers" | "processes" | "machines";
+  /** The roles that run the user's JavaScript in the simulation. Their servers start at different times, and their code can be mutated. */
+  readonly nodeJsRoles?: readonly string[];
   /** The kind of its systems, and their traits. */
   readonly policy: Policy;
   /** A simulated monitor can scrape its nodes, as `observe` requires. */
@@ -137,6 +139,14 @@ export interface WorldOptions extends PurposeOptions, ServerOptions {
   readonly survey?: MutationSiteCollector | undefined;
   /** The bug that is planted in the nodes, instead of the scenario's own, if any. */
   readonly mutation?: Mutation | undefined;
+}
+
+/** The transport between the servers of a scenario. */
+export function transportOf(
+  { transport }: Protocol,
+  { hasReliableLinks }: Pick<Scenario, "hasReliableLinks">,
+): Protocol["transport"] {
+  return hasReliableLinks === true ? "stream" : transport;
 }
 
 /** Servers that are members of the group from the start. */

@@ -141,7 +141,13 @@ function uncheckedOf(prepared: Prepared, totals: CampaignTotals): string | undef
       : near.length > 0
         ? `did you mean "${near[0]}"? The nodes recorded ${facts.join(", ")}`
         : `the nodes recorded ${facts.join(", ")}`;
-  const never = near.length > 0 ? "" : "; if a correct system may never do that, give the invariant `never: true`";
+  const lacksFacts = facts.length === 0 && prepared.world.runs === "program";
+  const how = `; a program records one by printing a line such as \`seedquake-fact leader {"term": 3}\` to standard error`;
+  const never = lacksFacts
+    ? how
+    : near.length > 0
+      ? ""
+      : "; if a correct system may never do that, give the invariant `never: true`";
   const others = silent.length > 1 && named.length === 0 ? `, and neither did the other ${silent.length - 1}` : "";
   return `the check "${check}" observed nothing in ${runs}${others}: it waits for ${waits}; ${stated}${never}`;
 }

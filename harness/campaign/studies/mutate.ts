@@ -76,8 +76,8 @@ export function mutationsOf(
       }
     }
   }
-  // An app's effects are calls, which have no record name.
-  if (worldOf(protocol).policy.hasConnections) return planned.sort(inOrder);
+  // The effects of a process are calls, which have no record name.
+  if (worldOf(protocol).policy.hasProcesses) return planned.sort(inOrder);
   return [...planned, ...planStaleRecords(acts), ...planDuplicates(ways, scenario, protocol)].sort(inOrder);
 }
 

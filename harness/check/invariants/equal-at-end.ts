@@ -9,7 +9,7 @@ import { Reader, type Sighting } from "./sightings.ts";
  * A value that keeps changing is always on its way to some member. So a difference counts only if it has lasted for this share of the
  * time since the faults ended.
  */
-const lastingShare = 0.1;
+export const lastingShare = 0.1;
 
 /** `onDifferent` gets the sightings since which two members have had their values. The second has no data if that member has no value. */
 export function equalAtEnd(

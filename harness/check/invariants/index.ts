@@ -48,6 +48,10 @@ function dataOf(earlier: Sighting, later: Sighting): Record<string, string | num
 }
 
 function sentenceOf(shape: PromiseShape, code: BreachCode, earlier: Sighting, later: Sighting): string {
+  if ("one-at-a-time" in shape && (shape.at === "end" || later.fact !== undefined)) {
+    const when = shape.at === "end" ? "at the end, although all faults have ended" : "at once";
+    return `${earlier.node} and ${later.node} both had ${shape["one-at-a-time"]} ${later.value} ${when}: ${describeSighting(earlier)}, and ${describeSighting(later)}.`;
+  }
   if ("one-at-a-time" in shape)
     return `${earlier.node} and ${later.node} both had ${textOf(later.data)} at ${Math.round(later.atMs)} ms; ${earlier.node} had had it since ${Math.round(earlier.atMs)} ms.`;
   const first = describeSighting(earlier);

@@ -68,10 +68,14 @@ export interface EqualAtEnd extends Named {
   readonly "equal-at-end": string;
 }
 
-/** At any moment, this field of `inspect()` has the value `is` (default: true) on at most one node. */
+/**
+ * At any moment, a value is `is` (default: true) on at most one node: a field of `inspect()`, or the last "fact.field" of each process.
+ * With `at: "end"`, that must hold only once the servers have had the time to settle.
+ */
 export interface OneAtATime extends Named {
   readonly "one-at-a-time": string;
   readonly is?: string | number | boolean;
+  readonly at?: "end";
   readonly per?: Per;
 }
 
@@ -105,7 +109,7 @@ export function promiseName(shape: PromiseShape): string {
   const written = new Map<string, unknown>(Object.entries(shape));
   // As text, since `is: false` is a value, and not a flag that is off.
   if ("is" in shape && shape.is !== undefined) written.set("is", String(shape.is));
-  const all = [...keys, "equal-at-end", "one-at-a-time", "is", "per", "within", "strictly", "once", "by"];
+  const all = [...keys, "equal-at-end", "one-at-a-time", "is", "per", "at", "within", "strictly", "once", "by"];
   const used = all.filter((key) => (written.get(key) ?? false) !== false);
   return shape.name ?? used.map((key) => `${key}${words(written.get(key))}`).join(" ");
 }
@@ -116,7 +120,7 @@ export function promiseSentence(shape: PromiseShape): string {
   if ("never" in shape) return `No node records "${shape.never}".`;
   if ("equal-at-end" in shape) return `After the faults have ended, all members come to have the same ${shape["equal-at-end"]}.`;
   if ("one-at-a-time" in shape)
-    return `At any moment, ${shape["one-at-a-time"]} is ${shape.is ?? true} on at most one node${per}.`;
+    return `${shape.at === "end" ? "After the faults have ended" : "At any moment"}, ${shape["one-at-a-time"]} is ${shape.is ?? true} on at most one node${per}.`;
   if ("before" in shape) {
     const who = shape.by === undefined ? "some node" : "a majority";
     return `No node records "${shape.before}" until ${who} has recorded "${shape.always}"${per}.`;

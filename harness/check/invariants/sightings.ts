@@ -99,7 +99,8 @@ export class Reader {
       const name = this.names[i]!;
       const has = Object.hasOwn(data, name) && (fact === undefined || data[name] !== undefined);
       if (!has && name !== "node") {
-        this.lacked ??= { name, among: Object.keys(all) };
+        // A process shows no fields while it starts.
+        if (!this.lacked?.among.length) this.lacked = { name, among: Object.keys(all) };
         return undefined;
       }
       const text = textOf(has ? data[name] : node);

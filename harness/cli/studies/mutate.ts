@@ -24,6 +24,7 @@ import { scoreJson, scoreLines, scoreMarkdown, scoreSentence, scoreVersion } fro
 import { writePage } from "../../report/write.ts";
 import type { SurveyResult } from "../../run/failure/mutation.ts";
 import { prepare } from "../../run/prepare.ts";
+import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import { nearShares } from "../../text/near-miss.ts";
 import { parseShare } from "../../text/units.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
@@ -33,6 +34,7 @@ import { caseOption, count, outOption, seed, usualSeed, workersOption } from "..
 import { ourPackage } from "../package.ts";
 import { folderToWrite, withReportsFolder } from "../reports-folder.ts";
 import { complain, exit, noteProblem, out } from "../terminal.ts";
+import { UsageError } from "../usage.ts";
 import { findScenario, rightCase } from "./find-scenario.ts";
 import { keepScore, measuredOn } from "./measured.ts";
 import { digestOf, runStudy, type Study, type StudyFlags } from "./runner.ts";
@@ -89,6 +91,12 @@ async function mutate(what: string, flags: MutateFlags): Promise<number> {
   const catalogue = await catalogueFor(registry, [file]);
   const scenario = rightCase(file, catalogue, flags.case);
   requireRepeating(scenario, "mutate");
+  const { policy, nodeJsRoles = [] } = worldOf(protocolOf(scenario, catalogue));
+  if (policy.hasProcesses && nodeJsRoles.length === 0)
+    throw new UsageError(
+      `${scenario.file}: mutate changes only JavaScript and TypeScript, and no server of this scenario runs them in the simulator; plant a bug by hand, and check that \`seedquake run\` finds it`,
+      "selection",
+    );
   return runStudy(catalogue, flags, (study) => score(study, scenario, flags));
 }
 

@@ -64,6 +64,7 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
     cache: () => app.resultCache(),
     scanProject: (loadedFiles) => scanProject(app.root, app.from, loadedFiles),
     refuses: (fault, role) => refusalOf(app, fault, role) ?? world.refuses(fault, role),
+    nodeJsRoles: app.hosted.roles.flatMap((role) => ("entry" in role ? role.name : [])),
     serviceRoles: Object.keys(roles.services),
     secrets: app.secrets,
     publicNames: app.platform?.publicNames,

@@ -12,6 +12,8 @@ export class Task {
   readonly order: number;
   run: (() => void) | undefined;
   occasion: Segment | undefined = undefined;
+  follows = 0;
+  timerSetBy: number | undefined = undefined;
   private readonly referenced: Set<Task>;
 
   constructor(dueMs: number, order: number, run: () => void, referenced: Set<Task>) {
@@ -45,8 +47,12 @@ export class Task {
 }
 
 export class EventLoop {
-  /** The segment that set the current work going. Tasks inherit it. Only stories use it. */
+  /** The segment that set the current work going. Tasks inherit it. */
   occasion: Segment | undefined = undefined;
+  /** The trace record of the input to which the current work belongs, or 0. Tasks inherit it. Only stories use it. */
+  follows = 0;
+  /** If the current task is a timer that follows no input: the input whose work has set it, or 0. */
+  timerSetBy: number | undefined = undefined;
   private readonly heap: Task[] = [];
   private readonly referenced = new Set<Task>();
   private count = 0;
@@ -61,6 +67,7 @@ export class EventLoop {
   after(ms: number, run: () => void): Task {
     const task = new Task(this.now() + ms, ++this.count, run, this.referenced);
     task.occasion = this.occasion;
+    task.follows = this.follows;
     this.push(task);
     return task;
   }
@@ -85,6 +92,8 @@ export class EventLoop {
     if (next === undefined || next > this.now() + 0.001) return undefined;
     const task = this.pop().unref();
     this.occasion = task.occasion;
+    this.follows = task.follows;
+    this.timerSetBy = task.timerSetBy;
     return task;
   }
 

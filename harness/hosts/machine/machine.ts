@@ -16,6 +16,7 @@ import type {
   MachineOrder,
   StopOrder,
 } from "../../sim/servers/machine.ts";
+import { startedRecord } from "../../text/started-record.ts";
 import type { Mask } from "../common/env-files.ts";
 import { findFacts } from "../common/facts.ts";
 import { activity } from "./activity.ts";
@@ -213,11 +214,11 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   onStart(): void {
     this.attend(() => {
       // Only the default supervisor needs to know.
-      this.isNew = this.options.supervisor === undefined && this.ctx.disk.read("(started)") === undefined;
+      this.isNew = this.options.supervisor === undefined && this.ctx.disk.read(startedRecord) === undefined;
       if (this.isNew) {
         const drive = this.ctx.drive();
-        drive.write("(started)", true);
-        drive.sync("(started)");
+        drive.write(startedRecord, true);
+        drive.sync(startedRecord);
       }
       const { startWhen } = this.options;
       if (startWhen === undefined) this.boot();

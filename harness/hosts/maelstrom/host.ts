@@ -2,6 +2,7 @@
 
 import { latestFormat } from "../../compat/formats.ts";
 import { programsIn, type System } from "../../worlds/world.ts";
+import { selectorOf } from "../common/facts.ts";
 import { talks } from "../common/maelstrom/requests.ts";
 import type { ProgramCommand } from "../live/orders.ts";
 import { realWorld } from "./real-world.ts";
@@ -22,12 +23,14 @@ export interface HostedProgram {
   readonly name: string;
   readonly form: ProgramForm;
   readonly notes?: readonly string[];
+  /** Set if it uses `seedquake/node`. `facts`: the names of facts in its source. */
+  readonly module?: { readonly facts: readonly string[] } | undefined;
 }
 
-function worldFor(form: ProgramForm, folder: string): ProgramWorld {
+function worldFor(form: ProgramForm, folder: string, usesModule: boolean): ProgramWorld {
   switch (form.kind) {
     case "javascript":
-      return javaScriptWorld(form, folder);
+      return javaScriptWorld(form, folder, usesModule);
     case "wasi":
       return wasiWorld(form, folder);
     case "executable":
@@ -38,11 +41,11 @@ function worldFor(form: ProgramForm, folder: string): ProgramWorld {
 }
 
 /** `folder`: the URL of the folder that contains its bundle. */
-export function hostProgram({ name, form, notes = [] }: HostedProgram, folder: string): System {
+export function hostProgram({ name, form, notes = [], module }: HostedProgram, folder: string): System {
   return programsIn(
     // As long as Maelstrom lets nodes recover.
     {
-      ...worldFor(form, folder),
+      ...worldFor(form, folder, module !== undefined),
       runs: "program",
       nodeKind: "processes",
       format: latestFormat,
@@ -51,12 +54,27 @@ export function hostProgram({ name, form, notes = [] }: HostedProgram, folder: s
     {
       name,
       notes,
-      description: "A node that speaks Maelstrom's protocol.",
       roles: [{ name: "node", default: 3, min: 1 }],
-      workloads: Object.keys(talks),
-      client: { target: "sticky", tryMs: 1_000, timeoutMs: 1_000, retry: false },
-      // Each run brings its own. This one tells scenarios that there are such.
-      createClient: () => ({ onMessage() {} }),
+      ...(module === undefined ? ofMaelstrom : ofModule(module.facts)),
     },
   );
+}
+
+type Description = Pick<System, "description" | "client"> & Partial<System>;
+
+const ofMaelstrom: Description = {
+  description: "A node that speaks Maelstrom's protocol.",
+  workloads: Object.keys(talks),
+  client: { target: "sticky", tryMs: 1_000, timeoutMs: 1_000, retry: false },
+  // Each run brings its own. This one tells scenarios that there are such.
+  createClient: () => ({ onMessage() {} }),
+};
+
+/** It lists no workloads, because its requests may be of any. A fact named like the role gets no selector. */
+function ofModule(facts: readonly string[]): Description {
+  return {
+    description: "A node that uses seedquake/node.",
+    client: { target: "leader", tryMs: 1_000, timeoutMs: 1_000, retry: false },
+    selectors: Object.fromEntries(facts.filter((fact) => fact !== "node").map((fact) => [fact, selectorOf(fact)])),
+  };
 }

@@ -3,11 +3,14 @@
 import type { Readable, Writable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 import { format } from "node:util";
+import { leaveHandler } from "../../sim/contract/guards.ts";
+import { running } from "../machine/loop.ts";
+import { isMutated } from "../nodejs/acts.ts";
 import type { AppProcess } from "../nodejs/app-process.ts";
 import { type NodeMachineOptions, NodeProcess } from "../nodejs/node-process.ts";
 import { parameters } from "../nodejs/program.ts";
 import { mayNodeExit, type NodeRuntime } from "./simulated-node.ts";
-import type { Wire } from "./wire.ts";
+import { moduleLine, type Wire } from "./wire.ts";
 
 interface Streams {
   readonly stdin: Readable;
@@ -17,8 +20,17 @@ interface Streams {
 /** `optionsNow` is called at each start, as the node's version may have changed. */
 export function javaScriptNode(optionsNow: () => NodeMachineOptions): NodeRuntime<NodeProcess> {
   return {
-    // In a turn of its own, as a pipe gives no line in the middle of the program's code.
-    write: ({ app }, text) => void app.after(0, () => app.input.push(text)),
+    write({ app }, text) {
+      // In a turn of its own, as a pipe gives no line in the middle of the program's code.
+      app.after(0, () => app.input.push(text)).follows = running.record;
+    },
+    inspect({ app }) {
+      // The traps for ambient time and randomness apply only to protocols.
+      leaveHandler();
+      const states: object[] = [];
+      app.look(() => app.emit("seedquake:inspect", (state: object) => states.push(state)));
+      return states[0];
+    },
     machineOptions: (wire) => ({
       image: optionsNow().image,
       overlay: () => optionsNow().overlay?.(),
@@ -47,10 +59,15 @@ export function javaScriptNode(optionsNow: () => NodeMachineOptions): NodeRuntim
 }
 
 function attach(proc: AppProcess, wire: Wire, { stdin, stdout }: Streams, console: object): void {
+  const log = proc.writeOutput;
   let rest = "";
   // A write may end in the middle of a character.
   const decoder = new StringDecoder();
   const print = (data: string | Buffer): void => {
+    if (wire.usesModule && !data.toString().startsWith(`\n${moduleLine}`)) {
+      log(Buffer.from(data));
+      return;
+    }
     const lines = (rest + decoder.write(data)).split("\n");
     rest = lines.pop()!;
     if (proc.dead) return;
@@ -58,6 +75,8 @@ function attach(proc: AppProcess, wire: Wire, { stdin, stdout }: Streams, consol
     for (const line of lines) wire.heard(line);
   };
   proc.writeOutput = print;
+  proc.hasIndependentTimers = true;
+  wire.isLeftOut = (word, name) => isMutated(proc, word, undefined, name);
   stdout._write = (chunk, _encoding, done) => {
     print(chunk);
     done();

@@ -7,8 +7,9 @@ import type { MachineContext } from "../../sim/servers/machine.ts";
 import { ProcessNode } from "../live/nodes.ts";
 import type { ExitNews } from "../live/orders.ts";
 import type { Remote } from "../live/remote.ts";
+import { recordFact } from "./facts.ts";
 import { mayNodeExit } from "./simulated-node.ts";
-import { type Shared, Wire } from "./wire.ts";
+import { moduleLine, type Shared, Wire } from "./wire.ts";
 
 export class RealNode extends ProcessNode {
   readonly wire: Wire;
@@ -26,6 +27,18 @@ export class RealNode extends ProcessNode {
     this.wire.receive(from, message);
   }
 
+  onRequest(request: Request): void {
+    this.wire.request(request);
+  }
+
+  onConnect(peer: NodeId): void {
+    this.wire.connectionChanged("connect", peer);
+  }
+
+  onDisconnect(peer: NodeId): void {
+    this.wire.connectionChanged("disconnect", peer);
+  }
+
   onMembershipChange(request: Request<MembershipChange>): void {
     this.wire.requestChange(request);
   }
@@ -35,7 +48,13 @@ export class RealNode extends ProcessNode {
   }
 
   protected override heard(line: string): void {
-    this.wire.heard(line);
+    if (!this.wire.usesModule || line.startsWith(moduleLine)) this.wire.heard(line);
+    else if (line !== "") this.print(line);
+  }
+
+  protected override print(line: string): void {
+    super.print(line);
+    recordFact(this.ctx as MachineContext, line);
   }
 
   protected override start(): void {

@@ -49,7 +49,7 @@ export function realWorld(path: string, hasOwnHome: boolean, files?: ProgramComm
     refuses: refusing([...faultsOn.messages, ...faultsOn.processes, ...faultsOn.members]),
     moments: ["send", "receive", "command"],
     run(setup, plan, seed, options) {
-      const { shared, createClient, named } = sharedOf(setup);
+      const { shared, clients, named } = sharedOf(setup);
       const { args = [], old } = setup.scenario;
       const nodes: RealNode[] = [];
       const untilMs = performance.now() + startMs;
@@ -63,7 +63,7 @@ export function realWorld(path: string, hasOwnHome: boolean, files?: ProgramComm
         system: withArguments(program, args),
         old: setup.old && withArguments(programOf(setup.old), old?.args ?? args),
         takesRequests: (node) => nodes[setup.scenario.servers.findIndex(({ id }) => id === node)]?.wire.isReady !== false,
-        nodes: (remote) => ({ createClient, create: (ctx) => nodes[nodes.push(new RealNode(ctx, remote, shared)) - 1]! }),
+        nodes: (remote) => ({ ...clients, create: (ctx) => nodes[nodes.push(new RealNode(ctx, remote, shared)) - 1]! }),
         cluster: (given, remote) => {
           const cluster = new LiveCluster(given, remote, isReady);
           shared.cluster = cluster;

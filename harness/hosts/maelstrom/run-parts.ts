@@ -13,7 +13,7 @@ export type ProgramWorld = Omit<World, "runs" | "nodeKind">;
 
 /** The faults of programs, by what they affect. */
 export const faultsOn = {
-  messages: "partition hold loss duplicate reorder slow-link slow-lane bandwidth jam bias swizzle".split(" "),
+  messages: "partition hold loss duplicate reorder disconnect slow-link slow-lane bandwidth jam bias swizzle".split(" "),
   processes: ["kill", "pause", "terminate", "upgrade", "downgrade"],
   members: ["add-server", "remove-others", "remove-server", "replace-server"],
   machines: "power-cut slow clock-jump clock-drift clock-offset clock-freeze".split(" "),
@@ -33,18 +33,23 @@ export function refusing(offered: readonly string[]): World["refuses"] {
 
 interface RunParts {
   readonly shared: Shared;
-  readonly createClient: NonNullable<Protocol["createClient"]>;
+  /** Empty for a program with `seedquake/node`, which has the default client of protocols. */
+  readonly clients: Pick<Protocol, "createClient">;
   named(recording: Recording): Recording;
 }
 
 /** What the nodes and clients of one run share. */
-export function sharedOf({ scenario, workload }: Setup): RunParts {
+export function sharedOf({ scenario, workload, protocol }: Setup): RunParts {
+  const usesModule = protocol.createClient === undefined;
   const { clients: names } = scenario;
   const shared: Shared = {
     services: makeServices(),
     clients: names,
     changes: new Map(),
-    hasTopology: workload.name === "broadcast",
+    hasTopology: workload.name === "broadcast" && !usesModule,
+    usesModule,
+    hasReliableLinks: scenario.hasReliableLinks === true,
+    starts: 0,
     serverMessages: 0,
     isStarting: false,
   };
@@ -62,8 +67,8 @@ export function sharedOf({ scenario, workload }: Setup): RunParts {
     },
     settled: settled && {
       ...settled,
-      unanswered: settled.unanswered.map((one) => ({ ...one, server: all.asked.get(one.client) })),
+      unanswered: settled.unanswered.map((one) => (usesModule ? one : { ...one, server: all.asked.get(one.client) })),
     },
   });
-  return { shared, createClient, named };
+  return { shared, clients: usesModule ? {} : { createClient }, named };
 }

@@ -7,6 +7,7 @@ import { Machine } from "../machine/machine.ts";
 import type { MachineOptions } from "../machine/options.ts";
 import type { Exit, Process } from "../machine/process.ts";
 import { withoutCalls } from "../machine/supervisor.ts";
+import { recordFact } from "./facts.ts";
 import { type Shared, Wire } from "./wire.ts";
 
 /** How a language's process is connected to the wire. */
@@ -15,6 +16,8 @@ export interface NodeRuntime<P extends Process> {
   machineOptions(wire: Wire): MachineOptions<P>;
   /** Adds text to the standard input. */
   write(process: P, text: string): void;
+  /** The state that a program with `seedquake/node` shows. */
+  inspect?(process: P): object | undefined;
 }
 
 export class SimulatedNode<P extends Process> implements MachineNode {
@@ -24,8 +27,10 @@ export class SimulatedNode<P extends Process> implements MachineNode {
   readonly diskCrash: MachineNode["diskCrash"];
   readonly remainsOf: MachineNode["remainsOf"];
   private readonly machine: Machine<P>;
+  private readonly runtime: NodeRuntime<P>;
 
   constructor(ctx: Context, shared: Shared, runtime: NodeRuntime<P>) {
+    this.runtime = runtime;
     this.wire = new Wire(ctx as MachineContext, shared, (line) => {
       const { process } = this.machine;
       if (process !== undefined) runtime.write(process, `${line}\n`);
@@ -35,6 +40,7 @@ export class SimulatedNode<P extends Process> implements MachineNode {
       onProcess: (_node, process) => {
         this.latestProcess = process as P;
       },
+      onPrint: (line) => recordFact(ctx as MachineContext, line),
       onStop: () => this.wire.stopped(),
       packetRefusal: `${ctx.id} sends data over a socket, but a simulated program has only its standard input and output; test it as an app instead`,
     });
@@ -52,6 +58,18 @@ export class SimulatedNode<P extends Process> implements MachineNode {
 
   onMessage(from: NodeId, message: unknown): void {
     this.machine.attend(() => this.wire.receive(from, message));
+  }
+
+  onRequest(request: Request): void {
+    this.machine.attend(() => this.wire.request(request));
+  }
+
+  onConnect(peer: NodeId): void {
+    this.machine.attend(() => this.wire.connectionChanged("connect", peer));
+  }
+
+  onDisconnect(peer: NodeId): void {
+    this.machine.attend(() => this.wire.connectionChanged("disconnect", peer));
   }
 
   onMembershipChange(request: Request<MembershipChange>): void {
@@ -73,7 +91,9 @@ export class SimulatedNode<P extends Process> implements MachineNode {
   }
 
   inspect(): unknown {
-    return this.machine.inspect();
+    const { process } = this.machine;
+    if (!this.wire.usesModule) return this.machine.inspect();
+    return (process && this.runtime.inspect?.(process)) ?? {};
   }
 }
 

@@ -18,6 +18,8 @@ import { usualFolders } from "../machine/disk/folders.ts";
 import { decodeFiles, makeImage } from "../machine/disk/image.ts";
 import { type Overlay, overlayOf } from "../machine/disk/overlay.ts";
 import type { Process } from "../machine/process.ts";
+import { watchActs } from "../nodejs/acts.ts";
+import { withAttributions } from "../nodejs/diagnostics/attribution.ts";
 import { withHostLimit } from "../nodejs/diagnostics/limits.ts";
 import { warnOfMissed } from "../nodejs/diagnostics/missed.ts";
 import { dropNotices, printNotices } from "../nodejs/diagnostics/notices.ts";
@@ -65,6 +67,8 @@ interface Runtime<Code> {
   readonly language: string;
   readonly code: Code;
   readonly surround: NonNullable<Protocol["surround"]>;
+  /** Only for JavaScript: begins to follow the program's own code in a run. The returned function adds the results to its recording. */
+  watch?(survey: WorldOptions["survey"], mutation: WorldOptions["mutation"]): (recording: Recording) => Recording;
   /** `index`: the node's position among the servers. */
   createNode(ctx: Context, version: () => Version<Code>, shared: Shared, index: number): ProgramNode;
 }
@@ -82,6 +86,7 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
     runtime,
     repeats: true,
     policy: policies.program,
+    ...(runtime.watch !== undefined && { nodeJsRoles: ["node"] }),
     compareVersions: (old) =>
       runtimeOf(old)?.language === language
         ? {}
@@ -90,7 +95,7 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
     run(setup, plan, seed, options) {
       const { scenario } = setup;
       const { args = [] } = scenario;
-      const { shared, createClient, named } = sharedOf(setup);
+      const { shared, clients, named } = sharedOf(setup);
       const oldCode = runtimeOf<Code>(setup.old)?.code;
       const nodes = new Map<string, ProgramNode>();
       let versions: Cluster["versions"];
@@ -104,15 +109,26 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
         nodes.set(ctx.id, node);
         return node;
       };
-      const protocol = { ...setup.protocol, surround, create, createClient };
+      const protocol = { ...setup.protocol, surround, create, ...clients };
+      // Bugs are planted in the acts of the program, so the effects of its machine and its clients are left alone.
+      const { survey, mutation = setup.mutation, ...others } = options;
+      let complete = (recording: Recording): Recording => recording;
       const simulate = (): Recording => {
-        const run = new Simulation({ ...setup, protocol }, plan, seed, options, { deployment: {} });
+        const run = new Simulation({ ...setup, protocol, mutation: undefined }, plan, seed, others, { deployment: {} });
         ({ versions } = run.cluster);
         shared.cluster = run.cluster;
         run.cluster.takesRequests = (node) => nodes.get(node)?.wire.isReady !== false;
-        return run.perform(() => runPhases(run, options, nodes));
+        return run.perform(() => {
+          complete = runtime.watch?.(survey, mutation) ?? complete;
+          return runPhases(run, options, nodes);
+        });
       };
-      return withRemarks(() => withHostLimit(() => named(simulate())));
+      return withRemarks(() =>
+        withHostLimit(() => {
+          const recording = named(simulate());
+          return complete(recording);
+        }),
+      );
     },
   };
 }
@@ -138,11 +154,19 @@ function runPhases(run: Simulation, options: WorldOptions, nodes: ReadonlyMap<st
 }
 
 /** `folder`: the URL of the bundle of the user's own files. */
-export function javaScriptWorld({ program, files, entry, root }: BundledJavaScript, folder: string): ProgramWorld {
+export function javaScriptWorld(
+  { program, files, entry, root }: BundledJavaScript,
+  folder: string,
+  usesModule: boolean,
+): ProgramWorld {
   const image = makeImage(usualFolders, decodeFiles(readFileSync(new URL(files, folder))));
   const missed = warnOfMissed(undefined, resolve(root), resolve(root));
   const runtime: Runtime<Pick<NodeMachineOptions, "program" | "image" | "entry" | "missed">> = {
-    language: "JavaScript",
+    language: usesModule ? "JavaScript with seedquake/node" : "JavaScript",
+    watch(survey, mutation) {
+      const seen = watchActs(survey, mutation);
+      return (recording) => ({ ...recording, trace: withAttributions(recording.trace), mutationSeen: seen() });
+    },
     code: { program: loadProgram(fileURLToPath(new URL(program, folder)), embeddedSqlite), image, entry, missed },
     surround() {
       dropNotices();

@@ -4,8 +4,10 @@ import type { MembershipChange, NodeId, Request } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { operatorName as operator } from "../../sim/model/membership.ts";
 import type { MachineContext } from "../../sim/servers/machine.ts";
+import { typeOf } from "../../sim/trace/moments.ts";
 import { shortened } from "../../text/data.ts";
-import { type Body, definiteErrors, readMessage, writeMessage } from "../common/maelstrom/messages.ts";
+import { type Body, definiteErrors, isMap, readMessage, writeMessage } from "../common/maelstrom/messages.ts";
+import { Outbox } from "./outbox.ts";
 import type { Service } from "./services.ts";
 
 /** What all nodes of a run share. */
@@ -18,11 +20,19 @@ export interface Shared {
   cluster?: Pick<Cluster, "acceptExit">;
   /** Whether nodes are told their neighbours. */
   readonly hasTopology: boolean;
+  /** Whether the program uses `seedquake/node`. It then gets the requests of a protocol, and is told of its connections. */
+  readonly usesModule: boolean;
+  readonly hasReliableLinks: boolean;
+  /** How many processes have been started. */
+  starts: number;
   /** How many messages nodes and services have sent to each other. */
   serverMessages: number;
   /** True while the clock is held at 0 for real processes to start. Services then respond without a delay. */
   isStarting: boolean;
 }
+
+/** How each message of `seedquake/node` begins. The other lines of such a program are its log. */
+export const moduleLine = '{"src":';
 
 /** The operator's messages `init` and `topology` have the first ids, and its membership changes those after them. */
 const lastGreetingId = 2;
@@ -53,7 +63,10 @@ export class Wire {
   private waiting: (readonly [src: string, body: Body])[] = [];
   /** The requests of clients that have arrived. As in Maelstrom, the network doubles none of them. */
   private readonly arrived = new Set<string>();
+  private readonly outbox: Outbox | undefined;
   private count = 0;
+  /** Whether a mutation leaves out this message or response. */
+  isLeftOut: (word: "send" | "reply", name: string) => boolean = () => false;
   /** Whether the node has sent a message to another node. */
   hasSentToPeer = false;
 
@@ -61,6 +74,11 @@ export class Wire {
     this.ctx = ctx;
     this.shared = shared;
     this.write = write;
+    this.outbox = shared.hasReliableLinks ? new Outbox(ctx) : undefined;
+  }
+
+  get usesModule(): boolean {
+    return this.shared.usesModule;
   }
 
   get isReady(): boolean {
@@ -71,13 +89,15 @@ export class Wire {
   started(): void {
     const { ctx } = this;
     const topology = this.shared.hasTopology ? [{ type: "topology", topology: gridOf(ctx.nodes()) }] : [];
-    this.greetings = [{ type: "init", node_id: ctx.id, node_ids: ctx.nodes() }, ...topology];
+    const more = this.usesModule && { spares: ctx.spares, incarnation: ++this.shared.starts };
+    this.greetings = [{ type: "init", node_id: ctx.id, node_ids: ctx.nodes(), ...more }, ...topology];
     this.greet();
   }
 
   stopped(): void {
     this.greetings = undefined;
     this.waiting = [];
+    this.outbox?.clear();
     this.ctx.cancelTimer("greeting");
   }
 
@@ -97,7 +117,22 @@ export class Wire {
     this.deliver(src as string, body as Body);
   }
 
+  /** Only a program with `seedquake/node` has the clients that send these. */
+  request(request: Request): void {
+    this.deliver(request.client, { type: "request", request });
+  }
+
+  connectionChanged(type: "connect" | "disconnect", peer: NodeId): void {
+    if (type === "connect") this.outbox?.onConnect(peer);
+    else this.outbox?.onDisconnect(peer);
+    if (this.usesModule) this.deliver(operator, { type, peer });
+  }
+
   requestChange(request: Request<MembershipChange>): void {
+    if (this.usesModule) {
+      this.deliver(operator, { type: "change", request });
+      return;
+    }
     const id = lastGreetingId + request.serial;
     this.shared.changes.set(id, request);
     this.deliver(operator, { type: `${request.op.f}_server`, server: request.op.server, msg_id: id });
@@ -115,19 +150,36 @@ export class Wire {
     }
     const { src, dest, body } = message;
     const change = dest === operator ? shared.changes.get(body["in_reply_to"]) : undefined;
-    if (change !== undefined) this.changeAnswered(change, body);
+    const isClient = shared.clients.includes(dest);
+    const carried = src === ctx.id ? body : { ...body, [origin]: src };
+    if (isNode(dest)) this.sendToPeer(dest, carried);
+    else if (change !== undefined) this.changeAnswered(change, body);
+    else if (this.usesModule && isMap(body["request"]) && body["request"]["client"] === dest) this.respond(body);
     else if (dest === operator) this.greeted(body);
-    else if (shared.services.has(dest)) this.later("request", dest, body);
-    else if (isNode(dest) || shared.clients.includes(dest)) {
-      if (!shared.clients.includes(dest)) {
-        shared.serverMessages++;
-        this.hasSentToPeer = true;
-      }
-      ctx.send(dest, src === ctx.id ? body : { ...body, [origin]: src });
+    else if (shared.services.has(dest) && !this.usesModule) this.later("request", dest, body);
+    else if (isClient && !this.usesModule) {
+      if (!this.isLeftOut("reply", body.type)) ctx.send(dest, carried);
     } else {
-      const known = [...ctx.nodes(), ...ctx.spares, ...shared.clients, ...shared.services.keys()].join(", ");
-      this.reportViolation("not-a-message", `sent ${body.type} to "${shortened(dest, 40)}", which is none of ${known}`);
+      const others = this.usesModule ? [] : [...shared.clients, ...shared.services.keys()];
+      const known = [...ctx.nodes(), ...ctx.spares, ...others].join(", ");
+      const what = body.type ?? "a message";
+      this.reportViolation("not-a-message", `sent ${what} to "${shortened(dest, 40)}", which is none of ${known}`);
     }
+  }
+
+  private sendToPeer(peer: NodeId, body: Body): void {
+    if (this.isLeftOut("send", typeOf(body))) return;
+    this.shared.serverMessages++;
+    this.hasSentToPeer = true;
+    (this.outbox ?? this.ctx).send(peer, body);
+  }
+
+  /** Passes on the response of a program with `seedquake/node` to a client or the operator. */
+  private respond({ type, request, result, reason, to }: Body): void {
+    if (this.isLeftOut("reply", type === "reply" ? "ok" : type)) return;
+    if (type === "reply") this.ctx.reply(request as Request, result);
+    else if (type === "fail") this.ctx.fail(request as Request, reason as string);
+    else this.ctx.redirect(request as Request, (to ?? undefined) as NodeId | undefined);
   }
 
   /** False for a timer that is not its own. */

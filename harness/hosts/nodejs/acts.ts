@@ -1,5 +1,5 @@
 /**
- * Mutation testing of apps. One call of a program causes many effects in the simulator, or none yet. So mutations apply to the
+ * Mutation testing of Node.js programs. One call of a program causes many effects in the simulator, or none yet. So mutations apply to the
  * program's own acts: a write, a sync, a message, a response or a timer, each known by the line that caused it.
  */
 
@@ -35,14 +35,14 @@ export function watchActs(survey: MutationSiteCollector | undefined, mutation: M
 
 /**
  * Whether the caller must skip this act because of the mutation. A mutation that delays the act calls `later` to
- * perform it.
+ * perform it. `name`: the type of a message, where that is known.
  */
-export function isMutated(proc: AppProcess, word: Act["word"], later?: () => void): boolean {
+export function isMutated(proc: AppProcess, word: Act["word"], later?: () => void, name = ""): boolean {
   if (watcher === undefined || proc.dead || proc.host.isClient) return false;
   const line = lineNow() ?? proc.origin;
   if (line === undefined) return false;
   const { survey, mutation } = watcher;
-  const act = { word, name: "" };
+  const act = { word, name };
   survey?.note({ ...act, path: [line], precedesSend: later !== undefined });
   if (mutation === undefined || actOfOperator[mutation.operator] !== word || !matchesAct(mutation, act, () => [line]))
     return false;

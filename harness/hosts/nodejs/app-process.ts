@@ -87,6 +87,8 @@ export interface Host {
   print(line: string): void;
   /** States a fact in the program's terms. Stories show it, and selectors and invariants use it. */
   state(what: string, data?: object): void;
+  /** Like `state`, for a call on a file, such as "syncs log". */
+  calledOnFile(what: string): void;
   /** States that an HTTP request, such as "GET /notes", got a response. */
   answered(request: string, status: number, body?: object): void;
   /** States what a database did. */
@@ -150,8 +152,12 @@ export class AppProcess {
   uncaught: (error: unknown, isRejection: boolean) => boolean = () => false;
   /** The user's source line that scheduled the current work, if the work was deferred. */
   origin: string | undefined = undefined;
+  /** Where the program opened the socket that has failed or ended in the current turn. */
+  failedSocket: { readonly stack?: unknown } | undefined = undefined;
   /** Whether callbacks carry their asynchronous context. That costs time, so it begins with the first AsyncLocalStorage. */
   hasContexts = false;
+  /** Whether the callback of a timer is an event of its own in stories, as an election timeout is. Otherwise it continues a request. */
+  hasIndependentTimers = false;
   /** Called when the program asks for a file that is not there. */
   missed: (kind: "file", name: string) => void = () => {};
 
@@ -278,6 +284,17 @@ export class AppProcess {
     try {
       this.attempt(work);
       drain();
+    } finally {
+      current = before;
+    }
+  }
+
+  /** Runs program code that only reads its state, outside of any turn of its event loop. */
+  look(work: () => void): void {
+    const before = current;
+    current = this;
+    try {
+      work();
     } finally {
       current = before;
     }

@@ -66,7 +66,7 @@ function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
   const { performance } = globalThis;
   performance.setResourceTimingBufferSize(2 ** 31 - 1);
   const earlierLine = () => currentProcess()?.origin;
-  const forgetLines = nameLines(earlierLine, () => currentProcess()?.loop.occasion, hasUserCode);
+  const forgetLines = nameLines(earlierLine, () => currentProcess()?.loop, hasUserCode);
   const replaced: Replacement[] = [];
   const put = (holder: object, name: string, value: unknown): void => {
     const before = Object.getOwnPropertyDescriptor(holder, name);

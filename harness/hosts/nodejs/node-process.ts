@@ -6,7 +6,7 @@ import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { MachineEvent, Statement } from "../../sim/model/trace.ts";
 import type { Files } from "../machine/disk/files.ts";
 import { home } from "../machine/disk/folders.ts";
-import { EventLoop } from "../machine/loop.ts";
+import { EventLoop, running } from "../machine/loop.ts";
 import type { Destination } from "../machine/network/addressing.ts";
 import type { Segment, TcpStack } from "../machine/network/tcp.ts";
 import type { UdpStack } from "../machine/network/udp.ts";
@@ -15,9 +15,11 @@ import { describeExit, type Process, type ProcessHost } from "../machine/process
 import { blameAddOn } from "./add-ons/refusal.ts";
 import { AppProcess, exit, type Host, type InstrumentHooks } from "./app-process.ts";
 import { blameRefusal } from "./builtins/refused.ts";
+import { noteWork } from "./diagnostics/attribution.ts";
 import { recordFatalError } from "./diagnostics/limits.ts";
 import { blameMissingPackage, notePrinted } from "./diagnostics/missing-package.ts";
 import { notice } from "./diagnostics/notices.ts";
+import { blameSocket } from "./diagnostics/socket-errors.ts";
 import { lineOfError } from "./places.ts";
 import type { Program } from "./program.ts";
 import { asRequest } from "./request-context.ts";
@@ -139,7 +141,7 @@ export class NodeProcess implements Process, Host {
   }
 
   deliver(work: () => void, cause?: Segment): void {
-    if (cause !== undefined) this.app.loop.occasion = cause;
+    if (cause !== undefined) Object.assign(this.app.loop, { occasion: cause, follows: running.record });
     this.app.act(work);
   }
 
@@ -148,9 +150,12 @@ export class NodeProcess implements Process, Host {
     const task = app.loop.takeDue();
     if (task === undefined) {
       app.loop.occasion = undefined;
+      app.loop.follows = 0;
+      app.failedSocket = undefined;
       return false;
     }
     if (task.scheduledBy > 0) this.continues(task.scheduledBy);
+    noteWork(task.follows);
     if (task.run !== undefined) app.act(task.run);
     return true;
   }
@@ -220,6 +225,9 @@ export class NodeProcess implements Process, Host {
   state(what: string, data?: object): void {
     this.machine.ctx.fact(what, data);
   }
+  calledOnFile(what: string): void {
+    this.machine.ctx.calledOnFile(what);
+  }
   answered(request: string, status: number, body?: object): void {
     this.instruments?.responded();
     this.machine.ctx.answered(request, status, body);
@@ -243,6 +251,7 @@ export class NodeProcess implements Process, Host {
     blameRefusal(app, error);
     blameMissingPackage(app, code, error);
     recordFatalError(app, error);
+    blameSocket(app, error);
     const sourceLine = lineOfError(error);
     app.origin = sourceLine;
     if (code !== 0 && this.mayDependOnNodeEnv(error))

@@ -3,9 +3,10 @@
 import { type AsyncHook, createHook, executionAsyncResource } from "node:async_hooks";
 import { Module, SourceMap } from "node:module";
 import { fileURLToPath } from "node:url";
-import { captureStack, findSitesWith, formatLine } from "../../sim/contract/sites.ts";
-import type { Segment } from "../machine/network/segment.ts";
-import { withOccasion } from "./diagnostics/occasions.ts";
+import { captureStack, findSitesWith, formatLine, stackOf } from "../../sim/contract/sites.ts";
+import type { EventLoop } from "../machine/loop.ts";
+import { attributeWork, withInput } from "./diagnostics/attribution.ts";
+import { ownModules } from "./modules/own-modules.ts";
 
 const deepest = 60;
 
@@ -83,21 +84,24 @@ let isTraced = false;
 
 /**
  * Attaches the user's source lines to effects until the returned function is called. `earlier` returns the line that
- * scheduled the current work, and `occasion` the segment that set it going. Without `hasUserCode` there are no
+ * scheduled the current work, and `loop` the event loop that runs it. Without `hasUserCode` there are no
  * such lines, so no stack is captured.
  */
 export function nameLines(
   earlier: () => string | undefined,
-  occasion: () => Segment | undefined,
+  loop: () => EventLoop | undefined,
   hasUserCode: boolean,
 ): () => void {
   isTraced = false;
+  const promises = attributeWork(loop);
   findSitesWith(() => {
-    if (!hasUserCode) return withOccasion(undefined, occasion());
+    if (!hasUserCode) return withInput(undefined, loop());
     isTraced = true;
-    return withOccasion(lineWithCallers() ?? earlier(), occasion());
+    promises.follow();
+    return withInput(lineWithCallers() ?? earlier(), loop());
   });
   return () => {
+    promises.stop();
     findSitesWith(undefined);
     follower?.disable();
     follower = undefined;
@@ -226,7 +230,7 @@ export const originalColumns = new Map<string, (line: number, column: number) =>
 function placeOf(frame: NodeJS.CallSite): Place | undefined {
   const file = frame.getFileName() ?? "";
   const places = loaded.get(file)?.places;
-  if (places === undefined) return undefined;
+  if (places === undefined || file === ownModules.get("seedquake/node")) return undefined;
   const [line, shifted] = [frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
   const column = originalColumns.get(file)?.(line, shifted) ?? shifted;
   const key = `${line}:${column}`;
@@ -279,14 +283,15 @@ function isInString(line: string, column: number): boolean {
 /** The first of the user's own lines in an error's stack. */
 export function lineOfError(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
-  const places = [...String(error.stack).matchAll(/^\s+at (?:.*\()?(?:file:\/\/)?((?:\/|[A-Z]:).+):(\d+):\d+\)?$/gm)].flatMap(
+  const places = [...stackOf(error).matchAll(/^\s+at (?:.*\()?(?:file:\/\/)?((?:\/|[A-Z]:).+):(\d+):\d+\)?$/gm)].flatMap(
     // Node has already applied the source maps.
     ([, file, line]) => (ours.test(file!) ? [] : [placeAt(file!, line!)]),
   );
   return (places.find(({ isPackage }) => !isPackage) ?? places[0])?.text;
 }
 
-const ours = /\/harness\/(?:hosts\/(?:common|nodejs|apps|containers|simulated-databases)|sim)\/(?!.*\.test\.)/;
+const ours =
+  /\/harness\/(?:hosts\/(?:common|machine|maelstrom|nodejs|apps|containers|simulated-databases)|sim|worlds)\/(?!.*\.test\.)/;
 
 /** Under a debugger, the first line of a module has seedquake's wrapper, then this comment, and then the user's code. */
 export const endOfWrapper = "/* end of wrapper */";

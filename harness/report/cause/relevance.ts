@@ -12,7 +12,7 @@ const maxKeyFacts = 3;
 type FailedRun = Pick<TracedRun, "violation" | "trace">;
 
 /** The nodes of the run whose ids are in the violation's message, in the order of that message. */
-function namedNodes({ violation, trace }: FailedRun): string[] {
+export function namedNodes({ violation, trace }: FailedRun): string[] {
   const positionOf = (node: string): number =>
     violation!.sentence.search(new RegExp(`(?<![\\w-])${node.replace(/\W/g, "\\$&")}(?![\\w-])`));
   const nodes = new Set(trace.filter(({ kind }) => kind === "start").map(({ node }) => node));

@@ -22,7 +22,7 @@ describe("a protocol's message that looks like a TCP segment", () => {
     activityOf({ ...runOf([1, 2, 3].map((atUs) => [atUs, "n1", record])), violation }, false);
 
   it("is shown with its fields", () => {
-    expect(wordsFor(send).label).toBe("n2 message c 1, kind ack");
+    expect(wordsFor(send).label).toBe("n2 ack c 1, kind ack");
     expect(findRepeats(thrice(send)).map(({ sends }) => sends.length)).toEqual([3]);
   });
 

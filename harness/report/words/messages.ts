@@ -7,13 +7,47 @@ function field(value: unknown, name: string): unknown {
   return typeof value === "object" && value !== null ? (value as Readonly<Record<string, unknown>>)[name] : undefined;
 }
 
-/** A protocol's message by its `type`, a request by what is asked, a response by what it says. */
-export function messageName({ channel, message }: Carried): string {
+/** Libraries name their messages by one of these fields. */
+const namingFields = ["type", "kind"];
+const maxWrappers = 3;
+
+export function ownNameOf(message: unknown): readonly [field: string, name: string | number] | undefined {
+  const found = namingFields.find((name) => ["string", "number"].includes(typeof field(message, name)));
+  return found === undefined ? undefined : [found, field(message, found) as string | number];
+}
+
+/** The field that holds a wrapped message: the only one with an object, if that has a name or wraps a further message. */
+export function wrapperFieldOf(message: unknown, depth = 0): string | undefined {
+  if (depth === maxWrappers || !isObject(message)) return undefined;
+  const [only, other] = Object.keys(message).filter((key) => isObject(field(message, key)));
+  if (only === undefined || other !== undefined) return undefined;
+  const inner = field(message, only);
+  return (ownNameOf(inner) ?? wrapperFieldOf(inner, depth + 1)) === undefined ? undefined : only;
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** A message and those that it wraps, from the outermost inwards. */
+export function layersOf(message: unknown, depth = 0): unknown[] {
+  const wrapper = wrapperFieldOf(message, depth);
+  return [message, ...(wrapper === undefined ? [] : layersOf(field(message, wrapper), depth + 1))];
+}
+
+/** "raft/AppendEntries" for a wrapped message, and "message/3" for one whose type is a number. */
+function typeName(message: unknown): string {
+  const names = layersOf(message).flatMap((layer) => ownNameOf(layer)?.[1] ?? []);
+  return [...(typeof names[0] === "string" ? [] : ["message"]), ...names].join("/");
+}
+
+/** A protocol's message by its `type` and those of the messages that it wraps, a request by what is asked, a response by what it says. */
+export function messageName({ channel, message, tcp }: Carried): string {
   switch (channel) {
-    case "message": {
-      const type = field(message, "type") ?? message;
-      return typeof type === "string" ? visible(type) : "message";
-    }
+    case "message":
+      if (typeof message === "string") return visible(message);
+      // The other fields of a segment belong to TCP.
+      return visible(tcp === undefined ? typeName(message) : String(field(message, "type") ?? "message"));
     case "request": {
       const f = field(field(message, "op"), "f");
       return typeof f === "string" && f !== "request" ? `request ${visible(f)}` : "request";

@@ -7,6 +7,7 @@ import { countOf } from "../../text/count.ts";
 import { listWords } from "../../text/lists.ts";
 import { formatRange, formatShare, formatUs } from "../../text/units.ts";
 import type { FaultItem, Limit, MomentRange, RangeUs, Scenario } from "../../worlds/scenario.ts";
+import { transportOf } from "../../worlds/world.ts";
 import { type Catalogue, faultOf, protocolOf, workloadOf } from "../catalogue.ts";
 import { isCount, limitName } from "../values/limits.ts";
 
@@ -79,8 +80,10 @@ function describeNetwork({ latency, lossPpm, duplicatePpm }: NetworkConditions):
 }
 
 function describeConnections(scenario: Scenario, catalogue: Catalogue): string[] {
-  if (protocolOf(scenario, catalogue).transport !== "stream") return [];
-  const { streamTimeoutUs } = scenario;
+  const { streamTimeoutUs, hasReliableLinks } = scenario;
+  if (transportOf(protocolOf(scenario, catalogue), scenario) !== "stream") return [];
+  if (hasReliableLinks === true && streamTimeoutUs === undefined)
+    return ["Servers use connections, which retransmit lost messages and never time out."];
   const after = streamTimeoutUs === undefined ? "" : ` of ${formatUs(streamTimeoutUs)}`;
   return [`Servers use connections, which retransmit lost messages and break after an idle timeout${after}.`];
 }

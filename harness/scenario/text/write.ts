@@ -5,7 +5,8 @@ import type { RunInputs } from "../../sim/servers/inputs.ts";
 import { flow } from "../../text/flow.ts";
 import { formatShare, formatUs } from "../../text/units.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { type Catalogue, clusterOf, faultOf, protocolOf, worldOf } from "../catalogue.ts";
+import { startOffsetsOf } from "../../worlds/start-offsets.ts";
+import { type Catalogue, clusterOf, faultOf, protocolOf, workloadOf, worldOf } from "../catalogue.ts";
 import { isHidden } from "../explicit.ts";
 import { formatOf } from "../format.ts";
 import { explicitOld } from "../servers/old.ts";
@@ -64,7 +65,7 @@ export function writeExplicit(
   add("spare", explicitSpares(scenario, protocol.roles.length === 1));
   add("clients", explicitClients(scenario));
   lines.push("workload:", `  ${write(name)}: ${write(settings)}`);
-  add("network", explicitNetwork(scenario.weather, plan.streamTimeoutUs ?? scenario.streamTimeoutUs));
+  add("network", explicitNetwork(scenario.weather, plan.streamTimeoutUs ?? scenario.streamTimeoutUs, scenario.hasReliableLinks));
   add("disk", scenario.disk);
   add("start", scenario.start);
   add("date", scenario.date?.written);
@@ -80,11 +81,19 @@ export function writeExplicit(
   add("expect", scenario.expect.kind === "valid" ? "valid" : { violation: scenario.expect.check });
   add("seed", seed);
   if (plan.bootSeed !== undefined) add("boot-seed", plan.bootSeed);
+  add("start-offsets", explicitOffsets(scenario, catalogue));
   add("heal", formatUs(plan.healAtUs));
   list("faults", explicitFaults(plan, scenario, catalogue));
   list("plan", plan.operations.map(explicitOperation));
   if (scenario.inputs !== undefined) lines.push(...inputLines(scenario.inputs));
   return `${lines.join("\n")}\n`;
+}
+
+function explicitOffsets(scenario: Scenario, catalogue: Catalogue): object | undefined {
+  const { plan, seed } = scenario.explicit!;
+  const [protocol, workload] = [protocolOf(scenario, catalogue), workloadOf(scenario, catalogue)];
+  const offsets = startOffsetsOf({ scenario, protocol, workload, format: formatOf(scenario, catalogue) }, plan, seed);
+  return offsets && Object.fromEntries(Object.entries(offsets).map(([node, us]) => [node, formatUs(us)]));
 }
 
 /** The entries of `supports` that a single run depends on. */

@@ -22,15 +22,16 @@ const item = z.strictObject({
   before: doc(text, "A fact that may be recorded only after the fact under always.", "shipped").optional(),
   always: doc(text, "The fact that must have been recorded earlier.", "paid").optional(),
   "equal-at-end": doc(text, `A value that all members come to agree on after the faults: ${value}.`, "text").optional(),
-  "one-at-a-time": doc(
-    text,
-    "A field of the nodes' inspect() that is true on at most one node at any moment.",
-    "holdsLease",
-  ).optional(),
+  "one-at-a-time": doc(text, `A value that is true on at most one node at any moment: ${value}.`, "holdsLease").optional(),
   is: doc(
     z.union([z.string(), z.number(), z.boolean()], { error: "expected a word, a number, true or false" }),
     "With one-at-a-time: the value that at most one node has (default: true).",
     "leader",
+  ).optional(),
+  at: doc(
+    z.literal("end", { error: "expected end" }),
+    "With one-at-a-time: nodes may overlap under faults, but not at the end of the time to settle.",
+    "end",
   ).optional(),
   by: doc(
     z.enum(["majority", "all"]),
@@ -75,7 +76,7 @@ const shapes = {
   after: ["eventually", "per", "once", "by"],
   before: ["always", "per", "by"],
   "equal-at-end": [],
-  "one-at-a-time": ["is", "per"],
+  "one-at-a-time": ["is", "per", "at"],
 } as const;
 const words = Object.keys(shapes) as (keyof typeof shapes)[];
 
@@ -121,7 +122,7 @@ function errorOf(written: Item, showsOnlyFacts: boolean, settles: boolean): read
   const allowed: readonly string[] = [word, "name", ...shapes[word]];
   const other = Object.keys(written).find((key) => !allowed.includes(key));
   if (other !== undefined) return [[other], `${word} takes only ${allowed.slice(1).join(", ")}, found ${other}; remove it`];
-  const { once, eventually, always, by, within, strictly } = written;
+  const { once, eventually, always, by } = written;
   const subject = written[word]!;
   if (word === "after" && eventually === undefined)
     return [[], 'expected the fact that must follow, found none; add for example "eventually: done"'];
@@ -146,12 +147,18 @@ function errorOf(written: Item, showsOnlyFacts: boolean, settles: boolean): read
     return [["per"], 'at most one node for each node always holds; remove "node", or add "once: true"'];
   if (word === "one-at-a-time" && perOf(written as PromiseShape).includes("node"))
     return [["per"], 'one node at a time for each node always holds; remove "node"'];
-  if (word === "equal-at-end" && !settles)
+  if ((word === "equal-at-end" || written.at === "end") && !settles)
     return [
       [word],
       "the runs of this workload end with their last response, so servers get no time to agree; use another workload",
     ];
   if (word === "at-most-one" || word === "never" || word === "after" || word === "before") return undefined;
+  return errorOfValue(written, word, showsOnlyFacts);
+}
+
+/** For the forms whose subject is a value. */
+function errorOfValue(written: Item, word: keyof typeof shapes, showsOnlyFacts: boolean): readonly [Path, string] | undefined {
+  const { [word]: subject = "", within, strictly } = written;
   const { fact, field } = splitValue(subject);
   if (fact === "" || field === "") return [[word], `expected ${value}, found "${subject}"`];
   if (word === "survives-restart" && (showsOnlyFacts || fact !== undefined))
@@ -159,8 +166,11 @@ function errorOf(written: Item, showsOnlyFacts: boolean, settles: boolean): read
       [word],
       "survives-restart reads a field of a protocol's inspect(); for a fact, write only-grows, or agree with per: node",
     ];
-  if (word === "one-at-a-time" && (showsOnlyFacts || fact !== undefined))
-    return [[word], "one-at-a-time reads a field of a protocol's inspect(); for a fact, write at-most-one with per"];
+  if (word === "one-at-a-time" && showsOnlyFacts && fact === undefined)
+    return [
+      [word],
+      `an app exposes only facts; expected a fact and its field, as in { one-at-a-time: role.now, is: leader }, found ${field}`,
+    ];
   if (fact === undefined && showsOnlyFacts)
     return [[word], `an app exposes only facts; expected a fact and its field such as saved.${field}, found ${field}`];
   if (perOf(written as PromiseShape).includes(field))

@@ -5,6 +5,7 @@ import type { Protocol } from "../../protocol.ts";
 import type { Latency, NetworkConditions } from "../../sim/model/fault-target.ts";
 import { formatShare, formatUs, parseDuration, parseShare } from "../../text/units.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
+import type { World } from "../../worlds/world.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
 import { presets } from "./presets.ts";
@@ -23,6 +24,18 @@ export function compileNetwork(network: Network, nodes: Nodes, transport: Transp
     report(["network", "duplicate"], "transport", message);
   }
   return { ...written, duplicatePpm: 0 };
+}
+
+/** The key `reliable`. Other kinds of system choose their transport in their own code. */
+export function reliableLinks(network: Network, { runs }: World, report: Report): Pick<Scenario, "hasReliableLinks"> {
+  if (typeof network !== "object" || network.reliable === undefined) return {};
+  if (runs === "program") return network.reliable ? { hasReliableLinks: true } : {};
+  const instead =
+    runs === "app"
+      ? "the TCP connections of an app are reliable already"
+      : 'a protocol declares `transport: "stream"` in its definition';
+  report(["network", "reliable"], "transport", `this key is for a program, and ${instead}; remove the key`, "key");
+  return {};
 }
 
 /** After how long without traffic a connection breaks, when the scenario sets it. */
@@ -122,11 +135,16 @@ function compileLatency(value: LatencyInput, report: Report, path = ["network", 
 }
 
 /** The network as a scenario writes it, with every part written out. */
-export function explicitNetwork({ latency, lossPpm, duplicatePpm, links }: NetworkConditions, streamTimeoutUs?: number): object {
+export function explicitNetwork(
+  { latency, lossPpm, duplicatePpm, links }: NetworkConditions,
+  streamTimeoutUs?: number,
+  isReliable = false,
+): object {
   return {
     latency: explicitLatency(latency),
     loss: formatShare(lossPpm),
     duplicate: formatShare(duplicatePpm),
+    ...(isReliable && { reliable: true }),
     ...(streamTimeoutUs !== undefined && { "stream-timeout": formatUs(streamTimeoutUs) }),
     ...(links !== undefined && {
       links: Object.fromEntries(links.map((link) => [`${link.from} -> ${link.to}`, explicitLatency(link.latency)])),

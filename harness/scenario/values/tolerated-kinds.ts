@@ -153,7 +153,7 @@ export function faultKinds(
       { name: "isolation-from-peers", partition: "any", clients: "keep", ...sometimes, for: percent(5, 40) },
     ),
     when(
-      nodeKind !== "machines" && system.transport === "datagram",
+      nodeKind !== "machines" && cluster.transport === "datagram",
       { name: "reordering", "slow-lane": "all", clients: "keep", extra: percent(0, 10), ...outage },
       { name: "duplicates", duplicate: "all", clients: "keep", ...outage },
       {
@@ -165,6 +165,7 @@ export function faultKinds(
         for: percent(5, 20),
       },
     ),
+    // The reliable links of a program are streams too, but it has not declared that it survives their breaking.
     when(
       system.transport === "stream",
       { name: "disconnect", disconnect: "any", ...often },

@@ -126,15 +126,20 @@ export function filesOfPaths(): ReadonlyMap<string, string> {
   return wholeNames;
 }
 
-/** The simulated builtins of Node, which refuse what they cannot do. */
+/** The simulated machine and builtins of Node, which refuse what they cannot do, and the worlds that call them. */
 const builtins =
-  /\/harness\/hosts\/(?:common|nodejs|apps|containers|simulated-databases)\/(?!testing\/)(?:[a-z]+\/)?(?![\w-]+\.test\.)[\w-]+\.[jt]s$/;
+  /\/harness\/(?:hosts\/(?:common|machine|maelstrom|nodejs|apps|containers|simulated-databases)|worlds)\/(?!testing\/)(?:[a-z]+\/)?(?![\w-]+\.test\.)[\w-]+\.[jt]s$/;
+
+/** For errors whose own stack has no line of the user's: the stack of the call that has led to each. */
+export const earlierStacks = new WeakMap<Error, { readonly stack?: unknown }>();
+
+export const stackOf = (error: Error): string => String((earlierStacks.get(error) ?? error).stack);
 
 /** The first line of an error's stack that is neither in the simulator nor, if there is another one, in a package. */
 export function siteOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const isOurs = (file: string): boolean => simulator.test(file) || builtins.test(file) || contractFile.test(file);
-  const frame = preferOwn(framesOf(error.stack ?? "").filter(({ file }) => !isOurs(file)));
+  const frame = preferOwn(framesOf(stackOf(error)).filter(({ file }) => !isOurs(file)));
   return frame === undefined ? undefined : formatLine(frame);
 }
 

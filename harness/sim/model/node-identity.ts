@@ -14,7 +14,11 @@ export interface NodeIdentity {
   readonly isMonitor?: boolean;
   /** Hash of the name. Chance is keyed by it and never by the index, which changes when nodes are removed. */
   readonly key: number;
+  /** When it starts, if the run gives it a time of its own. */
+  readonly startOffsetUs?: number | undefined;
   readonly up: boolean;
+  /** Whether a fault has ended its process, while its machine stays up. */
+  readonly killed?: boolean;
   /** Counts the starts of this node, from 1. */
   readonly incarnation: number;
 }

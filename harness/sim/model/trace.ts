@@ -21,7 +21,7 @@ interface RecordBase {
   readonly site?: string;
   /** Only for Linux servers: where the program was, at a change of a file or at a crash. */
   readonly stack?: CallStack;
-  /** Only for apps: the delivery that set this work going, if the process has waited since. */
+  /** Only for Node.js: the input, such as a delivery, to which this work belongs, if the process has waited since. */
   readonly follows?: number;
   /** Only for the events of a protocol that uses promises. */
   readonly task?: TaskNotes;
@@ -112,6 +112,8 @@ export interface StatedFact {
   readonly name: string;
   /** For an app's HTTP response: the method and path. */
   readonly request?: string;
+  /** It only says that the program has written, synced or renamed a file. */
+  readonly isFileCall?: true;
   /** The node's process has ended by itself. */
   readonly exit?: ProcessEnd;
 }

@@ -110,7 +110,7 @@ export function openConnection({ ends }: Pair): Connection | undefined {
 }
 
 export function canConnect({ ends, stalledSinceUs }: Pair): boolean {
-  return stalledSinceUs < 0 && ends.every(({ node, attached }) => node.up && attached === undefined);
+  return stalledSinceUs < 0 && ends.every(({ node, attached }) => node.up && node.killed !== true && attached === undefined);
 }
 
 /** Adds a message to what is on its way from this side. */

@@ -3,7 +3,8 @@
  *
  * A connection closes when nothing gets through for as long as its time-out (a cut link, a message that is lost on every try), when one
  * end crashes, or when a fault closes it. An end that has not learned of it is half-open: what it sends is lost, until its keep-alive
- * finds out after the same time-out. The two servers connect again when both ends are free.
+ * finds out after the same time-out. The two servers connect again when both ends are free. With an infinite time-out, a half-open end
+ * finds out when a cut link is repaired.
  */
 
 import { below } from "../core/chance.ts";
@@ -85,15 +86,21 @@ export class Streams {
     if (isStalled === pair.stalledSinceUs >= 0) return;
     if (!isStalled) {
       pair.stalledSinceUs = -1;
+      if (!this.timesOut) this.resetHalfOpen(pair);
       this.continue(pair, "waiting");
       return;
     }
     const sinceUs = this.host.now();
     pair.stalledSinceUs = sinceUs;
+    if (!this.timesOut) return;
     this.host.at(sinceUs + this.timeoutUs, () => {
       const connection = openConnection(pair);
       if (pair.stalledSinceUs === sinceUs && connection !== undefined) this.timeOut(connection, this.delivery.countCuts(pair));
     });
+  }
+
+  private get timesOut(): boolean {
+    return Number.isFinite(this.timeoutUs);
   }
 
   private continue(pair: Pair, state: "waiting" | "lost"): void {
@@ -122,7 +129,7 @@ export class Streams {
       connection.killedIn = record;
       host.at(host.now() + network.delay(link, host.now(), "reset"), () => {
         for (const cut of network.cutBy(link)) host.effect(cut);
-        if (!network.isCut(link) && !network.isHeld(link)) this.notifyClosed(other, connection, "crash", [id]);
+        if (!network.isCut(link) && !(network.isHeld(link) && this.timesOut)) this.notifyClosed(other, connection, "crash", [id]);
       });
       this.keepAlive(other, connection, [id]);
     }
@@ -144,16 +151,20 @@ export class Streams {
 
   /** Every link works and every node runs again: sends again what was lost, and tells half-open ends that their connection is closed. */
   heal(): void {
-    const { host, network } = this;
     for (const pair of this.all) {
       if (pair.stalledSinceUs >= 0) this.linkChanged(pair.ends[0].node, pair.ends[1].node);
-      for (const [side, end] of pair.ends.entries()) {
-        const connection = end.attached;
-        if (connection === undefined || connection.alive) continue;
-        const soonUs = host.now() + network.delay(pair.links[1 - side]!, host.now(), "reset");
-        host.at(soonUs, () => this.notifyClosed(end, connection, "time-out", connection.killedBy));
-      }
+      this.resetHalfOpen(pair);
       this.continue(pair, "lost");
+    }
+  }
+
+  private resetHalfOpen(pair: Pair): void {
+    const { host, network } = this;
+    for (const [side, end] of pair.ends.entries()) {
+      const connection = end.attached;
+      if (connection === undefined || connection.alive) continue;
+      const soonUs = host.now() + network.delay(pair.links[1 - side]!, host.now(), "reset");
+      host.at(soonUs, () => this.notifyClosed(end, connection, "time-out", connection.killedBy));
     }
   }
 
@@ -200,6 +211,7 @@ export class Streams {
 
   /** The end receives nothing from now on, and notices it after the time-out. */
   private keepAlive(end: End, connection: Connection, by: readonly FaultId[]): void {
+    if (!this.timesOut) return;
     const sinceUs = connection.pair.stalledSinceUs >= 0 ? connection.pair.stalledSinceUs : this.host.now();
     this.host.at(sinceUs + this.timeoutUs + this.lag(end, connection), () => this.notifyClosed(end, connection, "time-out", by));
   }

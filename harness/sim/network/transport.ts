@@ -154,8 +154,10 @@ export class Transport {
       record = this.recordSend({ from, to, channel, message, hash, cause, site, forged }, became, by);
     }
     const event: ScheduledEvent = { kind: eventKind.deliver, node: to, from, channel, subject: message, hash, cause: record };
-    loop.push(loop.nowUs + Math.max(1, fate.delayUs), event);
-    if (isDoubled) loop.push(loop.nowUs + Math.max(1, secondUs), event);
+    // A server that starts a moment later than its peers does not miss their first messages.
+    const fromUs = Math.max(loop.nowUs, to.startOffsetUs ?? 0);
+    loop.push(fromUs + Math.max(1, fate.delayUs), event);
+    if (isDoubled) loop.push(fromUs + Math.max(1, secondUs), event);
     if (forged !== undefined) this.byzantine!.markForged(event, forged.by);
     if (fate.copies !== undefined) this.copy(event, fate.copies);
   }

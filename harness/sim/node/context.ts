@@ -229,6 +229,10 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     this.state({ name: `${request} -> ${status}`, request }, body);
   }
 
+  calledOnFile(what: string): void {
+    this.state({ name: what, isFileCall: true }, nothing);
+  }
+
   exited(exit: ProcessEnd, data: object = nothing): void {
     this.state({ name: describeEnd(exit), exit }, data);
   }

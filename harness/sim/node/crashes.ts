@@ -136,6 +136,7 @@ export class Crashes {
     const record = recorder.tracing
       ? recorder.record(node.id, cause, { kind: "crash", how, lost: 0, torn: 0, by, ...more }, site)
       : 0;
+    if (!node.isClient) this.deps.transport.nodeCrashed(node, by, record);
     this.announce(node);
     return record;
   }

@@ -55,6 +55,8 @@ interface Termination {
 export class Lifecycle {
   private readonly deps: Dependencies;
   private isHealed = false;
+  /** The last restart of a server with a start offset. */
+  private lastRestart: { readonly node: SimNode; readonly atUs: number } | undefined;
 
   constructor(deps: Dependencies) {
     this.deps = deps;
@@ -67,8 +69,18 @@ export class Lifecycle {
   /** False when the node is up already. */
   restart(node: SimNode): boolean {
     if (node.up) return false;
-    this.start(node, false);
+    if (!this.waitsForTurn(node, () => this.restart(node))) this.start(node, false);
     return true;
+  }
+
+  /** Of the servers with start offsets, only one restarts in each millisecond. For the others, `retry` is called later. */
+  private waitsForTurn(node: SimNode, retry: () => void): boolean {
+    const { loop } = this.deps;
+    if (node.startOffsetUs === undefined) return false;
+    const freeAtUs = this.lastRestart === undefined || this.lastRestart.node === node ? 0 : this.lastRestart.atUs + 1_000;
+    if (loop.nowUs < freeAtUs) loop.call(freeAtUs, retry);
+    else this.lastRestart = { node, atUs: loop.nowUs };
+    return loop.nowUs < freeAtUs;
   }
 
   private start(node: SimNode, isBoot: boolean): void {
@@ -189,12 +201,14 @@ export class Lifecycle {
   /** Starts the process again that was killed. False when none was. */
   startProcess(node: SimNode): boolean {
     if (!node.up || !node.killed) return false;
+    if (this.waitsForTurn(node, () => this.startProcess(node))) return true;
     const { recorder, monitors } = this.deps;
     node.killed = false;
     recorder.addToDigest(digestKind.restart, node.key, node.incarnation);
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "restart" });
     if (!node.isMonitor) monitors.node(node.isClient ? "onClientRestart" : "onRestart", node.id);
     this.queueOrder(node, { order: "start", meaning: "start", by: undefined });
+    if (!node.isClient) this.deps.transport.nodeStarted(node);
     this.deps.watches.trigger(node, "after", "restart", "");
     return true;
   }
@@ -258,7 +272,7 @@ export class Lifecycle {
       node.slowBy.clear();
       clockFaults.heal(node);
       diskFaults.heal(node);
-      if (!node.up) this.start(node, false);
+      if (!node.up) this.restart(node);
       else {
         if (node.paused) {
           node.pausedBy.clear();

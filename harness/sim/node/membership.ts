@@ -17,9 +17,10 @@ export function createNodes(
   servers: readonly ServerSetup[],
   clients: readonly NodeId[],
   monitors: readonly NodeId[] = [],
+  startOffsetsUs?: Readonly<Record<NodeId, number>>,
 ): readonly SimNode[] {
   return [
-    ...servers.map(({ id, role }, i) => new SimNode(id, i, role, false)),
+    ...servers.map(({ id, role }, i) => new SimNode(id, i, role, false, startOffsetsUs?.[id])),
     ...clients.map((id, i) => new SimNode(id, servers.length + i, "client", true)),
     ...monitors.map((id, i) => new SimNode(id, servers.length + clients.length + i, "monitor", true)),
   ];

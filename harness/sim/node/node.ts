@@ -74,6 +74,7 @@ export class SimNode implements NodeIdentity {
   readonly isClient: boolean;
   readonly isMonitor: boolean;
   readonly key: number;
+  readonly startOffsetUs: number | undefined;
   readonly disk = new SimDisk();
   readonly clock = new NodeClock();
 
@@ -118,13 +119,14 @@ export class SimNode implements NodeIdentity {
   /** No fault and no heal starts it again. */
   stoppedForGood = false;
 
-  constructor(id: NodeId, index: number, role: string, isClient: boolean) {
+  constructor(id: NodeId, index: number, role: string, isClient: boolean, startOffsetUs?: number) {
     this.id = id;
     this.index = index;
     this.role = role;
     this.isClient = isClient;
     this.isMonitor = isClient && role === "monitor";
     this.key = hashText(id);
+    this.startOffsetUs = startOffsetUs;
   }
 
   get up(): boolean {

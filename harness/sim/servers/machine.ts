@@ -191,6 +191,8 @@ export interface MachineContext extends Context {
   readonly delays: NodeDelays;
   /** States the fact that an HTTP request, such as "GET /notes", got a response. `body` is that of the request. */
   answered(request: string, status: number, body?: object): void;
+  /** States a fact such as "syncs log", at which faults can be aimed. */
+  calledOnFile(what: string): void;
   /** States the fact that the process has ended by itself. */
   exited(exit: ProcessEnd, data?: object): void;
   /** The process has exited with a code other than 0. Unless a fault has begun, that ends the run with a violation. */

@@ -107,11 +107,11 @@ export class RequestGate {
 /** Makes the trace show held work as following from the event, and the line of source, at which it was held. */
 function withOrigin(proc: AppProcess, run: () => void): () => void {
   const { record } = running;
-  const { occasion } = proc.loop;
+  const { occasion, follows } = proc.loop;
   const origin = lineToKeep() ?? proc.origin;
   return () => {
     if (record > 0) proc.host.continues?.(record);
-    proc.loop.occasion = occasion;
+    Object.assign(proc.loop, { occasion, follows });
     proc.origin = origin;
     run();
     proc.origin = undefined;

@@ -201,7 +201,7 @@ export function makeFileCalls(proc: AppProcess) {
         if (count > 0) {
           const write = (): void => {
             count = files.writeSome(file.entry, file.appends ? files.size(file.entry) : place, bytes);
-            host.state(`writes ${shortName(file.path)}`);
+            host.calledOnFile(`writes ${shortName(file.path)}`);
           };
           // The program may use its buffer again before a late write happens.
           if (isMutated(proc, "write", write)) bytes = Buffer.from(bytes);
@@ -226,7 +226,7 @@ export function makeFileCalls(proc: AppProcess) {
       const file = descriptor(fd, "fsync");
       const flush = (): void => {
         files.sync(file.entry);
-        host.state(`syncs ${shortName(file.path)}`);
+        host.calledOnFile(`syncs ${shortName(file.path)}`);
       };
       if (!isMutated(proc, "sync", flush)) call("fsync", undefined, flush);
     },
@@ -357,7 +357,7 @@ export function makeFileCalls(proc: AppProcess) {
     rename(from: PathLike, to: PathLike): void {
       const [source, target] = [textOf(from), textOf(to)];
       call("rename", source, () => files.move(source, target), target);
-      host.state(`renames ${shortName(source)} to ${shortName(target)}`);
+      host.calledOnFile(`renames ${shortName(source)} to ${shortName(target)}`);
     },
     unlink(path: PathLike): void {
       const name = textOf(path);

@@ -13,6 +13,7 @@ import { isMutated } from "../acts.ts";
 import { checkServer } from "../add-ons/servers.ts";
 import { type AppProcess, currentProcess, type Tap } from "../app-process.ts";
 import { notice } from "../diagnostics/notices.ts";
+import { noteFailure, noteOpener } from "../diagnostics/socket-errors.ts";
 import { asRequest } from "../request-context.ts";
 import { checkDuration, checkFunction, checkSignal, withCode } from "./arguments.ts";
 import { callable, like, ownOnDemand, standingFor, withLazy } from "./like.ts";
@@ -187,6 +188,7 @@ export class Socket extends Duplex {
     if (this[owner].dead) return this;
     if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy();
     this.connecting = true;
+    noteOpener(this);
     Object.defineProperty(this, "hostName", { value: name, configurable: true });
     checkServer(this[owner], name, port);
     if (options.timeout) this.setTimeout(options.timeout);
@@ -273,6 +275,7 @@ export class Socket extends Duplex {
     const takeDirectly = this[owner].inContext(take);
     const takeFor = this[owner].inContext((request: string | undefined, bytes: Buffer) => asRequest(request, () => take(bytes)));
     const end = (): void => {
+      noteFailure(this[owner], this);
       this.push(null);
       // As Node does: an end is noticed although nobody reads.
       if (this.readableLength === 0) this.read(0);
@@ -377,6 +380,7 @@ export class Socket extends Duplex {
   }
 
   override _destroy(error: Error | null, done: Done): void {
+    noteFailure(this[owner], this);
     this.connecting = false;
     this.idle?.cancel();
     const { connection, full } = this;
@@ -469,6 +473,11 @@ export class Socket extends Duplex {
   }
 }
 
+function failToListen(proc: AppProcess, server: ServerParts, address: string, port: number): void {
+  noteFailure(proc, server);
+  process.nextTick(() => server.emit("error", socketError("EADDRINUSE", "listen", address, port)));
+}
+
 export function makeNet(proc: AppProcess): NetModule {
   const { host } = proc;
   const { tcp } = host;
@@ -486,7 +495,7 @@ export function makeNet(proc: AppProcess): NetModule {
   const newSocket = (options: Options): Socket => new (sockets.current())(options, proc);
 
   const listen = function (this: unknown, ...args: unknown[]): unknown {
-    const server = this as ServerParts & { _pipeName?: string; _unref?: boolean };
+    const server = noteOpener(this as ServerParts & { _pipeName?: string; _unref?: boolean });
     const [options, listener] = readArguments(args);
     if (server._handle !== null)
       throw withCode("ERR_SERVER_ALREADY_LISTEN", new Error("Listen method has been called more than once without closing."));
@@ -528,7 +537,7 @@ export function makeNet(proc: AppProcess): NetModule {
     };
     const acceptAsSender = (one: Connection) => host.instruments!.asSender(one, () => accept(one));
     if (!tcp.listen(port, { accept: host.instruments === undefined ? accept : acceptAsSender })) {
-      process.nextTick(() => server.emit("error", socketError("EADDRINUSE", "listen", options.host ?? "::", port)));
+      failToListen(proc, server, options.host ?? "::", port);
       return server;
     }
     options.signal?.addEventListener("abort", () => (this as net.Server).close(), { once: true });

@@ -54,6 +54,8 @@ class Timeout {
       this.repeats,
     );
     if (!this.hasReference) this.task.unref();
+    if (this.proc.hasIndependentTimers && (this.ms > 1 || this.repeats))
+      Object.assign(this.task, { follows: 0, timerSetBy: this.task.follows });
   }
 
   /** Packages read this field of Node's timers. */

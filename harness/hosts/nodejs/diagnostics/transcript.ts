@@ -7,7 +7,7 @@ import { isUtf8 } from "node:buffer";
 import { constants, inflateRawSync } from "node:zlib";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { Segment } from "../../machine/network/tcp.ts";
-import { withOccasions } from "./occasions.ts";
+import { withAttributions } from "./attribution.ts";
 
 /** One direction of a connection. */
 interface Stream {
@@ -55,7 +55,7 @@ export function withTranscript(trace: readonly TraceRecord[]): TraceRecord[] {
     firstSent.set(key, first);
     return first.c === c || first.atUs === atUs ? { says } : { says, firstSentUs: first.atUs };
   };
-  return withOccasions(trace).map((record) => {
+  return withAttributions(trace).map((record) => {
     if (record.kind === "crash" && record.why === undefined) return { how: "power-cut", ...record };
     if (!("channel" in record)) return record;
     const segment = record.message as Segment;

@@ -7,11 +7,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative } from "node:path";
-import { fileURLToPath } from "node:url";
 import { withLf } from "../../../text/line-ends.ts";
 import { hasStandIn, withStandIns } from "../add-ons/rewrites.ts";
 import { withoutAlias } from "./aliases.ts";
 import { type Outline, type OutlineCache, outlineOf } from "./outline.ts";
+import { ownModules } from "./own-modules.ts";
 import { isInPackage, isPath, type LoadKind, Resolver } from "./resolve.ts";
 import { type Translation, translate } from "./translate.ts";
 
@@ -32,10 +32,6 @@ export interface Packed {
   /** For each file, what the names in it lead to: `{ "require ./a": "/app/a.js" }`. Null if there is no such module. */
   readonly links: Record<string, Record<string, string | null>>;
 }
-
-const definitions = fileURLToPath(
-  new URL(`../../common/define.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url),
-);
 
 /** Node's own modules, and those that the simulation adds for stand-ins. modules.ts makes both. */
 export const isProvided = (name: string): boolean => isBuiltin(name) || /^(?:node|seedquake):/.test(name);
@@ -67,7 +63,7 @@ export class Sources {
   /** Every name is resolved here, so this is the place for what replaces a module. */
   private findFile(name: string, importer: string | undefined, loadKind: LoadKind): string | undefined {
     const { replace, root } = this.packed;
-    if (name === "seedquake/app") return definitions;
+    if (ownModules.has(name)) return ownModules.get(name);
     if (Object.hasOwn(replace, name) && replace[name] !== importer) return replace[name];
     if (importer === undefined && name.startsWith(".")) return undefined;
     const wanted = name.startsWith("/") ? this.fileAt(name) : name;

@@ -129,7 +129,7 @@ export class Vfs {
       }),
       on("iiij", result.write, (file, from: Pointer, length: number, to: bigint) => {
         files.write(file.entry, Number(to), wasm.bytes(from, length));
-        if (this.lastWritten !== file) host.state(`writes ${nameOf(file)}`);
+        if (this.lastWritten !== file) host.calledOnFile(`writes ${nameOf(file)}`);
         this.lastWritten = file;
       }),
       on("ij", result.truncate, ({ entry }, size: bigint) => files.truncate(entry, Number(size))),
@@ -138,7 +138,7 @@ export class Vfs {
         if (file.needsFolderSync) this.attempt(result.ok, () => this.syncFolderOf(file.path));
         file.needsFolderSync = false;
         this.lastWritten = undefined;
-        host.state(`syncs ${nameOf(file)}`);
+        host.calledOnFile(`syncs ${nameOf(file)}`);
       }),
       on("ii", result.stat, ({ entry }, to: Pointer) => void wasm.bytes(to, 8).writeBigInt64LE(BigInt(files.size(entry)))),
       on("ii", result.busy, (file, wanted: number) => (lockFile(file, others(file), wanted) ? result.ok : result.busy)),

@@ -2,6 +2,7 @@
 
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { startedRecord } from "../../../text/started-record.ts";
 import { type RecordOf, shortSite } from "../../words/events.ts";
 import { cut, formatData, ms, visible } from "../../words/text.ts";
 import type { CauseStep } from "../step.ts";
@@ -32,7 +33,7 @@ function writesReadAfter({ trace, diskReads = [], violation }: TracedRun, restar
   const end = own.find(({ kind, n }) => kind === "crash" && n > restart.n)?.n ?? Infinity;
   const earlier = own.filter((one) => one.kind === "write").filter(({ n }) => n < restart.n);
   return diskReads.flatMap(({ node, n, atUs, record, value }) => {
-    if (node !== restart.node || n < restart.n || n >= end || atUs > violation!.atUs) return [];
+    if (record === startedRecord || node !== restart.node || n < restart.n || n >= end || atUs > violation!.atUs) return [];
     return earlier.findLast((write) => write.record === record && Object.is(write.value, value)) ?? [];
   });
 }

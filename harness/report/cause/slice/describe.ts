@@ -49,6 +49,21 @@ function writesOf(effects: readonly TraceRecord[]): string[] {
   return files.length === 0 ? [] : [`writes ${files.slice(0, max.files).join(", ")}${files.length > max.files ? ", ..." : ""}`];
 }
 
+/**
+ * Returns whether a handler may have had effects that its event lacks. A crash, a delay or an exception may have come before the first, and a
+ * process may keep a message in a queue of its own.
+ */
+function hiddenActsIn({ trace, violation }: TracedRun): (input: TraceRecord) => boolean {
+  const interrupted = new Set(
+    trace.flatMap((one) => ((one.kind === "crash" && one.cut) || one.kind === "delay" ? [`${one.node} ${one.atUs}`] : [])),
+  );
+  const lastWakeUps = new Map(
+    trace.flatMap((one) => (one.kind === "timer" && one.name === "" ? [[one.node, one.n] as const] : [])),
+  );
+  const thrownIn = violation?.code === "handler-threw" ? trace.find(({ kind }) => kind === "violation")?.cause : undefined;
+  return ({ node, atUs, n }) => interrupted.has(`${node} ${atUs}`) || n === thrownIn || (lastWakeUps.get(node) ?? 0) > n;
+}
+
 /** Returns the function that describes an event of this run. Its result is undefined for an event that says nothing. */
 export function describerOf(run: TracedRun, operations: OperationWords): (event: Event) => CauseStep | undefined {
   const { trace, history } = run;
@@ -105,10 +120,7 @@ export function describerOf(run: TracedRun, operations: OperationWords): (event:
       });
   };
 
-  const interrupted = new Set(
-    trace.flatMap((one) => ((one.kind === "crash" && one.cut) || one.kind === "delay" ? [`${one.node} ${one.atUs}`] : [])),
-  );
-  const isInterrupted = ({ node, atUs }: TraceRecord): boolean => interrupted.has(`${node} ${atUs}`);
+  const mayHaveActed = hiddenActsIn(run);
 
   const factCounts = groupBy(
     trace.filter((one) => one.kind === "fact"),
@@ -151,7 +163,7 @@ export function describerOf(run: TracedRun, operations: OperationWords): (event:
       return `continues ${what}${site === undefined ? "" : ` at ${shortSite(site)}`}`;
     });
 
-  return ({ record, effects, changes, overwrites }) => {
+  return ({ record, continues, effects, changes, overwrites }) => {
     const { n, atUs, node } = record;
     const site = effects.find((one) => one.site !== undefined)?.site ?? record.site;
     const step = { n, atUs, who: node, ...(site !== undefined && { site }) };
@@ -184,19 +196,20 @@ export function describerOf(run: TracedRun, operations: OperationWords): (event:
     ];
     // A response may count towards a quorum, and a flush has made writes durable.
     const hasHiddenEffect = response === "expected" || (record.kind === "timer" && record.settles && record.name === "flushed");
-    // A crash or a delay may have come before its first effect.
-    const isIdle = effects.length + changes.length + did.length === 0 && !hasHiddenEffect && !isInterrupted(record);
+    const isIdle = effects.length + changes.length + did.length === 0 && !hasHiddenEffect && !mayHaveActed(record);
     const idle = response === "unexpected" ? ", for which no call waits any more" : ", with no visible effect";
     // The timers of a program have no names.
     const isSilent = record.kind === "fact" || (record.kind === "timer" && record.name === "");
     if (did.length + news.length === 0 && (isSilent || ["start", "restart", "connect"].includes(record.kind))) return undefined;
+    const awoken = did.length === 0 ? ["acts on a timer"] : [];
+    const waited = continues?.record.kind === "deliver" ? [`continues with ${messageOf(continues.record, true)}`] : awoken;
     const input =
       record.kind === "deliver"
         ? `receives ${messageOf(record, facts.length > 0)}`
         : eventWords(withoutFaultIds(run, record), operations).text;
     return {
       ...step,
-      text: `${[...(isSilent ? [] : [input]), ...did].join("; ")}${isIdle && record.kind !== "invoke" ? idle : ""}`,
+      text: `${[...(isSilent ? waited : [input]), ...did].join("; ")}${isIdle && record.kind !== "invoke" ? idle : ""}`,
       changes: describeChanges(news, mentioned).slice(0, max.changes - Math.min(1, facts.length)),
       weight: record.kind === "invoke" ? "operation" : facts.length > 0 || changes.length > 0 ? "fact" : "message",
     };

@@ -1,8 +1,12 @@
-/** Divides a trace into events. An event is one call of a handler, with everything that the handler did. */
+/**
+ * Divides a trace into events. An event is one call of a handler, with everything that the handler did. For a process, that includes
+ * what it did for the same input after short waits, as long as nothing else came between.
+ */
 
 import type { TracedRun } from "../../../run/run.ts";
-import type { TraceRecord } from "../../../sim/model/trace.ts";
+import type { NodeState, TraceRecord } from "../../../sim/model/trace.ts";
 import { groupBy } from "../../../text/group-by.ts";
+import { startedRecord } from "../../../text/started-record.ts";
 import { isBookkeeping, messageName } from "../../words/messages.ts";
 import { formatData } from "../../words/text.ts";
 import { repeatsMessage } from "../repeated-logs.ts";
@@ -22,7 +26,9 @@ export interface Event {
   /** What the handler was called for. */
   readonly record: TraceRecord;
   readonly effects: TraceRecord[];
-  readonly changes: readonly StateChange[];
+  readonly changes: StateChange[];
+  /** The event whose work it continues, after a long wait or after other events of its node. */
+  readonly continues: Event | undefined;
   readonly updates: Update[];
   /** The values that it received, sent, recorded, stored or overwrote. */
   readonly values: Set<string>;
@@ -80,49 +86,100 @@ export function handlerOf(trace: Trace, n: number): number {
   return record === undefined || inputs.has(record.kind) ? n : record.cause;
 }
 
+/** Work that follows an input within this time is shown at the time of the input. */
+const shortWaitUs = 10_000;
+
+/** Makes events from the records of a trace, which it gets in order. */
+class EventList {
+  readonly all: Event[] = [];
+  readonly byRecord: (Event | undefined)[] = [];
+  private readonly changes: ReadonlyMap<number, readonly StateChange[]>;
+  private readonly trace: Trace;
+  private readonly latest = new Map<string, Event>();
+  private readonly arrivalOf = arrivals();
+
+  constructor(trace: Trace, changes: ReadonlyMap<number, readonly StateChange[]>) {
+    this.trace = trace;
+    this.changes = changes;
+  }
+
+  add(record: TraceRecord): void {
+    const { n, kind, cause, follows = 0 } = record;
+    const changes = (this.changes.get(n) ?? []).flatMap((change) => splitChange(change));
+    const origin = (kind === "timer" ? record : this.trace[cause - 1])?.kind === "timer" ? this.byRecord[follows] : undefined;
+    let event = outputs.has(kind) ? this.byRecord[cause] : undefined;
+    // A wake-up that does nothing by itself is no event.
+    if (origin !== undefined) event = kind === "timer" && changes.length === 0 ? origin : this.continuationOf(origin, record);
+    else if (event === undefined && (inputs.has(kind) || kind === "fact" || kind === "return")) {
+      event = this.begin(record, undefined);
+      if (kind === "deliver" || kind === "timer") this.byRecord[causeOf(record)]?.receivers.push(event);
+      for (const began of record.task?.continues ?? []) this.byRecord[began.n]?.receivers.push(event);
+    }
+    event?.changes.push(...changes);
+    if (outputs.has(kind)) event?.effects.push(record);
+    this.byRecord[n] = event;
+  }
+
+  private continuationOf(origin: Event, record: TraceRecord): Event {
+    const { n, atUs, node, cause } = record;
+    let last = this.latest.get(node);
+    while (last !== origin && last?.record.kind === "timer" && last.effects.length + last.changes.length === 0)
+      last = last.previous;
+    if ((last === origin || last?.continues === origin) && atUs - last.record.atUs <= shortWaitUs) return last;
+    const event = this.begin({ n, atUs, node, cause, kind: "timer", name: "" }, origin);
+    origin.receivers.push(event);
+    return event;
+  }
+
+  private begin(record: TraceRecord, continues: Event | undefined): Event {
+    const previous = this.latest.get(record.node);
+    const empty = {
+      effects: [],
+      changes: [],
+      updates: [],
+      values: new Set<string>(),
+      receivers: [],
+      overwrites: [],
+      pattern: "",
+    };
+    const event = { record, continues, previous, arrival: this.arrivalOf(record), ...empty };
+    this.all.push(event);
+    this.latest.set(record.node, event);
+    return event;
+  }
+}
+
+/** All tasks of a process share one timer, which may have been set for another task. */
+export const causeOf = (record: TraceRecord): number =>
+  record.kind === "timer" ? (record.scheduledBy ?? record.cause) : record.cause;
+
+/** What a machine records for itself. Its facts about files only repeat the writes and syncs before them. */
+function isOfMachine(record: TraceRecord): boolean {
+  if (record.kind === "fact") return record.isFileCall === true;
+  return (record.kind === "write" && record.record === startedRecord) || (record.kind === "sync" && record.of === startedRecord);
+}
+
+/** Unless a program shows its own state, the first state of each start has only the fields of its machine. */
+const showsOwnState = (states: readonly NodeState[]): boolean =>
+  !states.some(({ first, changed }) => first && "process" in changed);
+
 /** `correct`: the same run without its mutant. It only decides which of the fields that a crash lost are shown. */
 export function eventsOf({ trace, states, history, violation, story = "protocol" }: TracedRun, correct?: TracedRun): Events {
   const clients = new Set(history.map(({ client }) => client));
-  // A client's state is its request, which the operation already shows. That of a program is only its simulated machine's.
-  const changes = stateChanges(
-    states.filter(({ node }) => story === "protocol" && !clients.has(node)),
-    correct?.states,
-  );
-  const all: Event[] = [];
-  const byRecord: (Event | undefined)[] = [];
-  const latest = new Map<string, Event>();
-  const arrivalOf = arrivals();
+  // A client's state is its request, which the operation already shows.
+  const shown = story === "protocol" || showsOwnState(states) ? states.filter(({ node }) => !clients.has(node)) : [];
+  const list = new EventList(trace, stateChanges(shown, correct?.states));
   // A history is checked after its run, which goes on after the wrong response.
   const end =
     trace.find(({ kind }) => kind === "violation") ??
     trace.findLast(({ kind, atUs }) => kind === "return" && atUs === violation!.atUs);
   for (const record of trace.slice(0, end?.n)) {
-    const { n, node, kind, cause } = record;
     if (record.atUs > violation!.atUs) break;
     if (("channel" in record && isBookkeeping(record)) || repeatsMessage(trace, record)) continue;
-    let event = outputs.has(kind) ? byRecord[cause] : undefined;
-    if (event === undefined && (inputs.has(kind) || kind === "fact" || kind === "return")) {
-      const own = (changes.get(n) ?? []).flatMap((change) => splitChange(change));
-      event = {
-        record,
-        effects: [],
-        changes: own,
-        updates: [],
-        values: new Set(),
-        previous: latest.get(node),
-        receivers: [],
-        arrival: arrivalOf(record),
-        overwrites: [],
-        pattern: "",
-      };
-      all.push(event);
-      latest.set(node, event);
-      if (kind === "deliver" || kind === "timer") byRecord[cause]?.receivers.push(event);
-      for (const began of record.task?.continues ?? []) byRecord[began.n]?.receivers.push(event);
-    }
-    if (outputs.has(kind)) event?.effects.push(record);
-    byRecord[n] = event;
+    if (isOfMachine(record)) list.byRecord[record.n] = list.byRecord[record.n - 1];
+    else list.add(record);
   }
+  const { all, byRecord } = list;
   const writers = findUpdates(all);
   const holders = new Map<string, Event[]>();
   findOverwrites(all);
@@ -197,8 +254,8 @@ function findOverwrites(all: readonly Event[]): void {
   }
 }
 
-function collectValues({ record, effects, changes, values }: Event): Set<string> {
-  for (const one of [record, ...effects]) {
+function collectValues({ record, continues, effects, changes, values }: Event): Set<string> {
+  for (const one of [continues?.record ?? record, ...effects]) {
     if ("message" in one && one.kind !== "log") addValues(values, contentOf(one.message));
     else if (one.kind === "fact" || one.kind === "timer") addValues(values, one.data);
     else if (one.kind === "append") addValues(values, one.value);
@@ -217,7 +274,8 @@ function contentOf(message: unknown): unknown {
   return typeof message === "object" && message !== null && "type" in message ? { ...message, type: undefined } : message;
 }
 
-function patternOf({ record, effects, changes, arrival, overwrites }: Event, trace: Trace): string {
+function patternOf({ effects, changes, continues, overwrites, ...own }: Event, trace: Trace): string {
+  const { record, arrival } = continues ?? own;
   const reactions = [...effects.map(nameOf), ...changes.map(({ field }) => field.split(".")[0]!)];
   const continued = (record.task?.continues ?? []).flatMap(({ n }) => trace[n - 1] ?? []).map(nameOf);
   const input = [nameOf(record), ...continued, ...(overwrites.length > 0 ? ["overwrites"] : [])].join(" ");

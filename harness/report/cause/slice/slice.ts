@@ -4,7 +4,7 @@
  */
 
 import { isSignificant } from "../state-changes.ts";
-import type { Event, Events } from "./events.ts";
+import { causeOf, type Event, type Events } from "./events.ts";
 
 /** The share of an event's relevance that each kind of link passes on. */
 const shares = {
@@ -67,10 +67,11 @@ export function linksToState({ writers }: Events, node: string, n: number): Link
 const maxHolders = 200;
 
 function linksOf(events: Events, event: Event): Link[] {
-  const { record, updates, values, previous, receivers, overwrites } = event;
-  const { n, node, kind, cause } = record;
+  const { record, continues, updates, values, previous, receivers, overwrites } = event;
+  const { n, node, kind } = record;
   return [
-    [events.of(cause), kind === "timer" ? shares.timer : shares.sender],
+    [continues, shares.began],
+    [events.of(causeOf(record)), kind === "timer" ? shares.timer : shares.sender],
     ...(record.task?.continues ?? []).map(
       (began): Link => [events.of(began.n), overwrites.length > 0 ? shares.beganRace : shares.began],
     ),

@@ -35,6 +35,9 @@ const relevance = {
 const otherCauses: ReadonlySet<string> = new Set(["invariant", "liveness", "contract"]);
 const maxResponses = 4;
 const maxOperations = 5;
+const maxStragglers = 2;
+/** A write reaches the state after a round trip to the followers. */
+const maxHops = 2;
 /** Up to this many faults, the order of each is always shown. */
 const maxOrders = 8;
 /** For each fault. */
@@ -96,8 +99,10 @@ function startsOfOperations(run: TracedRun, events: Events, operations: readonly
   const named = [...new Set([...operations.slice(0, 1), ...later])].map(({ id, output }) => {
     const invocation = events.all.find(({ record }) => record.kind === "invoke" && record.op === id);
     const end = responses.find((event) => resultIn(event)!.op === id) ?? invocation;
-    return { end, data: addValues(new Set(invocation?.values), output) };
+    return { end, data: addValues(new Set(invocation?.values), output), stragglers: stragglersOf(events, invocation, end) };
   });
+  const stragglers = named.flatMap((one) => one.stragglers);
+  const harmful = stragglers.filter((event) => leadsToChange(event, maxHops));
   const last = otherCauses.has(violation!.family) ? [] : responses.slice(-maxResponses).reverse();
   const ends = named.length > 0 ? named.map(({ end }) => end) : last;
   const responders = ends.map((end) => (end?.record.kind === "deliver" ? events.of(end.record.cause) : undefined));
@@ -108,11 +113,29 @@ function startsOfOperations(run: TracedRun, events: Events, operations: readonly
   };
   return [
     ...[...ends, responders[0], ...[responders[0], responders.at(-1)].map(lastSwitchBefore)].map((event): Link => [event, 1]),
+    ...(harmful.length > 0 ? harmful : stragglers).slice(0, maxStragglers).map((event): Link => [event, 1]),
     ...named.flatMap(({ data }) => holdersOf(events, data, relevance.operationData)),
     ...responders
       .flatMap((responder) => (responder === undefined ? [] : linksToState(events, responder.record.node, responder.record.n)))
       .map(([event, share]): Link => [event, relevance.namedField * Math.min(1, share)]),
   ];
+}
+
+/** The duplicated or overtaken messages with most of an operation's data that were sent during it, and acted on after its end. */
+function stragglersOf(events: Events, invocation: Event | undefined, end: Event | undefined): Event[] {
+  if (invocation === undefined || end === undefined) return [];
+  const data = [...invocation.values];
+  return events.all.filter(({ record, continues, arrival, values, effects, changes }) => {
+    const sent = (continues?.record ?? record).cause;
+    if ((arrival ?? continues?.arrival) === undefined || events.clients.has(record.node)) return false;
+    if (effects.length + changes.length === 0 || sent < invocation.record.n || sent > end.record.n || record.n < end.record.n)
+      return false;
+    return data.filter((value) => values.has(value)).length > data.length / 2;
+  });
+}
+
+function leadsToChange({ updates, receivers }: Event, hops: number): boolean {
+  return updates.length > 0 || (hops > 0 && receivers.some((receiver) => leadsToChange(receiver, hops - 1)));
 }
 
 /**

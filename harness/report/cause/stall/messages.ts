@@ -2,7 +2,7 @@
 
 import type { Carried } from "../../../sim/model/trace.ts";
 import type { RecordOf } from "../../words/events.ts";
-import { messageName } from "../../words/messages.ts";
+import { layersOf, messageName, ownNameOf, wrapperFieldOf } from "../../words/messages.ts";
 import { cut, fields, formatData, visible } from "../../words/text.ts";
 import { shortValue } from "./fields.ts";
 
@@ -10,13 +10,21 @@ const longestContent = 130;
 const longestField = 60;
 const longestLine = 200;
 
+/** The fields of a message without its name, and without the message that it wraps. */
+function ownFields(layer: unknown, depth: number): [string, unknown][] {
+  const omitted = [ownNameOf(layer)?.[0], wrapperFieldOf(layer, depth)];
+  return fields(layer as object).filter(([name]) => !omitted.includes(name));
+}
+
 /** What a message says, without the fields that only address it. */
 function contentOf({ channel, message, tcp }: Carried): [string, unknown][] {
   if (typeof message !== "object" || message === null || Array.isArray(message)) return [];
   const all = fields(message);
   if (tcp !== undefined) return all.filter(([name, value]) => name === "says" && value !== "");
   const envelope = { message: ["type", "msg_id", "in_reply_to"], answer: ["request", "kind"], request: undefined }[channel];
-  return envelope === undefined ? [] : all.filter(([name]) => !envelope.includes(name));
+  if (envelope === undefined) return [];
+  const own = channel === "message" ? layersOf(message).flatMap(ownFields) : all;
+  return own.filter(([name]) => !envelope.includes(name));
 }
 
 /** A text with its numbers left out, so that the lines of one log statement are equal. */

@@ -30,7 +30,7 @@ function textOf({ message }: Line): string {
 }
 
 /** Equal for the lines that one statement of the program prints. */
-const patternOf = (line: Line): string =>
+export const patternOf = (line: Line): string =>
   withoutRandom(textOf(line))
     .replace(/ \{.*/s, "")
     .replace(/\S*\d\S*/g, "#");
