@@ -41,6 +41,17 @@ const seeds = process.env["SEEDQUAKE_SEEDS"];
 /** A second worker would load and compile every package again. */
 const moreSeeds = seeds === undefined ? ["--slice", "--workers", "1"] : ["--runs", seeds];
 
+it("coaty applies a late write twice, and the story shows that message", () => {
+  const folder = join(project, "libraries");
+  cpSync(join(apps, "../libraries"), folder, { recursive: true });
+  installSet(packageSets.libraries, folder);
+  const { status, out } = seedquake("run", "libraries/coaty.yaml", "--out", "reports-coaty", "--shrink", "all", "--workers", "1");
+  expect(status, out).toBe(0);
+  const [report] = readdirSync(join(project, "reports-coaty")).filter((name) => name.startsWith("coaty"));
+  const story = readFileSync(join(project, "reports-coaty", report!, "story.txt"), "utf8");
+  expect(story.replaceAll(/\s+/g, " ")).toMatch(/receives MsgProp[^;]* sent at [\d.]+ ms; sends MsgApp/);
+}, 600_000);
+
 describe("packages from npm, unchanged", () => {
   it.each(scenarios)("%s does as expected", (name) => {
     const { status, out } = seedquake("run", `${name}.yaml`, "--out", `reports-${name}`, "--shrink", "none", ...moreSeeds);

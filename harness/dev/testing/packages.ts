@@ -54,6 +54,7 @@ export const packageSets = {
   databaseClients: fromNpm("hosts/simulated-databases/testing/clients", ...requiredOnly),
   frameworks: fromNpm("dev/testing/fixtures/frameworks"),
   learning: fromNpm("web/learner/testing", ...requiredOnly),
+  libraries: fromNpm("dev/testing/fixtures/packages/libraries", ...requiredOnly),
   liveDrivers: fromNpm("hosts/live/databases/testing", "--omit=optional"),
   oldestDrivers: fromNpm("hosts/clients/testing/oldest-drivers", ...requiredOnly),
   publishedBugs: fromNpm("dev/corpus/systems"),
