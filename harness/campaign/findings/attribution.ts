@@ -23,12 +23,14 @@ import { type Doubt, occurrencesIn, SeedComparison } from "./recorded-seeds.ts";
 
 /** So many seeds of a scenario are shrunk to settle a doubt. A further one is inconclusive. */
 const maxShrunk = 6;
+/** So many of them are shrunk to tell a new bug from an inconclusive result. */
+const maxSuspects = 2;
 /** An unlisted check may be a rare consequence of a known bug if at most so many seeds violate it, and at most this share of the failing ones. */
 const rare = { seeds: 3, share: 0.1 } as const;
 /** How many seeds that fail only now are shrunk, for a baseline of an earlier release. */
 const maxAddedSeeds = 3;
 
-const advice = "replay it; if it is the known bug, record it with --update-baseline";
+const advice = "replay it, and review the commit; if no bug was added, run --update-baseline";
 
 /** Whether an entry has the check, service and cause of a finding. */
 export function isEntryOf({ check, service, cause }: KnownBug, { kind, id }: Finding): boolean {
@@ -160,8 +162,10 @@ export class Attribution {
     const acceptsAnyRate = hasFailureRates(this.campaign) && this.entriesOf(finding).some(({ runs }) => runs === undefined);
     const worse = acceptsAnyRate ? undefined : comparison.worseSeeds();
     const doubts = [...comparison.otherSymptoms(), ...(worse === undefined ? [] : [worse])];
-    for (const doubt of doubts.sort((a, b) => Number(a.mayBeChance) - Number(b.mayBeChance)))
-      if (!this.hasObjection) await this.settle(doubt, finding, comparison.symptoms);
+    doubts.sort((a, b) => b.novelty - a.novelty);
+    const firm = doubts.find(({ mayBeChance }) => !mayBeChance);
+    if (firm !== undefined && !this.hasObjection) await this.object(firm, doubts, finding, comparison.symptoms);
+    for (const doubt of doubts) if (!this.hasObjection) await this.settle(doubt, finding, comparison.symptoms);
     const { before, now } = comparison.counts;
     if (now > before && !this.hasObjection)
       this.note(
@@ -182,13 +186,32 @@ export class Attribution {
     if (failure !== undefined) await this.report(failure);
   }
 
-  private async settle({ seed, why, mayBeChance }: Doubt, finding: Finding, recorded: readonly string[]): Promise<void> {
-    const { comparer } = this;
-    const failure = this.shrunk++ < maxShrunk ? await this.further.at(seed, finding, recorded) : undefined;
+  /** Returns undefined once the effort for this scenario is used up. */
+  private async shrink(seed: number, finding: Finding, recorded: readonly string[]): Promise<Failure | undefined> {
+    return this.shrunk++ < maxShrunk ? this.further.at(seed, finding, recorded) : undefined;
+  }
+
+  /** Chance does not explain `firm`, so no story can clear it. The most novel of all `doubts` may show the second bug. */
+  private async object(firm: Doubt, doubts: readonly Doubt[], finding: Finding, recorded: readonly string[]): Promise<void> {
+    let first: Failure | undefined;
+    for (const seed of [...new Set(doubts.map((doubt) => doubt.seed))].slice(0, maxSuspects)) {
+      const failure = await this.shrink(seed, finding, recorded);
+      if (failure !== undefined && (await this.comparer.differsFromKnown(failure)))
+        return this.report(failure, { status: "new", remark: `${firm.why}; this story differs from the known ones` });
+      first ??= failure;
+    }
+    return this.reportInconclusive(firm, finding, first);
+  }
+
+  /** Chance explains the doubt, so a story like the known one clears it. */
+  private async settle(doubt: Doubt, finding: Finding, recorded: readonly string[]): Promise<void> {
+    const failure = await this.shrink(doubt.seed, finding, recorded);
+    if (failure === undefined || !(await this.isKnownStory(failure, finding)))
+      await this.reportInconclusive(doubt, finding, failure);
+  }
+
+  private async reportInconclusive({ seed, why }: Doubt, finding: Finding, failure: Failure | undefined): Promise<void> {
     if (failure === undefined) return this.note(finding, "inconclusive", `${why}; ${advice}`, seed);
-    if (mayBeChance && (await this.isKnownStory(failure, finding))) return;
-    if (!mayBeChance && (await comparer.differsFromKnown(failure)))
-      return this.report(failure, { status: "new", remark: `${why}; its story differs from the known ones` });
     const next = failure.shrinkRuns > 0 ? advice : matches["not-shrunk"].remark;
     return this.report(failure, { status: "inconclusive", remark: `${why}; ${next}` });
   }

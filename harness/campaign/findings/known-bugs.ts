@@ -10,7 +10,7 @@ import { causesOf, kindOf } from "../../run/failure/violation-shape.ts";
 import type { NearbySearch } from "../../run/servers/failure/nearby.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { loadSavedRun, type Unusable } from "../../scenario/saved-runs.ts";
-import { findingIdOf } from "../../sim/model/finding-id.ts";
+import { type FindingId, findingIdOf } from "../../sim/model/finding-id.ts";
 import type { Campaign, ExaminedCampaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
 import { compareFailures, idOf } from "../failure-groups.ts";
@@ -39,10 +39,7 @@ export async function withEvidence(
   if (campaign.verdict !== "violation" || campaign.scenario.live === true || campaign.coverage !== undefined) return campaign;
   const known = entries.filter(({ check, verdict }) => verdict === "violation" && check !== undefined);
   if (known.length === 0 && !records) return campaign;
-  // A finding with a cause may be an assertion, which is passed in another way.
-  const likely = known.flatMap(({ check, seeds, service, cause }) =>
-    seeds === undefined || cause !== undefined ? [] : { check: check!.replace(/^\w+\//, ""), service },
-  );
+  const likely = patternsOf(known.filter(({ seeds }) => seeds !== undefined));
   const findings = await listFindings(executor, campaign, likely);
   // Without evidence, the signatures alone would decide.
   if (findings === undefined) return { ...campaign, verdict: "interrupted" };
@@ -53,6 +50,14 @@ export async function withEvidence(
     ? await record(examined, further, comparer)
     : await new Attribution(examined, known, further, comparer).result();
   return { ...examined, ...result, failures: result.failures.toSorted(compareFailures) };
+}
+
+/** The patterns with which a run goes on after these known bugs. One with a cause is left out: an assertion is passed in another way. */
+export function patternsOf(entries: readonly KnownBug[]): FindingId[] {
+  return entries.flatMap(({ verdict, check, service, cause }) => {
+    if (verdict !== "violation" || check === undefined || check.startsWith("limit ") || cause !== undefined) return [];
+    return { check: check.replace(/^\w+\//, ""), ...(service !== undefined && { service }) };
+  });
 }
 
 async function record(

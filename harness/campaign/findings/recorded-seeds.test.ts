@@ -44,6 +44,11 @@ it("leaves another symptom to chance only if it is rare and the timing has chang
   ]);
 });
 
+it("names a seed that used to pass, if one has the other symptom", () => {
+  const now = finding(seeds(1, 22), retimed, (seed) => (seed === 3 || seed === 22 ? "read after write" : "read after read"));
+  expect(compare(now).otherSymptoms()).toMatchObject([{ seed: 22 }]);
+});
+
 it("lists a limited number of seeds, and finds nothing in the campaign that it has recorded", () => {
   const all = finding(seeds(1, 280), undefined, (seed) => (seed === 270 ? "read" : "read after read"));
   const record = recordedSeedsSchema.parse(recordSeeds(all, ["read", "read after read"], range));

@@ -3,7 +3,7 @@
  * pass as it makes fail. A second bug only adds failures, or brings them forward. This module is pure.
  */
 
-import { shapeInSymptom } from "../../run/failure/symptom.ts";
+import { plainSymptom, shapeInSymptom } from "../../run/failure/symptom.ts";
 import { countOf } from "../../text/count.ts";
 import { fisherPValue } from "../failure-rates.ts";
 import type { Finding, Occurrence, RecordedSeeds } from "./evidence.ts";
@@ -53,6 +53,8 @@ export interface Doubt {
   readonly seed: number;
   /** It continues "is inconclusive: ". */
   readonly why: string;
+  /** It is higher the likelier this seed shows another bug: it did not fail before, and its operations conflict in another way. */
+  readonly novelty: number;
   /** Whether chance explains it, so that a shrunk story like the known one settles it. */
   readonly mayBeChance: boolean;
 }
@@ -118,9 +120,12 @@ export class SeedComparison {
       // The operations that contradict each other vary from run to run, whereas another error of a check is rarely a matter of timing.
       const hasShapes = !["linearizable", "liveness"].includes(this.finding.violation.family);
       const isOtherError = hasShapes && !symptoms.some((known) => shapeInSymptom(known) === shapeInSymptom(symptom));
-      const isCaused = (this.isSteady || isOtherError) && this.isInBoth(seeds[0]!);
+      const seed = seeds.find((one) => !this.before.has(one)) ?? seeds[0]!;
+      const isCaused = (this.isSteady || isOtherError) && seeds.some((one) => this.isInBoth(one));
+      const isOtherConflict = !symptoms.some((known) => plainSymptom(known) === plainSymptom(symptom));
+      const novelty = Number(!this.before.has(seed)) + 2 * Number(isOtherConflict);
       const why = `${countOf(seeds.length, "run")} had the symptom "${symptom}", and no recorded run had it`;
-      return { seed: seeds[0]!, why, mayBeChance: !isCaused && fisherPValue(recorded, now) >= significance };
+      return { seed, why, novelty, mayBeChance: !isCaused && fisherPValue(recorded, now) >= significance };
     });
   }
 
@@ -137,7 +142,7 @@ export class SeedComparison {
       ...(now.earlier.length > 0 ? [`${countOf(now.earlier.length, "seed")} that violated it much later`] : []),
     ];
     const why = `it has got worse in ${changes.join(" and ")} when the baseline was recorded, and better in ${better}`;
-    return { seed: [...now.only, ...now.earlier][0]!, why, mayBeChance: false };
+    return { seed: [...now.only, ...now.earlier][0]!, why, novelty: Number(now.only.length > 0), mayBeChance: false };
   }
 
   private isInBoth(seed: number): boolean {

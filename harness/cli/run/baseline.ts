@@ -3,8 +3,9 @@
 import { existsSync } from "node:fs";
 import type { Campaign } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
-import { withEvidence, withSearches } from "../../campaign/findings/known-bugs.ts";
+import { patternsOf, withEvidence, withSearches } from "../../campaign/findings/known-bugs.ts";
 import { isUnjudged } from "../../campaign/findings/known-figures.ts";
+import { runCampaign } from "../../campaign/run-campaign.ts";
 import { withRecordedRuns, withRemeasured } from "../../campaign/servers/findings/remeasure.ts";
 import { currentCause } from "../../compat/unmasked-causes.ts";
 import { readText, writeText } from "../../project/load.ts";
@@ -23,6 +24,7 @@ import {
 import { causesOf } from "../../run/failure/violation-shape.ts";
 import { secretsOf } from "../../run/servers/secrets.ts";
 import { type Catalogue, fullName } from "../../scenario/index.ts";
+import { findingIdOf, isAmong } from "../../sim/model/finding-id.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { UsageError } from "../usage.ts";
 
@@ -84,11 +86,32 @@ export class BaselineGate {
   }
 
   /** The campaign with the evidence on whether its failures are the known ones. That takes a few further runs. */
-  async examine(campaign: Campaign, executor: Executor, catalogue: Catalogue, interrupted: () => boolean): Promise<Campaign> {
-    if (this.file === undefined) return campaign;
+  async examine(ran: Campaign, executor: Executor, catalogue: Catalogue, interrupted: () => boolean): Promise<Campaign> {
+    if (this.file === undefined) return ran;
+    const campaign = await this.pastOtherBugs(ran, executor, catalogue, interrupted);
     this.maskEntries(campaign, catalogue);
     const known = this.entriesOf(fullName(campaign.scenario));
     return examineCampaign(executor, catalogue, campaign, known, { updates: this.updates, interrupted });
+  }
+
+  /** A regression may run into a known bug of its scenario that violates another check. It then runs again, and goes on after that. */
+  private async pastOtherBugs(
+    campaign: Campaign,
+    executor: Executor,
+    catalogue: Catalogue,
+    interrupted: () => boolean,
+  ): Promise<Campaign> {
+    const { scenario, baseSeed, failures } = campaign;
+    const { scenario: origin, check: own } = scenario.recorded ?? {};
+    if (origin === undefined || own === undefined) return campaign;
+    const others = patternsOf(this.entriesOf(origin)).filter(({ check }) => check !== own);
+    const met = failures.find((one) => isAmong(others, findingIdOf(one.violation, one.scenario.servers)));
+    if (met === undefined) return campaign;
+    const knownFindings = [...(scenario.knownFindings ?? []), ...others];
+    const options = { baseSeed, interrupted, analyses: false, shrink: met.shrinkRuns > 0 ? "first" : "none" } as const;
+    const again = await runCampaign(executor, { ...scenario, knownFindings }, catalogue, options);
+    const note = `its runs go on after "${met.violation.check}", which ${this.file} lists for ${origin}`;
+    return { ...again, notes: [note, ...(again.notes ?? [])] };
   }
 
   /** Masks the passwords that older entries quote, as they are masked in this campaign's failures. */

@@ -21,6 +21,7 @@ const code = `export const protocol = {
       const number = (ctx.disk.read("last") ?? 0) + 1;
       ctx.disk.write("last", number);
       /* sync */
+      /* other */
       ctx.fact("given", { number });
       ctx.reply(request, number);
     },
@@ -87,4 +88,18 @@ it.each(["first", "none"])("repeats a failure at other seeds until it is fixed, 
   for (let i = 0; i < 2; i++) expect((await run("--last-failed", "--shrink", shrink)).status).toBe(1);
   fix();
   expect((await run("--last-failed", "--shrink", shrink)).status).toBe(0);
+});
+
+it("lets a regression go on after a known bug of its scenario that violates another check", async () => {
+  const { edit, run, fix } = project("known");
+  await run("--bail", "--save");
+  fix();
+  edit("regressions.yaml", "500 runs", "10 runs");
+  edit("tickets.ts", "/* other */", 'ctx.fact("greeted", { by: "me" });');
+  edit("tickets.yaml", "once: true }", "once: true }, { at-most-one: greeted, per: by, once: true }");
+  await run("scenarios/tickets.yaml", "--baseline", "known.json", "--update-baseline");
+  expect((await run("scenarios/regressions.yaml", "--shrink", "none")).status).toBe(1);
+  expect((await run("--baseline", "known.json")).status).toBe(0);
+  edit("tickets.ts", "ctx.disk.sync();", "");
+  expect((await run("scenarios/regressions.yaml", "--baseline", "known.json")).status).toBe(1);
 });
