@@ -166,7 +166,9 @@ function unlessUnchanged(ruling: Ruling, seed: number, campaign: Campaign, entri
 function rulingOn(found: CurrentEntry, campaign: Campaign, entries: readonly BaselineEntry[], file: string): Ruling {
   const { ruling: ofSeeds, ...evidence } = found.evidence ?? {};
   const ofEntries = rulingOfEntries({ ...found, evidence: found.evidence && (evidence as Evidence) }, campaign, entries, file);
-  const ruling = ofSeeds === undefined || ofEntries.status === "new" ? ofEntries : ofSeeds;
+  // The seeds cannot excuse a failure that differs from every entry of its check.
+  const differs = ofEntries.status === "new" && entries.some((entry) => hasSameCheck(entry, found));
+  const ruling = ofSeeds === undefined || differs ? ofEntries : ofSeeds;
   return unlessUnchanged(ruling, found.failure!.seed, campaign, entries);
 }
 

@@ -1,6 +1,7 @@
 /** Decides for each finding of a campaign whether a baseline accounts for all its seeds. */
 
 import { couldSee, seedsAddedSince } from "../../compat/earlier-baselines.ts";
+import { circumstanceOf, isBeforeFaults } from "../../run/failure/symptom.ts";
 import { coversCause, exitCauseIn } from "../../run/failure/violation-shape.ts";
 import { countOf } from "../../text/count.ts";
 import type { Campaign, ExaminedCampaign, Failure } from "../campaign.ts";
@@ -47,6 +48,8 @@ export class Attribution {
   private readonly notes: FindingNote[] = [];
   /** The unlisted findings that have been reported. */
   private readonly unlisted: Finding[] = [];
+  /** Whether any finding has lost a seed. */
+  private readonly isShifted: boolean;
   private shrunk = 0;
 
   constructor(campaign: ExaminedCampaign, known: readonly KnownBug[], further: FurtherFailures, comparer: Comparer) {
@@ -55,6 +58,7 @@ export class Attribution {
     this.further = further;
     this.comparer = comparer;
     this.failures = [...campaign.failures];
+    this.isShifted = campaign.findings.some((finding) => this.comparisonOf(finding, false)?.hasLostSeeds);
   }
 
   async result(): Promise<Pick<Campaign, "failures" | "evidence" | "findingNotes">> {
@@ -90,11 +94,11 @@ export class Attribution {
   }
 
   /** Undefined if its entries have no seeds, or if the user has deleted a signature to accept every failure of the check. */
-  private comparisonOf(finding: Finding): SeedComparison | undefined {
+  private comparisonOf(finding: Finding, isShifted = this.isShifted): SeedComparison | undefined {
     const entries = this.entriesOf(finding);
     if (entries.some(({ signature, example }) => signature === undefined && example !== undefined)) return undefined;
     const records = entries.flatMap(({ seeds }) => seeds ?? []);
-    return records.length === 0 ? undefined : new SeedComparison(finding, records, seedsOf(this.campaign));
+    return records.length === 0 ? undefined : new SeedComparison(finding, records, seedsOf(this.campaign), isShifted);
   }
 
   /** Adds a failure to the result, with what the examples say about it. */
@@ -133,12 +137,18 @@ export class Attribution {
       return this.note(finding, "known", remark);
     }
     const failure = await this.further.of(finding);
-    if (failure !== undefined && followsKnown(failure.scenario) && this.mayBeConsequence(finding, beside)) {
+    const isRare = this.mayBeConsequence(finding, beside);
+    if (failure !== undefined && followsKnown(failure.scenario) && isRare) {
       const remark = `it follows a known failure in ${countOf(seeds.length, "run")}, also when shrunk, and that is known to break other checks`;
       return this.note(finding, "known", remark);
     }
     this.unlisted.push(finding);
     if (failure === undefined) this.note(finding, "new", "it follows another failure, and the baseline does not list it");
+    else if (isRare)
+      await this.report(failure, {
+        status: "inconclusive",
+        remark: `a known bug may cause it, but its shrunk run has no known failure; ${advice}`,
+      });
     else await this.report(failure);
   }
 
@@ -196,8 +206,8 @@ export class Attribution {
     let first: Failure | undefined;
     for (const seed of [...new Set(doubts.map((doubt) => doubt.seed))].slice(0, maxSuspects)) {
       const failure = await this.shrink(seed, finding, recorded);
-      if (failure !== undefined && (await this.comparer.differsFromKnown(failure)))
-        return this.report(failure, { status: "new", remark: `${firm.why}; this story differs from the known ones` });
+      if (failure !== undefined && (await this.comparer.needsOtherFaults(failure)))
+        return this.report(failure, { status: "new", remark: `${firm.why}; this story needs other faults than the known ones` });
       first ??= failure;
     }
     return this.reportInconclusive(firm, finding, first);
@@ -206,7 +216,7 @@ export class Attribution {
   /** Chance explains the doubt, so a story like the known one clears it. */
   private async settle(doubt: Doubt, finding: Finding, recorded: readonly string[]): Promise<void> {
     const failure = await this.shrink(doubt.seed, finding, recorded);
-    if (failure === undefined || !(await this.isKnownStory(failure, finding)))
+    if (failure === undefined || !(await this.isKnownStory(failure, finding, recorded)))
       await this.reportInconclusive(doubt, finding, failure);
   }
 
@@ -216,10 +226,14 @@ export class Attribution {
     return this.report(failure, { status: "inconclusive", remark: `${why}; ${next}` });
   }
 
-  private async isKnownStory(failure: Failure, finding: Finding): Promise<boolean> {
-    // Without a counterexample there is no story to compare.
-    if (this.entriesOf(finding).every(({ example }) => example === undefined)) return true;
-    return this.comparer.resemblesKnown(failure);
+  private async isKnownStory(failure: Failure, finding: Finding, recorded: readonly string[]): Promise<boolean> {
+    // A bug that usually needs a fault may now and then do without.
+    const calm = [...finding.seeds.values()].filter(({ symptom }) => isBeforeFaults(symptom));
+    const isCalmer = 2 * calm.length > finding.seeds.size && !recorded.some(isBeforeFaults);
+    if (this.entriesOf(finding).some(({ example }) => example !== undefined)) return this.comparer.mayBeKnown(failure, isCalmer);
+    // Without a counterexample there is no story to compare. Some seed must still fail in a recorded circumstance.
+    const circumstances = recorded.map(circumstanceOf);
+    return [...finding.seeds.values()].some((one) => circumstances.includes(circumstanceOf(one.symptom)));
   }
 
   /** Such a baseline has no symptoms. A seed that fails only now counts if the known failures are unchanged, and its story differs. */

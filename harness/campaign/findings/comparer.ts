@@ -66,12 +66,25 @@ export class Comparer {
     return false;
   }
 
-  /** Whether the shrunk story has the steps of a known one, and needs no lost write that the known one does without. */
-  async resemblesKnown(failure: Failure): Promise<boolean> {
+  /**
+   * Whether a known bug may explain the shrunk story. It must need no lost write that the known one does without. If its check has
+   * reported another error, it must also have the known steps. `isCalmer`: most seeds now fail before any fault, and no recorded one did.
+   */
+  async mayBeKnown(failure: Failure, isCalmer: boolean): Promise<boolean> {
     const found = await this.fingerprintOf(failure);
-    const isLike = ({ signature, example: { fingerprint } }: Recorded): boolean =>
-      !losesMore(fingerprint, found!) && (signature === failure.signature || resembles(fingerprint, found!));
-    return found !== undefined && this.candidatesFor(failure).some(isLike);
+    const explains = (known: Recorded): boolean =>
+      !(isCalmer && known.example.fingerprint.needsFaults) &&
+      !losesMore(known.example.fingerprint, found!) &&
+      (hasShape(known, failure.violation) || resembles(known.example.fingerprint, found!));
+    return found !== undefined && this.candidatesFor(failure).some(explains);
+  }
+
+  /** Whether the shrunk story needs a lost write that no known one does, or no fault where they all need a lost write. */
+  async needsOtherFaults(failure: Failure): Promise<boolean> {
+    const found = await this.fingerprintOf(failure);
+    const known = this.candidatesFor(failure).map(({ example }) => example.fingerprint);
+    const differs = (one: Fingerprint): boolean => losesMore(one, found!) || (one.losesWrites === true && !found!.needsFaults);
+    return found !== undefined && known.length > 0 && known.every(differs);
   }
 
   /** Whether the shrunk story differs from every known one, in its signature, its steps or what it needs. */

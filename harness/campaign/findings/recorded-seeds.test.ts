@@ -23,8 +23,14 @@ it("judges the examples of the CI guide", () => {
   expect(compare(finding(seeds(1, 21), retimed)).worseSeeds()).toBeUndefined();
 });
 
+it("blames timing for one more seed if another finding has lost one", () => {
+  expect(new SeedComparison(finding(seeds(1, 21)), [recorded], range, true).worseSeeds()).toBeUndefined();
+});
+
 it("sees a second bug that only makes the same seeds fail earlier", () => {
-  expect(compare(finding(seeds(1, 20), (seed) => (seed === 7 ? 300 : 1_000))).worseSeeds()).toMatchObject({ seed: 7 });
+  expect(compare(finding(seeds(1, 20), (seed) => (seed >= 7 && seed <= 9 ? 300 : 1_000))).worseSeeds()).toMatchObject({
+    seed: 7,
+  });
   expect(compare(finding(seeds(1, 20), () => 900)).worseSeeds()).toBeUndefined();
 });
 
@@ -37,7 +43,7 @@ it("leaves another symptom to chance only if it is rare and the timing has chang
   const doubtsOf = (lost: number, timeOf?: () => number) =>
     compare(finding(seeds(1, 20), timeOf, (seed) => (seed <= lost ? "read after write" : "read after read"))).otherSymptoms();
   expect(doubtsOf(0)).toEqual([]);
-  expect([doubtsOf(1, retimed), doubtsOf(1), doubtsOf(8, retimed)].map(([doubt]) => doubt!.mayBeChance)).toEqual([
+  expect([doubtsOf(2, retimed), doubtsOf(2), doubtsOf(8, retimed)].map(([doubt]) => doubt!.mayBeChance)).toEqual([
     true,
     false,
     false,

@@ -3,7 +3,7 @@
  * pass as it makes fail. A second bug only adds failures, or brings them forward. This module is pure.
  */
 
-import { plainSymptom, shapeInSymptom } from "../../run/failure/symptom.ts";
+import { circumstanceOf, plainSymptom, shapeInSymptom } from "../../run/failure/symptom.ts";
 import { countOf } from "../../text/count.ts";
 import { fisherPValue } from "../failure-rates.ts";
 import type { Finding, Occurrence, RecordedSeeds } from "./evidence.ts";
@@ -22,6 +22,8 @@ const significance = 0.01;
 const imbalance = 3;
 /** A violation has come forward if it takes less than this share of its former time, and the reverse. */
 const earlierShare = 0.75;
+/** So many seeds must have come forward if no further one fails. */
+const minEarlier = 3;
 /** An edit has left the timing of a finding alone if this share of its seeds violate it at the same microsecond. */
 const steadyShare = 0.75;
 
@@ -64,12 +66,14 @@ export class SeedComparison {
   private readonly finding: Finding;
   private readonly records: readonly RecordedSeeds[];
   private readonly range: SeedRange;
+  private readonly isShifted: boolean;
   /** These have only the seeds that both campaigns have run. */
   private readonly before: ReadonlyMap<number, Occurrence>;
   private readonly now: ReadonlyMap<number, Occurrence>;
 
-  /** `records` are those of all its entries, of which there is at least one. */
-  constructor(finding: Finding, records: readonly RecordedSeeds[], range: SeedRange) {
+  /** `records` are those of all its entries, of which there is at least one. `isShifted`: another finding of the campaign `hasLostSeeds`. */
+  constructor(finding: Finding, records: readonly RecordedSeeds[], range: SeedRange, isShifted = false) {
+    this.isShifted = isShifted;
     this.finding = finding;
     this.records = records;
     this.range = range;
@@ -83,10 +87,15 @@ export class SeedComparison {
     return { before: this.before.size, now: this.now.size };
   }
 
+  /** Whether a recorded seed no longer has the finding. An added bug rarely causes that, and a shift of timing often does. */
+  get hasLostSeeds(): boolean {
+    return [...this.before.keys()].some((seed) => !this.now.has(seed));
+  }
+
   /** Whether the known failures are unchanged, so that a shift of timing explains no difference. */
   get isSteady(): boolean {
     const same = this.countRepeated((then, now) => then.atUs !== undefined && then.atUs === now.atUs);
-    return same > 0 && same >= steadyShare * this.before.size;
+    return same > 0 && same >= steadyShare * this.before.size && !this.hasLostSeeds && !this.isShifted;
   }
 
   /** Whether at least half of the recorded seeds still fail with their symptom. */
@@ -108,9 +117,10 @@ export class SeedComparison {
   /** Returns one doubt for each symptom that was not recorded. */
   otherSymptoms(): Doubt[] {
     const { symptoms } = this;
+    const [plain, circumstances] = [new Set(symptoms.map(plainSymptom)), new Set(symptoms.map(circumstanceOf))];
     const bySymptom = new Map<string, number[]>();
     for (const [seed, { symptom }] of this.finding.seeds) {
-      if (symptoms.includes(symptom)) continue;
+      if (plain.has(plainSymptom(symptom)) && circumstances.has(circumstanceOf(symptom))) continue;
       if (!bySymptom.has(symptom)) bySymptom.set(symptom, []);
       bySymptom.get(symptom)!.push(seed);
     }
@@ -121,8 +131,8 @@ export class SeedComparison {
       const hasShapes = !["linearizable", "liveness"].includes(this.finding.violation.family);
       const isOtherError = hasShapes && !symptoms.some((known) => shapeInSymptom(known) === shapeInSymptom(symptom));
       const seed = seeds.find((one) => !this.before.has(one)) ?? seeds[0]!;
-      const isCaused = (this.isSteady || isOtherError) && seeds.some((one) => this.isInBoth(one));
-      const isOtherConflict = !symptoms.some((known) => plainSymptom(known) === plainSymptom(symptom));
+      const isCaused = (this.isSteady || isOtherError) && seeds.length > 1 && seeds.some((one) => this.isInBoth(one));
+      const isOtherConflict = !plain.has(plainSymptom(symptom));
       const novelty = Number(!this.before.has(seed)) + 2 * Number(isOtherConflict);
       const why = `${countOf(seeds.length, "run")} had the symptom "${symptom}", and no recorded run had it`;
       return { seed, why, novelty, mayBeChance: !isCaused && fisherPValue(recorded, now) >= significance };
@@ -135,7 +145,7 @@ export class SeedComparison {
     const isLopsided = (worse: number, better: number): boolean =>
       worse > imbalance * better && signPValue(worse, better) < significance;
     const [worse, better] = [now.only.length + now.earlier.length, then.only.length + then.earlier.length];
-    const isCaused = this.isSteady && worse > imbalance * better;
+    const isCaused = this.isSteady && better === 0 && (now.only.length > 0 || now.earlier.length >= minEarlier);
     if (!isCaused && !isLopsided(worse, better) && !isLopsided(now.only.length, then.only.length)) return undefined;
     const changes = [
       ...(now.only.length > 0 ? [`${countOf(now.only.length, "seed")} that did not violate it`] : []),

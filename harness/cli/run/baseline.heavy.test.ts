@@ -18,6 +18,8 @@ interface Code {
   /** Writes of this value are acknowledged and dropped. */
   readonly drops?: number;
   readonly throwsAt?: number;
+  /** Every read returns a value that nobody wrote. */
+  readonly lies?: true;
   readonly fact?: string;
 }
 
@@ -28,7 +30,7 @@ const quiet: Invariant = {
   monitor: (_, fail) => ({ facts: { complaint: () => fail("it has complained") } }),
 };
 
-function catalogueOf({ complains, forgetsSync, drops, throwsAt, fact = "stored" }: Code) {
+function catalogueOf({ complains, forgetsSync, drops, throwsAt, lies, fact = "stored" }: Code) {
   const create: Protocol["create"] = (ctx) => ({
     onMessage() {},
     onStart() {
@@ -38,7 +40,7 @@ function catalogueOf({ complains, forgetsSync, drops, throwsAt, fact = "stored" 
     },
     onRequest(request: Request<{ f: string; value: number }>) {
       const { f, value } = request.op;
-      if (f === "read") return ctx.reply(request, ctx.disk.read("value") ?? null);
+      if (f === "read") return ctx.reply(request, lies ? -1 : (ctx.disk.read("value") ?? null));
       if (value === throwsAt) throw new Error("boom");
       if (value !== drops) ctx.disk.write("value", value);
       if (!forgetsSync) ctx.disk.sync();
@@ -147,4 +149,10 @@ it("accepts no scenario without a judged run", async () => {
   const entries = [{ scenario: "tiny", verdict: "unknown", code: "not-judged" }] as const;
   const isKnown = (unknown: number) => compareWithBaseline("known.json", [{ ...campaign, unknown }], entries, false).known.size;
   expect([isKnown(12), isKnown(11), updateBaseline([], [campaign])]).toEqual([0, 1, []]);
+});
+
+it.each(["first", "none"])("sees that the known seeds now fail before any fault, with --shrink %s", async (shrink) => {
+  const options = { runs: 2, shrink };
+  const entries = await record({ forgetsSync: true }, options);
+  expect((await gate({ forgetsSync: true, lies: true }, entries, options)).status).not.toBe("known");
 });

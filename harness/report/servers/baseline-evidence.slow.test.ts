@@ -135,7 +135,7 @@ it("passes the known bug from other base seeds, and after edits to messages or t
 
 it("reports a second bug beside the known one, although another seed fails first", async () => {
   const { passes, said, failures } = await gate({ ...syncsLate, drops: (value) => value === 5 }, lostWrite);
-  expect([passes, failures.length, said]).toEqual([false, 2, expect.stringContaining("this story differs from the known ones")]);
+  expect([passes, failures.length, said]).toEqual([false, 2, expect.stringContaining("this story needs other faults")]);
   expect(failures[1]!.scenario.explicit!.plan.faults).toEqual([]);
 });
 

@@ -9,12 +9,13 @@ import { kindOf, violationShape } from "./violation-shape.ts";
 
 /** A crash has lost a write after which its node had sent a message, as when it acknowledges before it syncs. */
 const afterLoss = " | after the loss of an unsynced write";
+const beforeFaults = " | before any fault";
 
 /** Returns a text such as "read after write" for a lost write, or "read after read during write" for a read that goes back in time. */
 export function symptomOf(
   violation: Violation,
   evidence?: () => Evidence,
-  recording?: Pick<Recording, "history" | "waitsIn" | "exposedLossUs">,
+  recording?: Pick<Recording, "history" | "waitsIn" | "exposedLossUs" | "firstEffectsUs">,
 ): string {
   const shape = violationShape(violation).slice(kindOf(violation).length + 2);
   const isHang = violation.family === "liveness" || violation.code === "cannot-start";
@@ -22,11 +23,18 @@ export function symptomOf(
   const place = isHang && waitsIn !== undefined ? `waits in ${waitsIn}` : "";
   const parts = [shape, place, violation.cycle === undefined ? "" : "deadlock", conflictIn(history, evidence)];
   const plain = parts.filter((part) => part !== "").join(" | ") || "fails";
-  return exposedLossUs <= violation.atUs ? `${plain}${afterLoss}` : plain;
+  if (exposedLossUs <= violation.atUs) return `${plain}${afterLoss}`;
+  const effectsUs = recording?.firstEffectsUs?.values();
+  return effectsUs !== undefined && Math.min(...effectsUs) > violation.atUs ? `${plain}${beforeFaults}` : plain;
 }
 
-/** The symptom without the loss before it, which may be a coincidence. */
-export const plainSymptom = (symptom: string): string => symptom.replace(afterLoss, "");
+/** The symptom without its circumstance, which may be a coincidence. */
+export const plainSymptom = (symptom: string): string => symptom.replace(afterLoss, "").replace(beforeFaults, "");
+
+/** What the faults had done by then. It is empty if that was nothing special. */
+export const circumstanceOf = (symptom: string): string => symptom.slice(plainSymptom(symptom).length);
+
+export const isBeforeFaults = (symptom: string): boolean => symptom.endsWith(beforeFaults);
 
 /** The part of `violationShape` after the check, if the check has several shapes. */
 export const shapeInSymptom = (symptom: string): string => symptom.split(" | ")[0]!;

@@ -162,3 +162,24 @@ it("names the crash of a child whose wrapper passes its exit code on", async () 
   const { said } = await run({ image: "perl", command: ["sh", "-c", '"$$@"; exit $$?', "sh", ...command] });
   expect(said).toMatch(/web dies of SIGSEGV[^;]* and stays down, because/);
 });
+
+it("has a second service that stays down although the baseline knows the first", async () => {
+  const worker = perl(`sub dial { $a = gethostbyname("db"); socket(D, 2, 1, 0); $a && connect(D, pack("Sna4x8", 2, 81, $a)) }
+    dial() or die "no database\\n"; sysread(D, $x, 1); ${quit(1)}`);
+  const store = perl(`socket(Q, 2, 1, 0); setsockopt(Q, 1, 2, 1); bind(Q, pack("Snx12", 2, 81)); listen(Q, 99);
+    ${listen} while (accept(D, L)) { syswrite(D, $x) while sysread(D, $x, 1) }`);
+  const gate = (restart: string, flags = "") => {
+    const services = {
+      db: store,
+      web: { ...web(quit(1)), depends_on: ["db"] },
+      worker: { ...worker, depends_on: ["db"], restart },
+    };
+    describe({ services }, { ...scenario, runs: 1 });
+    return seedquake(`run s.yaml --workers 1 --shrink none --baseline known.json${flags}`);
+  };
+  await gate("always", " --update-baseline");
+  expect((await gate("always")).status).toBe(0);
+  const { status, said } = await gate("no");
+  expect(said).toMatch(/worker exits with code 1 and stays down.*\(new\)/);
+  expect(status, said).toBe(1);
+});
