@@ -1,7 +1,7 @@
 /** Decides for each finding of a campaign whether a baseline accounts for all its seeds. */
 
 import { couldSee, seedsAddedSince } from "../../compat/earlier-baselines.ts";
-import { circumstanceOf, isBeforeFaults } from "../../run/failure/symptom.ts";
+import { circumstanceOf, isAfterLoss, isBeforeFaults } from "../../run/failure/symptom.ts";
 import { coversCause, exitCauseIn } from "../../run/failure/violation-shape.ts";
 import { countOf } from "../../text/count.ts";
 import type { Campaign, ExaminedCampaign, Failure } from "../campaign.ts";
@@ -157,11 +157,14 @@ export class Attribution {
     const failing = new Set(this.campaign.findings.flatMap((one) => [...one.seeds.keys()]));
     if (seeds.size > Math.min(rare.seeds, rare.share * failing.size)) return false;
     if (beside.every((other) => this.comparisonOf(other)?.isSteady === true)) return false;
+    return beside.some((other) => this.breaksOtherChecks(other));
+  }
+
+  /** Whether a recorded seed of this finding has violated another check too. */
+  private breaksOtherChecks(finding: Finding): boolean {
     const seedsIn = (entries: readonly KnownBug[]) => occurrencesIn(entries.flatMap((entry) => entry.seeds ?? []));
-    return beside.some((other) => {
-      const ofOtherChecks = seedsIn(this.known.filter(({ check }) => check !== other.kind));
-      return [...seedsIn(this.entriesOf(other)).keys()].some((seed) => ofOtherChecks.has(seed));
-    });
+    const ofOtherChecks = seedsIn(this.known.filter(({ check }) => check !== finding.kind));
+    return [...seedsIn(this.entriesOf(finding)).keys()].some((seed) => ofOtherChecks.has(seed));
   }
 
   private async attributeListed(finding: Finding): Promise<void> {
@@ -215,6 +218,10 @@ export class Attribution {
 
   /** Chance explains the doubt, so a story like the known one clears it. */
   private async settle(doubt: Doubt, finding: Finding, recorded: readonly string[]): Promise<void> {
+    const { symptom, atUs = 0 } = finding.seeds.get(doubt.seed)!;
+    const earlier = this.campaign.findings.filter(({ seeds }) => (seeds.get(doubt.seed)?.atUs ?? atUs) < atUs);
+    // What follows a harmful bug takes many forms. Only the loss of a write then points to another.
+    if (!isAfterLoss(symptom) && earlier.some((other) => this.breaksOtherChecks(other))) return;
     const failure = await this.shrink(doubt.seed, finding, recorded);
     if (failure === undefined || !(await this.isKnownStory(failure, finding, recorded)))
       await this.reportInconclusive(doubt, finding, failure);

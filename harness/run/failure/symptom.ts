@@ -34,6 +34,7 @@ export const plainSymptom = (symptom: string): string => symptom.replace(afterLo
 /** What the faults had done by then. It is empty if that was nothing special. */
 export const circumstanceOf = (symptom: string): string => symptom.slice(plainSymptom(symptom).length);
 
+export const isAfterLoss = (symptom: string): boolean => symptom.endsWith(afterLoss);
 export const isBeforeFaults = (symptom: string): boolean => symptom.endsWith(beforeFaults);
 
 /** The part of `violationShape` after the check, if the check has several shapes. */
