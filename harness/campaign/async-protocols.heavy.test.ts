@@ -6,6 +6,7 @@ import { faults } from "../faults/index.ts";
 import type { Context, Node, Protocol, Request } from "../protocol.ts";
 import { causeOf } from "../report/cause/cause.ts";
 import { causeLines } from "../report/cause/lines.ts";
+import { findDeparture } from "../report/cause/right-code.ts";
 import { noPaint } from "../report/reporter.ts";
 import { crashText } from "../report/words/events.ts";
 import { prepare } from "../run/prepare.ts";
@@ -110,6 +111,20 @@ describe("an async protocol", () => {
 
   it("shows a response before the end of a flush, and the write that the crash lost", async () => {
     expect(await storyOf("no-await", crashes)).toContain(`: sum (${sites["write"]})`);
+  });
+
+  it("first differs from the correct code where that waits", async () => {
+    const [right, wrong] = await inMacrotask(() =>
+      [undefined, "no-await" as const].map((bug) => {
+        const { scenario, catalogue } = setUp(bug, "strategy: random");
+        return runTraced(prepare(scenario, catalogue), 1);
+      }),
+    );
+    expect(findDeparture(right!, wrong!)).toMatchObject({
+      right: ["waits"],
+      wrong: expect.arrayContaining([expect.stringMatching(/^responds to c/)]),
+      sites: { right: expect.stringContaining(sites["flush"]!) },
+    });
   });
 
   it("may crash at the last moment of a flush", async () => {

@@ -55,7 +55,9 @@ function findDivergence(traces: Traces, besides: ReadonlySet<TraceRecord["kind"]
   while (same < one.length && same < other.length && isSame(one[same]!, other[same]!)) same++;
   const pair = { right: one[same], wrong: other[same] };
   if (pair.right === undefined && pair.wrong === undefined) return undefined;
-  const deed = [pair.right, pair.wrong].find((record) => record !== undefined && deeds.has(record.kind) && record.cause > 0);
+  const done = [pair.right, pair.wrong].filter((record) => record !== undefined && deeds.has(record.kind) && record.cause > 0);
+  // The sync of a flush belongs to an earlier handler, and may be only the next record of its run.
+  const deed = done[0]?.kind === "sync" && done[1] !== undefined && done[1].atUs < done[0].atUs ? done[1] : done[0];
   if (deed === undefined) return compareTimers(traces, pair) ?? compareEvents(pair);
   // The handler is in both traces, at the same place.
   const place = (deed === pair.right ? one : other).findIndex(({ n }) => n === deed.cause);
@@ -90,7 +92,8 @@ function compareEffects(
   const wrong = isEmpty ? listOf(pair.wrong) : all.wrong;
   const handler = traces.wrong[handlers.wrong - 1];
   const twins = describeFieldDifferences(right[0], wrong[0]);
-  return {
+  const waitsAt = right.length === 0 ? traces.right[handlers.right - 1]?.task?.waitsAt : undefined;
+  const departure = {
     n: pair.wrong?.n ?? handlers.wrong,
     atUs: (pair.right ?? pair.wrong)!.atUs,
     node: handler?.node ?? "",
@@ -99,6 +102,8 @@ function compareEffects(
     wrong: twins === undefined ? summarizeEffects(wrong) : [twins.wrong],
     sites: { ...siteOf("right", right[0]), ...siteOf("wrong", wrong[0]) },
   };
+  if (waitsAt === undefined) return departure;
+  return { ...departure, atUs: handler?.atUs ?? departure.atUs, right: ["waits"], sites: { ...departure.sites, right: waitsAt } };
 }
 
 function listOf(record: TraceRecord | undefined): TraceRecord[] {
