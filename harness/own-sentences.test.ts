@@ -138,6 +138,8 @@ const stored: typeof foreign = {
   // The supervisor of real processes is a process of its own, and reports a failure as one text.
   "cli/init/start/start-trial.ts": ["did not listen", "its last output was"],
   "hosts/go/native/limits.ts": ["second thread"],
+  // A baseline stores an exceeded limit as the check "limit NAME".
+  "campaign/findings/known-bugs.ts": ["`limit ${"],
   // Baselines store the names of effects, which are therefore never reworded.
   "web/test-suites/findings.ts": ["lost update", "wrong value", "missing row"],
   // The agents in the processes of the tests write this to their journal.

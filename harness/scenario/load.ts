@@ -388,14 +388,18 @@ function compile(
       ...(file.require?.exercised !== undefined && { exercisedPpm: parseShare(file.require.exercised)! }),
     },
     ...compileGoals(file, protocol, report),
-    ...(file["known-assertions"] && { knownAssertions: file["known-assertions"] }),
-    ...(file["known-findings"] && { knownFindings: file["known-findings"] }),
+    ...knownOf(file),
     limits: compileLimits(file.limits, check, report, file.old !== undefined && runs === "app" && !world.isLive),
     // The rollout follows the requests, so dry runs and delayed messages would add only cost.
     ...(old && workload.script && !explicit && { strategy: "random" as const }),
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),
     line: variant.name === undefined ? lineOf(["protocol"]) : lineOfCase(variant.name, yaml),
   };
+}
+
+function knownOf(file: ScenarioFile): Pick<Scenario, "knownAssertions" | "knownFindings"> {
+  const { "known-assertions": knownAssertions, "known-findings": knownFindings } = file;
+  return { ...(knownAssertions && { knownAssertions }), ...(knownFindings && { knownFindings }) };
 }
 
 function networkOf(

@@ -25,6 +25,7 @@ import { Inbox } from "./node/inbox.ts";
 import { Intervals } from "./node/intervals.ts";
 import { Lifecycle } from "./node/lifecycle.ts";
 import { createNodes, Membership } from "./node/membership.ts";
+import type { SimNode } from "./node/node.ts";
 import { Timers } from "./node/timers.ts";
 import type { ClusterOptions, MonitorOptions } from "./options.ts";
 import { GoroutineDelays } from "./servers/goroutine-delays.ts";
@@ -221,14 +222,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     diskFaults,
     operations,
     createContext: (node) => new NodeContext(contextDependencies, node),
-    create(context, node) {
-      const { createClient, policy } = options;
-      if (!node.isClient) return options.create(context, node.id);
-      if (node.isMonitor) return monitorsOf(options).get(node.id)!.create(context);
-      return createClient === undefined
-        ? (new DefaultClient(context, policy, membership.hostsFor(policy)) as Node)
-        : createClient(context);
-    },
+    create: (context, node) => createCode(options, membership, context, node),
   });
   return {
     random,
@@ -255,6 +249,16 @@ export function createParts(options: ClusterOptions): ClusterParts {
     lifecycle,
     operator,
   };
+}
+
+/** Creates what runs on a node: the protocol, a monitor, or a client. */
+function createCode(options: ClusterOptions, membership: Membership, context: NodeContext, node: SimNode): Node {
+  const { createClient, policy } = options;
+  if (!node.isClient) return options.create(context, node.id);
+  if (node.isMonitor) return monitorsOf(options).get(node.id)!.create(context);
+  return createClient === undefined
+    ? (new DefaultClient(context, policy, membership.hostsFor(policy)) as Node)
+    : createClient(context);
 }
 
 /** The nodes that are neither servers nor clients, by their names. */

@@ -7,7 +7,7 @@ import type { AlertScore } from "../../alerts/monitoring/scores.ts";
 import type { Coverage } from "../../check/coverage.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Run } from "../../run/run.ts";
-import type { Scenario } from "../../worlds/scenario.ts";
+import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import type { System, World } from "../../worlds/world.ts";
 import type { Campaign } from "../campaign.ts";
 import { catalogue, runWith, scenarioWith } from "../testing/store.ts";
@@ -57,6 +57,12 @@ const upgrading: Partial<Scenario> = {
   old: { protocol: "store", file: "store", options: {}, services: [], migrated: [], notes: [] },
 };
 
+const awaitsVote: Plan = {
+  operations: [],
+  faults: [{ id: "cut", fault: "crash", atUs: 0, params: {}, moment: { place: "when", what: "fact", name: "vote", nth: 1 } }],
+  healAtUs: 0,
+};
+
 /** By the name of the rule. */
 const examples: Readonly<Record<string, readonly [Example, ...Example[]]>> = {
   unexpectedViolation: [
@@ -102,6 +108,18 @@ const examples: Readonly<Record<string, readonly [Example, ...Example[]]>> = {
     { keys: "reach: [compacted]", scenario: { regression: true }, reason: "stale: 1 run never reached" },
   ],
   staleFaults: [{ keys: nap, scenario: { regression: true, failsIfStale: true }, reason: "stale: its fault nap had no effect" }],
+  staleMoments: [
+    {
+      scenario: { regression: true, failsIfStale: true, explicit: { seed: 1, plan: awaitsVote } },
+      reason: 'stale: its fault cut waits for "vote"',
+    },
+  ],
+  staleCheck: [
+    {
+      scenario: { regression: true, failsIfStale: true, recorded: { check: "x" } },
+      reason: 'stale: its check "x" is no longer in the scenario',
+    },
+  ],
   unprovenAlerts: [
     {
       runs: [{ alerts: { runs: 1, alerts: [["Down", unproven]], blindSpots: 0, firstBlindSpots: [], notes: [] } }],

@@ -76,12 +76,8 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
       const { peer, heard } = record.breaks;
       return say("><", `loses its connections to ${peer}${heard ? "" : ", which does not notice"}`, `${peer} fault`);
     }
-    case "timer": {
-      // A process of an app has one timer without a name, for whatever it waits for.
-      const name = visible(record.name);
-      if (record.settles) return say("@", wakeupText(record), withData(name, record.data));
-      return say("@", name === "" ? "continues" : `acts on its ${name} timer`, withData(name, record.data));
-    }
+    case "timer":
+      return say("@", timerText(record), withData(visible(record.name), record.data));
     case "write":
       return say("w", `writes ${visible(record.record)}`, `${visible(record.record)} ${formatData(withFewBytes(record.value))}`);
     case "append":
@@ -149,8 +145,9 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
   }
 }
 
-/** For a timer that settles a promise. */
-function wakeupText({ name, data }: RecordOf<"timer">): string {
+function timerText({ name, data, settles }: RecordOf<"timer">): string {
+  // A process of an app has one timer without a name, for whatever it waits for.
+  if (!settles) return name === "" ? "continues" : `acts on its ${visible(name)} timer`;
   if (name !== "timeout") return name === "sleep" ? "ends a sleep" : "ends a flush";
   const { type, to } = data as { readonly type: string; readonly to: string };
   return `times out on its call ${visible(type)} to ${to}`;
@@ -181,7 +178,7 @@ export function receiptText(record: RecordOf<"deliver">, detail = ""): string {
 
 /** "on Vote from n1", "on its election timer": what a node was handling. Empty if that says nothing. */
 export function occasionText(record: TraceRecord | undefined, adjective = ""): string {
-  if (record?.kind === "timer" && record.settles) return `when it ${wakeupText(record)}`;
+  if (record?.kind === "timer" && record.settles) return `when it ${timerText(record)}`;
   if (record?.kind === "timer") return record.name === "" ? "" : `on its ${visible(record.name)} timer`;
   return record?.kind === "deliver" ? `on ${adjective}${messageName(record)} from ${record.from}` : "";
 }

@@ -117,21 +117,10 @@ export class EffectRunner {
         case effectKind.flush:
           (subjects[i] as Flush).covers = node.disk.pending.slice();
           break;
-        case effectKind.sync: {
-          if (details[i] instanceof Flush) {
-            this.flush(node, details[i] as Flush, cause, site);
-            break;
-          }
-          const delayUs = node.disk.sound ? 0 : deps.diskFaults.syncDelayUs(node);
-          if (delayUs > 0) {
-            const rest = effects.rest(i);
-            rest.kinds[0] = effectKind.synced;
-            this.postpone(node, rest, cause, delayUs);
-            return;
-          }
-          this.sync(node, subjects[i] as string | undefined, cause, site, 0, details[i] as Cover | undefined);
+        case effectKind.sync:
+          if (details[i] instanceof Flush) this.flush(node, details[i] as Flush, cause, site);
+          else if (!this.beginSync(node, effects, i, cause)) return;
           break;
-        }
         case effectKind.synced:
           this.sync(node, subjects[i] as string | undefined, cause, site, numbers[i]!, details[i] as Cover | undefined);
           break;
@@ -362,6 +351,20 @@ export class EffectRunner {
     const isPretended = [...node.disk.defects.values()].some(({ kind }) => kind === "lies");
     const result = covers && { covers, ...(isPretended && { isPretended }) };
     recorder.record(node.id, cause, { kind: "sync", ...(name !== undefined && { of: name }), ...result }, site);
+  }
+
+  /** Returns false if the disk is slow. The sync and the effects after it are then applied later. */
+  private beginSync(node: SimNode, effects: Effects, i: number, cause: number): boolean {
+    const delayUs = node.disk.sound ? 0 : this.deps.diskFaults.syncDelayUs(node);
+    if (delayUs > 0) {
+      const rest = effects.rest(i);
+      rest.kinds[0] = effectKind.synced;
+      this.postpone(node, rest, cause, delayUs);
+      return false;
+    }
+    const { subjects, details, sites } = effects;
+    this.sync(node, subjects[i] as string | undefined, cause, sites?.[i], 0, details[i] as Cover | undefined);
+    return true;
   }
 
   /** Makes durable what was written before the flush began. */

@@ -64,13 +64,14 @@ function hiddenActsIn({ trace, violation }: TracedRun): (input: TraceRecord) => 
   return ({ node, atUs, n }) => interrupted.has(`${node} ${atUs}`) || n === thrownIn || (lastWakeUps.get(node) ?? 0) > n;
 }
 
-/** Returns the function that describes an event of this run. Its result is undefined for an event that says nothing. */
-export function describerOf(run: TracedRun, operations: OperationWords): (event: Event) => CauseStep | undefined {
-  const { trace, history } = run;
+interface InputWords {
+  messageOf(record: RecordOf<"deliver">, isBrief: boolean): string;
+  continuedIn(record: TraceRecord): string[];
+}
+
+/** Returns the functions that describe what a handler has received. */
+function inputWordsOf({ trace, history }: TracedRun, operations: OperationWords): InputWords {
   const causes = causesIn(trace);
-  const mentioned = mentionedValues(run);
-  const drops = new Map(trace.flatMap((record) => (record.kind === "drop" ? [[record.cause, record] as const] : [])));
-  const byId = new Map(history.map((operation) => [operation.id, operation]));
 
   /** "write x = 7" for a request, which is the operation that its client had open when it sent it. */
   const contentOf = (record: RecordOf<"deliver">, isBrief: boolean): string => {
@@ -89,6 +90,31 @@ export function describerOf(run: TracedRun, operations: OperationWords): (event:
     const late = record.atUs - sentUs >= longInFlightUs ? `, sent at ${ms(sentUs)} ms` : "";
     return `${causes.cameAgain!(record.n) ? "a second copy of " : ""}${contentOf(record, isBrief)} from ${record.from}${late}`;
   };
+
+  /** "continues prepare {ballot: 3} from n1 at node.ts:40": the handlers that go on after an `await` in this event. */
+  const continuedIn = ({ task }: TraceRecord): string[] =>
+    (task?.continues ?? []).slice(0, max.continued).flatMap(({ n, site }) => {
+      const began = trace[n - 1];
+      if (began === undefined) return [];
+      const what =
+        began.kind === "deliver"
+          ? `${contentOf(began, false)} from ${began.from}`
+          : began.kind === "invoke"
+            ? `"${cut(operations.asked(began.op), max.content)}"`
+            : `its ${began.kind === "timer" ? `${visible(began.name)} timer` : began.kind}`;
+      return `continues ${what}${site === undefined ? "" : ` at ${shortSite(site)}`}`;
+    });
+
+  return { messageOf, continuedIn };
+}
+
+/** Returns the function that describes an event of this run. Its result is undefined for an event that says nothing. */
+export function describerOf(run: TracedRun, operations: OperationWords): (event: Event) => CauseStep | undefined {
+  const { trace, history } = run;
+  const { messageOf, continuedIn } = inputWordsOf(run, operations);
+  const mentioned = mentionedValues(run);
+  const drops = new Map(trace.flatMap((record) => (record.kind === "drop" ? [[record.cause, record] as const] : [])));
+  const byId = new Map(history.map((operation) => [operation.id, operation]));
 
   const fateOf = (send: RecordOf<"send">): string => {
     const drop = drops.get(send.n);
@@ -148,20 +174,6 @@ export function describerOf(run: TracedRun, operations: OperationWords): (event:
     const after = invokedAtUs === undefined ? "" : `, after ${formatRoughDuration(result.atUs - invokedAtUs)}`;
     return `${eventWords(result, operations).text}${from}${after}`;
   };
-
-  /** "continues prepare {ballot: 3} from n1 at node.ts:40": the handlers that go on after an `await` in this event. */
-  const continuedIn = ({ task }: TraceRecord): string[] =>
-    (task?.continues ?? []).slice(0, max.continued).flatMap(({ n, site }) => {
-      const began = trace[n - 1];
-      if (began === undefined) return [];
-      const what =
-        began.kind === "deliver"
-          ? `${contentOf(began, false)} from ${began.from}`
-          : began.kind === "invoke"
-            ? `"${cut(operations.asked(began.op), max.content)}"`
-            : `its ${began.kind === "timer" ? `${visible(began.name)} timer` : began.kind}`;
-      return `continues ${what}${site === undefined ? "" : ` at ${shortSite(site)}`}`;
-    });
 
   return ({ record, continues, effects, changes, overwrites }) => {
     const { n, atUs, node } = record;
