@@ -30,7 +30,7 @@ function onMac(...args: string[]): { status: number | null; said: string } {
 it("gives the reason once, names the scenarios, and passes", () => {
   const { status, said } = onMac("run", "--workers", "1");
   expect(said.match(/simulated only on Linux/g), said).toHaveLength(1);
-  expect(said).toContain("warning: skipped, and so not tested: db, store");
+  expect(said).toContain("skipped, and so not tested: db, store");
   expect(status).toBe(0);
 });
 

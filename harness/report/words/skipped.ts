@@ -20,10 +20,10 @@ export function skippedCounts(skipped: readonly Pick<SkippedScenario, "isError">
   });
 }
 
-/** "warning: skipped, and so not tested: kafka, etcd". No line if there are none. */
+/** "skipped, and so not tested: kafka, etcd". No line if there are none. */
 export function skippedLine({ skipped = [] }: Suite): string[] {
   const names = skipped.map(({ scenario }) => fullName(scenario));
-  return names.length === 0 ? [] : [visible(`warning: skipped, and so not tested: ${names.join(", ")}`)];
+  return names.length === 0 ? [] : [visible(`skipped, and so not tested: ${names.join(", ")}`)];
 }
 
 /** The scenarios that did not get their turn, and those that were skipped. */
