@@ -76,6 +76,7 @@ function activityOf(recorded: Recorded<Prepared>, finding: Finding): RunActivity
     ...(membership && { membership }),
     ...(mixtures && { mixtures }),
     ...(alerts && { alerts }),
+    ...(recording.skipsWorkload && { skipsWorkload: true }),
   };
 }
 
@@ -112,7 +113,8 @@ function remarksOf({ prepared, recording }: Recorded<Prepared>, findings: readon
 
 function measure({ prepared, plan, recording }: Recorded<Prepared>, findings: readonly Finding[]): Figures {
   const { history, endUs, messages = noMessages, firstEffectsUs } = recording;
-  const figures = figuresOf(history, messages.sent, firstEffects(prepared, plan, firstEffectsUs), endUs);
+  const measured = figuresOf(history, messages.sent, firstEffects(prepared, plan, firstEffectsUs), endUs);
+  const figures = recording.skipsWorkload ? { ...measured, unavailable: [] } : measured;
   const staleness = findings.flatMap(({ stalenessUs }) => stalenessUs ?? []);
   return staleness.length === 0 ? figures : { ...figures, staleness };
 }

@@ -50,6 +50,8 @@ export interface RunVerdict {
 
 /** What happened in a run. */
 export interface RunActivity {
+  /** The run has ended before its workload, as planned. */
+  readonly skipsWorkload?: true;
   readonly events: number;
   readonly messages: number;
   /** What became of the messages. */

@@ -39,7 +39,7 @@ describe("files of the first release", () => {
   it("a baseline recognises the failures that it knew, and no others", () => {
     const wrong: string[] = [];
     for (const { name, scenario, run } of found) {
-      const failure = { violation: run.violation!, signature: signature(scenario, run), shrinkRuns: 1 };
+      const failure = { scenario, violation: run.violation!, signature: signature(scenario, run), shrinkRuns: 1 };
       // As if all were failures of one scenario that ought to hold.
       const asked = { ...scenario, name: "released", expect: { kind: "valid" }, limits: [] };
       const campaign = { scenario: asked, verdict: "violation", failures: [failure], figures: {} } as unknown as Campaign;

@@ -25,7 +25,7 @@ export function extendRun(run: Run, recorded: Recorded<Prepared>, finding: Findi
   const remarks = [...(run.remarks ?? []), ...migrationRemarks(recording)];
   return {
     ...run,
-    ...pickPresent(recording, ["skipsWorkload", "traffic", "activity", "serverRequests", "roles", "inputs", "postponedUs"]),
+    ...pickPresent(recording, ["traffic", "activity", "serverRequests", "roles", "inputs", "postponedUs"]),
     ...(run.violation && failureOf(run.violation, recorded)),
     ...(run.verdict !== "valid" && brokenSetUp && { setUpEvidence: brokenSetUp.slice(1) }),
     ...(precedesMigration(prepared, recording) && { precedesMigration: true }),
@@ -93,12 +93,8 @@ function migrationRemarks({ migrationWaits = [] }: Recording): Remark[] {
   return migrationWaits.map(({ lock }) => ({ kind: "warning", text: `requests waited for the migration's ${lock}` }));
 }
 
-function extendFigures(figures: Figures, { skipsWorkload, migrationWaits }: Recording): Figures {
-  return {
-    ...figures,
-    ...(skipsWorkload && { unavailable: [] }),
-    ...(migrationWaits && { blocked: [Math.max(0, ...migrationWaits.map(({ waitedUs }) => waitedUs))] }),
-  };
+function extendFigures(figures: Figures, { migrationWaits }: Recording): Figures {
+  return migrationWaits ? { ...figures, blocked: [Math.max(0, ...migrationWaits.map(({ waitedUs }) => waitedUs))] } : figures;
 }
 
 function heldAssertions({ activity }: Recording): string[] {

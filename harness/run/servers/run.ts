@@ -28,8 +28,6 @@ export interface ServerRun {
   readonly precedesMigration?: true;
   /** Only with a violation: a power cut has lost a write from before the system was ready. */
   readonly cutsFirstStart?: true;
-  /** The run has ended before its workload, as planned. */
-  readonly skipsWorkload?: true;
   /** Only for programs that speak Maelstrom's protocol. */
   readonly traffic?: Traffic;
   /** Only for Go programs. */
