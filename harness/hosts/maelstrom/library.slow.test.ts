@@ -26,6 +26,7 @@ write(
   '    console.log("a library prints this");',
   '    process.stdout.write("and this without a line break");',
   "    for (const value of values) deepStrictEqual(await ctx.rpc(ctx.peers[0], value, { timeoutMs: 900 }), value);",
+  '    process.stderr.write("and this on standard error...");',
   '    ctx.fact("all compared", { count: values.length });',
   "    ctx.reply(request, request.op.value);",
   "  },",

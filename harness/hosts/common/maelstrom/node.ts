@@ -170,8 +170,9 @@ class Connection {
       reply: (request, result) => respond(request, { type: "reply", result }),
       fail: (request, reason) => respond(request, { type: "fail", reason: String(reason) }),
       redirect: (request, to) => respond(request, { type: "redirect", to }),
+      // The space separates the fact from whatever a library has printed without a line break.
       fact: (name, data = {}) =>
-        void process.stderr.write(`seedquake-fact ${JSON.stringify(name)} ${JSON.stringify(data, replace)}\n`),
+        void process.stderr.write(` seedquake-fact ${JSON.stringify(name)} ${JSON.stringify(data, replace)}\n`),
       log: (message, data) =>
         void process.stderr.write(`${message}${data === undefined ? "" : ` ${JSON.stringify(data, replace)}`}\n`),
     };
