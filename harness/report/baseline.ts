@@ -177,9 +177,7 @@ function rulingOfEntries(found: CurrentEntry, campaign: Campaign, entries: reado
   const plain = { status: covering.length > 0 ? "known" : "new", remark: undefined } as const;
   // The findings of a search are identified by their routes and causes.
   if (campaign.coverage !== undefined || campaign.scenario.testCommand !== undefined) return plain;
-  const compared = (covering.length > 0 ? covering : entries.filter((entry) => hasSameCheck(entry, found))).flatMap(
-    (entry) => matchOf(entry, found) ?? [],
-  );
+  const compared = (covering.length > 0 ? covering : entries).flatMap((entry) => matchOf(entry, found) ?? []);
   const best = (Object.keys(matches) as Match[]).find((match) => compared.includes(match));
   if (best === "unusable") {
     const error = found.evidence!.errors!.get(entries.find((entry) => matchOf(entry, found) === best)!.example!);
@@ -383,12 +381,18 @@ export function hasNewViolation(campaign: Campaign, entries: readonly BaselineEn
   return worse.length > 0 || rulings.some(({ status }) => status === "new");
 }
 
+/** The failures whose own runs are not shown to be new. Their rate may still be. */
+export function maybeKnownFailures(campaign: Campaign, entries: readonly BaselineEntry[]): Failure[] {
+  return rulingsOf(campaign, entries, "").flatMap(({ failure, status }) => (status === "new" ? [] : (failure ?? [])));
+}
+
 /** The known failures whose scenarios ran to their end without them. */
 function missingEntries(campaigns: readonly Campaign[], entries: readonly BaselineEntry[], bailed: boolean): BaselineEntry[] {
   const ranToEnd = (campaign: Campaign): boolean =>
     isComplete(campaign) && !isUnjudged(campaign) && !(bailed && campaign.verdict === "violation");
   return entries.filter(isFailureEntry).filter((entry) => {
-    const ran = campaigns.filter(({ scenario }) => fullName(scenario) === entry.scenario);
+    // A run that --last-failed repeats says nothing about the other bugs of its scenario.
+    const ran = campaigns.filter(({ scenario }) => fullName(scenario) === entry.scenario && !scenario.recorded?.isLastFailed);
     return ran.length > 0 && ran.every((campaign) => ranToEnd(campaign) && !mayRemain(entry, campaign));
   });
 }
@@ -440,6 +444,7 @@ export function updateBaseline(entries: readonly BaselineEntry[], campaigns: rea
       const isSame = (entry: BaselineEntry): boolean =>
         covers(entry, found) ||
         matchOf(entry, found) === "stale" ||
+        matchOf(entry, found) === "renamed" ||
         (matchOf(entry, found) === "unusable" && entry.signature === found.signature);
       const note = entries.find((entry) => isSame(entry) && entry.note !== undefined)?.note;
       const { example, seeds, failed } = evidence ?? {};

@@ -179,6 +179,7 @@ export class Attribution {
     const firm = doubts.find(({ mayBeChance }) => !mayBeChance);
     if (firm !== undefined && !this.hasObjection) await this.object(firm, doubts, finding, comparison.symptoms);
     for (const doubt of doubts) if (!this.hasObjection) await this.settle(doubt, finding, comparison.symptoms);
+    if (!this.hasObjection) await this.checkReplaced(finding, comparison);
     const { before, now } = comparison.counts;
     if (now > before && !this.hasObjection)
       this.note(
@@ -186,6 +187,14 @@ export class Attribution {
         "known",
         `${now} of the recorded seeds violate it, and ${before} did; a shift of timing can explain that`,
       );
+  }
+
+  /** A commit may fix the known bug, and add one with the same story. Other seeds then fail, although the timing is the same. */
+  private async checkReplaced(finding: Finding, comparison: SeedComparison): Promise<void> {
+    const doubt = comparison.replacedSeeds();
+    if (doubt === undefined || !(await this.comparer.passUnchanged(this.entriesOf(finding)))) return;
+    const why = `${doubt.why}, and the known counterexample passes with no sign of other timing`;
+    await this.reportInconclusive({ ...doubt, why }, finding, await this.shrink(doubt.seed, finding, comparison.symptoms));
   }
 
   /** Another bug may have taken the place of a known one that only ever follows another finding. */

@@ -54,6 +54,9 @@ export class Comparer {
       const match = await this.matchWith(known, failure);
       if (match !== undefined) matches.set(known.example, match);
     }
+    for (const known of this.known.filter(isRecorded))
+      if (differsInNames(known, failure) && (await this.recurrenceOf(known, failure.scenario.start)) === "stale")
+        matches.set(known.example, "renamed");
     for (const { example } of this.known)
       if (example !== undefined && !matches.has(example) && (await this.isReclassified(example, failure)))
         matches.set(example, "reclassified");
@@ -64,6 +67,12 @@ export class Comparer {
   async recurs(entries: readonly KnownBug[]): Promise<boolean> {
     for (const known of entries.filter(isRecorded)) if ((await this.recurrenceOf(known)) === "recurs") return true;
     return false;
+  }
+
+  /** Whether the counterexamples of all these entries now pass, although their runs show no change of timing. */
+  async passUnchanged(entries: readonly KnownBug[]): Promise<boolean> {
+    for (const known of entries) if (!isRecorded(known) || (await this.replay(known, undefined, true)) !== "gone") return false;
+    return true;
   }
 
   /**
@@ -128,14 +137,10 @@ export class Comparer {
     return saved.run["plan"] === undefined ? undefined : { ...saved, fingerprint };
   }
 
-  private candidatesFor({ violation, scenario }: Failure): Recorded[] {
-    const { service: own } = findingIdOf(violation, scenario.servers);
+  private candidatesFor(failure: Failure): Recorded[] {
     return this.known
       .filter(isRecorded)
-      .filter(
-        ({ check, cause, service = own }) =>
-          check === kindOf(violation) && service === own && coversCause(cause, causesOf(violation)),
-      );
+      .filter((known) => known.check === kindOf(failure.violation) && hasOrigin(known, failure));
   }
 
   /** Releases up to 0.10.0 did not save how Linux servers had started, so `start` is the default. */
@@ -149,10 +154,14 @@ export class Comparer {
     return this.recurrences.get(example)!;
   }
 
-  private async replay({ signature, example }: Recorded, start: Scenario["start"]): Promise<Recurrence | Unusable> {
+  private async replay(
+    { signature, example }: Recorded,
+    start: Scenario["start"],
+    isExact = false,
+  ): Promise<Recurrence | Unusable> {
     const loaded = this.load(example, start);
     if ("error" in loaded) return loaded;
-    const task = { kind: "recurrence", shape: shapeIn(signature), known: example.fingerprint } as const;
+    const task = { kind: "recurrence", shape: shapeIn(signature), known: example.fingerprint, isExact } as const;
     // Another finding of the campaign may now come first, and end the run.
     const others = (this.campaign.findings ?? []).filter(({ kind }) => !task.shape.startsWith(kind));
     const violations = others.map(({ violation }) => violation);
@@ -176,11 +185,26 @@ function isRecorded(known: KnownBug): known is Recorded {
   return known.signature !== undefined && known.example !== undefined;
 }
 
+/** Whether the entry accepts the service and the cause of the failure. */
+function hasOrigin({ service, cause }: Recorded, { violation, scenario }: Failure): boolean {
+  const { service: own } = findingIdOf(violation, scenario.servers);
+  return (service ?? own) === own && coversCause(cause, causesOf(violation));
+}
+
+/** Whether the failure is the known one, except where its check or its error names a message or a fact. */
+function differsInNames(known: Recorded, failure: Failure): boolean {
+  const { names = [] } = known.example.fingerprint;
+  if (names.length === 0 || hasShape(known, failure.violation) || !hasOrigin(known, failure)) return false;
+  const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+  const parts = shapeIn(known.signature).split(new RegExp(`(?<![\\w-])(?:${names.map(literal).join("|")})(?![\\w-])`));
+  return new RegExp(`^${parts.map(literal).join("[^:]+")}$`).test(violationShape(failure.violation));
+}
+
 /** Whether the check has failed in this way before: in the counterexample, or in one of the recorded seeds. */
-function hasShape({ signature, seeds }: Recorded, violation: Violation): boolean {
+function hasShape({ check, signature, seeds }: Recorded, violation: Violation): boolean {
   const shape = violationShape(violation);
   const symptoms = Object.keys(seeds?.symptoms ?? {});
-  return shapeIn(signature) === shape || symptoms.some((symptom) => `${kindOf(violation)}: ${shapeInSymptom(symptom)}` === shape);
+  return shapeIn(signature) === shape || symptoms.some((symptom) => `${check}: ${shapeInSymptom(symptom)}` === shape);
 }
 
 function matchOf(

@@ -96,6 +96,10 @@ export const matches = {
   },
   "same-seeds": { status: "known", remark: `the recorded seeds still fail as before. But ${isStale}; ${recordAgain}` },
   stale: { status: "inconclusive", remark: `${isStale}; if this is the same bug, ${recordAgain}` },
+  renamed: {
+    status: "inconclusive",
+    remark: `it differs from a known failure in a name, and ${isStale}; if this is the same bug, ${recordAgain}`,
+  },
   "not-shrunk": {
     status: "inconclusive",
     remark: "only its shrunk story could show that it is the known bug; run it without --shrink none",

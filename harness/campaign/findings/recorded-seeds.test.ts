@@ -27,6 +27,17 @@ it("blames timing for one more seed if another finding has lost one", () => {
   expect(new SeedComparison(finding(seeds(1, 21)), [recorded], range, true).worseSeeds()).toBeUndefined();
 });
 
+it("lets no delayed seed excuse one that used to pass, while the timing is steady", () => {
+  const delayed = (seed: number) => (seed === 1 ? 5_000 : 1_000);
+  expect(compare(finding(seeds(1, 21), delayed)).worseSeeds()).toMatchObject({ seed: 21, mayBeChance: false });
+  expect(compare(finding(seeds(1, 20), delayed)).worseSeeds()).toBeUndefined();
+});
+
+it("doubts other seeds only if most of the recorded ones pass", () => {
+  const seedOf = (failing: number[]) => compare(finding(failing)).replacedSeeds()?.seed;
+  expect([seeds(12, 12), seeds(11, 12), seeds(18, 3)].map(seedOf)).toEqual([21, undefined, undefined]);
+});
+
 it("sees a second bug that only makes the same seeds fail earlier", () => {
   expect(compare(finding(seeds(1, 20), (seed) => (seed >= 7 && seed <= 9 ? 300 : 1_000))).worseSeeds()).toMatchObject({
     seed: 7,

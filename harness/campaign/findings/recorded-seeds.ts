@@ -145,7 +145,8 @@ export class SeedComparison {
     const isLopsided = (worse: number, better: number): boolean =>
       worse > imbalance * better && signPValue(worse, better) < significance;
     const [worse, better] = [now.only.length + now.earlier.length, then.only.length + then.earlier.length];
-    const isCaused = this.isSteady && better === 0 && (now.only.length > 0 || now.earlier.length >= minEarlier);
+    // A second bug may also delay the known one in a seed, which excuses no seed that used to pass.
+    const isCaused = this.isSteady && (now.only.length > 0 || (better === 0 && now.earlier.length >= minEarlier));
     if (!isCaused && !isLopsided(worse, better) && !isLopsided(now.only.length, then.only.length)) return undefined;
     const changes = [
       ...(now.only.length > 0 ? [`${countOf(now.only.length, "seed")} that did not violate it`] : []),
@@ -153,6 +154,14 @@ export class SeedComparison {
     ];
     const why = `it has got worse in ${changes.join(" and ")} when the baseline was recorded, and better in ${better}`;
     return { seed: [...now.only, ...now.earlier][0]!, why, novelty: Number(now.only.length > 0), mayBeChance: false };
+  }
+
+  /** Returns a doubt if most recorded seeds now pass, and others fail. Only a shift of timing can explain that. */
+  replacedSeeds(): Doubt | undefined {
+    const [passing, added] = [changesFrom(this.before, this.now).only, changesFrom(this.now, this.before).only];
+    if (added.length === 0 || 2 * passing.length <= this.before.size) return undefined;
+    const why = `${passing.length} of the ${countOf(this.before.size, "recorded seed")} no longer violate it, but this one now does`;
+    return { seed: added[0]!, why, novelty: 1, mayBeChance: false };
   }
 
   private isInBoth(seed: number): boolean {

@@ -21,6 +21,10 @@ interface Code {
   /** Every read returns a value that nobody wrote. */
   readonly lies?: true;
   readonly fact?: string;
+  /** Writes are acknowledged and dropped in the runs that draw this number, from 0 to 3. */
+  readonly dropsIf?: number;
+  /** Each write sends a message of this type, whose handler throws. */
+  readonly throwsIn?: string;
 }
 
 const quiet: Invariant = {
@@ -30,10 +34,13 @@ const quiet: Invariant = {
   monitor: (_, fail) => ({ facts: { complaint: () => fail("it has complained") } }),
 };
 
-function catalogueOf({ complains, forgetsSync, drops, throwsAt, lies, fact = "stored" }: Code) {
+function catalogueOf({ complains, forgetsSync, drops, throwsAt, lies, fact = "stored", dropsIf, throwsIn }: Code) {
   const create: Protocol["create"] = (ctx) => ({
-    onMessage() {},
+    onMessage() {
+      throw new Error("unexpected");
+    },
     onStart() {
+      if (dropsIf !== undefined) ctx.disk.write("luck", ctx.disk.read("luck") ?? ctx.random.integer(0, 3));
       if (complains && ctx.disk.read("started") === true) ctx.fact("complaint", {});
       ctx.disk.write("started", true);
       ctx.disk.sync();
@@ -42,7 +49,8 @@ function catalogueOf({ complains, forgetsSync, drops, throwsAt, lies, fact = "st
       const { f, value } = request.op;
       if (f === "read") return ctx.reply(request, lies ? -1 : (ctx.disk.read("value") ?? null));
       if (value === throwsAt) throw new Error("boom");
-      if (value !== drops) ctx.disk.write("value", value);
+      if (throwsIn !== undefined) ctx.send(ctx.id, { type: throwsIn });
+      if (value !== drops && ctx.disk.read("luck") !== (dropsIf ?? -1)) ctx.disk.write("value", value);
       if (!forgetsSync) ctx.disk.sync();
       ctx.fact(fact, {});
       ctx.reply(request, null);
@@ -155,4 +163,16 @@ it.each(["first", "none"])("sees that the known seeds now fail before any fault,
   const options = { runs: 2, shrink };
   const entries = await record({ forgetsSync: true }, options);
   expect((await gate({ forgetsSync: true, lies: true }, entries, options)).status).not.toBe("known");
+});
+
+it("calls a known error stale once its message is renamed", async () => {
+  const result = await gate({ throwsIn: "execute" }, await record({ throwsIn: "forward" }), { baseSeed: 101 });
+  expect(result).toMatchObject({ status: "inconclusive", fixed: 0 });
+});
+
+it("does not accept a bug with the same story in place of a fixed one", async () => {
+  const entries = await record({ dropsIf: 0 });
+  const said = expect.stringContaining("no sign of other timing");
+  expect(await gate({ dropsIf: 1 }, entries)).toMatchObject({ status: "inconclusive", said });
+  expect((await gate({ dropsIf: 0 }, entries)).status).toBe("known");
 });

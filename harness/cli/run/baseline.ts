@@ -1,7 +1,7 @@
 /** The options --baseline and --update-baseline: the baseline is read before the run, and written after it on request. */
 
 import { existsSync } from "node:fs";
-import type { Campaign } from "../../campaign/campaign.ts";
+import type { Campaign, Failure } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { patternsOf, withEvidence, withSearches } from "../../campaign/findings/known-bugs.ts";
 import { isUnjudged } from "../../campaign/findings/known-figures.ts";
@@ -18,6 +18,7 @@ import {
   hasNewViolation,
   isFailureEntry,
   isKnown,
+  maybeKnownFailures,
   readBaseline,
   updateBaseline,
 } from "../../report/baseline.ts";
@@ -90,8 +91,21 @@ export class BaselineGate {
     if (this.file === undefined) return ran;
     const campaign = await this.pastOtherBugs(ran, executor, catalogue, interrupted);
     this.maskEntries(campaign, catalogue);
-    const known = this.entriesOf(fullName(campaign.scenario));
+    const known = [...this.entriesOf(fullName(campaign.scenario)), ...this.inheritedBy(campaign)];
     return examineCampaign(executor, catalogue, campaign, known, { updates: this.updates, interrupted });
+  }
+
+  /** A run that --last-failed repeats has the known bugs of its scenario. Their symptoms apply to it, but not their seeds or rates. */
+  private inheritedBy({ scenario, verdict }: Campaign): BaselineEntry[] {
+    const { scenario: origin, isLastFailed } = scenario.recorded ?? {};
+    if (isLastFailed !== true || origin === undefined || verdict !== "violation") return [];
+    return this.entriesOf(origin)
+      .filter(isFailureEntry)
+      .map(({ failed: _failed, runs: _runs, seeds, ...entry }) => ({
+        ...entry,
+        scenario: fullName(scenario),
+        ...(seeds && { seeds: { ...seeds, first: 1, last: 0, runs: 1 } }),
+      }));
   }
 
   /** A regression may run into a known bug of its scenario that violates another check. It then runs again, and goes on after that. */
@@ -129,12 +143,19 @@ export class BaselineGate {
 
   /** The comparison with the baseline, for reports. */
   setting(campaigns: readonly Campaign[]): { readonly baseline?: ReturnType<typeof compareWithBaseline> } {
-    return this.file === undefined ? {} : { baseline: compareWithBaseline(this.file, campaigns, this.entries, this.bail) };
+    if (this.file === undefined) return {};
+    const entries = [...this.entries, ...campaigns.flatMap((campaign) => this.inheritedBy(campaign))];
+    return { baseline: compareWithBaseline(this.file, campaigns, entries, this.bail) };
+  }
+
+  /** The failures of a campaign that are known or inconclusive, however often they occur. */
+  maybeKnownIn(campaign: Campaign): Failure[] {
+    return maybeKnownFailures(campaign, this.entries);
   }
 
   /** Whether the campaign is as expected, or its failures are in the baseline. */
   lets(campaign: Campaign): boolean {
-    return campaign.verdict === "as expected" || isKnown(campaign, this.entries);
+    return campaign.verdict === "as expected" || isKnown(campaign, [...this.entries, ...this.inheritedBy(campaign)]);
   }
 
   /** Whether a scenario ends at its first failure. One with known failures does not, as a new one may follow. */

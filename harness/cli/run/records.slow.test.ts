@@ -1,6 +1,6 @@
 /** Regressions and --last-failed repeat a failure with its scenario as that is now. Uses the built dist/. */
 
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -102,4 +102,40 @@ it("lets a regression go on after a known bug of its scenario that violates anot
   expect((await run("--baseline", "known.json")).status).toBe(0);
   edit("tickets.ts", "ctx.disk.sync();", "");
   expect((await run("scenarios/regressions.yaml", "--baseline", "known.json")).status).toBe(1);
+});
+
+const baseline = ["--baseline", "known.json"];
+
+it("saves a new failure, but no known one", async () => {
+  const { path, edit, run } = project("saved");
+  await run(...baseline, "--update-baseline");
+  expect(await run(...baseline, "--seed", "100", "--save")).toMatchObject({ status: 0 });
+  expect(existsSync(path("regressions.yaml"))).toBe(false);
+  edit("tickets.ts", "/* other */", 'throw new Error("boom");');
+  expect((await run(...baseline, "--save")).status).toBe(1);
+  expect(readFileSync(path("regressions.yaml"), "utf8")).toContain("was: contract");
+});
+
+it("compares a run of --last-failed with the known bugs of its scenario", async () => {
+  const { edit, run } = project("last-known");
+  await run(...baseline, "--update-baseline");
+  expect((await run()).status).toBe(1);
+  const known = await run(...baseline, "--last-failed");
+  expect(known).toMatchObject({ status: 0, out: expect.stringMatching(/known +tickets\.last-failed/) });
+  edit("tickets.ts", "/* other */", 'throw new Error("boom");');
+  expect((await run(...baseline)).status).toBe(1);
+  const added = await run(...baseline, "--last-failed");
+  expect(added).toMatchObject({ status: 1, out: expect.stringMatching(/violation +tickets\.last-failed/) });
+  expect(added.out).not.toMatch(/fixed, or not found.*last-failed/);
+});
+
+it("calls a known bug stale once the fact of its check is renamed, and another error new", async () => {
+  const { edit, run } = project("known-renamed");
+  await run(...baseline, "--update-baseline");
+  edit("tickets.ts", "given", "issued");
+  edit("tickets.yaml", "given", "issued");
+  const { status, out } = await run(...baseline);
+  expect([status, out.includes("counterexample is stale"), out.includes("fixed, or")]).toEqual([3, true, false]);
+  edit("tickets.ts", "/* other */", 'if (number === 2) throw new Error("boom");');
+  expect((await run(...baseline)).status).toBe(1);
 });

@@ -89,7 +89,7 @@ function report(command: StartedCommand, suite: Suite): Setting {
   const setting = command.settingOf(campaigns, folder);
   writeReports(folder, suite, setting);
   if (!isStopped()) journals.done();
-  if (flags.save === true) for (const line of saveFailures(campaigns, groups.catalogue)) note(line);
+  if (flags.save === true) for (const line of saveFailures(campaigns, gate, groups.catalogue)) note(line);
   runReporters(command, suite, setting);
   interrupts.release();
   for (const line of baselineNotes) note(line);

@@ -15,6 +15,7 @@ import type { FailureRecord } from "../../scenario/saved-runs.ts";
 import { readSuite, usualAround } from "../../scenario/suite.ts";
 import { formatUs } from "../../text/units.ts";
 import { UsageError } from "../usage.ts";
+import type { BaselineGate } from "./baseline.ts";
 
 /** The suite file, and the folder for its counterexamples. */
 const suite = "scenarios/regressions.yaml";
@@ -38,22 +39,25 @@ interface FoundBug {
   readonly record?: FailureRecord | undefined;
 }
 
-/** Saves all unexpected failures. Returns one line for each. */
-export function saveFailures(campaigns: readonly Campaign[], catalogue: Catalogue): readonly string[] {
-  return campaigns.flatMap(({ scenario, failures }) =>
-    failures
+/** Saves the unexpected failures that are new, since the regression of a known bug would fail the next run. Returns one line for each. */
+export function saveFailures(campaigns: readonly Campaign[], gate: BaselineGate, catalogue: Catalogue): readonly string[] {
+  return campaigns.flatMap((campaign) => {
+    const { scenario, failures } = campaign;
+    const maybeKnown = gate.maybeKnownIn(campaign);
+    return failures
       .filter(
         ({ violation, unconfirmed }) => unconfirmed !== true && !isExpected(scenario, violation) && scenario.regression !== true,
       )
-      .map(({ scenario: explicit, violation, run, ...found }) => {
-        const { seed } = found;
-        const name = folderName(scenario, idOf(found));
-        if (existsSync(regressionFile(name))) return `${regressionFile(name)} already exists`;
+      .map((failure) => {
+        const { scenario: explicit, violation, run, seed } = failure;
         const was = `${violation.check} at seed ${seed} of ${fullName(scenario)}`;
+        if (maybeKnown.includes(failure)) return `not saved, because it may be a bug that the baseline lists: ${was}`;
+        const name = folderName(scenario, idOf(failure));
+        if (existsSync(regressionFile(name))) return `${regressionFile(name)} already exists`;
         const { file } = saveRegression(name, explicit, { origin: scenario, violation, run, was }, catalogue);
         return `saved as ${file}; \`seedquake run\` runs it first from now on (${suite})`;
-      }),
-  );
+      });
+  });
 }
 
 function regressionFile(name: string): string {

@@ -43,6 +43,8 @@ export interface RecurrenceTask {
   /** See `violationShape`. */
   readonly shape: string;
   readonly known: Fingerprint;
+  /** If set, no variation is run, and any sign of other timing gives "retimed". */
+  readonly isExact?: boolean;
 }
 
 /**
@@ -74,8 +76,10 @@ export function fingerprint(prepared: Prepared): Fingerprint | undefined {
   };
 }
 
-export function recurrence(prepared: Prepared, { shape, known }: RecurrenceTask): Recurrence {
+export function recurrence(prepared: Prepared, { shape, known, isExact }: RecurrenceTask): Recurrence {
   const exact = traceOf(prepared);
+  if (isExact === true)
+    return hasShape(exact.violation, shape) ? "recurs" : keepsTiming(prepared, known, exact) ? "gone" : "retimed";
   const isRenamed = hasOtherNames(prepared, known, exact);
   // Once a missing sync is added, data that a restart still loses has another cause.
   const takesKnownSteps = ({ trace }: TracedRun): boolean =>
@@ -228,6 +232,16 @@ function timersOf(trace: readonly TraceRecord[]): Fingerprint["timers"] {
   for (const { name, key, delayUs } of timerDelays(trace))
     if (!firsts.has(name) && firsts.size < maxTimers) firsts.set(name, [key, delayUs]);
   return Object.fromEntries(firsts.values());
+}
+
+/** Whether the run has all known timers at their times, and no further message or fact. A rebuilt executable never keeps its timing. */
+function keepsTiming({ world }: Prepared, { timers, names = [] }: Fingerprint, { trace }: TracedRun): boolean {
+  const now = timerDelays(trace);
+  return (
+    !world.policy.hasExecutables &&
+    Object.entries(timers).every(([key, knownUs]) => now.some((timer) => timer.key === key && timer.delayUs === knownUs)) &&
+    [...namesIn(trace)].every((name) => names.includes(name))
+  );
 }
 
 function isRetimed({ timers }: Fingerprint, { trace }: TracedRun): boolean {
