@@ -59,11 +59,28 @@ export function messageName({ channel, message, tcp }: Carried): string {
   }
 }
 
+/** The content of a message that has no fields, such as a string or a list. `seedquake/node` sends it in the field `$message`. */
+export function bareContentOf({ channel, message, tcp }: Carried): unknown {
+  return channel !== "message" || tcp !== undefined || wrapperFieldOf(message) !== undefined
+    ? undefined
+    : field(message, "$message");
+}
+
+/** A string is written as in JavaScript. It often holds JSON, whose quotes need no escapes between single ones. */
+export function formatBareContent(content: unknown): string {
+  if (typeof content !== "string") return formatData(content);
+  const quoted = visible(JSON.stringify(content));
+  return content.includes('"') && !content.includes("'") ? `'${quoted.slice(1, -1).replaceAll('\\"', '"')}'` : quoted;
+}
+
 /**
  * The fields of a protocol's message other than `type`. Empty for requests and responses, which the clients' columns
  * show.
  */
-export function messageDetail({ channel, message, tcp }: Carried): string {
+export function messageDetail(record: Carried): string {
+  const { channel, message, tcp } = record;
+  const bare = bareContentOf(record);
+  if (bare !== undefined) return formatBareContent(bare);
   if (channel !== "message" || typeof message !== "object" || message === null || Array.isArray(message)) return "";
   const says = tcp !== undefined ? String(field(message, "says") ?? "") : undefined;
   const content = says === undefined ? message : parsePayload(says);

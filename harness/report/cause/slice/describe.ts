@@ -30,6 +30,9 @@ const responseVerbs: Readonly<Record<string, string>> = { redirect: "redirects",
 /** A message that was in flight this long is shown with its send time. */
 const longInFlightUs = 100_000;
 
+/** How much of a message's content is shown. */
+type Detail = "brief" | "usual" | "full";
+
 /** The most telling changes of an event: those of values that the violation names, then roles and flags, then lists, then counters. */
 export function describeChanges(changes: readonly StateChange[], mentioned: ReadonlySet<string>): string[] {
   const weightOf = (change: StateChange): number => {
@@ -65,7 +68,7 @@ function hiddenActsIn({ trace, violation }: TracedRun): (input: TraceRecord) => 
 }
 
 interface InputWords {
-  messageOf(record: RecordOf<"deliver">, isBrief: boolean): string;
+  messageOf(record: RecordOf<"deliver">, detail: Detail): string;
   continuedIn(record: TraceRecord): string[];
 }
 
@@ -74,21 +77,21 @@ function inputWordsOf({ trace, history }: TracedRun, operations: OperationWords)
   const causes = causesIn(trace);
 
   /** "write x = 7" for a request, which is the operation that its client had open when it sent it. */
-  const contentOf = (record: RecordOf<"deliver">, isBrief: boolean): string => {
+  const contentOf = (record: RecordOf<"deliver">, detail: Detail): string => {
     const sent = trace[record.cause - 1];
     const isOpen = ({ client, invokedAtUs }: (typeof history)[number]): boolean =>
       client === record.from && invokedAtUs <= sent!.atUs;
     const operation = record.channel === "request" && sent !== undefined ? history.findLast(isOpen) : undefined;
     if (operation !== undefined) return `"${cut(operations.asked(operation.id), max.content)}"`;
-    const whole = describeMessages([record], max.content);
+    const whole = describeMessages([record], detail === "full" ? undefined : max.content);
     // The facts of a handler usually repeat the contents of its message.
-    return isBrief && whole.length > max.briefMessage ? messageName(record) : whole;
+    return detail === "brief" && whole.length > max.briefMessage ? messageName(record) : whole;
   };
 
-  const messageOf = (record: RecordOf<"deliver">, isBrief: boolean): string => {
+  const messageOf = (record: RecordOf<"deliver">, detail: Detail): string => {
     const sentUs = trace[record.cause - 1]?.atUs ?? record.atUs;
     const late = record.atUs - sentUs >= longInFlightUs ? `, sent at ${ms(sentUs)} ms` : "";
-    return `${causes.cameAgain!(record.n) ? "a second copy of " : ""}${contentOf(record, isBrief)} from ${record.from}${late}`;
+    return `${causes.cameAgain!(record.n) ? "a second copy of " : ""}${contentOf(record, detail)} from ${record.from}${late}`;
   };
 
   /** "continues prepare {ballot: 3} from n1 at node.ts:40": the handlers that go on after an `await` in this event. */
@@ -98,7 +101,7 @@ function inputWordsOf({ trace, history }: TracedRun, operations: OperationWords)
       if (began === undefined) return [];
       const what =
         began.kind === "deliver"
-          ? `${contentOf(began, false)} from ${began.from}`
+          ? `${contentOf(began, "usual")} from ${began.from}`
           : began.kind === "invoke"
             ? `"${cut(operations.asked(began.op), max.content)}"`
             : `its ${began.kind === "timer" ? `${visible(began.name)} timer` : began.kind}`;
@@ -108,8 +111,11 @@ function inputWordsOf({ trace, history }: TracedRun, operations: OperationWords)
   return { messageOf, continuedIn };
 }
 
-/** Returns the function that describes an event of this run. Its result is undefined for an event that says nothing. */
-export function describerOf(run: TracedRun, operations: OperationWords): (event: Event) => CauseStep | undefined {
+/** Its result is undefined for an event that says nothing. With `inFull`, a message is shown with as many fields as fit on a line. */
+type Describe = (event: Event, inFull?: boolean) => CauseStep | undefined;
+
+/** Returns the function that describes an event of this run. */
+export function describerOf(run: TracedRun, operations: OperationWords): Describe {
   const { trace, history } = run;
   const { messageOf, continuedIn } = inputWordsOf(run, operations);
   const mentioned = mentionedValues(run);
@@ -175,7 +181,7 @@ export function describerOf(run: TracedRun, operations: OperationWords): (event:
     return `${eventWords(result, operations).text}${from}${after}`;
   };
 
-  return ({ record, continues, effects, changes, overwrites }) => {
+  return ({ record, continues, effects, changes, overwrites }, inFull = false) => {
     const { n, atUs, node } = record;
     const site = effects.find((one) => one.site !== undefined)?.site ?? record.site;
     const step = { n, atUs, who: node, ...(site !== undefined && { site }) };
@@ -214,10 +220,11 @@ export function describerOf(run: TracedRun, operations: OperationWords): (event:
     const isSilent = record.kind === "fact" || (record.kind === "timer" && record.name === "");
     if (did.length + news.length === 0 && (isSilent || ["start", "restart", "connect"].includes(record.kind))) return undefined;
     const awoken = did.length === 0 ? ["acts on a timer"] : [];
-    const waited = continues?.record.kind === "deliver" ? [`continues with ${messageOf(continues.record, true)}`] : awoken;
+    const detail = inFull ? "full" : isSilent || facts.length > 0 ? "brief" : "usual";
+    const waited = continues?.record.kind === "deliver" ? [`continues with ${messageOf(continues.record, detail)}`] : awoken;
     const input =
       record.kind === "deliver"
-        ? `receives ${messageOf(record, facts.length > 0)}`
+        ? `receives ${messageOf(record, detail)}`
         : eventWords(withoutFaultIds(run, record), operations).text;
     return {
       ...step,

@@ -12,7 +12,7 @@ import { chooseEvents } from "./choose.ts";
 import { describeChanges, describerOf } from "./describe.ts";
 import { type Event, eventsOf } from "./events.ts";
 import { slice } from "./slice.ts";
-import { type Named, startsOfFaults, startsOfViolation } from "./starts.ts";
+import { type Named, startsOfFaults, startsOfViolation, violatingRecord } from "./starts.ts";
 
 export interface SliceOptions extends Named {
   /** Whether shrinking has shown that the failure needs every fault. */
@@ -54,10 +54,13 @@ export function sliceSteps(run: TracedRun, words: OperationWords, options: Slice
   const whole = slice(events, [...starts, ...startsOfFaults(run, events)]);
   const share = trace.some(({ task }) => task !== undefined) ? shareWithWaits : 1;
   const chosen = chooseEvents(events, whole, (event) => lengthOf(stepOf(event), share));
-  const steps = [
-    ...faults,
-    ...chosen.map((event) => (restarts.has(event) ? { ...stepOf(event)!, changes: [] } : stepOf(event)!)),
-  ];
+  // Any field of the message that led to the violation may have decided it. Those fields take no room from other steps.
+  const violating = events.of(violatingRecord(run, options)?.n ?? 0);
+  const shown = chosen.map((event) => ({
+    ...describe(event, event === violating)!,
+    ...(restarts.has(event) && { changes: [] }),
+  }));
+  const steps = [...faults, ...shown];
   return [...steps, ...endSteps(run, words, steps)];
 }
 

@@ -183,3 +183,18 @@ it("shows a message that was lost only once, among many lost heartbeats, and pri
   );
   expect(story.join("\n")).not.toContain("fate");
 });
+
+it("shows all fields of the message that violated an invariant, and only the name of an earlier one with a fact", () => {
+  const body = { term: 4, leaderId: "n1", prevLogIndex: -1, prevLogTerm: -1, entries: [], leaderCommit: 2 };
+  const commits: Create = (ctx) => ({
+    onStart: () => void (ctx.id === "n1" && ["n2", "n3"].forEach((to, i) => void ctx.setTimer(to, 1501 + 100 * i))),
+    onTimer: (to) => ctx.send(to, { type: "Append", ...body }),
+    onRequest: (request) => ctx.reply(request, null),
+    onMessage: () => ctx.fact("committed", { index: 0, id: `of-${ctx.id}` }),
+  });
+  const story = storyOf(commits, "plan: []\ninvariants: [{ agree: committed.id, per: index }]");
+  expect(story).toContain("1504 n2 receives Append from n1; records committed {index: 0, id: of-n2}");
+  expect(story).toContain(
+    "1604 n3 receives Append {term: 4, leaderId: n1, prevLogIndex: -1, prevLogTerm: -1, entries: [], leaderCommit: 2} from n1; records committed {index: 0, id: of-n3}",
+  );
+});

@@ -50,12 +50,16 @@ export interface Named {
   readonly stall: { readonly suspect: string | undefined } | undefined;
 }
 
+/** The record at which the check failed. A stall or a check at the end of a run has nothing to do with the last event. */
+export function violatingRecord({ trace, violation }: TracedRun, { stall }: Named): TraceRecord | undefined {
+  const record = trace[(trace.find(({ kind }) => kind === "violation")?.cause ?? 0) - 1];
+  return stall === undefined && record?.atUs === violation!.atUs ? record : undefined;
+}
+
 /** The event that violated the check, the responses, values and nodes that the violation names, and the data of its operations. */
 export function startsOfViolation(run: TracedRun, events: Events, { operations, stall }: Named): Link[] {
-  const { trace, violation } = run;
-  const own = trace.find(({ kind }) => kind === "violation");
-  // A check at the end of a run has nothing to do with the last event.
-  const isViolatedByEvent = stall === undefined && trace[(own?.cause ?? 0) - 1]?.atUs === violation!.atUs;
+  const { violation } = run;
+  const violating = violatingRecord(run, { operations, stall });
   const mentioned = mentionedValues(run);
   const facts = events.all.flatMap(({ effects, updates }) =>
     effects
@@ -63,12 +67,11 @@ export function startsOfViolation(run: TracedRun, events: Events, { operations, 
       .filter(({ name }) => updates.some(({ place }) => place === `fact ${name}`)),
   );
   // A fact that violates an invariant usually contradicts another one of its name.
-  const violating = isViolatedByEvent ? trace[own!.cause - 1] : undefined;
   const ofFacts = violating?.kind === "fact" ? new Set([...mentioned, violating.name]) : mentioned;
   const named = [...new Set([stall?.suspect ?? "", ...mentioned])].filter((node) => events.writers.has(node));
   const nodes = named.length === 0 && stall !== undefined ? [...events.writers.keys()] : named;
   return [
-    [isViolatedByEvent ? (events.of(own!.cause) ?? events.all.at(-1)) : undefined, 1],
+    [violating && (events.of(violating.n) ?? events.all.at(-1)), 1],
     // The requests that were open during a stall are its victims, and explain nothing.
     ...(violation!.check === "liveness" ? [] : startsOfOperations(run, events, operations)),
     ...findKeyFacts(facts, ofFacts).map(({ n }): Link => [events.of(n), 1]),

@@ -2,7 +2,7 @@
 
 import type { Carried } from "../../../sim/model/trace.ts";
 import type { RecordOf } from "../../words/events.ts";
-import { layersOf, messageName, ownNameOf, wrapperFieldOf } from "../../words/messages.ts";
+import { bareContentOf, formatBareContent, layersOf, messageName, ownNameOf, wrapperFieldOf } from "../../words/messages.ts";
 import { cut, fields, formatData, visible } from "../../words/text.ts";
 import { shortValue } from "./fields.ts";
 
@@ -42,6 +42,12 @@ export function kindOf(record: Carried): string {
 /** "Append {term: 3..9, index: 5}": a field that differs among the messages is shown with its first and last number, or its last value as an example. */
 export function describeMessages(series: readonly Carried[], longest = longestContent): string {
   const last = series.at(-1)!;
+  const bare = bareContentOf(last);
+  if (bare !== undefined) {
+    const text = formatBareContent(bare);
+    const isExample = text !== formatBareContent(bareContentOf(series[0]!));
+    return `${messageName(last)} ${isExample ? "e.g. " : ""}${cut(text, longest)}`;
+  }
   const first = new Map(contentOf(series[0]!));
   const content = contentOf(last).map(([name, value]) => {
     if (last.tcp !== undefined) return JSON.stringify(visible(cut(String(value), longestContent)));
@@ -52,14 +58,14 @@ export function describeMessages(series: readonly Carried[], longest = longestCo
   });
   if (content.length === 0) return messageName(last);
   if (last.tcp !== undefined) return `${messageName(last)} ${content[0]}`;
-  // If not all fields fit, the short ones are kept.
+  // If not all fields fit, the short ones are kept, and at least one.
   let room = longest;
   const kept = new Set(
     content
       .toSorted((a, b) => a.length - b.length)
-      .filter(({ length }) => {
+      .filter(({ length }, i) => {
         room -= length;
-        return room >= 0;
+        return room >= 0 || i === 0;
       }),
   );
   const shown = content.filter((field) => kept.has(field));
