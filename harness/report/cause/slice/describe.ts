@@ -200,13 +200,12 @@ export function describerOf(run: TracedRun, operations: OperationWords): Describ
     const uncaught = lines.filter(({ event }) => event?.kind === "uncaught");
     const logs = lines.flatMap((one) => (one.message !== "" && !uncaught.includes(one) ? [`logs "${logText(one)}"`] : []));
     const { waitsAt, response } = record.task ?? {};
-    const said = facts.length === 0 ? logs.slice(0, max.logs) : [`records ${facts.join(" and ")}`];
     const words = wordsOf(facts.join(" "));
     const news = changes.filter(({ after, lost }) => lost || typeof after === "object" || !words.has(String(after)));
     const did = [
       ...continuedIn(record),
       ...(overwrites.length === 0 ? [] : [`overwrites ${visible(overwrites[0]!)}, which had changed during its wait`]),
-      ...said,
+      ...(facts.length === 0 ? logs.slice(0, max.logs) : [`records ${facts.join(" and ")}`]),
       ...(facts.length + changes.length === 0 ? writesOf(effects) : []),
       ...sendsOf(effects, facts.length > 0 || record.kind === "invoke"),
       ...uncaught.slice(0, max.logs).map(logText),
