@@ -71,6 +71,7 @@ describe("the package", () => {
     others.push(
       "harness/workloads/servers/large-values.js",
       "harness/hosts/common/sql-lists.js",
+      "harness/hosts/common/maelstrom/node.js",
       // The earlier addresses of seedquake/app.
       "harness/app-common/define.js",
       "harness/worlds/app/define.js",
