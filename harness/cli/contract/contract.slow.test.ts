@@ -129,6 +129,13 @@ for (const [name, kind] of Object.entries(kinds)) {
       }
     });
 
+    it("--baseline: a second bug of the same check does not hide behind the known one", async () => {
+      await saveRegression();
+      project.edit("forgets", "drops");
+      const { status, text } = await run("--baseline out/known.json --out out/gate");
+      expect([1, 3], text).toContain(status);
+    });
+
     if (name === "http-service") {
       it("--baseline: a known slow row of a service passes, and fails when it is much slower", async () => {
         const gate = "--baseline out/rows.json --out out/rows";
