@@ -46,7 +46,9 @@ interface Sources {
 
 const urlIn = (checkout: string, module: string): string => pathToFileURL(resolve(checkout, "dist", `${module}.js`)).href;
 
-/** The protocols of this checkout, with the classes of these files. They import the harness of `checkout`. */
+/**
+ * The classes of these files, and their protocols. They import the harness of `checkout`, which may lack what other protocols need.
+ */
 async function loadSources(checkout: string, files: readonly string[], folder: string): Promise<Sources> {
   const plugin: Plugin = {
     name: "mutants",
@@ -61,8 +63,10 @@ async function loadSources(checkout: string, files: readonly string[], folder: s
       }));
     },
   };
+  const folders = [...new Set(files.map((file) => file.split("/")[1]))];
   const contents = [
-    'export { protocols } from "./protocols/index.ts";',
+    ...folders.map((name, i) => `import * as p${i} from "./protocols/${name}/index.ts";`),
+    `export const protocols = [${folders.map((_, i) => `p${i}`).join(", ")}].flatMap(Object.values).filter((one) => one.mutants);`,
     ...files.map((file, i) => `import * as m${i} from "./${file}";`),
     `export const classes = { ${files.map((file, i) => `"${file}": m${i}`).join(", ")} };`,
   ].join("\n");

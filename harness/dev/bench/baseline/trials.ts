@@ -35,6 +35,7 @@ async function chooseBugs(build: Build, protocol: string, candidates: readonly B
 
 async function* trialsOf(build: Build, protocol: string, candidates: readonly Bug[]): AsyncGenerator<Trial> {
   const bugs = await chooseBugs(build, protocol, candidates);
+  if (bugs.length < 2) return void console.error(`${protocol} has no two bugs that can be active together`);
   if (!passes(await build.search({ protocol, bugs: [] }))) return void console.error(`${protocol} does not pass without a bug`);
   // An edit is harmless only if the correct protocol passes with it.
   const edits: HarmlessEdit[] = [];
