@@ -44,9 +44,8 @@ for (const [name, kind] of Object.entries(kinds)) {
     const failed = once(() => run(`${whole} --out out/broken`));
     const firstShard = once(() => run(`${whole} --shard 1/2 --out out/1`));
     const recorded = once(async () => {
-      expectStatus(await run("--shrink first --baseline out/known.json --update-baseline --out out/recorded"), 0);
-      // With the baseline, --save would leave out the known failure.
-      expectStatus(await run("--shrink first --save --out out/recorded"), 1);
+      const result = await run("--shrink first --save --baseline out/known.json --update-baseline --out out/recorded");
+      expectStatus(result, 0);
       const suite = "scenarios/regressions.yaml";
       // Fewer variations save time. Those of a Node.js app are cheap, so it keeps what --save has written.
       if (name !== "node-app") project.write(suite, project.read(suite).replace(/around: \d+/g, "around: 5"));

@@ -148,9 +148,9 @@ export class BaselineGate {
     return { baseline: compareWithBaseline(this.file, campaigns, entries, this.bail) };
   }
 
-  /** The failures of a campaign that are known or inconclusive, however often they occur. */
+  /** The failures of a campaign that are known or inconclusive, however often they occur. An update makes all known, and lists none. */
   maybeKnownIn(campaign: Campaign): Failure[] {
-    return maybeKnownFailures(campaign, this.entries);
+    return this.updates ? [] : maybeKnownFailures(campaign, this.entries);
   }
 
   /** Whether the campaign is as expected, or its failures are in the baseline. */
