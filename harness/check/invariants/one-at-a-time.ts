@@ -19,7 +19,7 @@ interface Change {
 /** By holder: the sighting since which it has had the state. */
 type Holders = Map<string, Sighting>;
 
-/** Follows the nodes' state or facts. `lacking` says which field it has looked for in vain. */
+/** Follows the nodes' state or facts. `lacking` says which field it did not find. */
 type Source = Monitor & { lacking(): string | undefined };
 
 /** `onOverlap` gets the sightings from which two nodes have had the state. */
