@@ -240,7 +240,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
   };
 }
 
-/** Whether a field of the operation has the same name as a field of the plan. Such an operation is written under `op:`. */
+/** Whether a field of the operation has a name that an item of the plan cannot hold. Such an operation is written under `op:`. */
 export function isHidden({ op }: PlannedOperation): boolean {
-  return ["id", "client", "at", "via", "op"].some((key) => Object.hasOwn(op, key));
+  return ["id", "client", "at", "via", "op", "__proto__"].some((key) => Object.hasOwn(op, key));
 }

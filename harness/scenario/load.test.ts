@@ -568,6 +568,7 @@ test("YAML that is not plain data", () => {
       and("runs: &a 5", `faults: [${"*a, ".repeat(101)}]`),
       and("__proto__: 3"),
       and("faults: [{ crash: any, __proto__: { at: 1s } }]"),
+      and("plan: [{ tags: &shared { __proto__: { at: 1s } } }]", "faults: [*shared]"),
       and("constructor: 3"),
       and("nodes: .inf"),
       and(`faults: ${"[".repeat(400)}${"]".repeat(400)}`),
@@ -582,6 +583,7 @@ test("YAML that is not plain data", () => {
     5:410: too many aliases: at most 100 are allowed; write the values out.
     4:1: __proto__: this name is not allowed as a key; remove it.
     4:24: __proto__: this name is not allowed as a key; remove it.
+    4:26: __proto__: this name is not allowed as a key; remove it.
     4:1: constructor: unknown key; expected one of description, claim, aliases, protocol, app, compose, kubernetes, images, connect, program, program-hash, supports, mutant, mutation, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, require, known-assertions, known-findings, reach, out-of-reach, limits, runs, strategy, format, seed, boot-seed, start-offsets, heal, plan, inputs, cases, matrix.
     4:8: expected a finite number, found .inf.
     4:107: this is nested more than 50 levels deep; a scenario needs about five.

@@ -119,10 +119,13 @@ const text = fc.oneof(
   fc.string(),
   fc.constantFrom("yes", "null", "07", "1e3", "- a", "# b", "a: b", "0x1f", "~", "\ud800", ".inf"),
 );
-const value = fc.jsonValue({ maxDepth: 2, stringUnit: "binary" }).filter((json) => !JSON.stringify(json).includes("__proto__"));
+const value = fc.oneof(
+  fc.jsonValue({ maxDepth: 2, stringUnit: "binary" }),
+  fc.constant(JSON.parse('{ "tags": [{ "__proto__": { "isAdmin": true } }], "__proto__": 1 }')),
+);
 const field = fc.oneof(
-  text.filter((key) => key !== "__proto__" && key !== "f"),
-  fc.constantFrom("id", "client", "at", "op"),
+  text.filter((key) => key !== "f"),
+  fc.constantFrom("id", "client", "at", "op", "__proto__"),
 );
 const ms = fc.integer({ min: 1, max: 5_000_000 }).map((n) => n / 1_000);
 

@@ -1,6 +1,20 @@
 /** Parses YAML into plain data with the position of every part, or reports what is wrong with the text. */
 
-import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Pair, parseDocument, visit } from "yaml";
+import {
+  type Alias,
+  type Document,
+  isAlias,
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type Node,
+  type Pair,
+  parseDocument,
+  visit,
+} from "yaml";
 import type { Code } from "../../codes.ts";
 import type { Flaw, Path, Position } from "../problems/problems.ts";
 import { syntaxFlaws } from "./syntax.ts";
@@ -116,7 +130,7 @@ function checkContents(
         return visit.BREAK;
       }
       if (node.anchor !== undefined) anchors.set(node.anchor, node);
-      if (isMap(node)) for (const message of badKeys(node.items, at)) flaws.push(message);
+      if (isMap(node)) for (const message of badKeys(node.items, at, isPlanData(node, ancestors))) flaws.push(message);
       if (isScalar(node) && typeof node.value === "number" && !Number.isFinite(node.value)) {
         flaw(node, "yaml", `expected a finite number, found ${node.source}`);
       }
@@ -132,7 +146,17 @@ function badAlias(name: string, meant: unknown, ancestors: readonly unknown[], b
   return before < maxAliases ? undefined : `too many aliases: at most ${maxAliases} are allowed; write the values out`;
 }
 
-function* badKeys(pairs: readonly Pair[], at: (offset: number) => Position): Generator<Flaw> {
+/**
+ * Whether a map is part of an operation's data, which may have any key. The parser makes "__proto__" an own property, and operations are
+ * passed on as they are. An anchor could carry the map to the settings, which are copied and merged.
+ */
+function isPlanData(map: Node, ancestors: readonly unknown[]): boolean {
+  const [, , top, , operation] = ancestors;
+  const isInPlan = isPair(top) && isScalar(top.key) && top.key.value === "plan" && operation !== undefined;
+  return isInPlan && [map, ...ancestors].every((one) => !isNode(one) || one.anchor === undefined);
+}
+
+function* badKeys(pairs: readonly Pair[], at: (offset: number) => Position, isData: boolean): Generator<Flaw> {
   const first = new Map<string, Position>();
   for (const { key } of pairs) {
     if (!isScalar(key)) continue;
@@ -142,7 +166,7 @@ function* badKeys(pairs: readonly Pair[], at: (offset: number) => Position): Gen
     const message = `${name}: this key is already on line ${before?.line}; remove one of the two`;
     if (before === undefined) first.set(name, position);
     else yield { ...position, code: "named-twice", message };
-    if (name === "__proto__")
+    if (name === "__proto__" && !isData)
       yield { ...position, code: "yaml", message: `${name}: this name is not allowed as a key; remove it` };
   }
 }
