@@ -55,11 +55,11 @@ export class EarlyReports {
     }
   }
 
-  /** For the last of these campaigns, which has ended. The stories, analyses and pages of Linux servers can take minutes. */
+  /** For the last of these campaigns, which has ended. Its analyses and later campaigns can take minutes, and a second interrupt ends them. */
   writeCounterexamples(campaigns: readonly Campaign[]): void {
     const { failures } = campaigns.at(-1)!;
     for (const failure of failures)
-      if (failure.run.story === "servers" && !this.written.has(failure.scenario))
+      if (!this.written.has(failure.scenario))
         writeCounterexample(this.out, reportedFailures(campaigns).get(failure)!, this.settingOf(this.out, failures));
   }
 }

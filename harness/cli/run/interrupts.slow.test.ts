@@ -2,7 +2,7 @@
 
 import { once } from "node:events";
 import { expect, it, onTestFinished } from "vitest";
-import { protocolThat } from "../../campaign/testing/toys.ts";
+import { protocolThat, scenarioOf } from "../../campaign/testing/toys.ts";
 import { project } from "../../hosts/live/testing/project.ts";
 
 const { write, start, read } = project();
@@ -26,4 +26,21 @@ it("gives up a long run on SIGTERM, and writes the reports", async () => {
   child.kill("SIGTERM");
   expect((await ended).status).toBe(130);
   expect(JSON.parse(read("reports/summary.json"))).toMatchObject({ interrupted: true });
+});
+
+write("throws.js", protocolThat('if (request.serial === 3) throw new Error("the third")'));
+write("throws.yaml", scenarioOf("throws.js"));
+
+it("has written the shrunk counterexample before its analysis, which a second interrupt would end", async () => {
+  const { child, ended } = start("run", "throws.yaml", "--workers", "1", "--out", "early", "--futures", "100000000");
+  onTestFinished(() => void child.kill("SIGKILL"));
+  let printed = "";
+  child.stdout.on("data", (chunk) => (printed += chunk));
+  await expect.poll(() => printed, { timeout: 60_000 }).toContain("5 operations ->");
+  child.kill("SIGKILL");
+  await ended;
+  expect(await start("replay", "early/throws-1/counterexample.yaml").ended).toEqual({
+    status: 1,
+    said: expect.stringContaining("the third"),
+  });
 });
