@@ -184,6 +184,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/journal/input-state.ts": "files",
   "harness/campaign/journal/journal.ts": "files",
   "harness/run/failure/outside-reads.ts": "watches what protocol code reads from outside",
+  "harness/sim/contract/engine-jobs.ts": "watches what protocol code waits for",
   "harness/sim/tasks/drain.ts": "Node's queue of promise callbacks",
   "harness/sim/tasks/escapes.ts": "watches what protocol code waits for",
   "harness/sim/tasks/promises.ts": "V8's promise hooks",

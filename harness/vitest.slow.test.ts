@@ -1,7 +1,7 @@
 /** Scenarios as tests in vitest. */
 
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -68,5 +68,20 @@ cases:
     const tests = (JSON.parse(gated.slice(gated.indexOf("{"))) as typeof result).testResults[0]!.assertionResults;
     expect(tests.map(({ status }) => status)).toEqual(["passed", "passed", "failed"]);
     expect(tests[2]!.failureMessages[0]).toContain("is violated (new)");
+  });
+
+  it("run a protocol with async handlers", () => {
+    const own = join(folder, "async");
+    mkdirSync(own);
+    const scenario = "protocol: caspaxos\nworkload: { register: { operations: 10, within: 1s } }\nruns: 3\n";
+    writeFileSync(join(own, "paxos.yaml"), scenario);
+    const face = pathToFileURL(join(root, "dist/harness/vitest.js")).href;
+    const code = `import { scenarios } from ${JSON.stringify(face)};\nawait scenarios(new URL("paxos.yaml", import.meta.url));\n`;
+    writeFileSync(join(own, "all.test.mjs"), code);
+    symlinkSync(join(root, "node_modules"), join(own, "node_modules"));
+    const env = { ...process.env, NO_COLOR: "1", VITEST: undefined };
+    const args = [join(root, "node_modules/vitest/vitest.mjs"), "run", "--root", own];
+    const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: own, env, encoding: "utf8" });
+    expect([status, stdout], stderr).toEqual([0, expect.stringMatching(/Tests +1 passed/)]);
   });
 });

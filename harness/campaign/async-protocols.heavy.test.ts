@@ -18,7 +18,7 @@ import { workloads } from "../workloads/index.ts";
 import { runInProcess } from "./in-process.ts";
 
 type Op = { readonly f: "read" } | { readonly f: "add"; readonly value: number };
-type Bug = "race" | "no-await" | "leak" | "real-timer" | undefined;
+type Bug = "race" | "no-await" | "leak" | "real-timer" | "webassembly" | undefined;
 
 const sites: Record<string, string> = {};
 
@@ -49,6 +49,7 @@ class Counter implements Node<{ type: "note" }, Op> {
     const { ctx, bug, turn } = this;
     if (ctx.id !== "n1") return ctx.redirect(request, "n1");
     if (bug === "real-timer") await realSleep(1);
+    if (bug === "webassembly") await Object(globalThis).WebAssembly.compile(new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]));
     let release = () => {};
     this.turn = new Promise((resolve) => {
       release = resolve;
@@ -142,11 +143,14 @@ describe("an async protocol", () => {
     );
   });
 
-  it("fails alike with and without a trace if it waits for a real timer", async () => {
-    const { scenario, catalogue } = setUp("real-timer", "strategy: random");
+  it.each([
+    ["a real timer (setTimeout)", "real-timer"],
+    ["WebAssembly.compile", "webassembly"],
+  ] as const)("fails alike with and without a trace if it waits for %s", async (what, bug) => {
+    const { scenario, catalogue } = setUp(bug, "strategy: random");
     const prepared = prepare(scenario, catalogue);
     const [bare, traced] = await inMacrotask(() => [runOnce(prepared, 1), runTraced(prepared, 1)]);
-    expect(bare!.violation?.sentence).toContain("n1, in request, waits for a real timer (setTimeout)");
+    expect(bare!.violation?.sentence).toContain(`n1, in request, waits for ${what}`);
     expect([traced!.digest, traced!.violation]).toEqual([bare!.digest, bare!.violation]);
   });
 

@@ -6,7 +6,7 @@ export { type Effects, effectKind } from "./contract/effects.ts";
 export { importing, setGuards } from "./contract/guards.ts";
 export type { Observer } from "./contract/observer.ts";
 export { filesOfPaths } from "./contract/sites.ts";
-export { ContractError, type ContractViolation, lateViolations } from "./contract/violation.ts";
+export { ContractError, type ContractViolation, isLate, lateViolations } from "./contract/violation.ts";
 export { finish, hashText, mix, type Roots, roots, stream } from "./core/chance.ts";
 export { type Budgets, defaultBudgets } from "./model/budgets.ts";
 export type { Latency, NetworkConditions } from "./model/fault-target.ts";

@@ -213,7 +213,7 @@ export function reasonOf(task: Task): Reason {
 /** Keeps what was prepared last: batches of one scenario follow each other. */
 export class TaskRunner {
   private readonly catalogue: Catalogue;
-  private readonly firstRuns = new FirstRuns();
+  readonly firstRuns = new FirstRuns();
   private key = "";
   private kept: Prepared | undefined;
   /** The next run of the same scenario reports them. */

@@ -48,6 +48,8 @@ export class ThisThread implements Executor {
   private async batch(task: BatchTask): Promise<Run[]> {
     const all = await this.start(task);
     if (task.step?.kind === "dry-run" || (await findLateViolation()) === undefined) return all;
+    // The check for leaks repeats the first run of the protocol, which may belong to another scenario and leave work behind too.
+    this.runner.firstRuns.forget();
     const runs: Run[] = [];
     for (let i = 0; i < all.length; i++) {
       const observer = { ...this.observer, begins: () => this.observer.begins?.(i) };

@@ -9,6 +9,7 @@ import { kindOf } from "../../run/failure/violation-shape.ts";
 import { type KnownViolation, withKnown } from "../../run/known-findings.ts";
 import type { Run, Violation } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/index.ts";
+import { isLate } from "../../sim/index.ts";
 import { type FindingId, findingIdOf, findingKey } from "../../sim/model/finding-id.ts";
 import type { Campaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
@@ -64,7 +65,7 @@ function settledSeeds(campaign: Campaign): Map<number, Violation> {
   const settled = new Map<number, Violation>();
   for (const { seed, otherSeeds, violation, run } of unexpectedFailures(campaign)) {
     const own = [seed, ...otherSeeds];
-    const isFinal = isUnfinished(run) || violation.check === "determinism" || violation.check === "async";
+    const isFinal = isUnfinished(run) || violation.check === "determinism" || isLate(violation);
     const stalls = violation.family === "liveness" ? (campaign.unconfirmedStalls ?? []) : [];
     const unconfirmed = stalls.flatMap(({ likeSeed, seeds }) => (own.includes(likeSeed) ? seeds : []));
     for (const one of isFinal ? own : unconfirmed) settled.set(one, violation);

@@ -5,7 +5,7 @@ import type { ViolationData } from "../../protocol.ts";
 /** What was violated. Two violations are of the same kind when `family` and `check` are equal. */
 export interface Violation {
   /**
-   * "contract": the protocol broke the rules of protocol.ts (threw, returned a Promise, sent a Map, never ended). "checker": any
+   * "contract": the protocol broke the rules of protocol.ts (threw, returned a value, sent a Map, never ended). "checker": any
    * checker that has no family of its own.
    */
   readonly family: "linearizable" | "invariant" | "liveness" | "contract" | "checker";

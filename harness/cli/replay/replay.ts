@@ -34,7 +34,7 @@ import {
   workloadOf,
 } from "../../scenario/index.ts";
 import { failureRecordSchema } from "../../scenario/saved-runs.ts";
-import { parseMutation } from "../../sim/index.ts";
+import { isLate, parseMutation } from "../../sim/index.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import { type Add, registry } from "../command.ts";
 import { loadNamed, requireRepeating, scenarioDoc } from "../open-scenario.ts";
@@ -119,8 +119,9 @@ Examples:
 
 /** Whether the violation can be analysed: only in an explicit scenario, and only when the run is deterministic. */
 function canAnalyse({ explicit }: Scenario, run: Run): boolean {
-  const { check } = run.violation ?? {};
-  return explicit !== undefined && !isUnfinished(run) && check !== undefined && check !== "determinism" && check !== "async";
+  const { violation } = run;
+  if (explicit === undefined || violation === undefined || isUnfinished(run)) return false;
+  return violation.check !== "determinism" && !isLate(violation);
 }
 
 interface Replayed {

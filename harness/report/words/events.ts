@@ -185,7 +185,7 @@ export function occasionText(record: TraceRecord | undefined, adjective = ""): s
 
 /** "leader {term: 2}". The body of an HTTP request goes before the status: "POST /add {by: 3} -> 200". */
 function logText(record: RecordOf<"log">): string {
-  if (isOfPlatform(record) || record.event?.kind === "uncaught") return visible(record.message);
+  if (isOfPlatform(record) || isTimeoutNote(record)) return visible(record.message);
   const container = containerOf(record);
   return `logs${container === undefined ? "" : ` in the container ${visible(container)}`}: ${visible(record.message)}`;
 }
@@ -286,4 +286,9 @@ export function clockText({ offsetUs, ppm, frozen }: Pick<RecordOf<"clock">, "of
 
 function describeOccasion(operation: string): string {
   return operation === ("the code after an unlock" satisfies typeof afterUnlock) ? ", after an unlock" : `, before ${operation}`;
+}
+
+/** Whether the simulator has logged this line about the timeout of a call or a quorum. */
+export function isTimeoutNote({ event }: RecordOf<"log">): boolean {
+  return event?.kind === "uncaught" || event?.kind === "awaited-later";
 }

@@ -1,6 +1,7 @@
 /** Turns a failing run into a failure: shrunk, traced and explained, with everything that its report shows. */
 
 import { asExplicit, type Catalogue } from "../../scenario/index.ts";
+import { isLate } from "../../sim/index.ts";
 import { forReason } from "../../worlds/reasons.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { prepare } from "../prepare.ts";
@@ -95,7 +96,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
   const job = { prepared, catalogue, task, watch };
   const { run, budget, from } = task;
   // A violation that does not repeat, or that happened after the run, cannot be searched for.
-  const canShrink = !["determinism", "async"].includes(run.violation!.check);
+  const canShrink = run.violation!.check !== "determinism" && !isLate(run.violation!);
   if (!canShrink || (budget === 0 && from === undefined)) return withoutShrinking(job, run);
   if (!prepared.workload.isMinimal?.(planOf(prepared, run).operations)) return withShrinking(job, run);
   const found = withoutShrinking(job, run);

@@ -34,6 +34,10 @@ export class FirstRuns {
     },
   };
 
+  forget(): void {
+    this.byCode.clear();
+  }
+
   /** Whether the first run of this code goes differently now. It takes one run. */
   hasLeaked(prepared: Prepared): boolean {
     const first = this.byCode.get(codeOf(prepared));

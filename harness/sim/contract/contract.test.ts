@@ -59,7 +59,7 @@ describe("ctx outside its handler", () => {
     }
     return "nothing";
   }
-  const only = "ctx may only be used inside the handler it was given to, before it returns";
+  const only = "ctx may only be used in the handlers of its node, and in the promises that they create";
 
   it("in the constructor", () => {
     const cluster = buildWith(
@@ -71,7 +71,7 @@ describe("ctx outside its handler", () => {
     );
     cluster.boot();
     expect(cluster.stop?.sentence).toBe(
-      `n1 used ctx.setTimer outside a handler (in the constructor, in a promise or in a callback); ${only}`,
+      `n1 used ctx.setTimer outside a handler (in the constructor, or in a callback from outside the simulation); ${only}`,
     );
   });
 
@@ -89,7 +89,9 @@ describe("ctx outside its handler", () => {
     });
     cluster.runUntil(ms(5));
     await Promise.resolve();
-    expect(output).toBe(`n1 used ctx.send outside a handler (in the constructor, in a promise or in a callback); ${only}`);
+    expect(output).toBe(
+      `n1 used ctx.send outside a handler (in the constructor, or in a callback from outside the simulation); ${only}`,
+    );
     expect(cluster.stop?.sentence).toBe(output);
   });
 

@@ -3,6 +3,7 @@
  * While a user's modules are imported they return the same values in every process. Both get a fixed time zone and locale.
  */
 
+import { engineTraps } from "./engine-jobs.ts";
 import { createReplacements, type GlobalReplacements } from "./importing.ts";
 import { localFormatters, localMethods, parseInUtc, timeInUtc } from "./locale.ts";
 
@@ -83,6 +84,8 @@ const localeTraps = [
   ...Object.entries(localFormatters(() => Date.now(), isUserCode)).map(([key, type]) => [Intl, key, type]),
 ] as [holder: Holder, key: string, trap: unknown][];
 
+const jobTraps = engineTraps(isInside);
+
 /** The last trap of each path, with the function that it guards. Without a worker around it, each run sets the guards again. */
 const made = new Map<string, { readonly real: unknown; readonly trap: unknown }>();
 
@@ -132,7 +135,7 @@ function traps(): Trap[] {
   add(world["crypto"], "getRandomValues", "crypto.getRandomValues");
   add(world["process"], "nextTick", "process.nextTick");
   add(world["process"], "hrtime", "process.hrtime");
-  for (const [holder, key, trap] of localeTraps) put(holder, key, trap);
+  for (const [holder, key, trap] of [...localeTraps, ...jobTraps]) put(holder, key, trap);
   return found;
 }
 

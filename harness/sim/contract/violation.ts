@@ -19,6 +19,8 @@ export function describeOwnError(node: string, error: unknown): string {
 export interface ContractViolation {
   /** Set if a program has itself found this invariant violated, and not the contract. */
   readonly invariant?: string;
+  /** The check of the contract. Default: "contract". */
+  readonly check?: string | undefined;
   readonly sentence: string;
   /** Names what is wrong, and stays when the sentence is reworded. */
   readonly code: string;
@@ -76,6 +78,14 @@ export function violationFromResult(node: string, handler: string, result: unkno
     code: "handler-returned",
     data: { node, handler, found: `a ${typeof result}` },
   };
+}
+
+/** The check for what a handler has left behind: a rejection that nothing awaits, or work after the run. Baselines and scenarios store it. */
+export const asyncCheck = "async";
+
+/** Whether the violation came after its run was judged, so that no run of a shrinker or an analysis shows it. */
+export function isLate({ check, code }: { readonly check: string; readonly code?: string | undefined }): boolean {
+  return check === asyncCheck && code === "async";
 }
 
 const late: ContractViolation[] = [];

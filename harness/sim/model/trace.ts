@@ -130,6 +130,8 @@ export type MachineEvent =
   | { readonly kind: "thread-crash" }
   /** A handler of a protocol has not caught the timeout of a call or a quorum. */
   | { readonly kind: "uncaught" }
+  /** Such a timeout has rejected a promise that the code awaits only later. */
+  | { readonly kind: "awaited-later" }
   | PlatformEvent
   /** The node is no server, but stands for the ClusterIP of this Service. */
   | { readonly kind: "service"; readonly name: string }

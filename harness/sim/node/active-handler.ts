@@ -78,7 +78,7 @@ export class ActiveHandler {
   }
 
   /** The handler threw. A disk error makes the process die once its effects so far are applied; anything else ends the run. */
-  threw(node: SimNode, error: unknown, site?: string): void {
+  threw(node: SimNode, error: unknown, site?: string, check?: string): void {
     leaveHandler();
     // It ended the run where it was thrown.
     if (error instanceof ContractError) return;
@@ -88,7 +88,11 @@ export class ActiveHandler {
     }
     if (error instanceof CannotHostError) this.deps.recorder.halt("budget", "cannot-host", error.message);
     else if (error instanceof InternalError || node.code?.isExternal === true) this.reachLimit(describeOwnError(node.id, error));
-    else this.reportViolation(violationFromError(node.id, this.taskLabel(), error, node.code?.onKernel !== undefined, site));
+    else
+      this.reportViolation({
+        ...violationFromError(node.id, this.taskLabel(), error, node.code?.onKernel !== undefined, site),
+        check,
+      });
   }
 
   /** "message AppendEntries": how reports and crash points name the handler. */
@@ -115,12 +119,12 @@ export class ActiveHandler {
 
   /** Ends the run, and returns the error to throw. */
   reportViolation(violation: ContractViolation): ContractError {
-    const { sentence, invariant, ...details } = violation;
+    const { sentence, invariant, check = "contract", ...details } = violation;
     // If the run has already failed by waiting for something outside, that is the better explanation.
     if (this.closed && this.deps.loop.stop?.code !== "async") recordLateViolation(violation);
     const printed = this.lastLogLines();
     const data = printed === "" ? violation.data : { ...violation.data, printed };
-    this.deps.recorder.halt(invariant === undefined ? "contract" : "invariant", invariant ?? "contract", sentence, {
+    this.deps.recorder.halt(invariant === undefined ? "contract" : "invariant", invariant ?? check, sentence, {
       ...details,
       data,
     });

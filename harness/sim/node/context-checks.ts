@@ -6,6 +6,9 @@ import { freezeAndHash, NotPlain } from "../contract/plain.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { SimNode } from "./node.ts";
 
+/** The signatures in baselines are made from these words, so they stay. */
+const outside = "outside a handler (in the constructor, in a promise or in a callback)";
+
 export class ContextChecks {
   readonly id: NodeId;
   protected readonly handler: ActiveHandler;
@@ -27,11 +30,13 @@ export class ContextChecks {
         node.context !== this
           ? "by an incarnation that has crashed"
           : handler.context === undefined
-            ? "outside a handler (in the constructor, in a promise or in a callback)"
+            ? outside
             : `inside a handler of ${handler.context.id}`;
       leaveHandler();
+      const where =
+        why === outside ? "outside a handler (in the constructor, or in a callback from outside the simulation)" : why;
       throw handler.breakContract(
-        `${this.id} used ctx.${method} ${why}; ctx may only be used inside the handler it was given to, before it returns`,
+        `${this.id} used ctx.${method} ${where}; ctx may only be used in the handlers of its node, and in the promises that they create`,
         "async",
         { node: this.id, method, why },
       );

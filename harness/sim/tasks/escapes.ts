@@ -1,8 +1,9 @@
 /** Detects that a node waits for something outside the simulation, which would complete in real time, after the run. */
 
 import { AsyncResource, createHook } from "node:async_hooks";
+import { engineJob } from "../contract/engine-jobs.ts";
 import { handlerLabel } from "../contract/handler-kinds.ts";
-import { builtinCall } from "../contract/sites.ts";
+import { builtinCall, siteOf } from "../contract/sites.ts";
 import type { ContractViolation } from "../contract/violation.ts";
 import type { Task } from "./task.ts";
 
@@ -49,8 +50,14 @@ export class Escapes {
 
   private created(type: string, resource: object): void {
     const task = this.currentTask();
+    if (task === undefined) return;
+    if (type.startsWith(engineJob)) {
+      const advice = "await it at the top level of the module";
+      this.started.push({ task, what: type.slice(engineJob.length), advice, site: builtinCall().site });
+      return;
+    }
     const [, what, instead] = resources.find(([types]) => types.test(type)) ?? [];
-    if (task === undefined || what === undefined) return;
+    if (what === undefined) return;
     const { name, site, isPrinting } = builtinCall();
     if (isPrinting) return;
     const job = type === "ZLIB" || type.endsWith("REQUEST") ? { job: resource } : {};
@@ -71,16 +78,24 @@ export class Escapes {
     if (this.started.length + this.waits.size === 0) return undefined;
     const found = [...this.started.splice(0), ...this.waits.values()].find(({ job }) => job === undefined || hasCallback(job));
     this.waits.clear();
-    if (found === undefined) return undefined;
-    const { task, what, advice, site } = found;
-    const [node, handler] = [task.context.id, handlerLabel(task.kind, task.subject)];
-    return {
-      sentence: `${node}, in ${handler}, waits for ${what}, which is outside the simulation; ${advice}`,
-      code: "async",
-      data: { node, handler, why: "outside the simulation" },
-      ...(site !== undefined && { where: site }),
-    };
+    return found && violationOf(found);
   }
+}
+
+/** The task has thrown `error` after the end of its run, so what it had waited for was outside, whatever that was. */
+export function lateError(task: Task, error: unknown): ContractViolation {
+  const advice = `it continued after the end of the run, and threw ${String(error)}`;
+  return violationOf({ task, what: "a promise", advice, site: siteOf(error) });
+}
+
+function violationOf({ task, what, advice, site }: Escape): ContractViolation {
+  const [node, handler] = [task.context.id, handlerLabel(task.kind, task.subject)];
+  return {
+    sentence: `${node}, in ${handler}, waits for ${what}, which is outside the simulation; ${advice}`,
+    code: "async",
+    data: { node, handler, why: "outside the simulation" },
+    ...(site !== undefined && { where: site }),
+  };
 }
 
 /** Node gives a job of node:crypto or node:zlib a callback only if it runs in the thread pool. */

@@ -10,11 +10,11 @@ import { effectKind, logKind } from "../contract/effects.ts";
 import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import { handlerKind, handlerLabel } from "../contract/handler-kinds.ts";
 import { awaitSite } from "../contract/sites.ts";
-import { ContractError, violationFromResult } from "../contract/violation.ts";
+import { asyncCheck, ContractError, violationFromResult } from "../contract/violation.ts";
 import type { ActiveHandler } from "../node/active-handler.ts";
 import type { SimNode } from "../node/node.ts";
 import { canDrain, drain } from "./drain.ts";
-import { Escapes, nextResourceId } from "./escapes.ts";
+import { Escapes, lateError, nextResourceId } from "./escapes.ts";
 import { catchRejections } from "./rejections.ts";
 import { assign, isThenable, type Task, taskOf } from "./task.ts";
 import type { TaskTrace } from "./task-trace.ts";
@@ -36,6 +36,9 @@ export class Promises {
   /** The queue may also hold callbacks of the program around the simulator. This is set while no callback of a node runs. */
   private isOutside = false;
   private hasDrained = false;
+  /** Whether the run was started inside a microtask. That matters only once a promise of a node has a callback. */
+  private isMisplaced = false;
+  private hasCallbacks = false;
   private watchesResources = true;
   /** Set at the first promise, if resources are only counted. */
   private firstResourceId: number | undefined;
@@ -64,27 +67,28 @@ export class Promises {
 
   /**
    * The handler has returned `result`. Runs all callbacks that are ready, and returns what is left of the result.
-   * @throws if the run was started inside a microtask
+   * @throws if there are callbacks, and the run was started inside a microtask
    */
   settle(node: SimNode, result: unknown): unknown {
     if (this.releases.length === 0) return result;
     const isPromise = isThenable(result);
     if (isPromise) this.follow(node, result);
-    if (!this.isUsed) return result;
     const { handler } = this;
-    const isMessage = handler.kind === handlerKind.message;
+    // A handler cannot tell a call from another message, so it may return a response to either.
+    const rest = isPromise || handler.kind === handlerKind.message ? undefined : result;
+    if (!this.isUsed) return rest;
     this.node = node;
     this.leaveCallback();
     if (this.hasDrained) drain();
     else this.drainFirst();
     this.isOutside = false;
     this.node = undefined;
+    if (this.isMisplaced && this.hasCallbacks) throw new Error(misplaced);
     const escaped = this.escapes.take();
     if (escaped !== undefined) handler.reportViolation(escaped);
     this.trace?.settled(handler.record);
     handler.task = undefined;
-    // A handler cannot tell a call from another message, so it may return a response to either.
-    return isPromise || isMessage ? undefined : result;
+    return rest;
   }
 
   /** Waits for the promise that the running handler has returned. `respond` is given if its value is the response to a call. */
@@ -115,6 +119,7 @@ export class Promises {
     if (!this.isUsed) this.begin();
     assign(promise, task);
     if (parent === undefined) return;
+    this.hasCallbacks = true;
     if (taskOf(parent)?.context !== task.context) this.escapes.waitsForOther(promise, task, awaitSite(this.created)?.site);
     this.trace?.waits(promise, parent, task, awaitSite(this.created));
   };
@@ -132,13 +137,16 @@ export class Promises {
         before: (promise) => this.enterCallback(promise),
         after: () => this.leaveCallback(),
       }) as () => void,
-      catchRejections((error, promise) => {
-        const task = taskOf(promise);
-        if (task !== undefined) this.rejected(task, error);
-        return task !== undefined;
-      }),
+      catchRejections(
+        (error, promise) => {
+          const task = taskOf(promise);
+          if (task !== undefined) this.rejected(task, error, promise);
+          return task !== undefined;
+        },
+        (promise) => this.trace?.awaitedLate(promise),
+      ),
     );
-    if (!canDrain()) throw new Error(misplaced);
+    this.isMisplaced = !canDrain();
   }
 
   private enterCallback(promise: object): void {
@@ -163,20 +171,28 @@ export class Promises {
     leaveHandler();
   }
 
-  /** Nothing has caught the error. A missing response only ends the task, and any other error counts as if a handler had thrown it. */
-  private rejected(task: Task, error: unknown): void {
+  /**
+   * Nothing has caught the error. A missing response only ends the work, and any other error counts as if a handler had thrown it.
+   * `unawaited` is the rejected promise, unless the handler has returned it.
+   */
+  private rejected(task: Task, error: unknown, unawaited?: object): void {
     const { handler, node } = this;
-    if (node === undefined || error instanceof ContractError) return;
+    if (error instanceof ContractError) return;
+    if (node === undefined) {
+      handler.reportViolation(lateError(task, error));
+      return;
+    }
     handler.task = task;
+    const site = this.trace?.lastSiteOf(task);
     if (!isUnanswered(error)) {
-      handler.threw(node, error, this.trace?.lastSiteOf(task));
+      handler.threw(node, error, site, unawaited === undefined ? undefined : asyncCheck);
       return;
     }
     const { effects } = handler;
-    const text = `its handler of ${handlerLabel(task.kind, task.subject)} ends with an uncaught ${error.name}: ${error.message}`;
-    effects.add(effectKind.log, text, uncaught, logKind.event, 0);
-    if (effects.sites !== undefined) effects.sites[effects.count - 1] = this.trace?.lastSiteOf(task);
+    const whose = `${unawaited === undefined ? "" : "work begun by "}its handler of ${handlerLabel(task.kind, task.subject)}`;
+    const event = { kind: "uncaught" } as const;
+    effects.add(effectKind.log, `${whose} ends with an uncaught ${error.name}: ${error.message}`, event, logKind.event, 0);
+    if (effects.sites !== undefined) effects.sites[effects.count - 1] = site;
+    if (unawaited !== undefined) this.trace?.unawaited(unawaited, event, error);
   }
 }
-
-const uncaught = Object.freeze({ kind: "uncaught" });

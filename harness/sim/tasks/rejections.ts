@@ -1,14 +1,19 @@
 /** Takes the unhandled rejections of a run away from the listeners of the process, which would end it or fail a test. */
 
-/** `claim` returns whether the rejection belongs to the run. The others are raised again when the returned function is called. */
-export function catchRejections(claim: (error: unknown, promise: object) => boolean): () => void {
+/**
+ * `claim` returns whether the rejection belongs to the run. The others are raised again when the returned function is called.
+ * `onHandled` gets a rejected promise that is awaited only later.
+ */
+export function catchRejections(
+  claim: (error: unknown, promise: object) => boolean,
+  onHandled: (promise: object) => void,
+): () => void {
   const others: unknown[] = [];
   const restores = [
     replaceListeners("unhandledRejection", (error, promise) => {
       if (!claim(error, promise as object)) others.push(error);
     }),
-    // Without a listener, Node prints a warning if a timeout is caught only after another `await`.
-    replaceListeners("rejectionHandled", () => {}),
+    replaceListeners("rejectionHandled", (promise) => onHandled(promise as object)),
   ];
   return () => {
     for (const restore of restores) restore();

@@ -23,6 +23,9 @@ export class TaskTrace {
   private readonly running = new Map<Task, string | undefined>();
   private readonly continued = new Map<number, string | undefined>();
   private turn = 0;
+  /** The timeouts that were logged as uncaught, by their promises, and the errors of those that were awaited later, by their log events. */
+  private readonly timeouts = new Map<object, readonly [event: object, error: Error]>();
+  private readonly awaitedLater = new Map<unknown, Error>();
 
   constructor(loop: EventLoop, recorder: Recorder, nodes: readonly SimNode[]) {
     this.loop = loop;
@@ -56,6 +59,16 @@ export class TaskTrace {
     if (!this.continued.has(record)) this.continued.set(record, undefined);
   }
 
+  /** The promise was rejected while nothing waited for it, which the log line with this `event` says. */
+  unawaited(promise: object, event: object, error: Error): void {
+    this.timeouts.set(promise, [event, error]);
+  }
+
+  awaitedLate(promise: object): void {
+    const timeout = this.timeouts.get(promise);
+    if (timeout !== undefined) this.awaitedLater.set(...timeout);
+  }
+
   /** The innermost line at which the task has continued during this event. */
   lastSiteOf(task: Task): string | undefined {
     return this.running.get(task);
@@ -79,6 +92,7 @@ export class TaskTrace {
 
   /** The run is over. Notes the tasks that still wait, unless a crash has discarded them. */
   close(): void {
+    if (this.awaitedLater.size > 0) this.correctTimeouts();
     for (const task of this.pending.keys()) {
       if (!this.nodes.some(({ context }) => context === task.context)) continue;
       const waits = this.waitsOf(task);
@@ -87,8 +101,20 @@ export class TaskTrace {
     this.pending.clear();
   }
 
+  private correctTimeouts(): void {
+    for (const record of this.recorder.trace) {
+      const error = record.kind === "log" ? this.awaitedLater.get(record.event) : undefined;
+      if (error === undefined) continue;
+      const message = `a promise that is awaited later is rejected with ${error.name}: ${error.message}`;
+      Object.assign(record, { message, event: { kind: "awaited-later" } });
+    }
+  }
+
   /** The innermost comes first. A function begins to wait before its caller does, and its later waits begin in later turns. */
   private waitsOf(task: Task): Wait[] {
-    return [...(this.pending.get(task)?.values() ?? [])].sort((a, b) => Number(b.isAwait) - Number(a.isAwait) || b.turn - a.turn);
+    const all = [...(this.pending.get(task)?.values() ?? [])];
+    all.sort((a, b) => Number(b.isAwait) - Number(a.isAwait) || b.turn - a.turn);
+    // The task has gone past a `then` from before its last `await`, such as that of the loser of a race.
+    return all.filter(({ isAwait, turn }) => isAwait || !all[0]!.isAwait || turn >= all[0]!.turn);
   }
 }

@@ -128,6 +128,32 @@ describe("a call", () => {
     expect(cluster.stop?.sentence).toContain(sentence);
   });
 
+  it("may be answered by a handler that also returns a value for other messages, before the first promise", async () => {
+    const cluster = await run({
+      n1: (ctx) => ({ onStart: () => ctx.send("n2", { type: "ask" }) }),
+      n2: () => ({ onMessage: () => 7 }),
+    });
+    expect([cluster.stop, records(cluster, "deliver").length]).toEqual([undefined, 1]);
+  });
+
+  it("is not logged as uncaught if its timeout is caught after another await", async () => {
+    const cluster = await run({
+      n1: (ctx) => ({
+        async onStart() {
+          const ask = async (type: string) => await ctx.rpc("n2", { type }, options);
+          const [caught] = [ask("first"), ask("second")];
+          await ctx.sleep(60);
+          await caught.catch(() => {});
+        },
+      }),
+      n2: silent,
+    });
+    expect(records(cluster, "log").map(({ message, event }) => `${event?.kind}: ${message}`)).toEqual([
+      "awaited-later: a promise that is awaited later is rejected with RpcTimeoutError: no response to first from n2 within 50 ms",
+      "uncaught: work begun by its handler of start ends with an uncaught RpcTimeoutError: no response to second from n2 within 50 ms",
+    ]);
+  });
+
   it("may be forwarded as an ordinary message", async () => {
     const cluster = await run({
       n1: (ctx) => ({ onStart: () => ctx.rpc("n2", { type: "ask" }, options) }),
@@ -193,7 +219,7 @@ describe("a wait", () => {
     const lines: number[] = [];
     const inner = async (ctx: Context) => {
       await null;
-      await ctx.sleep(3);
+      await Promise.race([ctx.sleep(3), new Promise(() => {})]);
       await new Promise(() => lines.push(lineHere()));
     };
     const cluster = await alone(async (ctx) => {
@@ -288,12 +314,19 @@ describe("an error after an await", () => {
 describe("waiting for something outside the simulation", () => {
   const pending = new Promise(() => {});
   const settled = Promise.resolve();
+  const emptyModule = new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]);
+  const { WebAssembly } = Object(globalThis);
+  const waitAsync = (value: number) => Object(Atomics).waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, value, 1).value;
 
   it.each([
     ["a real timer (setTimeout)", () => realSleep(1)],
     ["the real file system (readFile)", () => readFile(import.meta.filename)],
     ["Node's thread pool", () => promisify(pbkdf2)("a", "b", 1, 8, "sha1")],
     ["a promise that it has not created", () => pending],
+    ["Node's thread pool", () => crypto.subtle.digest("SHA-256", emptyModule)],
+    ["WebAssembly.compile", () => WebAssembly.compile(emptyModule)],
+    ["WebAssembly.instantiate", () => WebAssembly.instantiate(emptyModule)],
+    ["Atomics.waitAsync", () => waitAsync(0)],
   ])("names %s", async (what, wait) => {
     const cluster = await alone(async () => {
       await wait();
@@ -305,9 +338,14 @@ describe("waiting for something outside the simulation", () => {
   it("is not claimed of a settled promise or a synchronous function", async () => {
     const cluster = await alone(async (ctx) => {
       await settled;
+      await waitAsync(1);
       ctx.log(`${pbkdf2Sync("a", "b", 1, 8, "sha1").length}`);
     });
     expect([cluster.stop, logs(cluster)]).toEqual([undefined, ["0 8"]]);
+  });
+
+  it("is not claimed of a promise that the node never resolves", async () => {
+    expect((await alone(() => new Promise(() => {}))).stop).toBeUndefined();
   });
 
   it("includes a promise that another node, or a later run, resolves", async () => {
@@ -330,10 +368,11 @@ describe("waiting for something outside the simulation", () => {
 describe("the program around a run", () => {
   const sleeper: Nodes = { n1: (ctx) => ({ onStart: () => ctx.sleep(1) }) };
 
-  it("is told what to do if it starts the run inside a promise callback, unless no node uses a promise", async () => {
+  it("is told what to do if it starts the run inside a promise callback, unless no node waits for a promise", async () => {
     await null;
     expect(() => runNow(sleeper)).toThrow("await inMacrotask(() => ...)");
     expect(runNow({ n1: (ctx) => ({ onStart: () => ctx.log("up") }) }).stop).toBeUndefined();
+    expect(runNow({ n1: () => ({ onStart: () => void Promise.resolve() }) }).stop).toBeUndefined();
   });
 
   it("keeps its listeners, and its own pending callbacks may read the clock", async () => {

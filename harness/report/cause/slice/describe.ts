@@ -4,7 +4,15 @@ import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { groupBy } from "../../../text/group-by.ts";
 import { causesIn } from "../../failure/story-lines.ts";
-import { dropText, eventWords, fateText, type OperationWords, type RecordOf, shortSite } from "../../words/events.ts";
+import {
+  dropText,
+  eventWords,
+  fateText,
+  isTimeoutNote,
+  type OperationWords,
+  type RecordOf,
+  shortSite,
+} from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
 import { cut, formatRoughDuration, ms, visible, wordsOf } from "../../words/text.ts";
 import { createdAs } from "../faults/crash.ts";
@@ -198,7 +206,7 @@ export function describerOf(run: TracedRun, operations: OperationWords): Describ
     const facts = factsOf(effects);
     const lines = effects.filter((one) => one.kind === "log");
     const uncaught = lines.filter(({ event }) => event?.kind === "uncaught");
-    const logs = lines.flatMap((one) => (one.message !== "" && !uncaught.includes(one) ? [`logs "${logText(one)}"`] : []));
+    const logs = lines.flatMap((one) => (one.message !== "" && !isTimeoutNote(one) ? [`logs "${logText(one)}"`] : []));
     const { waitsAt, response } = record.task ?? {};
     const words = wordsOf(facts.join(" "));
     const news = changes.filter(({ after, lost }) => lost || typeof after === "object" || !words.has(String(after)));

@@ -10,7 +10,7 @@ import { mentionedValues } from "../relevance.ts";
 import type { CauseStep } from "../step.ts";
 import { chooseEvents } from "./choose.ts";
 import { describeChanges, describerOf } from "./describe.ts";
-import { type Event, eventsOf } from "./events.ts";
+import { type Event, type Events, eventsOf } from "./events.ts";
 import { slice } from "./slice.ts";
 import { type Named, startsOfFaults, startsOfViolation, violatingRecord } from "./starts.ts";
 
@@ -56,13 +56,26 @@ export function sliceSteps(run: TracedRun, words: OperationWords, options: Slice
   const chosen = chooseEvents(events, whole, (event) => lengthOf(stepOf(event), share));
   // Any field of the message that led to the violation may have decided it. Those fields take no room from other steps.
   const violating = events.of(violatingRecord(run, options)?.n ?? 0);
-  const shown = chosen.map((event) => ({
+  const shown = [...chosen, ...findResponders(events, chosen).filter(stepOf)].map((event) => ({
     ...describe(event, event === violating)!,
     ...(restarts.has(event) && { changes: [] }),
   }));
   const steps = [...faults, ...shown];
   return [...steps, ...endSteps(run, words, steps)];
 }
+
+/** The missing events in which a handler that is shown continued, and sent a response that is shown. They say how early it left. */
+function findResponders(events: Events, chosen: readonly Event[]): Event[] {
+  const shown = new Set<Event | undefined>(chosen);
+  const senders = chosen.flatMap(({ record }) =>
+    record.task?.response === "expected" || isAnswer(record) ? (events.of(record.cause) ?? []) : [],
+  );
+  return [...new Set(senders)].filter(
+    (sender) => !shown.has(sender) && sender.record.task?.continues?.some(({ n }) => shown.has(events.of(n))),
+  );
+}
+
+const isAnswer = (record: TraceRecord): boolean => record.kind === "deliver" && record.channel === "answer";
 
 const hasFacts = ({ effects }: Event): boolean => effects.some(({ kind }) => kind === "fact");
 

@@ -1,6 +1,7 @@
 /** Describes a node as the stall left it: its state, what it does not respond to, and what it no longer sends or receives. */
 
 import { groupBy } from "../../../text/group-by.ts";
+import { isTimeoutNote } from "../../words/events.ts";
 import { formatData, ms, visible } from "../../words/text.ts";
 import type { Activity, Send } from "./activity.ts";
 import { finalState, shortValue } from "./fields.ts";
@@ -77,7 +78,7 @@ function stoppedTimers({ records, calmUs, endUs, changes }: Activity, node: stri
 function repeatedLines(activity: Activity, node: string): string[] {
   const logs = activity.records
     .filter((record) => record.kind === "log")
-    .filter((record) => record.node === node && record.event?.kind !== "uncaught");
+    .filter((record) => record.node === node && !isTimeoutNote(record));
   return [...groupBy(logs, ({ message }) => shapeOf(String(message))).values()]
     .filter((all) => isOngoing(activity, all))
     .slice(-max.logLines)
