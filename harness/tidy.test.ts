@@ -55,6 +55,7 @@ const hosting = [
 /** Everything at the top of harness/ and of harness/hosts/, from the lowest layer to the highest. Each may import only those before it. */
 const layers = [
   "codes.ts",
+  "protocol",
   "protocol.ts",
   "text",
   "compat",
@@ -197,7 +198,7 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
   {
     what: /\bMath\.random\b/,
     instead: "chance.ts, or ctx.random in a protocol",
-    allowed: ["harness/sim/contract/guards.ts", "harness/protocol.ts"],
+    allowed: ["harness/sim/contract/guards.ts", "harness/protocol/node.ts"],
   },
   {
     what: /\bMath\.(log|exp|pow|sin|cos|tan|cbrt|hypot)\w*\(/,
@@ -219,7 +220,7 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
     allowed: [
       "harness/sim/contract/guards.ts",
       "harness/sim/contract/locale.ts",
-      "harness/protocol.ts",
+      "harness/protocol/node.ts",
       "harness/alerts/promql/functions.ts",
       "harness/alerts/promql/template-functions.ts",
     ],
@@ -234,7 +235,7 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
   {
     what: /\brandomUUID\b/,
     instead: "ctx.random, or a counter",
-    allowed: ["harness/sim/contract/guards.ts", "harness/protocol.ts"],
+    allowed: ["harness/sim/contract/guards.ts", "harness/protocol/node.ts"],
   },
   // These files only hash and decode texts.
   {

@@ -255,7 +255,7 @@ it("passes with a mutant that it misses, and says so unless the scenario expects
 });
 
 it("documents every member of ctx", () => {
-  const source = readFileSync("harness/protocol.ts", "utf8");
+  const source = readFileSync("harness/protocol/node.ts", "utf8");
   const page = readFileSync("docs/reference/protocols.md", "utf8");
   const membersOf = (name: string, prefix = "") =>
     [...new RegExp(`interface ${name}\\b[^]*?\\n}`).exec(source)![0].matchAll(/^ {2}(?:readonly )?(\w+)/gm)].map(

@@ -72,6 +72,7 @@ describe("the package", () => {
       "harness/workloads/servers/large-values.js",
       "harness/hosts/common/sql-lists.js",
       "harness/hosts/common/maelstrom/node.js",
+      "harness/protocol/calls.js",
       // The earlier addresses of seedquake/app.
       "harness/app-common/define.js",
       "harness/worlds/app/define.js",

@@ -41,6 +41,34 @@ it.each([[[]], [["--live"]]])("calls carry any value, and other output is only l
 });
 
 write(
+  "majority.js",
+  'import { quorum, runNode } from "seedquake/node";',
+  "runNode((ctx) => {",
+  '  const ask = (options) => quorum(ctx.nodes().map((peer) => ctx.rpc(peer, { type: "ask" }, { timeoutMs: 900 })), options);',
+  "  return {",
+  "    async onStart() {",
+  "      await ask({ count: 3 });",
+  '      throw new Error("n2 has responded");',
+  "    },",
+  "    async onRequest(request) {",
+  '      ctx.fact("majority", { of: (await ask()).sort().join() });',
+  "      ctx.reply(request, request.op.value);",
+  "    },",
+  '    onMessage: () => (ctx.id === "n2" ? new Promise(() => {}) : ctx.id),',
+  "  };",
+  "});",
+);
+write("majority.yaml", "program: ./majority.js", "nodes: 3", echoes, "invariants: [{ agree: majority.of }]", "runs: 1");
+
+it.each([
+  [[]],
+  [["--live"]],
+])("quorum tolerates a silent node, and its error only ends a handler, with the flags %j", async (flags) => {
+  const { status, said } = await run("majority.yaml", ...flags);
+  expect(status, said).toBe(0);
+});
+
+write(
   "late.js",
   imports,
   "runNode((ctx) => ({",

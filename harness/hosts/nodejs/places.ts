@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { captureStack, findSitesWith, formatLine, stackOf } from "../../sim/contract/sites.ts";
 import type { EventLoop } from "../machine/loop.ts";
 import { attributeWork, withInput } from "./diagnostics/attribution.ts";
-import { ownModules } from "./modules/own-modules.ts";
+import { nodeModuleFiles } from "./modules/own-modules.ts";
 
 const deepest = 60;
 
@@ -230,7 +230,7 @@ export const originalColumns = new Map<string, (line: number, column: number) =>
 function placeOf(frame: NodeJS.CallSite): Place | undefined {
   const file = frame.getFileName() ?? "";
   const places = loaded.get(file)?.places;
-  if (places === undefined || file === ownModules.get("seedquake/node")) return undefined;
+  if (places === undefined || nodeModuleFiles.has(file)) return undefined;
   const [line, shifted] = [frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
   const column = originalColumns.get(file)?.(line, shifted) ?? shifted;
   const key = `${line}:${column}`;

@@ -52,7 +52,7 @@ export interface AwaitSite {
 }
 
 const promiseHooks = "node:internal/promise_hooks";
-const contractFile = /\/harness\/protocol\.[jt]s$/;
+const contractFile = /\/harness\/protocol\/\w+\.[jt]s$/;
 const knownAwaits = new Map<string, AwaitSite | undefined>();
 
 /** Inside `hook`, which V8 calls for a new promise: the line that waits. Undefined if it is one of the simulator or of `quorum`. */

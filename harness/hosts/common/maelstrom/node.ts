@@ -2,12 +2,14 @@
  * `seedquake/node` runs a library that brings its own transport interface as a node of a cluster. The program keeps `setTimeout`,
  * `Date.now`, `node:fs` and the state of its modules, and gets handlers and a context that are named like those of a protocol.
  *
- * This module is loaded into the user's process, so it imports nothing of seedquake but types.
+ * This module is loaded into the user's process, so it imports only protocol/calls.ts of seedquake, and types.
  */
 
 import { createInterface } from "node:readline";
+import { isUnanswered, RpcTimeoutError } from "../../../protocol/calls.ts";
 import type { MembershipChange, Ms, NodeId, Request } from "../../../protocol.ts";
 
+export * from "../../../protocol/calls.ts";
 export type { MembershipChange, Ms, NodeId, Request };
 
 /** The event handlers of a node. Each may be async, and other handlers run during an `await`. An uncaught error is a violation. */
@@ -32,7 +34,7 @@ export interface NodeHandlers<Msg = unknown, Op = unknown> {
  * What a node may do. Unlike that of a protocol, it can be used at any time, also in the library's own callbacks. `Responses` has the type
  * of the response to each call, by the call's `type`: `{ read: number; write: boolean }`.
  */
-export interface NodeContext<Msg = unknown, Result = unknown, Responses = Body> {
+export interface NodeContext<Msg = unknown, Result = unknown, Responses = Unchecked> {
   readonly id: NodeId;
   /** All other servers without the spares. */
   readonly peers: readonly NodeId[];
@@ -69,26 +71,20 @@ export interface NodeContext<Msg = unknown, Result = unknown, Responses = Body> 
   log(message: string, data?: unknown): void;
 }
 
-/** No response to `ctx.rpc` has arrived in time. The peer may have handled the message all the same. */
-export class RpcTimeoutError extends Error {
-  override readonly name = "RpcTimeoutError";
-  readonly peer: NodeId;
+// biome-ignore lint/suspicious/noExplicitAny: with `unknown`, each result of a call would need a cast unless the user declares `Responses`
+type Unchecked = Record<string, any>;
 
-  constructor(peer: NodeId, type: string, timeoutMs: Ms) {
-    super(`no response to ${type} from ${peer} within ${timeoutMs} ms`);
-    this.peer = peer;
-  }
-}
+/** The body of a line. Its fields depend on its type, and come from JSON. */
+type Body = Readonly<Record<string, unknown>>;
 
-/** Also true of what `Promise.any` makes of timeouts. */
-function isTimeout(error: unknown): boolean {
-  return error instanceof AggregateError
-    ? error.errors.length > 0 && error.errors.every(isTimeout)
-    : error instanceof RpcTimeoutError;
-}
-
-// biome-ignore lint/suspicious/noExplicitAny: its fields depend on its type, and come from JSON
-type Body = Record<string, any>;
+/** The body of the first line that a process receives. */
+type Init = {
+  readonly node_id: NodeId;
+  readonly node_ids: readonly NodeId[];
+  readonly spares: readonly NodeId[];
+  readonly msg_id: number;
+  readonly incarnation: number;
+};
 
 /** How the values that JSON lacks are rebuilt, by the only key of the object that stands for each. */
 const revivers = new Map<string, (value: never) => unknown>([
@@ -146,12 +142,12 @@ class Connection {
   private readonly waitingForStart: (() => void)[] = [];
   private readonly calls = new Map<string, (response: unknown) => void>();
   private callCount = 0;
-  private readonly init: Body;
+  private readonly init: Init;
 
-  constructor(init: Body) {
+  constructor(init: Init) {
     this.init = init;
     const { node_id: id, node_ids: nodes, spares } = init;
-    const peers = (nodes as NodeId[]).filter((node) => node !== id);
+    const peers = nodes.filter((node) => node !== id);
     const respond = (request: Request, response: Body): void => {
       if (typeof request?.client !== "string") throw new TypeError("expected the whole object that onRequest received");
       this.write(request.client, { ...response, request });
@@ -183,7 +179,7 @@ class Connection {
       throw new TypeError(`the function given to runNode returned ${handlers}; return an object with handlers such as onMessage`);
     this.handlers = handlers;
     process.on("seedquake:inspect", (take: (state: object) => void) => this.isStarted && take({ ...handlers.inspect?.() }));
-    this.write(operator, { type: "init_ok", in_reply_to: this.init["msg_id"] });
+    this.write(operator, { type: "init_ok", in_reply_to: this.init.msg_id });
     await this.handle(() => handlers.onStart?.());
     this.isStarted = true;
     for (const resume of this.waitingForStart.splice(0)) resume();
@@ -193,12 +189,14 @@ class Connection {
   receive(from: NodeId, body: Body): void {
     const { ctx, handlers } = this;
     if (ctx.nodes().includes(from) || ctx.spares.includes(from)) {
-      if ("in_reply_to" in body) this.calls.get(body["in_reply_to"])?.(body["value"]);
+      if ("in_reply_to" in body) this.calls.get(body["in_reply_to"] as string)?.(body["value"]);
       else void this.handle(() => this.takeMessage(from, body));
-    } else if (body["type"] === "connect") void this.handle(() => handlers.onConnect?.(body["peer"]));
-    else if (body["type"] === "disconnect") void this.handle(() => handlers.onDisconnect?.(body["peer"]));
+    } else if (body["type"] === "connect") void this.handle(() => handlers.onConnect?.(body["peer"] as NodeId));
+    else if (body["type"] === "disconnect") void this.handle(() => handlers.onDisconnect?.(body["peer"] as NodeId));
     else
-      void this.handle(() => this.takeRequest(body["type"] === "change" ? "onMembershipChange" : "onRequest", body["request"]));
+      void this.handle(() =>
+        this.takeRequest(body["type"] === "change" ? "onMembershipChange" : "onRequest", body["request"] as Request),
+      );
   }
 
   private async takeMessage(from: NodeId, body: Body): Promise<void> {
@@ -223,7 +221,7 @@ class Connection {
     try {
       await work();
     } catch (error) {
-      if (!isTimeout(error)) throw error;
+      if (!isUnanswered(error)) throw error;
       this.ctx.log(`a handler has ended with ${error}`);
     }
   }
@@ -231,9 +229,10 @@ class Connection {
   private call(peer: NodeId, message: unknown, timeoutMs: Ms): Promise<unknown> {
     if (!(timeoutMs > 0)) throw new TypeError(`ctx.rpc expected a timeout such as { timeoutMs: 200 }, found ${timeoutMs}`);
     // A response to an earlier process of this node must not match.
-    const id = `${this.init["incarnation"]}.${++this.callCount}`;
+    const id = `${this.init.incarnation}.${++this.callCount}`;
     // The error is made here, so that its stack has the caller.
     const timeout = new RpcTimeoutError(peer, String(Object(message).type), timeoutMs);
+    Error.captureStackTrace(timeout);
     this.write(peer, { ...toBody(message), msg_id: id });
     const response = new Promise((resolve, reject) => {
       const expire = (): void => {
@@ -267,7 +266,7 @@ let isRunning = false;
  * messages and requests wait for it, for at most 10 s.
  * @throws if it is called twice
  */
-export function runNode<Msg = unknown, Op = unknown, Result = unknown, Responses = Body>(
+export function runNode<Msg = unknown, Op = unknown, Result = unknown, Responses = Unchecked>(
   create: (ctx: NodeContext<Msg, Result, Responses>) => NodeHandlers<Msg, Op> | Promise<NodeHandlers<Msg, Op>>,
 ): void {
   if (isRunning)
@@ -279,7 +278,7 @@ export function runNode<Msg = unknown, Op = unknown, Result = unknown, Responses
     if (connection !== undefined) return connection.receive(src, body);
     if (body["incarnation"] === undefined)
       throw new Error('seedquake did not find the import of "seedquake/node"; import it by that name in one of your own files');
-    connection = new Connection(body);
+    connection = new Connection(body as Init);
     await connection.start((await create(connection.ctx as NodeContext<Msg, Result, never>)) as NodeHandlers, src);
   });
 }

@@ -1,0 +1,189 @@
+/** What observes a run: monitors, and the invariants and selectors that are made of them. */
+
+import type { Ms, NodeId, Options } from "./node.ts";
+
+/** What monitors and selectors know of the cluster. All invariants of one run get the same object. */
+export interface ClusterView {
+  /** All servers that are members at the start, without clients. */
+  readonly nodes: readonly NodeId[];
+  /** Servers that run from the start but are not members. */
+  readonly spares: readonly NodeId[];
+  role(node: NodeId): string;
+  /** The protocol's options, as the nodes get them. */
+  readonly options?: Options;
+  /** The protocol's `catchUp`. */
+  readonly catchUp?: CatchUpFacts | undefined;
+  /** For values that several monitors of one run share, under keys of their choice. Absent where a monitor is created alone. */
+  readonly shared?: Map<object, unknown>;
+}
+
+/** Where and when a fact was stated. */
+export interface FactSource {
+  readonly node: NodeId;
+  /** True virtual time, which no node can read. */
+  readonly atMs: Ms;
+  /** Only for the fact that an app's process has ended by itself: its exit code, and what it has died of if it has crashed. */
+  readonly exit?: { readonly code: number; readonly crash?: string };
+}
+
+/** Who sent a message, to whom, and when. */
+export interface Sending {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  /** True virtual time, which no node can read. */
+  readonly atMs: Ms;
+}
+
+/** A message that its receiver is about to handle. */
+export interface Receiving extends Sending {
+  /** What `ctx.elapsed()` returns to the receiver now. */
+  readonly elapsedMs: Ms;
+  /** For how long, by that clock, the receiver has been neither down, paused nor slowed. Its timers were punctual for that long. */
+  readonly punctualMs: Ms;
+}
+
+/** The outcome of a client's operation, as the client knows it. */
+export interface Returned {
+  readonly client: NodeId;
+  /** The id of its `Request`. */
+  readonly request: string;
+  readonly op: unknown;
+  /** "info": the operation may or may not have happened. */
+  readonly outcome: "ok" | "fail" | "info";
+  /** The result, when the outcome is "ok". */
+  readonly output: unknown;
+  /** When the client began the operation, in true virtual time, which no node can read. */
+  readonly invokedAtMs: Ms;
+  /** True virtual time, which no node can read. */
+  readonly atMs: Ms;
+}
+
+/** The time from one event to the next, in which only clocks move. It is valid only during the call of `onInterval`. */
+export interface Interval {
+  /** True virtual time. The interval includes `fromMs` and excludes `toMs`. */
+  readonly fromMs: Ms;
+  readonly toMs: Ms;
+  /** The running nodes whose state may have changed since the last interval, including a protocol's own clients. */
+  readonly nodes: readonly NodeId[];
+  /**
+   * Passes to `read` what the node's `inspect()` returns at a time in this interval, and returns the result.
+   * @throws if the node is not in `nodes`
+   */
+  readState<T>(node: NodeId, atMs: Ms, read: (state: unknown) => T): T;
+  /** After `readState`: whether `inspect()` has read a clock. If not, the state is the same throughout the interval. */
+  readsClock(node: NodeId): boolean;
+}
+
+/** Observes a run, in the order of its events. Every method is optional. */
+export interface Monitor {
+  /** By the name of the fact. `data` is what the node passed, or {}. */
+  readonly facts?: Readonly<Record<string, (data: never, source: FactSource) => void>>;
+  /**
+   * By the message's `type`. Called for each ctx.send, and for each receiver of a broadcast, when it takes effect, whatever the network
+   * does to the message afterwards. A promise to another server is binding from this moment on, so an invariant about promises needs no
+   * fact.
+   */
+  readonly messages?: Readonly<Record<string, (message: never, sending: Sending) => void>>;
+  /**
+   * By the message's `type`, or "request" for a client's `Request` to a server. Called before the receiver's handler. It may return a function,
+   * which checks what the receiver had to do: that is called when all effects of the handler are applied, unless a fault has interrupted them.
+   */
+  readonly receives?: Readonly<Record<string, (message: never, receiving: Receiving) => unknown>>;
+  /** By the name of the goal: a node has called ctx.sometimes. */
+  readonly goals?: Readonly<Record<string, (source: FactSource) => void>>;
+  /** Like `facts`, for every fact. */
+  onFact?(name: string, data: unknown, source: FactSource): void;
+  /** Like `onFact`, but as soon as the handler has returned. So it also hears the facts that a crash among the handler's effects cuts off. */
+  onFactAhead?(name: string, data: unknown, source: FactSource): void;
+  /** Like `messages`, for every message. */
+  onSend?(message: unknown, sending: Sending): void;
+  /** A server's `inspect()` after each handler, before its effects are applied. Copy what you keep: the node goes on changing it. */
+  onState?(state: unknown, source: FactSource): void;
+  /** Virtual time is about to advance. Use it for a state that changes without an event, such as a lease that expires. */
+  onInterval?(interval: Interval): void;
+  /** What the monitor has waited for in vain, or nothing if it was exercised. Default: its facts and messages, if none of them came. */
+  unexercised?(): readonly string[];
+  onStart?(node: NodeId): void;
+  onCrash?(node: NodeId): void;
+  onRestart?(node: NodeId): void;
+  onClientCrash?(client: NodeId): void;
+  onClientRestart?(client: NodeId): void;
+  /**
+   * A client has received its response, which must stay true from now on. A fact that the server stated beside its reply may be missing: a
+   * crash can lose the fact after the reply was sent.
+   */
+  onReturn?(returned: Returned): void;
+  /** A server has called ctx.reply for the `Request` with this id. Called when the reply is sent, whether or not it arrives. */
+  onReply?(reply: { readonly request: string; readonly result: unknown }, sending: Sending): void;
+  /** A membership change has begun or ended. `members` are certainly members; `undecided` are those whose addition or removal is open. */
+  onMembers?(members: readonly NodeId[], undecided: readonly NodeId[]): void;
+  /** The disk of a server that is down was emptied. */
+  onWipe?(node: NodeId): void;
+  /**
+   * A fault has cost a server some of its synced data: it has just read a damaged record or log entry, or its disk has fallen back to an older
+   * state.
+   */
+  onDataLoss?(node: NodeId): void;
+  /**
+   * All faults have ended. From now on every request must get a response. `away` are servers that stay down or cut off for good: the others must do
+   * without them (see `Protocol.survivesWithout`).
+   */
+  onHeal?(atMs: Ms, away: ReadonlySet<NodeId>): void;
+  /**
+   * Checks what must have happened by the end of the run. A run with such a monitor ends when the scenario's `settle` time after the heal
+   * has passed; others end with the last response. In most runs of your own protocols, no client sends anything in that time, and the final requests
+   * follow this call. Not called when the run ends with a violation or exceeds its budget.
+   */
+  end?(atMs: Ms): void;
+  /**
+   * With `end`: whether something that must happen by the end is still missing. The run then goes on after its last response until nothing is
+   * missing, and `end` is called only if something still is when the scenario's `settle` has passed. The digest covers the run up to its last
+   * response. In most runs of your own protocols, the final requests also wait until nothing is missing, so that they cannot cause what is awaited.
+   */
+  awaits?(): boolean;
+  /** With `awaits`: what is missing counts even if the faults went beyond what the protocol tolerates, or clients got no response. */
+  readonly isUnconditional?: true;
+}
+
+/** The facts of a replicated log that an invariant with `by: all` must know about. */
+export interface CatchUpFacts {
+  /** With `{ applied: "installed" }`, the fact `installed { index: 9 }` counts as `applied` for every index up to 9. */
+  readonly snapshots?: Readonly<Record<string, string>>;
+  /** A fact and its field that lists the members, such as "configured.servers". A server that it has ever omitted need not catch up. */
+  readonly members?: string;
+}
+
+/** A property that must hold in every run, usually a theorem of the paper, checked by a monitor. */
+export interface Invariant {
+  readonly name: string;
+  /**
+   * A lemma behind the theorems, which fails earlier than they do: at a broken promise, not at its consequence. A scenario that expects a
+   * violation of another check leaves lemmas out, so that a counterexample keeps failing at the check that it was found by.
+   */
+  readonly lemma?: true;
+  /**
+   * What the monitor waits for need not happen in a correct system. Without this, a campaign in which it observed nothing is inconclusive,
+   * unless the monitor fails at every one of its facts.
+   */
+  readonly never?: true;
+  /** The property in one sentence. */
+  readonly states: string;
+  /** Called once for each run. `fail` ends the run with a violation. */
+  monitor(cluster: ClusterView, fail: ReportViolation): Monitor;
+}
+
+/** The values in a violation's sentence, by what they mean: `{ node: "n3", term: 4 }`. The story shows the events that have them. */
+export type ViolationData = Readonly<Record<string, string | number | boolean | null | undefined>>;
+
+/**
+ * Ends the run with a violation. `code` is a short name for what is wrong ("two-leaders"), unique within its invariant. Keep it when you
+ * reword the sentence, as baselines recognise a known failure by it. Without a code they compare the sentence, less its names and
+ * numbers.
+ */
+export type ReportViolation = (sentence: string, code?: string, data?: ViolationData) => void;
+
+/** A name for a node that faults can target, such as "leader". It follows the facts of a run. */
+export interface Selector {
+  readonly states: string;
+  track(cluster: ClusterView): Monitor & { current(): NodeId | undefined };
+}
