@@ -188,6 +188,8 @@ const lastFormatWith = {
 
   /** Without `start-offsets`, all Node.js servers start in the same millisecond. */
   simultaneousStarts: 9,
+  /** A compose file's `restart_policy` without a `condition` restarts after any exit. */
+  defaultRestartCondition: 9,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -15,6 +15,12 @@ export interface ContainerTraits {
   readonly hasSurge?: boolean;
   /** No container of the pod has these, which help a rollout to drop no request. */
   readonly lacksForRollout?: readonly ("preStop delay" | "readiness probe")[];
+  /** Whether its platform restarts and recreates all replicas of its service at once. */
+  readonly stopsWithReplicas?: boolean;
+  /** The containers that Compose restarts with it, because they depend on it with `restart: true`. */
+  readonly dependents?: readonly NodeId[];
+  /** Whether one of those waits until it is healthy. */
+  readonly isHealthAwaited?: boolean;
   /** The names of the containers that keep running. */
   readonly names: readonly string[];
   /** How long an orderly stop with its own grace period takes at most, in µs. */
@@ -61,6 +67,8 @@ export interface Cluster {
   readonly hasServices?: boolean;
   /** Whether a stop without `grace` ignores the grace period of a container, as in earlier formats. */
   readonly hasFixedGrace?: boolean;
+  /** Whether the scenario is explicit. Its faults then do only what they state. */
+  readonly isExplicit?: boolean;
   /** Whether some of its servers are Go programs whose goroutines can be delayed. */
   readonly hasGoroutines?: boolean;
   /** Whether some of its servers are executables, whose threads can be delayed. */

@@ -6,6 +6,7 @@ import type { FaultTarget } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, generateUs, shrinkAmount } from "./amount.ts";
+import type { Cluster, Problem } from "./fault.ts";
 import { generateInOrder, nodeFault } from "./node-fault.ts";
 import { byController, checkPace, hasOwnGrace, isControlled, orderedForRollout, paceOf, paces } from "./servers/containers.ts";
 import { grace, usualGrace } from "./servers/terminate.ts";
@@ -19,6 +20,7 @@ interface Options {
   readonly down?: string | undefined;
   readonly pace?: string | undefined;
   readonly grace?: string | undefined;
+  readonly "service-delay"?: string | undefined;
 }
 /** Only the processes of apps have a grace period: `graceUs`, or with `usesOwnGrace` that of each container. */
 type Pace = {
@@ -27,7 +29,19 @@ type Pace = {
   readonly graceUs?: number;
   readonly usesOwnGrace?: true;
   readonly isControlled?: true;
+  readonly serviceDelayUs?: number;
 };
+
+/** As a target of this fault, a role is only one of its nodes. */
+function isRollout(item: Options, cluster: Cluster): boolean {
+  return isControlled(item, Object(item)["rolling-restart"] === "all" ? "all" : [], cluster);
+}
+
+function checkServiceDelay(item: Options, cluster: Cluster): readonly Problem[] {
+  const key = "service-delay";
+  if (item[key] === undefined || isRollout(item, cluster)) return checkUs(item[key], key);
+  return [{ path: [key], message: `"${key}" is for a rollout of pods; write "pace: ${byController}", or remove it` }];
+}
 
 export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
   word: "rolling-restart",
@@ -45,11 +59,15 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
       )
       .optional(),
     grace,
+    "service-delay": durations
+      .describe("where pods follow their update strategy: how long Services still lead to a deleted one (default: 100ms to 2s)")
+      .optional(),
   },
   check: (item, cluster) => [
     ...checkUs(item.down, "down"),
     ...checkPace(item, cluster),
     ...checkUs(item.grace, "grace"),
+    ...checkServiceDelay(item, cluster),
     ...(item.grace === undefined || cluster.hasSignals === true
       ? []
       : [{ path: ["grace"], message: '"grace" is for apps, whose processes get SIGTERM; remove it' }]),
@@ -60,16 +78,20 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
       .tuple(generateUs(item.down ?? usual.down), generateUs(paceOf(item, cluster, usual.pace)))
       .map(([downUs, paceUs]) => ({ downUs, paceUs }));
     if (cluster.hasSignals !== true) return pace;
-    // As a target of this fault, a role is only one of its nodes.
-    if (isControlled(item, Object(item)["rolling-restart"] === "all" ? "all" : [], cluster))
-      return pace.map((generated) => ({ ...generated, usesOwnGrace: true, isControlled: true }));
+    if (isRollout(item, cluster)) {
+      const rollout = pace.map((generated): Pace => ({ ...generated, usesOwnGrace: true, isControlled: true }));
+      const delay = item["service-delay"];
+      if (delay === undefined) return rollout;
+      return fc.tuple(rollout, generateUs(delay)).map(([generated, serviceDelayUs]) => ({ ...generated, serviceDelayUs }));
+    }
     if (item.grace === undefined && hasOwnGrace(cluster)) return pace.map((generated) => ({ ...generated, usesOwnGrace: true }));
     return fc.tuple(pace, generateUs(item.grace ?? usualGrace)).map(([generated, graceUs]) => ({ ...generated, graceUs }));
   },
-  explicit: ({ downUs, paceUs, graceUs, isControlled }) => ({
+  explicit: ({ downUs, paceUs, graceUs, isControlled, serviceDelayUs }) => ({
     down: formatUs(downUs),
     pace: isControlled ? byController : formatUs(paceUs),
     ...(graceUs !== undefined && { grace: formatUs(graceUs) }),
+    ...(serviceDelayUs !== undefined && { "service-delay": formatUs(serviceDelayUs) }),
   }),
   milder: (params) => [
     ...shrinkAmount(params.downUs, minUs).map((downUs) => ({ ...params, downUs })),
@@ -80,7 +102,7 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
     const controllers = pace.isControlled && world.orchestrator?.controllers;
     const pods = nodes.filter((node) => controllers?.manages(node));
     const others = nodes.filter((node) => !pods.includes(node));
-    const stopRollout = controllers?.rollOut({ id, nodes: pods, downUs: pace.downUs });
+    const stopRollout = controllers?.rollOut({ id, nodes: pods, downUs: pace.downUs, serviceDelayUs: pace.serviceDelayUs });
     const stopOthers = restartInTurn(world, id, others, pace);
     return () => {
       stopRollout?.();

@@ -99,6 +99,7 @@ export function clusterOf(
     ...(scenario.services && { hasServices: true }),
     ...(relays.length > 0 && { relays }),
     hasFixedGrace: legacyOf(scenario.format ?? latestFormat).fixedGrace,
+    isExplicit: scenario.format !== undefined,
     hasThreads: (worldOf(protocol).executableRoles ?? []).length > 0,
     hasGoroutines: (worldOf(protocol).goRoles ?? []).length > 0,
     hasUnknownTolerance: hasMachines,

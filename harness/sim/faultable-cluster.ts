@@ -225,6 +225,10 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
     });
   }
 
+  stopDependent(id: FaultId, node: NodeId, then: (isOwn: boolean) => void): void {
+    this.parts.lifecycle.terminate(id, this.find(node), { graceUs: undefined, recreates: false, isDependent: true }, then);
+  }
+
   wipe(id: FaultId, node: NodeId, beyond = false): void {
     this.parts.diskFaults.wipe(id, this.find(node), beyond);
   }

@@ -35,6 +35,17 @@ export function hasOwnGrace({ containers, hasFixedGrace }: Cluster): boolean {
   return (containers?.size ?? 0) > 0 && hasFixedGrace !== true;
 }
 
+/** The parameter of `recreate` for the containers that Compose stops when it recreates these. Empty if there are none. */
+export function dependentsParam(
+  nodes: readonly NodeId[],
+  traitsOf: (node: NodeId) => ContainerTraits | undefined,
+): { readonly dependents?: readonly NodeId[] } {
+  const dependents = [...new Set(nodes.flatMap((node) => traitsOf(node)?.dependents ?? []))].filter(
+    (one) => !nodes.includes(one),
+  );
+  return dependents.length === 0 ? {} : { dependents };
+}
+
 /** Whether a controller rolls out some of the servers. */
 export function hasController({ containers }: Pick<Cluster, "containers">): boolean {
   return [...(containers?.values() ?? [])].some(({ rolloutPlace }) => rolloutPlace !== undefined);

@@ -27,10 +27,13 @@ export interface StopOptions {
 /** Without `graceUs`, each container has its own grace period. */
 export type Grace = { readonly graceUs?: number };
 
+/** `dependents`: see the fault `recreate`. */
+export type StopParams = Grace & { readonly dependents?: readonly NodeId[] };
+
 /** What `terminate` and `recreate` share. */
 export function orderlyStop(
   recreates: boolean,
-): Omit<NodeFaultKind<string, StopOptions, Grace>, "word" | "exact" | "generateFor" | "doc" | "effect" | "whose"> {
+): Omit<NodeFaultKind<string, StopOptions, StopParams>, "word" | "exact" | "generateFor" | "doc" | "effect" | "whose"> {
   return {
     forFrom: "effect",
     lengthOption: "back-after",
@@ -50,8 +53,9 @@ export function orderlyStop(
         : generateUs(item.grace ?? usualGrace).map((graceUs) => ({ graceUs })),
     explicit: ({ graceUs }) => (graceUs === undefined ? {} : { grace: formatUs(graceUs) }),
     waitUs: waitForCrash,
-    begin(world, id, nodes, { graceUs }, forUs) {
-      const undos = nodes.map((node) => terminateOne(world, id, node, { graceUs, forUs, recreates }));
+    begin(world, id, nodes, { graceUs, dependents = [] }, forUs) {
+      const stop = { graceUs, forUs, recreates, dependents: dependents.filter((node) => !nodes.includes(node)) };
+      const undos = nodes.map((node) => terminateOne(world, id, node, stop));
       return () => {
         for (const undo of undos) undo();
       };
@@ -72,13 +76,32 @@ interface Stop {
   readonly graceUs: number | undefined;
   readonly forUs: number | undefined;
   readonly recreates: boolean;
+  readonly dependents: readonly NodeId[];
 }
 
-function terminateOne(world: FaultTarget, id: string, node: NodeId, { graceUs, forUs, recreates }: Stop): () => void {
+/** Returns the function that starts them again, each as soon as it has ended. */
+function stopDependents(world: FaultTarget, id: string, dependents: readonly NodeId[]): () => void {
+  const ended: NodeId[] = [];
+  let isOver = false;
+  const start = (): void => {
+    isOver = true;
+    for (const node of ended.splice(0)) world.restart(id, node, "process");
+  };
+  for (const node of dependents)
+    world.stopDependent?.(id, node, (isOwn) => {
+      if (isOwn) ended.push(node);
+      if (isOver) world.later(0, start);
+    });
+  return start;
+}
+
+function terminateOne(world: FaultTarget, id: string, node: NodeId, { graceUs, forUs, recreates, dependents }: Stop): () => void {
   let isDown = false;
   let isOver = false;
+  let startDependents: (() => void) | undefined;
   const end = (): void => {
     if (isDown) world.restart(id, node, "process");
+    startDependents?.();
     isDown = false;
     isOver = true;
   };
@@ -88,6 +111,6 @@ function terminateOne(world: FaultTarget, id: string, node: NodeId, { graceUs, f
     if (isOver && world.isQuiet === true) world.later(0, end);
     else if (forUs !== undefined) world.later(forUs, end);
   };
-  world.terminate(id, node, graceUs, onEnded, recreates);
+  if (world.terminate(id, node, graceUs, onEnded, recreates)) startDependents = stopDependents(world, id, dependents);
   return end;
 }

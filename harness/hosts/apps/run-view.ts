@@ -33,6 +33,7 @@ export function runViewOf(
     stacks: app.discovery.stacks,
     nowUs: () => cluster.nowUs,
     isCalm: () => cluster.firstEffectsUs.size === 0,
+    hasHealed: () => cluster.healed,
     enqueue(node, work) {
       machineOf(node)?.deferred.push(work);
       cluster.wake(node);

@@ -18,6 +18,8 @@ export interface ContainerControl {
   /** Whether each process of the machine has `containers`. */
   readonly isSupervised: boolean;
   readonly restartPolicy?: RestartPolicy | undefined;
+  /** Whether the next process must wait for other containers. */
+  isHeld?(): boolean;
   /** Called before each process is created. */
   beforeStart?(host: ProcessHost): void;
   /**

@@ -47,6 +47,8 @@ const restartMs = { min: 500, max: 1_000 };
 const wakeTimer = "";
 /** How often a start that `startWhen` has put off is tried again. */
 const startPollMs = 10;
+/** How often a start that waits for other containers is tried again. */
+const heldPollMs = 100;
 const plainStop: StopOrder = { recreates: false, usesOwnGrace: false };
 
 /**
@@ -510,6 +512,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     if (this.life?.staysDown === true) return;
     if (this.isDone) {
       this.finished = this.progress.mark();
+      return;
+    }
+    if (this.options.control?.isHeld?.() === true) {
+      this.kernel.after(heldPollMs, () => this.restart());
       return;
     }
     this.starts++;

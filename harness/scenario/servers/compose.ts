@@ -19,6 +19,10 @@ const settingsSchema = z.strictObject({
     names,
     "Services that only a fault with their name strikes, besides jobs and, unless the list is empty, those with test commands.",
   ).optional(),
+  rolling: doc(
+    names,
+    "Services whose replicas you replace in turn. Compose itself stops all at once, with the dependents that have `restart: true`.",
+  ).optional(),
   readable: doc(names, "Files and folders outside the project that bind mounts may copy.").optional(),
   install: doc(
     z.string().min(1),

@@ -194,6 +194,8 @@ export interface FaultTarget extends Pick<EarlierFaultNames, "worsen" | "mend" |
    * Without `graceUs`, a container has its own grace period. `recreates`: the next process gets a new container, as it always does in a pod.
    */
   terminate(id: FaultId, node: NodeId, graceUs: number | undefined, then: (isOwn: boolean) => void, recreates?: boolean): boolean;
+  /** Like `terminate`, for a container whose dependency is recreated. After `restart`, its platform lets it wait for that. */
+  stopDependent?(id: FaultId, node: NodeId, then: (isOwn: boolean) => void): void;
   /**
    * Empties the disk of a node that is down, which counts as an effect if it held anything. Like all faults that destroy durable state it
    * stays within the protocol's tolerance, unless `beyond` is set.

@@ -50,6 +50,7 @@ interface Dependencies {
 interface Termination {
   readonly graceUs: number | undefined;
   readonly recreates: boolean;
+  readonly isDependent?: boolean;
 }
 
 export class Lifecycle {
@@ -172,7 +173,12 @@ export class Lifecycle {
   }
 
   /** See `terminate` of FaultTarget. */
-  terminate(id: FaultId, node: SimNode, { graceUs, recreates }: Termination, then: (isOwn: boolean) => void): boolean {
+  terminate(
+    id: FaultId,
+    node: SimNode,
+    { graceUs, recreates, isDependent }: Termination,
+    then: (isOwn: boolean) => void,
+  ): boolean {
     if (!this.hasProcess(node) || node.terminating !== undefined) return false;
     const { loop } = this.deps;
     const terminating = {
@@ -188,7 +194,7 @@ export class Lifecycle {
     const usesOwnGrace = graceUs === undefined && node.code!.longestStopUs !== undefined;
     this.queueOrder(node, {
       order: "SIGTERM",
-      meaning: recreates || usesOwnGrace ? { recreates, usesOwnGrace } : "terminate",
+      meaning: recreates || usesOwnGrace ? { recreates, usesOwnGrace, ...(isDependent && { isDependent }) } : "terminate",
       by: id,
     });
     // The heal does not cut the grace period short, as a program may rely on it.

@@ -39,6 +39,7 @@ export interface ContainerKill {
 export interface StopOrder {
   readonly recreates: boolean;
   readonly usesOwnGrace: boolean;
+  readonly isDependent?: true;
 }
 
 /** Damages a file. `perform` calls `act` unless the node must be spared, and records what that returns. */

@@ -2,6 +2,9 @@
 
 import type { NodeId } from "../../protocol.ts";
 
+/** A change of a pod's readiness takes at most this long to reach the Services, in µs. */
+export const longestServiceDelayUs = 2_000_000;
+
 export interface RolloutRequest {
   /** The id of the fault. */
   readonly id: string;
@@ -9,6 +12,8 @@ export interface RolloutRequest {
   readonly nodes: readonly NodeId[];
   /** The time between a pod's end and a replacement that has to wait for it, in µs. */
   readonly downUs: number;
+  /** For how long Services still lead to a pod that has stopped serving, in µs. Default: the seed chooses. */
+  readonly serviceDelayUs?: number | undefined;
   /** Is called before a pod starts from the changed template. */
   onReplace?(node: NodeId): void;
 }

@@ -31,7 +31,8 @@ it.each<[Service, number, number]>([
   [{ restart: "unless-stopped" }, 12, 12],
   [{ restart: "always", deploy: { restart_policy: { condition: "none" } } }, 0, 0],
   [{ deploy: { restart_policy: { condition: "on-failure", max_attempts: 2 } } }, 0, 2],
-  [{ deploy: { restart_policy: {} } }, 12, 12],
+  [{ restart: "always", deploy: { restart_policy: {} } }, 0, 0],
+  [{ deploy: { restart_policy: { condition: "any" } } }, 12, 12],
 ])("restarts %j after code 0 and after code 1", (service, ...counts) => {
   expect([0, 1].map((code) => delaysOf(service, { code }).length)).toEqual(counts);
 });

@@ -29,6 +29,8 @@ export interface RunView {
   nowUs(): number;
   /** Whether no fault has had an effect. Several seeds may share the first part of such a run. */
   isCalm(): boolean;
+  /** Whether the faults have ended for good. */
+  hasHealed(): boolean;
   /** Has the node's machine do this in a handler of its own. */
   enqueue(node: NodeId, work: () => void): void;
   /** Starts a process on the node while its last one still runs. Call it in work for `enqueue`. */

@@ -53,6 +53,8 @@ interface NodeState extends Store {
   startedUs?: number;
   latest?: { readonly process: ExecutableProcess; readonly host: ProcessHost; readonly checks: HealthWatch | undefined };
   stop?: OrderlyStop;
+  /** Set from a stop for a dependency's recreation until its next start. */
+  awaitsDependencies?: boolean;
   hasListened?: boolean;
   /** The versions of its job that have succeeded. */
   readonly done: Set<string>;
@@ -113,11 +115,13 @@ export class ComposeRun implements ContainerRun {
       // A role with `image` is from no compose file, and cannot state a policy.
       restartPolicy: restartPolicyOf(spec.names === undefined ? { restart: "always" } : spec.service),
       longestStopUs: longestStopUsOf(spec),
+      isHeld: () => stateOf().awaitsDependencies === true && spec.dependsOn.some((one) => this.isReplacing(one)),
       beforeStart: (host) => this.beforeStart(spec, contents, host),
       onPowerCut: () => this.exchange.onStop(spec.node, false),
       stop: (order, running) => {
         const { replacement, latest } = stateOf();
         replacement.isDue ||= order.recreates;
+        stateOf().awaitsDependencies ||= order.isDependent === true;
         this.exchange.onStop(spec.node, true);
         // The process of a machine that has lost power is not dead yet.
         if (latest === undefined || latest.process !== running) return false;
@@ -242,10 +246,23 @@ export class ComposeRun implements ContainerRun {
     const state = this.nodes.get(spec.node)!;
     const { replacement } = state;
     const isRecreated = replacement.isDue;
+    state.awaitsDependencies = false;
     if (replacement.beforeStart(spec, contents, host)) delete state.hooks;
     const pool = addressPoolOf(spec);
     if (pool === undefined || !this.view.exchangesAddresses || host.ctx.legacy.reservedAddresses) return;
     if (this.exchange.beforeStart(host, pool, isRecreated)) replacement.hasMoved = true;
+  }
+
+  /**
+   * Whether a dependency has yet to get its new container, or to pass the health check that is awaited. After the heal no check is
+   * awaited, since the deadline for recovery does not allow for its interval.
+   */
+  private isReplacing([node, condition]: ServiceSpec["dependsOn"][number]): boolean {
+    const { view } = this;
+    const state = this.nodes.get(node);
+    if (state === undefined || view.staysAway(node) || this.isDone(state.spec)) return false;
+    if (state.replacement.isDue || view.graceEndsUs(node) !== undefined) return true;
+    return condition === "service_healthy" && !view.hasHealed() && !this.isReady(node);
   }
 
   /** Whether the node's container has stopped, and will start again. */

@@ -65,11 +65,13 @@ export class Composition implements Platform {
   private readonly instances: readonly Instance[];
   private readonly binds: BindMounts;
   private readonly ignored: readonly string[];
+  private readonly rolling: readonly string[];
 
   /** `images`: by service. @throws ImageError */
   constructor(settings: ComposeSettings, images: Readonly<Record<string, ListedImage>>) {
     const path = resolve(settings.file[0]!);
     this.file = composeFileOf(settings);
+    this.rolling = settings.rolling ?? [];
     this.secrets = [...this.file.secrets];
     this.publicNames = publicNamesOf(this.file.project.services);
     this.instances = instancesOf(this.file.project);
@@ -96,8 +98,21 @@ export class Composition implements Platform {
       ),
       isReplacedAtStop: false,
       addressPool: addressPoolOf(spec),
+      ...(!this.rolling.includes(spec.name) && this.deploymentOf(spec)),
     });
     return new Map([...this.specs].map(([node, spec]) => [node, traitsOf(spec)]));
+  }
+
+  /** What Compose stops together with this container. A container with test commands is part of the test, and runs on. */
+  private deploymentOf({ name }: ServiceSpec): Pick<ContainerTraits, "stopsWithReplicas" | "dependents" | "isHealthAwaited"> {
+    const dependents = [...this.specs.values()].filter(
+      (one) => one.service.depends_on[name]?.restart === true && !one.hasCommands,
+    );
+    return {
+      stopsWithReplicas: true,
+      dependents: dependents.map(({ node }) => node),
+      isHealthAwaited: dependents.some(({ service }) => service.depends_on[name]!.condition === "service_healthy"),
+    };
   }
 
   initialFiles(): ReturnType<Platform["initialFiles"]> {

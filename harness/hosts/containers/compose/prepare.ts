@@ -19,6 +19,7 @@ import { containerRole, type PreparedContainers, portableImages } from "../commo
 import { Composition, composeFileOf } from "./composition.ts";
 import { kindsOf } from "./exclusions.ts";
 import { reportServices } from "./inputs.ts";
+import { restartPolicyWarnings } from "./restart-policy.ts";
 
 function checkServices(where: string, names: readonly string[], { services }: Project): void {
   const unknown = names.find((name) => !Object.hasOwn(services, name));
@@ -69,6 +70,7 @@ function notesOf({ project, unset }: ComposeFile, { ignore = [] }: ComposeSettin
   if (limits.length > 0) notes.push(notTested(`limits of resources (${limits.join(", ")}), which are not simulated`));
   if (inert.length > 0) notes.push(notTested(`settings that have no effect in the simulation (${inert.join(", ")})`));
   if (ignore.length > 0) notes.push(notTested(`what \`compose.ignore\` lists: ${ignore.join(", ")}`));
+  for (const [name, service] of Object.entries(project.services)) notes.push(...restartPolicyWarnings(name, service));
   if (networks.size > 1)
     notes.push(notTested("the separation of networks, which only affects names: every service can reach every address"));
   return notes;
@@ -101,6 +103,7 @@ export async function prepareCompose(
   try {
     if (file.missing !== undefined) return skipped(`${settings.file[0]}: ${file.missing}`);
     checkServices("`unharmed`", settings.unharmed ?? [], project);
+    checkServices("`rolling`", settings.rolling ?? [], project);
     if (archives === undefined) return { roles: rolesOf(project, app.roles, []), notes: [] };
     const { usedImages, ...found } = await portableImages(wantedImagesOf(project), archives, mask);
     const images = Object.fromEntries(Object.keys(project.services).map((name, i) => [name, found.images[i]!]));

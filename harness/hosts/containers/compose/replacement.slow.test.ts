@@ -3,7 +3,7 @@
 import { expect, it } from "vitest";
 import { composeProject, report, script } from "../common/testing/compose-project.ts";
 
-const { describe, seedquake, write } = composeProject();
+const { describe, read, seedquake, textOf, write } = composeProject();
 
 /** It responds with the words that this command prints. */
 const serve = (command: string): string => `nc -ll -p 80 -e sh -c '${command}' & wait`;
@@ -98,4 +98,24 @@ it("does not name a container on the host's network after its id", async () => {
   const a = script(`sleep 1; ${report("named $(hostname)")}`, { network_mode: "host", volumes: ["/data"] });
   describe({ services: { a } }, { supports: ["recreation"] });
   expect((await seedquake()).said).toContain('"named a"');
+});
+
+it("starts a dependent only after the new container, even if the faults end while the old one stops", async () => {
+  const b = script(`trap 'sleep 5; exit' TERM; ${serve("hostname -i")}`);
+  const c = script(`trap exit TERM; until b=$(nc b 80); do sleep 1; done; echo $b > /b; ${serve("cat /b")}`, {
+    depends_on: { b: { condition: "service_started", restart: true } },
+  });
+  const a = script(`sleep 20; if [ $(nc c 80) = $(nc b 80) ]; then ${report("current")}; else ${report("stale")}; fi`);
+  const fault = { recreate: "b", at: "3s", for: "1s" };
+  describe({ services: { a, b, c } }, { faults: [fault] });
+  const { said } = await seedquake();
+  expect(said).toContain('"current"');
+  const path = /replay (\S+counterexample\.yaml)/.exec(said)![1]!;
+  const saved = read(path);
+  write(path, saved.replace(/^heal: .*/m, "heal: 5s"));
+  expect((await seedquake(`replay ${path} --out healed`)).said).toContain('"current"');
+  expect(textOf("healed")).toContain("is stopped with its dependency b");
+  // Earlier releases wrote no dependents.
+  write(path, saved.replace(/, dependents: \[ ?c ?\]/, ""));
+  expect((await seedquake(`replay ${path} --out earlier`)).said).toContain('"stale"');
 });

@@ -33,6 +33,7 @@ import { type FirstStart, rehearseFirstStart } from "./first-start.ts";
 import { withContainerId } from "./host-names.ts";
 import { imageNodeOf, specOfImageNode } from "./image-role.ts";
 import { dockerDirectory } from "./names.ts";
+import { withDefaultCondition } from "./restart-policy.ts";
 import { isRepeated, plainSpecOf, type ServiceSpec } from "./spec.ts";
 
 type Fields = Partial<ComposeRole>;
@@ -183,7 +184,8 @@ export function loadServiceRole(app: BundledApp, role: HostedNativeRole): RoleHo
       const isPlain = ctx.legacy.plainContainers;
       // The name of the service is easier to read in logs, but it would still resolve after a recreation.
       const hasId = toleratesRecreation && !ctx.legacy.lastingHostNames;
-      const key = JSON.stringify([ctx.id, ctx.servers, ctx.epochMs, version, fromScenario, own, isPlain, hasId]);
+      const restartsAlways = ctx.legacy.defaultRestartCondition;
+      const key = JSON.stringify([ctx.id, ctx.servers, ctx.epochMs, version, fromScenario, own, isPlain, hasId, restartsAlways]);
       if (!nodes.has(key)) {
         const spec = own
           ? fromAppFile(host, () => specOfImageNode(own, role.image!))
@@ -191,7 +193,8 @@ export function loadServiceRole(app: BundledApp, role: HostedNativeRole): RoleHo
         if (spec === undefined) throw new CannotHostError(`${app.hosted.name} has no service for the node ${ctx.id}`);
         const named = hasId ? withContainerId(spec, 0) : spec;
         const base = isPlain ? plainSpecOf(named) : named;
-        const complete = { ...base, startup: withVariables(base.startup, fromScenario) };
+        const service = restartsAlways ? withDefaultCondition(base.service) : base.service;
+        const complete = { ...base, service, startup: withVariables(base.startup, fromScenario) };
         nodes.set(key, new ServiceNode(app, complete, fields, version, withEngineFiles(complete, node.host, isPlain)));
       }
       return nodes.get(key)!.releaseOn(ctx);

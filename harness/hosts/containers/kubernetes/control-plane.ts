@@ -39,7 +39,7 @@ export class ControlPlane implements ContainerRun {
     this.view = view;
     this.addressing = new ClusterNetwork(manifests, first, view);
     const isAvailable = (slot: PodSlot): boolean => slot.hasPod && (this.isAvailable(slot) || this.standsBy(slot));
-    this.controllers = new WorkloadControllers({ view, isAvailable }, this.slots);
+    this.controllers = new WorkloadControllers({ view, isAvailable, endpoints: this.addressing.endpoints }, this.slots);
     this.longestStartMs = usualStartMs + Math.max(0, ...manifests.workloads.map(probeDelayOf));
     for (const workload of manifests.workloads)
       for (const { node } of workload.pods) this.slots.set(node, new PodSlot(node, workload, this.addressing, view));

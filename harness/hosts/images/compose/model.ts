@@ -85,7 +85,7 @@ const service = keys(
     stop_signal: text,
     read_only: flag,
     healthcheck: keys({ test: texts, disable: flag, retries: number, ...times }).optional(),
-    depends_on: mapOf(keys({ condition, required: flag }, "restart")),
+    depends_on: mapOf(keys({ restart: flag, condition, required: flag })),
     hostname: text,
     domainname: text,
     container_name: text,

@@ -1,5 +1,6 @@
 /** Containers are recreated while clients work. A new one may take minutes to get ready, so the workload is spread over that time. */
 
+import { dependentsParam } from "../../../faults/servers/containers.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { usualGraceUs } from "../../../sim/model/fault-target.ts";
 import { stretched } from "../operations.ts";
@@ -35,7 +36,8 @@ function recreate(draft: Draft, nodes: readonly NodeId[], atUs: number, isCutOff
   const { app, chance } = draft;
   const node = nodes[0]!;
   const item = draft.items(({ recreatesNode }) => recreatesNode)[0]!;
-  draft.add({ item, params: { nodes } }, atUs, chance.between(1, maxDowntimeUs));
+  const params = { nodes, ...dependentsParam(nodes, (one) => draft.context.containers?.get(one)) };
+  draft.add({ item, params }, atUs, chance.between(1, maxDowntimeUs));
   if (!isCutOff || !app.meets.peers) return;
   // A second primary misleads only the clients that reach it.
   const cuts = draft.items(isCut).filter((cut) => Object(cut.item).clients === "keep");

@@ -210,7 +210,7 @@ function recreate(scene: Scene): void {
   const candidates = scene.members.filter((node) => scene.allows("recreate", node) && stage.isUp(node));
   if (candidates.length === 0) return;
   const node = chance.pick(candidates);
-  const end = scene.begin("recreate", orderlyStopOf(plan, node));
+  const end = scene.begin("recreate", orderlyStopOf(plan, "recreate", node));
   // A fault that is ended before its process has exited would not be repeated by the plan.
   const untilUs = stage.nowUs + 2 * (longestStopOf(plan, [node]) + exitPollUs);
   while (!stage.isDown(node) && !stage.isUp(node) && stage.nowUs < untilUs) scene.wait(exitPollUs);
@@ -274,7 +274,7 @@ function catchUp(scene: Scene, pickOutage: PickOutage): void {
   const word = scene.allows("recreate", victim) && chance.odds(50) ? "recreate" : stopWordOf(plan, victim);
   if (!scene.allows(word, victim) || !stage.isUp(victim) || chance.odds(50)) return;
   scene.wait(chance.between(1, plan.roundTripUs));
-  scene.begin(word, orderlyStopOf(plan, victim), 1);
+  scene.begin(word, orderlyStopOf(plan, word, victim), 1);
 }
 
 /** A second outage begins during the first, when the others are in the middle of their reaction. Then only the first server returns. */

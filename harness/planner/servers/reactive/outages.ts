@@ -49,7 +49,7 @@ export function crashesOf(scene: Scene, node: NodeId): string[] {
 export function crash(scene: Scene, word: string, node: NodeId): () => void {
   if (!scene.stage.isUp(node)) return () => {};
   // The platform starts the new container as soon as the old one has ended.
-  if (word === "recreate") return scene.begin(word, orderlyStopOf(scene.plan, node), 1);
+  if (word === "recreate") return scene.begin(word, orderlyStopOf(scene.plan, word, node), 1);
   const isOfSeveral = word === "kill" && (scene.plan.containers?.[node]?.names.length ?? 1) > 1;
   const container = isOfSeveral && scene.chance.odds(40) && { container: "any" };
   const resets = word === "power-cut" && scene.allows("disconnect");

@@ -1,6 +1,7 @@
 /** The orderly stops of a directed run. A container has its own grace period, and every such stop replaces a pod. */
 
 import type { Params } from "../../../faults/fault.ts";
+import { dependentsParam } from "../../../faults/servers/containers.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { usualGraceUs } from "../../../sim/model/fault-target.ts";
 import type { ReactivePlan } from "../../../worlds/scenario.ts";
@@ -22,9 +23,10 @@ export function stopWordOf(facts: Facts, node: NodeId): "terminate" | "recreate"
   return isPod(facts, node) ? "recreate" : "terminate";
 }
 
-/** The parameters of `terminate` or `recreate`. */
-export function orderlyStopOf({ containers }: Facts, node: NodeId): Params {
-  return containers === undefined ? { nodes: [node], graceUs: usualGraceUs } : { nodes: [node] };
+/** The parameters of `terminate` or `recreate`. `together`: the servers that get this fault at the same time. */
+export function orderlyStopOf({ containers }: Facts, word: string, node: NodeId, together: readonly NodeId[] = [node]): Params {
+  if (containers === undefined) return { nodes: [node], graceUs: usualGraceUs };
+  return { nodes: [node], ...(word === "recreate" && dependentsParam(together, (one) => containers[one])) };
 }
 
 /** How long the orderly stop of these servers takes at most, in µs. */

@@ -37,7 +37,11 @@ export class WorkloadControllers implements Controllers {
     const workloads = new Set(request.nodes.map((node) => this.slots.get(node)!.workload));
     if (workloads.size > 0) this.site.view.nodes.effect(request.id);
     const rollouts = [...workloads].flatMap((workload) => this.begin(workload, request) ?? []);
+    const { removalDelaysUs } = this.site.endpoints;
+    const delayed = request.serviceDelayUs === undefined ? [] : request.nodes;
+    for (const node of delayed) removalDelaysUs.set(node, request.serviceDelayUs!);
     return () => {
+      for (const node of delayed) removalDelaysUs.delete(node);
       for (const rollout of rollouts) if (this.active.delete(rollout)) rollout.stop();
     };
   }

@@ -4,12 +4,14 @@ import type { RolloutRequest } from "../../../../sim/servers/orchestrator.ts";
 import { remark } from "../../../machine/activity.ts";
 import type { RunView } from "../../common/platform.ts";
 import type { Strategy, Workload } from "../manifests/model.ts";
+import type { Endpoints } from "../network/endpoints.ts";
 import type { PodSlot } from "../pod-slot.ts";
 import { advance, type Replica } from "./strategies.ts";
 
 /** What a controller knows of its cluster. */
 export interface ControllerSite {
   readonly view: RunView;
+  readonly endpoints: Pick<Endpoints, "removalDelaysUs">;
   isAvailable(slot: PodSlot): boolean;
 }
 

@@ -1,6 +1,7 @@
 /** What the cluster's proxies and name server know about the pods. Changes reach them late. */
 
 import type { NodeId } from "../../../../protocol.ts";
+import { longestServiceDelayUs } from "../../../../sim/servers/orchestrator.ts";
 import type { RunView } from "../../common/platform.ts";
 import type { Service } from "../manifests/model.ts";
 
@@ -15,12 +16,14 @@ export interface Endpoint {
 /** How long a node may be silent before its pods count as not ready (`node-monitor-grace-period`), in µs. */
 const nodeGraceUs = 50_000_000;
 /** How long a change takes to arrive, in µs. The seed chooses one, and a run without faults has the first. */
-const delaysUs = [500_000, 100_000, 1_000_000, 2_000_000];
+const delaysUs = [500_000, 100_000, 1_000_000, longestServiceDelayUs];
 
 /** The key of a pod that runs beside its replacement. */
 const formerOf = (node: NodeId): string => `${node} (former)`;
 
 export class Endpoints {
+  /** By node: the delay of each change that takes its pod out of service, where a rollout has set one. In µs. */
+  readonly removalDelaysUs = new Map<NodeId, number>();
   private readonly view: Pick<RunView, "nowUs" | "draw" | "isCalm">;
   /** By pod, in the order of their times. */
   private readonly changes = new Map<NodeId, { readonly atUs: number; readonly endpoint: Endpoint | undefined }[]>();
@@ -30,10 +33,11 @@ export class Endpoints {
   }
 
   /** Undefined removes the pod. */
-  publish(node: NodeId, endpoint: Endpoint | undefined): void {
+  publish(node: NodeId, endpoint: Endpoint | undefined, key = node): void {
     const { view } = this;
-    const delayUs = delaysUs[view.isCalm() ? 0 : view.draw("delay of endpoints") % delaysUs.length]!;
-    this.add(node, view.nowUs() + delayUs, endpoint);
+    const usualUs = delaysUs[view.isCalm() ? 0 : view.draw("delay of endpoints") % delaysUs.length]!;
+    const isReady = endpoint?.isServing === true && !endpoint.isTerminating;
+    this.add(key, view.nowUs() + (isReady ? usualUs : (this.removalDelaysUs.get(node) ?? usualUs)), endpoint);
   }
 
   /** The node's pod becomes its former one, and keeps its endpoint. */
@@ -43,7 +47,7 @@ export class Endpoints {
   }
 
   publishFormer(node: NodeId, endpoint: Endpoint | undefined): void {
-    this.publish(formerOf(node), endpoint);
+    this.publish(node, endpoint, formerOf(node));
   }
 
   formerOf(node: NodeId): Endpoint | undefined {

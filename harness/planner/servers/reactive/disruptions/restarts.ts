@@ -1,8 +1,9 @@
 /** How the standard disruptions restart, recreate and roll out servers. */
 
 import type { Params } from "../../../../faults/fault.ts";
+import { dependentsParam } from "../../../../faults/servers/containers.ts";
 import type { NodeId } from "../../../../protocol.ts";
-import type { Controllers } from "../../../../sim/servers/orchestrator.ts";
+import { type Controllers, longestServiceDelayUs } from "../../../../sim/servers/orchestrator.ts";
 import { isPod, longestStopOf, orderlyStopOf, stopWordOf } from "../stops.ts";
 import { type Action, inapplicable, type Untested } from "./actions.ts";
 import type { DisruptionRun } from "./disruption-run.ts";
@@ -15,21 +16,51 @@ const allExcluded = inapplicable("every server is excluded from this fault");
 const isOrderly = (word: string): boolean => word === "terminate" || word === "recreate";
 
 /** An orderly stop is of one server. A power cut is the worst case, so that its row does not depend on luck. */
-function stopParams({ plan }: DisruptionRun, word: string, nodes: readonly NodeId[]): Params {
-  if (isOrderly(word)) return orderlyStopOf(plan, nodes[0]!);
+function stopParams({ plan }: DisruptionRun, word: string, nodes: readonly NodeId[], together = nodes): Params {
+  if (isOrderly(word)) return orderlyStopOf(plan, word, nodes[0]!, together);
   return { nodes, disk: "keep", ...(word === "power-cut" && { losesUnsynced: true }) };
 }
 
 /** Returns when the server has been started again. `onExit` is called when it is down. */
 export function restart(run: DisruptionRun, word: string, node: NodeId, onExit?: () => void): void {
+  restartTogether(run, word, [node], onExit);
+}
+
+/** All start again when the last has ended. Each has a fault of its own, whose time counts from its exit. */
+export function restartTogether(run: DisruptionRun, word: string, nodes: readonly NodeId[], onExit?: () => void): void {
   const { load, stage } = run;
-  const stopAvoiding = load.avoid(node);
-  const end = run.begin(word, stopParams(run, word, [node]));
-  awaitExit(run, () => stage.isDown(node), exitDeadlineOf(run, [node]));
+  const avoided = nodes.map((node) => load.avoid(node));
+  const ends = nodes.map((node) => run.begin(word, stopParams(run, word, [node], nodes)));
+  const dependents = word === "recreate" ? dependentsOf(run, nodes) : [];
+  // A dependent that has finished as a job has no process to stop, and stays up.
+  const hasExited = (): boolean =>
+    nodes.every((node) => stage.isDown(node)) && dependents.every((node) => stage.isDown(node) || stage.isUp(node));
+  awaitExit(run, hasExited, exitDeadlineOf(run, [...nodes, ...dependents]));
   onExit?.();
   load.writeUntil(() => false, run.endOfOutage(downUs.one));
-  end();
-  stopAvoiding();
+  for (const undo of [...ends, ...avoided]) undo();
+}
+
+function dependentsOf({ plan }: DisruptionRun, nodes: readonly NodeId[]): readonly NodeId[] {
+  return dependentsParam(nodes, (node) => plan.containers?.[node]).dependents ?? [];
+}
+
+/** After these containers have restarted, `docker compose restart` goes on with their dependents and theirs, in that order. */
+export function restartDependents(run: DisruptionRun, restarted: readonly NodeId[]): void {
+  const { load, stage, list, plan } = run;
+  const waiting = new Set(dependentsOf(run, restarted));
+  for (const node of waiting) for (const next of dependentsOf(run, [node])) waiting.add(next);
+  const isSatisfied = (node: NodeId): boolean =>
+    plan.containers?.[node]?.isHealthAwaited !== true || stage.orchestrator!.isReady(node);
+  for (let last = restarted; waiting.size > 0; ) {
+    // Compose gives up if a dependency stays unhealthy.
+    if (!load.writeUntil(() => last.every(isSatisfied), stage.nowUs + list.recoveryUs, pollUs)) return;
+    const later = [...waiting].flatMap((node) => dependentsOf(run, [node]));
+    const due = [...waiting].filter((node) => !later.includes(node));
+    for (const node of due) waiting.delete(node);
+    last = due.filter((node) => stage.hasFinished?.(node) !== true && run.permits("terminate", { nodes: [node] }));
+    if (last.length > 0) restartTogether(run, "terminate", last);
+  }
 }
 
 /** When these servers have surely ended if they are stopped now, in µs. A grace period may be 0. */
@@ -85,7 +116,9 @@ export function restartByHand(run: DisruptionRun, nodes: readonly NodeId[], word
 
 /** It has the effect of `kubectl rollout restart`. Returns whether the rollout was completed. */
 function rollOut({ load, stage, list, plan }: DisruptionRun, controllers: Controllers, nodes: readonly NodeId[]): boolean {
-  const params = { nodes, downUs: downUs.one, paceUs: 1_000, usesOwnGrace: true, isControlled: true };
+  // With a shorter delay, pods that end at once may drop no request by luck.
+  const delay = list.services && { serviceDelayUs: longestServiceDelayUs };
+  const params = { nodes, downUs: downUs.one, paceUs: 1_000, usesOwnGrace: true, isControlled: true, ...delay };
   // The platform chooses the length of this fault, so `DisruptionRun.begin` must not deduct it from an outage.
   const end = stage.begin({ id: plan.items["recreate"]!.id, fault: "rolling-restart", params });
   const minReadyUs = Math.max(...nodes.map((node) => plan.containers?.[node]?.minReadyUs ?? 0));
@@ -131,7 +164,7 @@ export function stopAll(run: DisruptionRun, word: string, targets?: readonly Nod
     return endedUs.get(node) ?? exitedUs;
   };
   let open = batches.map((nodes, i) => ({
-    end: run.begin(word, stopParams(run, word, nodes)),
+    end: run.begin(word, stopParams(run, word, nodes, servers)),
     dueUs: () => Math.max(...nodes.map(endOf), Math.min(latestUs, Math.max(...awaited[i]!.map(endOf)) + downUs.all)),
   }));
   const nextUs = (): number => Math.min(...open.map(({ dueUs }) => dueUs()));

@@ -22,7 +22,14 @@ const items = itemsOf("kill", "terminate", "recreate", "partition");
 function play(
   name: RowName,
   fails: (server: string, sinceUs: number) => boolean,
-  { spared = [] as string[], failureUs = 0, latencyUs = 0, staysUnready = false, losesOpen = false } = {},
+  {
+    spared = [] as string[],
+    failureUs = 0,
+    latencyUs = 0,
+    staysUnready = false,
+    losesOpen = false,
+    containers = undefined as unknown,
+  } = {},
 ) {
   const faults: { fault: string; params: Record<string, unknown>; toUs?: number }[] = [];
   const open = new Map<Parameters<StageListener["onReturn"]>[0], number>();
@@ -61,7 +68,7 @@ function play(
   } satisfies Stage;
   const times = { timeoutUs: 2 * second + latencyUs, beginsAtUs: 0, recoveryUs: 60 * second, restUs: second, lastRestUs: second };
   const disruptions = { ...times, runs: [[name]], index: 0, services, spared, leaders: "none", entries: fronts };
-  const plan = { seed: 1, servers: nodes, proxies: [], groups: [], items, disruptions } as unknown as ReactivePlan;
+  const plan = { seed: 1, servers: nodes, proxies: [], groups: [], items, disruptions, containers } as unknown as ReactivePlan;
   const facts = { clients: ["c1", "c2", "c3"], usesTcp: true, isRead: () => false, readsOfAll: () => [] };
   disruptionDirector(plan, facts)(stage, [{ id: "1", client: "c1", atUs: 0, op: { f: "request" } }]);
   const row = stage.findings.disruptions![0]!;
@@ -159,6 +166,20 @@ describe("a row", () => {
     const { row, faults } = play("web:recreate", () => false);
     expect(faults.map(({ fault, params }) => `${fault} ${params["nodes"]}`).sort()).toEqual(["recreate web-1", "recreate web-2"]);
     expect(row).toMatchObject({ resumption: { kind: "uninterrupted" }, requests: { failed: 0 } });
+  });
+
+  it.each([
+    ["web:restart", "web: all stop and start", ["terminate web-1", "terminate web-2", "terminate db"]],
+    ["web:recreate", "web: all are recreated", ["recreate web-1 db", "recreate web-2 db"]],
+  ] as const)("stops the replicas of Compose together in %s, and then counts from their return", (name, label, expected) => {
+    const web = { stopsWithReplicas: true, dependents: ["db"], longestStopUs: second };
+    const containers = { "web-1": web, "web-2": web, db: { longestStopUs: second } };
+    const { row, faults } = play(name, (_server, sinceUs) => sinceUs < 0, { containers });
+    expect(faults.map(({ fault, params }) => [fault, params["nodes"], params["dependents"] ?? []].flat().join(" "))).toEqual(
+      expected,
+    );
+    expect(faults[0]!.toUs).toBe(faults[1]!.toUs);
+    expect(row).toMatchObject({ label, requests: { failedAfterFault: 0 } });
   });
 
   it("claims no cut while a spared server still uses the service", () => {

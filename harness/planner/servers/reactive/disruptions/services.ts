@@ -9,7 +9,7 @@ import { linksBetween } from "../outages.ts";
 import { isPod, stopWordOf } from "../stops.ts";
 import { type Action, inapplicable, isExcluded, type RowDefinition, type Untested } from "./actions.ts";
 import type { DisruptionRun } from "./disruption-run.ts";
-import { restart, restartByHand, restartInTurn } from "./restarts.ts";
+import { restart, restartByHand, restartDependents, restartInTurn, restartTogether } from "./restarts.ts";
 
 /** The table of a service takes at most so many runs. */
 export const maxRuns = 5;
@@ -40,8 +40,10 @@ const hasReplicas = ({ nodes }: Service): boolean => nodes.length > 1;
 const hasPods = ({ nodes }: Service, plan: PlanFacts): boolean => isPod(plan, nodes[0]!);
 const isFront = ({ nodes }: Service, { fronts }: Stack): boolean => nodes.some((node) => fronts.includes(node));
 
+/** Whether a new or another replica serves while one stops. */
 function isRolled(service: Service, { containers }: PlanFacts): boolean {
-  return hasReplicas(service) || containers?.[service.nodes[0]!]?.hasSurge === true;
+  const { hasSurge = false, stopsWithReplicas = false } = containers?.[service.nodes[0]!] ?? {};
+  return hasSurge || (hasReplicas(service) && !stopsWithReplicas);
 }
 
 const serviceDisruptions: Readonly<Record<ServiceDisruptionName, ServiceDisruption>> = {
@@ -49,12 +51,15 @@ const serviceDisruptions: Readonly<Record<ServiceDisruptionName, ServiceDisrupti
     isListed: ({ nodes }, stack) => stopWordOf(stack, nodes[0]!) in stack.items,
     predicate(service, plan) {
       if (isRolled(service, plan)) return "rolling restart";
+      if (hasReplicas(service)) return "all stop and start";
       return hasPods(service, plan) ? "is recreated" : "stops and starts";
     },
     othersShouldServe: isRolled,
     play(run, service) {
       if (isRolled(service, run.plan)) return restartInTurn(run, service.nodes);
-      return restartOne(run, service, stopWordOf(run.plan, service.nodes[0]!));
+      const action = restartAll(run, service, stopWordOf(run.plan, service.nodes[0]!));
+      if ("servers" in action) restartDependents(run, service.nodes);
+      return action;
     },
   },
   kill: {
@@ -66,9 +71,15 @@ const serviceDisruptions: Readonly<Record<ServiceDisruptionName, ServiceDisrupti
   recreate: {
     // The restart of a pod has already replaced it.
     isListed: (service, stack) => "recreate" in stack.items && !hasPods(service, stack),
-    predicate: (service) => (hasReplicas(service) ? "each is recreated in turn" : "is recreated"),
-    othersShouldServe: hasReplicas,
-    play: (run, { nodes }) => findExcluded(run, "recreate", nodes) ?? restartByHand(run, nodes, "recreate"),
+    predicate(service, plan) {
+      if (isRolled(service, plan)) return "each is recreated in turn";
+      return hasReplicas(service) ? "all are recreated" : "is recreated";
+    },
+    othersShouldServe: isRolled,
+    play(run, service) {
+      if (!isRolled(service, run.plan)) return restartAll(run, service, "recreate");
+      return findExcluded(run, "recreate", service.nodes) ?? restartByHand(run, service.nodes, "recreate");
+    },
   },
   "cut-off": {
     isListed: (_service, { items, services }) => "partition" in items && services.length > 1,
@@ -111,6 +122,12 @@ export function serviceRowOf(plan: ReactivePlan, name: RowName): RowDefinition {
 function findExcluded(run: DisruptionRun, word: string, nodes: readonly NodeId[]): Untested | undefined {
   const excluded = nodes.find((node) => !run.allows(word, node));
   return excluded === undefined ? undefined : isExcluded(excluded);
+}
+
+function restartAll(run: DisruptionRun, { name, nodes }: Service, word: string): Action | Untested {
+  if (!nodes.every((node) => run.allows(word, node))) return isExcluded(name);
+  restartTogether(run, word, nodes);
+  return { servers: nodes };
 }
 
 /** It takes the busiest replica, because the others may be standbys. */

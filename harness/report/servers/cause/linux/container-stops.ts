@@ -14,9 +14,11 @@ export interface ContainerStop {
   readonly duration: string | undefined;
 }
 
-function faultOf(trace: Trace, { by }: Crash): string | undefined {
-  return trace.find((record): record is RecordOf<"fault"> => record.kind === "fault" && record.id === by)?.fault;
+function beginOf(trace: Trace, { by }: Crash): RecordOf<"fault"> | undefined {
+  return trace.find((record): record is RecordOf<"fault"> => record.kind === "fault" && record.id === by);
 }
+
+const faultOf = (trace: Trace, crash: Crash): string | undefined => beginOf(trace, crash)?.fault;
 
 /** The later records of its node, until a fault stops the whole node or, with `isAnyCrash`, any part of it. */
 function recordsAfter(trace: Trace, { n, node }: Crash, isAnyCrash: boolean): TraceRecord[] {
@@ -36,6 +38,10 @@ export function containerStopOf(trace: Trace, crash: Crash): ContainerStop | und
   const isOrderly = crash.how === "terminate";
   if (!isPod(trace, crash.node)) {
     if (fault !== "recreate") return undefined;
+    const { recreate, dependents = [] } = Object(beginOf(trace, crash)!.item);
+    const recreated = [recreate].flat();
+    if (dependents.includes(crash.node) && !recreated.includes(crash.node))
+      return { text: `is ${isOrderly ? "stopped" : "killed"} with its dependency ${recreated.join(", ")}`, duration: undefined };
     return {
       text: `is ${isOrderly ? "stopped" : "killed"} to be recreated`,
       duration: after("has a new container", replacement),
