@@ -27,7 +27,10 @@ const base = {
   zones: { east: ["n1", "n2"], west: ["n3"] },
 } as never as typeof loaded;
 const pod = { names: ["main", "n1"], longestStopUs: 1e6, hasVolume: true, isReplacedAtStop: true };
-const containers = new Map(base.servers.map(({ id }) => [id, pod]));
+/** The first two servers are from a compose file. */
+const containers = new Map(
+  base.servers.map(({ id }, i) => [id, i < 2 ? { ...pod, isReplacedAtStop: false } : { ...pod, rolloutPlace: i }]),
+);
 const machines = {
   ...simulated,
   runs: "app",
@@ -67,6 +70,8 @@ const values: Record<string, unknown[]> = {
     ["n2", "n1"],
   ],
   container: ["main", "any"],
+  dependents: [["n1"], ["n2"]],
+  "service-delay": ["1s", "2s"],
   lines: [["a.go:1"], ["a.go:2"]],
 };
 
@@ -98,7 +103,9 @@ function valuesOf(fault: Fault, key: string, { cluster }: System): unknown[] {
 function itemsOf(fault: Fault, system: System): Item[] {
   const { cluster } = system;
   const options = [{}, { [fault.word]: ["n1", "n2"] }, { disk: "wipe" }, { rollback: true }, { order: "hand-over" }];
-  const plain = options.map((more) => ({ [fault.word]: "any", ...more })).filter((item) => planOf(item, system, false));
+  const plain = [...options, { pace: "controller" }]
+    .map((more) => ({ [fault.word]: "any", ...more }))
+    .filter((item) => planOf(item, system, false));
   if (plain.length === 0) return [];
   const all = [...plain, ...fc.sample(items(fault, cluster), { numRuns: 4, seed: 7 })];
   const exact = all.map((item, seed) => fault.explicit(fc.sample(fault.draw(item, cluster), { numRuns: 1, seed })[0]!, cluster));

@@ -348,7 +348,7 @@ test("every key of a file", () => {
       1:6: app: expected one of all, piped, commit, hosted, talking, contained, found the text "./none.ts".
     compose
       3:1: compose: a scenario has either "compose" or "protocol", found both; an app has "compose" in its own file.
-      1:10: compose: expected the path of a compose file, a list of them, or a map with file, variables, profiles, services, unharmed, readable, install, ignore, found the number 3.
+      1:10: compose: expected the path of a compose file, a list of them, or a map with file, variables, profiles, services, unharmed, rolling, readable, install, ignore, found the number 3.
       1:28: compose.profile: unknown key; did you mean "profiles"?
     kubernetes
       1:1: compose: a scenario has either "compose" or "kubernetes", found both; an app has "compose" in its own file.
