@@ -58,6 +58,8 @@ export interface Campaign {
   readonly evidence?: ReadonlyMap<number | string, Evidence>;
   /** With a baseline: all that its failing runs violate. */
   readonly findings?: readonly Finding[];
+  /** With a baseline: the ids of the faults that had an effect once the failing runs went on. */
+  readonly laterEffects?: ReadonlySet<string>;
   readonly findingNotes?: readonly FindingNote[];
   /** With a baseline that has other seeds: set if those were run again, and have given exactly the recorded runs. */
   readonly isUnchanged?: true;
@@ -111,7 +113,7 @@ interface Remeasured {
 }
 
 /** The fields that say what a campaign has left untested. */
-export type Gaps = Pick<Campaign, "runs" | "unknown" | "unconfirmedStalls" | "shortfalls" | "operations">;
+export type Gaps = Pick<Campaign, "runs" | "unknown" | "unconfirmedStalls" | "shortfalls" | "operations" | "laterEffects">;
 
 /** The fields from which the notes are made. */
 export type Outcome = Pick<Campaign, "runs" | "valid" | "invalid" | "operations" | "effects" | "metrics" | "failures"> &

@@ -1,12 +1,22 @@
 /** A known failure does not hide that a scenario has become inconclusive. */
 
 import { expect, it } from "vitest";
+import type { Campaign } from "../campaign/campaign.ts";
 import { ThisThread } from "../campaign/executors/this-thread.ts";
 import { runInProcess } from "../campaign/in-process.ts";
 import { withRemeasured } from "../campaign/servers/findings/remeasure.ts";
+import { examineCampaign } from "../cli/run/baseline.ts";
 import type { Protocol } from "../protocol.ts";
 import { tiny } from "../run/testing/tiny.ts";
-import { baselineText, compareWithBaseline, figuresEntryOf, isKnown, readBaseline, updateBaseline } from "./baseline.ts";
+import {
+  type BaselineEntry,
+  baselineText,
+  compareWithBaseline,
+  figuresEntryOf,
+  isKnown,
+  readBaseline,
+  updateBaseline,
+} from "./baseline.ts";
 
 /** Its server is always too slow, and ignores the first requests of ten. */
 function run(ignored: number, baseSeed = 1) {
@@ -61,4 +71,26 @@ it.each(["reach: [a, b]", `faults: [${crashAfter("a")}, ${crashAfter("b")}]`])("
   const [one, none] = [reaching("b"), reaching()];
   expect(isKnown(one, updateBaseline([], [none]))).toBe(true);
   expect(isKnown(none, updateBaseline([], [one]))).toBe(false);
+});
+
+it("does not blame a fault whose turn only comes after the known violation", async () => {
+  async function examined(violatesAtMs: number, crashAt: string, entries: readonly BaselineEntry[]) {
+    const create: Protocol["create"] = (ctx) => ({
+      onMessage() {},
+      onRequest: (request) => ctx.reply(request, null),
+      onStart: () => ctx.setTimer("lead", violatesAtMs),
+      onTimer: () => ctx.fact("leader", { term: 1 }),
+    });
+    const { scenario, catalogue } = tiny(
+      { roles: [{ name: "server", default: 2, min: 2 }], create },
+      `invariants: [{ at-most-one: leader, per: term }]\nfaults: [{ crash: n1, ${crashAt}, back-after: 1ms }]\nruns: 2`,
+    );
+    const campaign = runInProcess(scenario, catalogue, {});
+    return examineCampaign(new ThisThread(catalogue), catalogue, campaign, entries, { updates: entries.length === 0 });
+  }
+  const entries = updateBaseline([], [await examined(22, "at: 21ms", [])]);
+  const gapsOf = (campaign: Campaign) => compareWithBaseline("known.json", [campaign], entries, false).newFigures?.get(campaign);
+  const later = await examined(20, "at: 21ms", entries);
+  expect([later.shortfalls?.[0]?.code, gapsOf(later)]).toEqual(["no-effect", undefined]);
+  expect(gapsOf(await examined(20, "after: { fact: none }", entries))).toMatchObject([{ check: "no-effect" }]);
 });

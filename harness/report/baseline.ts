@@ -3,7 +3,6 @@
 import type { Campaign, Failure } from "../campaign/campaign.ts";
 import { idOf } from "../campaign/failure-groups.ts";
 import { type FailureRate, failedRunsOf, hasFailureRates, isWorse } from "../campaign/failure-rates.ts";
-import { isEntryOf } from "../campaign/findings/attribution.ts";
 import { type BaselineStatus, type Evidence, type Match, matches, type Ruling } from "../campaign/findings/evidence.ts";
 import {
   compareGaps,
@@ -15,7 +14,10 @@ import {
   isUnjudged,
   knownFiguresOf,
   needsFigures,
+  seedsOf,
 } from "../campaign/findings/known-figures.ts";
+import { fixedExits, isEntryOf } from "../campaign/findings/known-seeds.ts";
+import { passedAt } from "../campaign/findings/recorded-seeds.ts";
 import { isExpected } from "../campaign/verdict.ts";
 import { causesOf, coversCause, findingIdOf, kindOf } from "../run/failure/violation-shape.ts";
 import { changesNote, describeSearch } from "../run/servers/failure/nearby.ts";
@@ -136,6 +138,7 @@ function covers(entry: BaselineEntry, found: CurrentEntry): boolean {
 
 /** Whether the known bug may still occur. It does beside another bug and behind one, and missing evidence shows no fix. */
 function mayRemain(entry: BaselineEntry, campaign: Campaign): boolean {
+  if (entry.seeds !== undefined && passedAt(entry.seeds, seedsOf(campaign))) return true;
   const current = findingsOf(campaign);
   const compared = current.flatMap((found) => matchOf(entry, found) ?? []);
   if (current.some((found) => covers(entry, found)) || compared.some((match) => match !== "gone")) return true;
@@ -288,6 +291,10 @@ function ratesOf(
   campaign: Campaign,
   entries: readonly BaselineEntry[],
 ): (Omit<WorseFailure, "before"> & Partial<WorseFailure>)[] {
+  const ofScenario = entries.filter(({ scenario }) => scenario === fullName(campaign.scenario));
+  // Runs that ended early, for a reason that is gone, could not show the other bugs.
+  const exits = campaign.findings === undefined ? [] : fixedExits(ofScenario, campaign.findings);
+  const endedEarly = exits.reduce((share, { failed = 0, runs = 1 }) => share + failed / runs, 0);
   const byCheck = new Map(failuresOf(campaign).map((found) => [found.check, found]));
   return [...byCheck.values()].flatMap((found) => {
     const { scenario, check } = found;
@@ -298,7 +305,8 @@ function ratesOf(
     // After a merge of two branches, entries may come from campaigns of different sizes.
     const runs = Math.min(...own.map((entry) => entry.runs!));
     const failed = Math.ceil(own.reduce((sum, entry) => sum + (entry.failed! * runs) / entry.runs!, 0));
-    return [{ scenario, check, now, before: { failed: Math.min(failed, runs), runs } }];
+    const complete = Math.min(runs, Math.max(failed, Math.round(runs * (1 - endedEarly))));
+    return [{ scenario, check, now, before: { failed: Math.min(failed, complete), runs: complete } }];
   });
 }
 
@@ -449,7 +457,7 @@ export function updateBaseline(entries: readonly BaselineEntry[], campaigns: rea
       const note = entries.find((entry) => isSame(entry) && entry.note !== undefined)?.note;
       const { example, seeds, failed } = evidence ?? {};
       const rate = rateOf(campaign, own);
-      const counted = rate && failed !== undefined ? { ...rate, failed: Math.min(Math.max(1, failed), rate.runs) } : rate;
+      const counted = rate && seeds && failed !== undefined ? { failed: Math.max(1, failed), runs: seeds.runs } : rate;
       return { ...own, ...counted, ...(note !== undefined && { note }), ...(seeds && { seeds }), ...(example && { example }) };
     }),
   );

@@ -3,6 +3,7 @@
  * been found, until it shows no other.
  */
 
+import { itemOf } from "../../planner/common/groups.ts";
 import { symptomOf } from "../../run/failure/symptom.ts";
 import { isUnfinished } from "../../run/failure/unfinished.ts";
 import { kindOf } from "../../run/failure/violation-shape.ts";
@@ -15,7 +16,7 @@ import type { Campaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
 import { isExpected } from "../expectation.ts";
 import { runBatch } from "../unfinished-runs.ts";
-import type { Finding, Occurrence } from "./evidence.ts";
+import type { Finding, Occurrence, Sample } from "./evidence.ts";
 import { seedsOf } from "./known-figures.ts";
 
 /** So many seeds are run at a time, which bounds the memory for their results. */
@@ -39,14 +40,37 @@ export async function listFindings(
   executor: Executor,
   campaign: Campaign,
   likely: readonly FindingId[],
-): Promise<Finding[] | undefined> {
+): Promise<Sample | undefined> {
   const { scenario: own } = campaign;
   const violations = unexpectedFailures(campaign).map(({ violation }) => violation);
   const knownFindings = [...(own.knownFindings ?? []), ...likely];
   const runner = new SeedRunner(executor, withKnown({ ...own, knownFindings }, violations));
-  const findings = new FindingList(own);
   const settled = settledSeeds(campaign);
-  const seeds = failingSeeds(campaign, settled);
+  const findings = await addSeeds(new FindingList(own), runner, failingSeeds(campaign, settled), settled);
+  return findings && { ...seedsOf(campaign), findings, effective: runner.effective };
+}
+
+/** Runs the seeds after those of a sample, until it has `runs` of them. Returns undefined after an interrupt. */
+export async function extendSample(
+  executor: Executor,
+  scenario: Scenario,
+  sample: Sample,
+  runs: number,
+): Promise<Sample | undefined> {
+  const { baseSeed } = sample;
+  const violations = sample.findings.map(({ violation }) => violation);
+  const runner = new SeedRunner(executor, withKnown(scenario, violations));
+  const seeds = Array.from({ length: runs - sample.runs }, (_, i) => baseSeed + sample.runs + i);
+  const findings = await addSeeds(new FindingList(scenario, sample.findings), runner, seeds, new Map());
+  return findings && { baseSeed, runs, findings };
+}
+
+async function addSeeds(
+  findings: FindingList,
+  runner: SeedRunner,
+  seeds: readonly number[],
+  settled: ReadonlyMap<number, Violation>,
+): Promise<Finding[] | undefined> {
   for (let from = 0; from < seeds.length; from += windowSize) {
     const window = seeds.slice(from, from + windowSize);
     const runs = await runner.runToEnd(window.filter((seed) => !settled.has(seed)));
@@ -61,7 +85,7 @@ export async function listFindings(
 }
 
 /** The seeds that need no further run, with their violations: nothing can be judged after those, and a run may take very long. */
-function settledSeeds(campaign: Campaign): Map<number, Violation> {
+export function settledSeeds(campaign: Campaign): Map<number, Violation> {
   const settled = new Map<number, Violation>();
   for (const { seed, otherSeeds, violation, run } of unexpectedFailures(campaign)) {
     const own = [seed, ...otherSeeds];
@@ -87,6 +111,8 @@ function failingSeeds(campaign: Campaign, settled: ReadonlyMap<number, Violation
 }
 
 class SeedRunner {
+  /** The ids of the faults that have had an effect. */
+  readonly effective = new Set<string>();
   private readonly executor: Executor;
   /** It passes all findings so far. */
   private scenario: Scenario;
@@ -104,6 +130,8 @@ class SeedRunner {
       const runs = await Promise.all(pending.map((seed) => runSeed(executor, scenario, seed)));
       if (!runs.every((run) => run !== undefined)) return undefined;
       for (const run of runs) last.set(run.seed, run);
+      for (const [id, count] of runs.flatMap(({ effects }) => Object.entries(effects)))
+        if (count > 0) this.effective.add(id).add(itemOf(id));
       const stopped = runs.filter((run) => run.violation && !isUnfinished(run) && !isPassedBy(scenario, run.violation));
       this.scenario = withKnown(
         scenario,
@@ -124,8 +152,9 @@ class FindingList {
   private readonly scenario: Scenario;
   private readonly byKey = new Map<string, Finding & { readonly seeds: Map<number, Occurrence> }>();
 
-  constructor(scenario: Scenario) {
+  constructor(scenario: Scenario, earlier: readonly Finding[] = []) {
     this.scenario = scenario;
+    for (const finding of earlier) this.byKey.set(findingKey(finding.id), { ...finding, seeds: new Map(finding.seeds) });
   }
 
   get all(): Finding[] {

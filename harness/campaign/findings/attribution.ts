@@ -2,7 +2,6 @@
 
 import { couldSee, seedsAddedSince } from "../../compat/earlier-baselines.ts";
 import { circumstanceOf, isAfterLoss, isBeforeFaults } from "../../run/failure/symptom.ts";
-import { coversCause, exitCauseIn } from "../../run/failure/violation-shape.ts";
 import { countOf } from "../../text/count.ts";
 import type { Campaign, ExaminedCampaign, Failure } from "../campaign.ts";
 import { idOf } from "../failure-groups.ts";
@@ -17,10 +16,13 @@ import {
   type KnownBug,
   matches,
   type Ruling,
+  type Sample,
 } from "./evidence.ts";
-import { type FurtherFailures, followsKnown, isFailureOf } from "./further-failures.ts";
+import { type FurtherFailures, followsKnown, isFailureOf, isSameFinding } from "./further-failures.ts";
+import { ownSample } from "./further-seeds.ts";
 import { seedsOf } from "./known-figures.ts";
-import { type Doubt, occurrencesIn, SeedComparison } from "./recorded-seeds.ts";
+import { KnownSeeds } from "./known-seeds.ts";
+import { type Doubt, occurrencesIn, type SeedComparison } from "./recorded-seeds.ts";
 
 /** So many seeds of a scenario are shrunk to settle a doubt. A further one is inconclusive. */
 const maxShrunk = 6;
@@ -33,11 +35,6 @@ const maxAddedSeeds = 3;
 
 const advice = "replay it, and review the commit; if no bug was added, run --update-baseline";
 
-/** Whether an entry has the check, service and cause of a finding. */
-export function isEntryOf({ check, service, cause }: KnownBug, { kind, id }: Finding): boolean {
-  return check === kind && (service ?? id.service) === id.service && coversCause(cause, id.cause === undefined ? [] : [id.cause]);
-}
-
 export class Attribution {
   private readonly campaign: ExaminedCampaign;
   private readonly known: readonly KnownBug[];
@@ -48,26 +45,33 @@ export class Attribution {
   private readonly notes: FindingNote[] = [];
   /** The unlisted findings that have been reported. */
   private readonly unlisted: Finding[] = [];
-  /** Whether any finding has lost a seed. */
-  private readonly isShifted: boolean;
+  /** The campaign's own seeds, and all that have run. */
+  private readonly own: KnownSeeds;
+  private readonly all: KnownSeeds;
   private shrunk = 0;
 
-  constructor(campaign: ExaminedCampaign, known: readonly KnownBug[], further: FurtherFailures, comparer: Comparer) {
+  constructor(
+    campaign: ExaminedCampaign,
+    sample: Sample,
+    known: readonly KnownBug[],
+    further: FurtherFailures,
+    comparer: Comparer,
+  ) {
     this.campaign = campaign;
     this.known = known;
     this.further = further;
     this.comparer = comparer;
     this.failures = [...campaign.failures];
-    this.isShifted = campaign.findings.some((finding) => this.comparisonOf(finding, false)?.hasLostSeeds);
+    this.own = new KnownSeeds(known, ownSample(campaign));
+    this.all = new KnownSeeds(known, sample);
   }
 
   async result(): Promise<Pick<Campaign, "failures" | "evidence" | "findingNotes">> {
-    const { findings } = this.campaign;
     for (const failure of unexpectedFailures(this.campaign)) await this.report(failure);
-    const unlisted = findings.filter((finding) => this.entriesOf(finding).length === 0);
+    const { unlisted, sample } = this.all;
     this.unlisted.push(...unlisted.filter((finding) => this.isReported(finding)));
     for (const finding of unlisted) if (!this.isReported(finding)) await this.attributeUnlisted(finding);
-    for (const finding of findings) if (!unlisted.includes(finding)) await this.attributeListed(finding);
+    for (const finding of sample.findings) if (!unlisted.includes(finding)) await this.attributeListed(finding);
     if (!this.listsSeeds) await this.findAdded();
     return { failures: this.failures, evidence: this.evidence, findingNotes: this.notes };
   }
@@ -82,33 +86,31 @@ export class Attribution {
     return this.unlisted.length > 0 || [...this.evidence.values()].some(({ ruling }) => ruling !== undefined);
   }
 
-  private entriesOf(finding: Finding): KnownBug[] {
-    const all = this.known.filter((entry) => isEntryOf(entry, finding));
-    // An entry without a cause accepts any, but has the seeds of another finding.
-    const exact = all.filter(({ cause }) => exitCauseIn(cause) === finding.id.cause);
-    return exact.length > 0 ? exact : all;
-  }
-
   private isReported(finding: Finding): boolean {
     return this.campaign.failures.some((failure) => isFailureOf(failure, finding));
   }
 
-  /** Undefined if its entries have no seeds, or if the user has deleted a signature to accept every failure of the check. */
-  private comparisonOf(finding: Finding, isShifted = this.isShifted): SeedComparison | undefined {
-    const entries = this.entriesOf(finding);
-    if (entries.some(({ signature, example }) => signature === undefined && example !== undefined)) return undefined;
-    const records = entries.flatMap(({ seeds }) => seeds ?? []);
-    return records.length === 0 ? undefined : new SeedComparison(finding, records, seedsOf(this.campaign), isShifted);
+  /** The finding with only the campaign's own seeds. Undefined if only further seeds show it. */
+  private ownOf(finding: Finding): Finding | undefined {
+    return this.campaign.findings.find((one) => isSameFinding(one, finding));
+  }
+
+  /** Returns a doubt if all seeds that have run show this finding to be worse. */
+  private worseningOf(finding: Finding): Doubt | undefined {
+    // The user may have deleted the counts, to accept any rate.
+    if (hasFailureRates(this.campaign) && this.all.entriesOf(finding).some(({ runs }) => runs === undefined)) return undefined;
+    const comparison = this.all.comparisonOf(finding);
+    return comparison?.worseSeeds() ?? comparison?.addedSeeds();
   }
 
   /** Adds a failure to the result, with what the examples say about it. */
   private async report(failure: Failure, ruling?: Ruling): Promise<void> {
     const found = await this.comparer.compare(failure);
     const finding = this.campaign.findings.find((one) => isFailureOf(failure, one));
-    const seeds = finding && this.comparisonOf(finding);
+    const seeds = finding && this.own.comparisonOf(finding);
     for (const [example, match] of found) if (match === "stale" && seeds?.mostlyRepeats) found.set(example, "same-seeds");
     const isUnexplained = [...found.values()].every((match) => match === "gone" || match === "not-shrunk");
-    const [example] = finding === undefined ? [] : this.entriesOf(finding).flatMap((entry) => entry.example ?? []);
+    const [example] = finding === undefined ? [] : this.own.entriesOf(finding).flatMap((entry) => entry.example ?? []);
     if (isUnexplained && seeds?.isRepetition && example !== undefined) found.set(example, "same-runs");
     if (!this.failures.includes(failure)) this.failures.push(failure);
     this.evidence.set(idOf(failure), { matches: found, errors: this.comparer.errors, ...(ruling && { ruling }) });
@@ -123,13 +125,14 @@ export class Attribution {
     this.notes.push({ kind, seed, status, remark });
   }
 
-  /** No entry has this finding, and in each of its runs another one comes first. */
+  /** No entry has this finding, and it is the first violation of none of the campaign's own runs. */
   private async attributeUnlisted(finding: Finding): Promise<void> {
     const seeds = [...finding.seeds.keys()];
+    if (this.hasObjection && this.ownOf(finding) === undefined) return;
     // What always comes with a new finding would only repeat its report.
     if (seeds.every((seed) => this.unlisted.some((other) => other.seeds.has(seed)))) return;
-    const beside = this.campaign.findings.filter((other) => other !== finding && other.seeds.has(seeds[0]!));
-    const earlier = beside.filter((other) => this.entriesOf(other).length > 0).map(({ violation }) => violation);
+    const beside = this.all.sample.findings.filter((other) => other !== finding && other.seeds.has(seeds[0]!));
+    const earlier = beside.filter((other) => this.own.entriesOf(other).length > 0).map(({ violation }) => violation);
     const formats = this.known.flatMap(({ example }) => (example === undefined ? [] : Number(example.run["format"])));
     if (!this.listsSeeds && !couldSee(finding.violation, earlier, this.campaign.failures[0]!.run.story === "servers", formats)) {
       const remark =
@@ -153,10 +156,11 @@ export class Attribution {
   }
 
   /** Other seeds or other timing may show a further consequence of a bug that is recorded with several. */
-  private mayBeConsequence({ seeds }: Finding, beside: readonly Finding[]): boolean {
-    const failing = new Set(this.campaign.findings.flatMap((one) => [...one.seeds.keys()]));
-    if (seeds.size > Math.min(rare.seeds, rare.share * failing.size)) return false;
-    if (beside.every((other) => this.comparisonOf(other)?.isSteady === true)) return false;
+  private mayBeConsequence(finding: Finding, beside: readonly Finding[]): boolean {
+    const failing = new Set(this.all.sample.findings.flatMap(({ seeds }) => [...seeds.keys()]));
+    if ((this.ownOf(finding)?.seeds.size ?? 0) > rare.seeds || finding.seeds.size > rare.share * failing.size) return false;
+    if (this.worseningOf(finding) !== undefined) return false;
+    if (beside.every((other) => this.all.comparisonOf(other)?.isSteady === true)) return false;
     return beside.some((other) => this.breaksOtherChecks(other));
   }
 
@@ -164,35 +168,31 @@ export class Attribution {
   private breaksOtherChecks(finding: Finding): boolean {
     const seedsIn = (entries: readonly KnownBug[]) => occurrencesIn(entries.flatMap((entry) => entry.seeds ?? []));
     const ofOtherChecks = seedsIn(this.known.filter(({ check }) => check !== finding.kind));
-    return [...seedsIn(this.entriesOf(finding)).keys()].some((seed) => ofOtherChecks.has(seed));
+    return [...seedsIn(this.own.entriesOf(finding)).keys()].some((seed) => ofOtherChecks.has(seed));
   }
 
-  private async attributeListed(finding: Finding): Promise<void> {
-    if (!this.isReported(finding)) await this.checkExamples(finding);
-    const comparison = this.comparisonOf(finding);
+  /** All seeds count for whether it has got worse. Only the campaign's own are examined one by one. */
+  private async attributeListed(whole: Finding): Promise<void> {
+    const finding = this.ownOf(whole) ?? { ...whole, seeds: new Map() };
+    if (finding.seeds.size > 0 && !this.isReported(finding)) await this.checkExamples(finding);
+    const comparison = this.own.comparisonOf(finding);
     if (comparison === undefined) return;
-    // The user may have deleted the counts, to accept any rate.
-    const acceptsAnyRate = hasFailureRates(this.campaign) && this.entriesOf(finding).some(({ runs }) => runs === undefined);
-    const worse = acceptsAnyRate ? undefined : comparison.worseSeeds();
+    const worse = this.worseningOf(whole);
     const doubts = [...comparison.otherSymptoms(), ...(worse === undefined ? [] : [worse])];
     doubts.sort((a, b) => b.novelty - a.novelty);
     const firm = doubts.find(({ mayBeChance }) => !mayBeChance);
     if (firm !== undefined && !this.hasObjection) await this.object(firm, doubts, finding, comparison.symptoms);
     for (const doubt of doubts) if (!this.hasObjection) await this.settle(doubt, finding, comparison.symptoms);
     if (!this.hasObjection) await this.checkReplaced(finding, comparison);
-    const { before, now } = comparison.counts;
+    const { before, now } = this.all.comparisonOf(whole)!.counts;
     if (now > before && !this.hasObjection)
-      this.note(
-        finding,
-        "known",
-        `${now} of the recorded seeds violate it, and ${before} did; a shift of timing can explain that`,
-      );
+      this.note(whole, "known", `${now} of the recorded seeds violate it, and ${before} did; a shift of timing can explain that`);
   }
 
   /** A commit may fix the known bug, and add one with the same story. Other seeds then fail, although the timing is the same. */
   private async checkReplaced(finding: Finding, comparison: SeedComparison): Promise<void> {
     const doubt = comparison.replacedSeeds();
-    if (doubt === undefined || !(await this.comparer.passUnchanged(this.entriesOf(finding)))) return;
+    if (doubt === undefined || !(await this.comparer.passUnchanged(this.own.entriesOf(finding)))) return;
     const why = `${doubt.why}, and the known counterexample passes with no sign of other timing`;
     await this.reportInconclusive({ ...doubt, why }, finding, await this.shrink(doubt.seed, finding, comparison.symptoms));
   }
@@ -202,7 +202,7 @@ export class Attribution {
     // The counterexample of a consequence adds nothing to that of its cause.
     const standsAlone = ({ example }: KnownBug): boolean =>
       example !== undefined && (example.run["known-findings"] ?? example.run["known-assertions"]) === undefined;
-    const entries = this.entriesOf(finding);
+    const entries = this.own.entriesOf(finding);
     if (this.hasObjection || !entries.every(standsAlone) || (await this.comparer.recurs(entries))) return;
     const failure = await this.further.of(finding);
     if (failure !== undefined) await this.report(failure);
@@ -246,7 +246,8 @@ export class Attribution {
     // A bug that usually needs a fault may now and then do without.
     const calm = [...finding.seeds.values()].filter(({ symptom }) => isBeforeFaults(symptom));
     const isCalmer = 2 * calm.length > finding.seeds.size && !recorded.some(isBeforeFaults);
-    if (this.entriesOf(finding).some(({ example }) => example !== undefined)) return this.comparer.mayBeKnown(failure, isCalmer);
+    if (this.own.entriesOf(finding).some(({ example }) => example !== undefined))
+      return this.comparer.mayBeKnown(failure, isCalmer);
     // Without a counterexample there is no story to compare. Some seed must still fail in a recorded circumstance.
     const circumstances = recorded.map(circumstanceOf);
     return [...finding.seeds.values()].some((one) => circumstances.includes(circumstanceOf(one.symptom)));

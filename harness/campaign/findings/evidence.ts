@@ -66,6 +66,19 @@ export interface Finding {
   readonly seeds: ReadonlyMap<number, Occurrence>;
 }
 
+/** Consecutive seeds. */
+export interface SeedRange {
+  readonly baseSeed: number;
+  readonly runs: number;
+}
+
+/** All findings of a range of seeds. It has the campaign's own seeds, and may go on after them. */
+export interface Sample extends SeedRange {
+  readonly findings: readonly Finding[];
+  /** The ids of the faults that had an effect in the runs that went on after their findings. */
+  readonly effective?: ReadonlySet<string>;
+}
+
 /** "inconclusive": it is not shown to be known, and not shown to be new. */
 export type BaselineStatus = "new" | "inconclusive" | "known";
 

@@ -20,6 +20,9 @@ export function isFailureOf({ violation, scenario }: Pick<Failure, "violation" |
   return findingKey(findingIdOf(violation, scenario.servers)) === findingKey(id);
 }
 
+/** Whether both have the same check, service and cause. They may come from samples of different sizes. */
+export const isSameFinding = (one: Finding, other: Finding): boolean => findingKey(one.id) === findingKey(other.id);
+
 /** Whether the counterexample passes a known finding on its way to the violation. */
 export function followsKnown({ knownAssertions, knownFindings }: Pick<Scenario, "knownAssertions" | "knownFindings">): boolean {
   return (knownAssertions ?? knownFindings) !== undefined;
@@ -30,6 +33,7 @@ export class FurtherFailures {
   private readonly catalogue: Catalogue;
   private readonly campaign: ExaminedCampaign;
 
+  /** The `findings` of the campaign are those of all seeds that have run. */
   constructor(executor: Executor, catalogue: Catalogue, campaign: ExaminedCampaign) {
     this.executor = executor;
     this.catalogue = catalogue;
@@ -53,8 +57,9 @@ export class FurtherFailures {
     const { executor, catalogue, campaign } = this;
     const reported = campaign.failures.find((one) => one.seed === seed && isFailureOf(one, finding));
     if (reported !== undefined) return reported;
-    const others = campaign.findings.filter((one) => one !== finding).map(({ violation }) => violation);
-    const own = plainSymptom(finding.seeds.get(seed)!.symptom);
+    const isOwn = (one: Finding): boolean => isSameFinding(one, finding);
+    const others = campaign.findings.filter((one) => !isOwn(one)).map(({ violation }) => violation);
+    const own = plainSymptom(campaign.findings.find(isOwn)!.seeds.get(seed)!.symptom);
     const symptoms = [...new Set(avoided.map(plainSymptom))].filter((symptom) => symptom !== own);
     const knownFindings = [
       ...(campaign.scenario.knownFindings ?? []),
@@ -75,7 +80,7 @@ export class FurtherFailures {
     // Shrinking may have moved an exit to a service that has no finding.
     if (!isFailureOf(found, finding)) found = await shrinkFailure(executor, { ...task, budget: 0 }, catalogue);
     const isOwnSeed = run.known === undefined && !campaign.failures.some((one) => one.seed === seed);
-    const knownBefore = campaign.findings.filter(({ seeds }) => seeds.has(seed)).indexOf(finding) || campaign.findings.length;
+    const knownBefore = campaign.findings.filter(({ seeds }) => seeds.has(seed)).findIndex(isOwn) || campaign.findings.length;
     return {
       ...found,
       scenario: await this.withNeededKnown(found.scenario, found.run),

@@ -3,7 +3,8 @@
  *
  * 1. Each failing seed yields all its findings, with their symptoms: see all-findings.ts.
  * 2. The counterexample of each known bug must still fail, or else another bug has taken its place: see comparer.ts.
- * 3. The seeds of each finding are compared with the recorded ones: see recorded-seeds.ts. One that is in doubt is shrunk.
+ * 3. The seeds of each finding are compared with the recorded ones: see recorded-seeds.ts. If they are suspect, more of them run: see
+ *    further-seeds.ts. One that is still in doubt is shrunk.
  */
 
 import { causesOf, kindOf } from "../../run/failure/violation-shape.ts";
@@ -11,16 +12,16 @@ import type { NearbySearch } from "../../run/servers/failure/nearby.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { loadSavedRun, type Unusable } from "../../scenario/saved-runs.ts";
 import { type FindingId, findingIdOf } from "../../sim/model/finding-id.ts";
-import type { Campaign, ExaminedCampaign, Failure } from "../campaign.ts";
+import type { Campaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
 import { compareFailures, idOf } from "../failure-groups.ts";
 import { unlessHung } from "../unfinished-runs.ts";
 import { listFindings, unexpectedFailures } from "./all-findings.ts";
 import { Attribution } from "./attribution.ts";
 import { Comparer, unfinished } from "./comparer.ts";
-import type { Evidence, Example, KnownBug } from "./evidence.ts";
+import type { Evidence, Example, KnownBug, Sample } from "./evidence.ts";
 import { FurtherFailures, isFailureOf } from "./further-failures.ts";
-import { seedsOf } from "./known-figures.ts";
+import { sampleToCompare, sampleToRecord } from "./further-seeds.ts";
 import { recordSeeds } from "./recorded-seeds.ts";
 
 export type { KnownBug };
@@ -40,15 +41,17 @@ export async function withEvidence(
   const known = entries.filter(({ check, verdict }) => verdict === "violation" && check !== undefined);
   if (known.length === 0 && !records) return campaign;
   const likely = patternsOf(known.filter(({ seeds }) => seeds !== undefined));
-  const findings = await listFindings(executor, campaign, likely);
+  const own = await listFindings(executor, campaign, likely);
   // Without evidence, the signatures alone would decide.
-  if (findings === undefined) return { ...campaign, verdict: "interrupted" };
-  const examined = { ...campaign, findings };
-  const further = new FurtherFailures(executor, catalogue, examined);
+  if (own === undefined) return { ...campaign, verdict: "interrupted" };
+  const examined = { ...campaign, findings: own.findings, ...(own.effective && { laterEffects: own.effective }) };
+  const sample = await (records ? sampleToRecord : sampleToCompare)(executor, catalogue, examined, known);
+  if (sample === undefined) return { ...campaign, verdict: "interrupted" };
+  const further = new FurtherFailures(executor, catalogue, { ...campaign, findings: sample.findings });
   const comparer = new Comparer(executor, catalogue, examined, known);
   const result = records
-    ? await record(examined, further, comparer)
-    : await new Attribution(examined, known, further, comparer).result();
+    ? await record(examined, sample, further, comparer)
+    : await new Attribution(examined, sample, known, further, comparer).result();
   return { ...examined, ...result, failures: result.failures.toSorted(compareFailures) };
 }
 
@@ -61,12 +64,13 @@ export function patternsOf(entries: readonly KnownBug[]): FindingId[] {
 }
 
 async function record(
-  campaign: ExaminedCampaign,
+  campaign: Campaign,
+  sample: Sample,
   further: FurtherFailures,
   comparer: Comparer,
 ): Promise<Pick<Campaign, "failures" | "evidence">> {
   const failures = unexpectedFailures(campaign);
-  for (const finding of campaign.findings) {
+  for (const finding of sample.findings) {
     if (failures.some((failure) => isFailureOf(failure, finding))) continue;
     const failure = await further.of(finding);
     if (failure !== undefined) failures.push(failure);
@@ -77,7 +81,7 @@ async function record(
     const first = failures.find((other) => entryKeyOf(other) === entryKeyOf(failure))!;
     const example = evidence.get(idOf(first))?.example ?? (await comparer.exampleOf(failure));
     if (example !== undefined) matches.set(example, "same");
-    evidence.set(idOf(failure), { matches, errors: comparer.errors, example, ...seedsOfEntry(failure, failures, campaign) });
+    evidence.set(idOf(failure), { matches, errors: comparer.errors, example, ...seedsOfEntry(failure, failures, sample) });
   }
   return { failures: [...new Set([...campaign.failures, ...failures])], evidence };
 }
@@ -88,8 +92,8 @@ function entryKeyOf({ signature, shrinkRuns, violation, scenario }: Failure): st
 }
 
 /** Each symptom of a finding belongs to the entry that has its first seed, or else to the first entry. */
-function seedsOfEntry(failure: Failure, all: readonly Failure[], campaign: ExaminedCampaign): Pick<Evidence, "seeds" | "failed"> {
-  const finding = campaign.findings.find((one) => isFailureOf(failure, one));
+function seedsOfEntry(failure: Failure, all: readonly Failure[], sample: Sample): Pick<Evidence, "seeds" | "failed"> {
+  const finding = sample.findings.find((one) => isFailureOf(failure, one));
   if (finding === undefined) return {};
   const rivals = all.filter((one) => isFailureOf(one, finding));
   const owners = new Map<string, string>();
@@ -99,7 +103,7 @@ function seedsOfEntry(failure: Failure, all: readonly Failure[], campaign: Exami
   }
   const symptoms = [...owners].flatMap(([symptom, key]) => (key === entryKeyOf(failure) ? symptom : []));
   const failed = [...finding.seeds.values()].filter(({ symptom }) => symptoms.includes(symptom)).length;
-  return { seeds: recordSeeds(finding, symptoms, seedsOf(campaign)), failed };
+  return { seeds: recordSeeds(finding, symptoms, sample), failed };
 }
 
 /** Adds `searches`. A rebuilt executable gives every seed another run, so a known bug may be missing from a campaign by chance. */

@@ -49,7 +49,10 @@ export function widerGaps(campaign: Gaps, known: KnownGaps): Gap[] {
   const gaps: Gap[] = [];
   if (judged(now) < (known.unjudged ? judged(known) / 2 : 1)) gaps.push(unjudgedGap(now, known));
   for (const { code, reason, subjects = [] } of campaign.shortfalls ?? []) {
-    const added = subjects.filter((one) => !known.shortfalls?.includes(keyOf(code, one)));
+    // A known violation may have ended the runs before a fault had its turn.
+    const open = subjects.filter((one) => code !== "no-effect" || !campaign.laterEffects?.has(one));
+    if (subjects.length > 0 && open.length === 0) continue;
+    const added = open.filter((one) => !known.shortfalls?.includes(keyOf(code, one)));
     if (!known.shortfalls?.includes(code)) gaps.push({ check: code, sentence: reason });
     else if (added.length > 0) gaps.push({ check: code, sentence: `${code} now also applies to "${added.join('" and "')}"` });
   }

@@ -19,18 +19,21 @@ const retimed = () => 1_100;
 it("judges the examples of the CI guide", () => {
   expect(compare(finding(seeds(11, 22), retimed)).worseSeeds()).toBeUndefined();
   expect(compare(finding(seeds(1, 29), retimed)).worseSeeds()).toMatchObject({ seed: 21, mayBeChance: false });
-  expect(compare(finding(seeds(1, 21))).worseSeeds()).toMatchObject({ seed: 21 });
-  expect(compare(finding(seeds(1, 21), retimed)).worseSeeds()).toBeUndefined();
+  expect(compare(finding(seeds(1, 21))).addedSeeds()).toMatchObject({ seed: 21 });
+  const oneMore = compare(finding(seeds(1, 21), retimed));
+  expect([oneMore.worseSeeds(), oneMore.addedSeeds(), oneMore.isSuspect]).toEqual([undefined, undefined, false]);
+  const fourMore = compare(finding(seeds(1, 24), retimed));
+  expect([fourMore.worseSeeds(), fourMore.isSuspect]).toEqual([undefined, true]);
 });
 
 it("blames timing for one more seed if another finding has lost one", () => {
-  expect(new SeedComparison(finding(seeds(1, 21)), [recorded], range, true).worseSeeds()).toBeUndefined();
+  expect(new SeedComparison(finding(seeds(1, 21)), [recorded], range, { isShifted: true }).addedSeeds()).toBeUndefined();
 });
 
 it("lets no delayed seed excuse one that used to pass, while the timing is steady", () => {
   const delayed = (seed: number) => (seed === 1 ? 5_000 : 1_000);
-  expect(compare(finding(seeds(1, 21), delayed)).worseSeeds()).toMatchObject({ seed: 21, mayBeChance: false });
-  expect(compare(finding(seeds(1, 20), delayed)).worseSeeds()).toBeUndefined();
+  expect(compare(finding(seeds(1, 21), delayed)).addedSeeds()).toMatchObject({ seed: 21, mayBeChance: false });
+  expect(compare(finding(seeds(1, 20), delayed)).addedSeeds()).toBeUndefined();
 });
 
 it("doubts other seeds only if most of the recorded ones pass", () => {
@@ -39,10 +42,27 @@ it("doubts other seeds only if most of the recorded ones pass", () => {
 });
 
 it("sees a second bug that only makes the same seeds fail earlier", () => {
-  expect(compare(finding(seeds(1, 20), (seed) => (seed >= 7 && seed <= 9 ? 300 : 1_000))).worseSeeds()).toMatchObject({
+  expect(compare(finding(seeds(1, 20), (seed) => (seed >= 7 && seed <= 9 ? 300 : 1_000))).addedSeeds()).toMatchObject({
     seed: 7,
   });
-  expect(compare(finding(seeds(1, 20), () => 900)).worseSeeds()).toBeUndefined();
+  expect(compare(finding(seeds(1, 20), () => 900)).addedSeeds()).toBeUndefined();
+});
+
+it("sees a symptom that has got worse while the whole check has not", () => {
+  const mixed = (lost: number) => (seed: number) => (seed <= lost ? "read after write" : "read after read");
+  const record = recordSeeds(finding(seeds(1, 20), undefined, mixed(2)), ["read after write", "read after read"], range);
+  const doubtOf = (lost: number) => new SeedComparison(finding(seeds(1, 20), retimed, mixed(lost)), [record], range).worseSeeds();
+  expect(doubtOf(5)).toBeUndefined();
+  expect(doubtOf(12)).toMatchObject({
+    seed: 3,
+    why: expect.stringContaining('its symptom "read after write" has got worse in 10'),
+  });
+});
+
+it("ignores the seeds whose recorded runs ended early", () => {
+  const now = finding(seeds(1, 40), retimed);
+  expect(new SeedComparison(now, [recorded], range).worseSeeds()).toBeDefined();
+  expect(new SeedComparison(now, [recorded], range, { ignored: new Set(seeds(21, 20)) }).worseSeeds()).toBeUndefined();
 });
 
 it("compares only the seeds that both campaigns have run", () => {
@@ -54,7 +74,7 @@ it("leaves another symptom to chance only if it is rare and the timing has chang
   const doubtsOf = (lost: number, timeOf?: () => number) =>
     compare(finding(seeds(1, 20), timeOf, (seed) => (seed <= lost ? "read after write" : "read after read"))).otherSymptoms();
   expect(doubtsOf(0)).toEqual([]);
-  expect([doubtsOf(2, retimed), doubtsOf(2), doubtsOf(8, retimed)].map(([doubt]) => doubt!.mayBeChance)).toEqual([
+  expect([doubtsOf(2, retimed), doubtsOf(2), doubtsOf(9, retimed)].map(([doubt]) => doubt!.mayBeChance)).toEqual([
     true,
     false,
     false,

@@ -6,20 +6,16 @@
 import { circumstanceOf, plainSymptom, shapeInSymptom } from "../../run/failure/symptom.ts";
 import { countOf } from "../../text/count.ts";
 import { fisherPValue } from "../failure-rates.ts";
-import type { Finding, Occurrence, RecordedSeeds } from "./evidence.ts";
-
-/** Consecutive seeds. */
-export interface SeedRange {
-  readonly baseSeed: number;
-  readonly runs: number;
-}
+import type { Finding, Occurrence, RecordedSeeds, SeedRange } from "./evidence.ts";
 
 /** A longer list would make the baseline hard to read. */
 const maxListed = 200;
-/** Chance explains a difference unless its probability is below this. */
-const significance = 0.01;
+/** Chance explains a difference unless its probability is below this. It is low because a scenario has many comparisons. */
+const significance = 0.002;
+/** Further seeds may confirm a difference whose probability is below this. */
+const suspicion = 0.3;
 /** The seeds that have got worse must be more than this many times those that have got better. */
-const imbalance = 3;
+const imbalance = 2;
 /** A violation has come forward if it takes less than this share of its former time, and the reverse. */
 const earlierShare = 0.75;
 /** So many seeds must have come forward if no further one fails. */
@@ -50,6 +46,15 @@ export function occurrencesIn(records: readonly RecordedSeeds[]): Map<number, Oc
   return new Map(entries);
 }
 
+/** Whether all seeds of this range were recorded, and none of them failed. They then cannot show a fix. */
+export function passedAt(record: RecordedSeeds, { baseSeed, runs }: SeedRange): boolean {
+  const failing = [...occurrencesIn([record]).keys()];
+  const isRecorded = failing.length > 0 && baseSeed >= record.first && baseSeed + runs - 1 <= record.last;
+  return isRecorded && failing.every((seed) => seed < baseSeed || seed >= baseSeed + runs);
+}
+
+type Occurrences = ReadonlyMap<number, Occurrence>;
+
 /** A seed that its symptom does not attribute to a known bug. */
 export interface Doubt {
   readonly seed: number;
@@ -61,6 +66,20 @@ export interface Doubt {
   readonly mayBeChance: boolean;
 }
 
+/** Seeds that have got worse, and the probability that a harmless edit does as much. */
+interface Worsening {
+  readonly pValue: number;
+  readonly doubt: Doubt;
+}
+
+/** What the other findings of the campaign say. */
+interface Context {
+  /** Whether one of them `hasLostSeeds`. */
+  readonly isShifted?: boolean;
+  /** Seeds whose recorded runs ended too early to be compared. */
+  readonly ignored?: ReadonlySet<number>;
+}
+
 /** The seeds of one finding, then and now. */
 export class SeedComparison {
   private readonly finding: Finding;
@@ -68,16 +87,21 @@ export class SeedComparison {
   private readonly range: SeedRange;
   private readonly isShifted: boolean;
   /** These have only the seeds that both campaigns have run. */
-  private readonly before: ReadonlyMap<number, Occurrence>;
-  private readonly now: ReadonlyMap<number, Occurrence>;
+  private readonly before: Occurrences;
+  private readonly now: Occurrences;
 
-  /** `records` are those of all its entries, of which there is at least one. `isShifted`: another finding of the campaign `hasLostSeeds`. */
-  constructor(finding: Finding, records: readonly RecordedSeeds[], range: SeedRange, isShifted = false) {
+  /** There is at least one record. */
+  constructor(
+    finding: Finding,
+    records: readonly RecordedSeeds[],
+    range: SeedRange,
+    { isShifted = false, ignored }: Context = {},
+  ) {
     this.isShifted = isShifted;
     this.finding = finding;
     this.records = records;
     this.range = range;
-    const inBoth = (all: ReadonlyMap<number, Occurrence>) => new Map([...all].filter(([seed]) => this.isInBoth(seed)));
+    const inBoth = (all: Occurrences) => new Map([...all].filter(([seed]) => this.isInBoth(seed) && !ignored?.has(seed)));
     this.before = inBoth(occurrencesIn(records));
     this.now = inBoth(finding.seeds);
   }
@@ -139,21 +163,22 @@ export class SeedComparison {
     });
   }
 
-  /** Returns a doubt if the seeds have got worse, and neither chance nor a shift of timing explains that. */
+  /** Returns a doubt if the seeds have got worse, and chance does not explain that. */
   worseSeeds(): Doubt | undefined {
-    const [then, now] = [changesFrom(this.before, this.now), changesFrom(this.now, this.before)];
-    const isLopsided = (worse: number, better: number): boolean =>
-      worse > imbalance * better && signPValue(worse, better) < significance;
-    const [worse, better] = [now.only.length + now.earlier.length, then.only.length + then.earlier.length];
+    return this.worsenings().find(({ pValue }) => pValue < significance)?.doubt;
+  }
+
+  /** Returns a doubt if the seeds have got worse although the known failures are unchanged, so that no shift of timing explains it. */
+  addedSeeds(): Doubt | undefined {
+    const [better, worse] = [changesFrom(this.before, this.now), changesFrom(this.now, this.before)];
     // A second bug may also delay the known one in a seed, which excuses no seed that used to pass.
-    const isCaused = this.isSteady && (now.only.length > 0 || (better === 0 && now.earlier.length >= minEarlier));
-    if (!isCaused && !isLopsided(worse, better) && !isLopsided(now.only.length, then.only.length)) return undefined;
-    const changes = [
-      ...(now.only.length > 0 ? [`${countOf(now.only.length, "seed")} that did not violate it`] : []),
-      ...(now.earlier.length > 0 ? [`${countOf(now.earlier.length, "seed")} that violated it much later`] : []),
-    ];
-    const why = `it has got worse in ${changes.join(" and ")} when the baseline was recorded, and better in ${better}`;
-    return { seed: [...now.only, ...now.earlier][0]!, why, novelty: Number(now.only.length > 0), mayBeChance: false };
+    const isWorse = worse.only.length > 0 || (better.earlier.length === 0 && worse.earlier.length >= minEarlier);
+    return this.isSteady && isWorse ? doubtAbout("it", worse, better) : undefined;
+  }
+
+  /** Whether the seeds have got worse by enough that further ones may rule out chance. */
+  get isSuspect(): boolean {
+    return this.addedSeeds() !== undefined || this.worsenings().some(({ pValue }) => pValue < suspicion);
   }
 
   /** Returns a doubt if most recorded seeds now pass, and others fail. Only a shift of timing can explain that. */
@@ -162,6 +187,19 @@ export class SeedComparison {
     if (added.length === 0 || 2 * passing.length <= this.before.size) return undefined;
     const why = `${passing.length} of the ${countOf(this.before.size, "recorded seed")} no longer violate it, but this one now does`;
     return { seed: added[0]!, why, novelty: 1, mayBeChance: false };
+  }
+
+  /** A second bug may hide among the failures of the whole check, so each symptom and each circumstance is also compared by itself. */
+  private worsenings(): Worsening[] {
+    const symptoms = [...this.now.values()].map(({ symptom }) => symptom);
+    const parts = [plainSymptom, circumstanceOf].flatMap((partOf) =>
+      [...new Set(symptoms.map(partOf))].flatMap((part) => {
+        const withPart = (all: Occurrences) => new Map([...all].filter(([, { symptom }]) => partOf(symptom) === part));
+        const subject = `its symptom "${part.replace(/^ \| /, "")}"`;
+        return part === "" ? [] : worseningOf(subject, withPart(this.before), withPart(this.now));
+      }),
+    );
+    return [...worseningOf("it", this.before, this.now), ...parts];
   }
 
   private isInBoth(seed: number): boolean {
@@ -174,11 +212,32 @@ export class SeedComparison {
   }
 }
 
-/** The seeds that fail only in `one`, and those that fail much earlier there. */
-function changesFrom(
-  one: ReadonlyMap<number, Occurrence>,
-  other: ReadonlyMap<number, Occurrence>,
-): { readonly only: number[]; readonly earlier: number[] } {
+/** The seeds that fail only in one of two campaigns, and those that fail much earlier there. */
+interface Changes {
+  readonly only: readonly number[];
+  readonly earlier: readonly number[];
+}
+
+const sizeOf = ({ only, earlier }: Changes): number => only.length + earlier.length;
+
+/** Applies the sign test to the failing seeds, with and without their times. The result is empty unless far more have got worse. */
+function worseningOf(subject: string, before: Occurrences, now: Occurrences): Worsening[] {
+  const [better, worse] = [changesFrom(before, now), changesFrom(now, before)];
+  const pValueOf = (heads: number, tails: number): number => (heads > imbalance * tails ? signPValue(heads, tails) : 1);
+  const pValue = Math.min(pValueOf(worse.only.length, better.only.length), pValueOf(sizeOf(worse), sizeOf(better)));
+  return pValue < 1 ? [{ pValue, doubt: doubtAbout(subject, worse, better) }] : [];
+}
+
+function doubtAbout(subject: string, { only, earlier }: Changes, better: Changes): Doubt {
+  const changes = [
+    ...(only.length > 0 ? [`${countOf(only.length, "seed")} that did not show it`] : []),
+    ...(earlier.length > 0 ? [`${countOf(earlier.length, "seed")} that showed it much later`] : []),
+  ];
+  const why = `${subject} has got worse in ${changes.join(" and ")} when the baseline was recorded, and better in ${sizeOf(better)}`;
+  return { seed: [...only, ...earlier][0]!, why, novelty: Number(only.length > 0), mayBeChance: false };
+}
+
+function changesFrom(one: Occurrences, other: Occurrences): Changes {
   const seeds = [...one.keys()];
   const isEarlier = (seed: number): boolean =>
     (one.get(seed)!.atUs ?? Number.POSITIVE_INFINITY) < earlierShare * (other.get(seed)?.atUs ?? 0);

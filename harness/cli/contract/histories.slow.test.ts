@@ -71,8 +71,8 @@ const updateBaseline = command(
     const { status, text } = await run("--baseline known.json --update-baseline");
     expect(status, text).toBe(0);
     repository.commit("baseline");
-    // The variations of a regression may have recorded any bug.
-    model.baseline = { ...model.code, known: model.code.regressions.length > 0 ? model.code.bugs : model.shown("all") };
+    // The further seeds of a failing scenario, and the variations of a regression, may have recorded any bug.
+    model.baseline = { ...model.code, known: model.shown("all").length > 0 ? model.code.bugs : [] };
     model.lastFailed = undefined;
   },
 );

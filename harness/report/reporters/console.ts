@@ -185,7 +185,9 @@ function violationLines(campaign: Campaign, failure: Failure, reported: Reported
   const nth =
     failure.unconfirmed === true
       ? "found before the interrupt"
-      : `seed ${failure.seed}, run ${runsUntil(campaign, failure)} of ${campaign.runs}`;
+      : failure.seed >= campaign.baseSeed + campaign.runs && campaign.findings !== undefined
+        ? `seed ${failure.seed}, one of the baseline's further seeds`
+        : `seed ${failure.seed}, run ${runsUntil(campaign, failure)} of ${campaign.runs}`;
   const style = isExpectedFind(campaign) ? "bold" : "red";
   const inner = width - indent;
   return [

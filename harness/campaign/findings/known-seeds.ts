@@ -1,0 +1,70 @@
+/** Finds the entries of a baseline for each finding of a sample, and pairs the recorded seeds with the present ones. */
+
+import { coversCause, exitCauseIn } from "../../run/failure/violation-shape.ts";
+import type { Finding, KnownBug, RecordedSeeds, Sample } from "./evidence.ts";
+import { occurrencesIn, SeedComparison } from "./recorded-seeds.ts";
+
+/** Whether an entry has the check, service and cause of a finding. */
+export function isEntryOf({ check, service, cause }: KnownBug, { kind, id }: Finding): boolean {
+  return check === kind && (service ?? id.service) === id.service && coversCause(cause, id.cause === undefined ? [] : [id.cause]);
+}
+
+/** The entries for the end of a process that no longer occurs. It has hidden whatever else the recorded runs would have shown. */
+export function fixedExits<Entry extends KnownBug>(known: readonly Entry[], findings: readonly Finding[]): Entry[] {
+  return known.filter((entry) => entry.service !== undefined && !findings.some((finding) => isEntryOf(entry, finding)));
+}
+
+export class KnownSeeds {
+  readonly sample: Sample;
+  private readonly known: readonly KnownBug[];
+  private readonly endedEarly: ReadonlySet<number>;
+  /** Whether any finding has lost a seed. */
+  private readonly isShifted: boolean;
+
+  constructor(known: readonly KnownBug[], sample: Sample) {
+    this.known = known;
+    this.sample = sample;
+    this.endedEarly = new Set(occurrencesIn(fixedExits(known, sample.findings).flatMap(({ seeds }) => seeds ?? [])).keys());
+    this.isShifted = sample.findings.some((finding) => this.comparisonOf(finding, false)?.hasLostSeeds);
+  }
+
+  /** The findings that no entry has. */
+  get unlisted(): Finding[] {
+    return this.sample.findings.filter((finding) => this.entriesOf(finding).length === 0);
+  }
+
+  /** The number of seeds from the sample's first to the last recorded one. It is 0 if that first seed was not recorded. */
+  get recordedRuns(): number {
+    const { baseSeed } = this.sample;
+    return Math.max(0, ...this.records.map(({ first, last }) => (first <= baseSeed ? last - baseSeed + 1 : 0)));
+  }
+
+  entriesOf(finding: Finding): KnownBug[] {
+    const all = this.known.filter((entry) => isEntryOf(entry, finding));
+    // An entry without a cause accepts any, but has the seeds of another finding.
+    const exact = all.filter(({ cause }) => exitCauseIn(cause) === finding.id.cause);
+    return exact.length > 0 ? exact : all;
+  }
+
+  /**
+   * A finding without an entry is compared with recorded seeds that all pass. The result is undefined if its entries have no seeds, or if
+   * the user has deleted a signature to accept every failure of the check.
+   */
+  comparisonOf(finding: Finding, isShifted = this.isShifted): SeedComparison | undefined {
+    const entries = this.entriesOf(finding);
+    if (entries.some(({ signature, example }) => signature === undefined && example !== undefined)) return undefined;
+    const records = entries.length > 0 ? entries.flatMap(({ seeds }) => seeds ?? []) : this.passingRecords;
+    return records.length === 0
+      ? undefined
+      : new SeedComparison(finding, records, this.sample, { isShifted, ignored: this.endedEarly });
+  }
+
+  private get records(): RecordedSeeds[] {
+    return this.known.flatMap(({ seeds }) => seeds ?? []);
+  }
+
+  private get passingRecords(): RecordedSeeds[] {
+    const [longest] = this.records.toSorted((a, b) => b.last - a.last);
+    return longest === undefined ? [] : [{ ...longest, symptoms: {} }];
+  }
+}
