@@ -106,7 +106,8 @@ function faultAmounts({ faults }: Keys, catalogue: Catalogue): Amount[] {
 
 function otherAmounts(data: Keys, { protocols, workloads }: Catalogue): Amount[] {
   const protocol = protocols.find(({ name }) => name === data["protocol"]);
-  const [[serving, settings]] = Object.entries((data["workload"] ?? {}) as Keys) as [[string, unknown]];
+  // A scenario with `connect` need not name a workload.
+  const [serving = "", settings] = Object.entries((data["workload"] ?? {}) as Keys)[0] ?? [];
   const workload = workloads.find(({ name }) => name === serving);
   const options = (data["options"] ?? {}) as Keys;
   return [
