@@ -44,7 +44,10 @@ async function show(what: string, flags: ShowFlags): Promise<number> {
     return exit.asExpected;
   }
   const seed = scenario.explicit?.seed ?? flags.seed;
-  const plan = await new ThisThread(catalogue).submit({ kind: "plan", scenario, seed });
+  const executor = new ThisThread(catalogue);
+  let plan = await executor.submit({ kind: "plan", scenario, seed });
+  // A reactive search chooses its faults and operations during the run.
+  if (plan.reactive !== undefined) ({ plan } = await executor.submit({ kind: "trace", scenario, seed, seeksNearest: false }));
   const explicit = asExplicit(scenario, rootSeed(scenario, seed), plan, catalogue);
   process.stdout.write(writeExplicit(explicit, catalogue, [`${fullName(scenario)}, seed ${seed}`]));
   return exit.asExpected;
