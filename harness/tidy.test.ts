@@ -101,7 +101,7 @@ const knowServers: Readonly<Record<string, string>> = {
   check: "checkers/recording",
   faults: "index rolling-restart upgrade",
   alerts: "monitoring/monitor",
-  workloads: "index",
+  workloads: "index requests",
   worlds: `create-cluster final-requests last-reads purpose recording scenario schedule-faults settle simulation
     upgrades/rollouts world`,
   planner: "common/context strategies/long-outage variations",

@@ -57,5 +57,5 @@ export function codeOf({ family, check, code, data }: Violation): Code | undefin
 export function isFailure({ expect, limits }: Scenario, { verdict, search, writes }: Run): boolean {
   if (verdict === "invalid") return true;
   // The expected violation may be yet to come.
-  return expect.kind !== "violation" && exceedsLimit(limits, search?.disruptions ?? [], writes?.lost);
+  return expect.kind !== "violation" && exceedsLimit(limits, search?.disruptions ?? [], writes);
 }

@@ -138,7 +138,7 @@ export class CampaignTotals {
     this.addResponses(run);
     this.addEffectsAndGoals(run);
     this.figures.add(run.seed, run.figures);
-    this.figures.addDisruptions(run.seed, run.search?.disruptions ?? [], run.writes?.lost);
+    this.figures.addDisruptions(run.seed, run.search?.disruptions ?? [], run.writes);
     this.metrics.add(run);
     this.distinct.add(run.digest);
     this.addDigest(digestAt(run.seed, run.digest));

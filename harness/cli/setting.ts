@@ -12,7 +12,7 @@ import { responses } from "../check/servers/responses.ts";
 import type { Setting } from "../report/index.ts";
 import { recordOf, withStableCrashPoints } from "../run/failure/regression.ts";
 import { holders } from "../run/metrics/holders.ts";
-import { worldOf } from "../scenario/catalogue.ts";
+import { workloadOf, worldOf } from "../scenario/catalogue.ts";
 import { type Catalogue, type Scenario, writeExplicit } from "../scenario/index.ts";
 import { Secrets } from "../text/secrets.ts";
 import { checkersOf } from "../workloads/checkers.ts";
@@ -30,7 +30,8 @@ const widest = 120;
 function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): string | undefined {
   if (check === alertsCheck && scenario.observe !== undefined) return alertsDemand;
   const system = catalogue.protocols.find(({ name }) => name === scenario.protocol);
-  const workload = catalogue.workloads.find(({ name }) => name === scenario.workload.name);
+  const named = catalogue.workloads.find(({ name }) => name === scenario.workload.name);
+  const workload = scenario.roundTrip === undefined ? named : workloadOf(scenario, catalogue);
   const checkers = [
     ...(workload === undefined ? [] : [...checkersOf(workload), intactValues(workload)]),
     liveness(scenario.settleUs, 0),
@@ -57,8 +58,9 @@ export function setting(catalogue: Catalogue, outDir: string, failures: readonly
   const secrets = new Secrets(catalogue.protocols.flatMap((system) => worldOf(system).secrets ?? []));
   const maskOfSource = (line: string): string => (secrets.isEmpty ? line : secrets.mask(line));
   return {
-    words(name) {
-      const workload = catalogue.workloads.find((one) => one.name === name)!;
+    words(name, roundTrip) {
+      const named = catalogue.workloads.find((one) => one.name === name)!;
+      const workload = (roundTrip && named?.forRoundTrip?.(roundTrip)) ?? named;
       return workload && { ...workload, describe: describeWithMaintenance(workload) };
     },
     yaml: (scenario) => {

@@ -190,6 +190,8 @@ const lastFormatWith = {
   simultaneousStarts: 9,
   /** A compose file's `restart_policy` without a `condition` restarts after any exit. */
   defaultRestartCondition: 9,
+  /** Under the workload `jobs`, containers and HTTP services are judged as a store. */
+  jobsOfStores: 9,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

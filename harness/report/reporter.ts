@@ -39,7 +39,7 @@ export interface SourceLines {
 /** What a report needs to know beside the runs. */
 export interface Setting extends MissingPartSink {
   /** The words of the workload of this name. */
-  readonly words: (workload: string) => Words;
+  readonly words: (workload: string, roundTrip?: Scenario["roundTrip"]) => Words;
   /** An explicit scenario as the YAML that replays it. */
   readonly yaml: (scenario: Scenario) => string;
   /** What a check demands, in a sentence: for an invariant, its theorem. Undefined for a check that does not say. */
@@ -134,4 +134,12 @@ export interface RunFile {
   readonly name: string;
   /** `undefined` when there is nothing to write for this run (a counterexample of a run that was valid). */
   render(reported: ReportedRun, setting: Setting): string | undefined;
+}
+
+/** Returns the words for the operations of a scenario. */
+export function wordsOf(
+  { workload, roundTrip }: Pick<Scenario, "workload" | "roundTrip">,
+  { words }: Pick<Setting, "words">,
+): Words {
+  return words(workload.name, roundTrip);
 }

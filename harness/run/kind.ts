@@ -35,7 +35,7 @@ export interface Kind<Prepared> {
   /** Completes what the world gets for one run. It may make other runs first. */
   setUp(prepared: Prepared, plan: Plan, seed: number, options: WorldOptions): { setup: Setup; options: WorldOptions };
   /** Corrects a recording by comparing it with further runs. */
-  confirm(prepared: Prepared, seed: number, recording: PlayedRecording): PlayedRecording;
+  confirm(prepared: Prepared, seed: number, recording: PlayedRecording, plan: Plan): PlayedRecording;
 
   // Results
 

@@ -96,8 +96,8 @@ function forSeed(prepared: Prepared, seed: number, plan: Plan): Prepared {
 }
 
 function confirm(recorded: Recorded<Prepared>): Recorded<Prepared> {
-  const { prepared, seed, recording } = recorded;
-  return { ...recorded, recording: prepared.kind.confirm(prepared, seed, recording) };
+  const { prepared, seed, recording, plan } = recorded;
+  return { ...recorded, recording: prepared.kind.confirm(prepared, seed, recording, plan) };
 }
 
 /** Like `record`, for a run that confirms the result of another. */

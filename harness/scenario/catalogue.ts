@@ -36,6 +36,7 @@ export function worldOf({ world = simulated }: System): World {
 export function workloadOf(scenario: Pick<Scenario, "workload" | "old"> & Partial<Scenario>, catalogue: Catalogue): Workload {
   const { name } = scenario.workload;
   const workload = findOrThrow(catalogue.workloads, (one) => one.name === name, `workload ${name}`);
+  if (scenario.roundTrip !== undefined) return workload.forRoundTrip!(scenario.roundTrip);
   if (scenario.old !== undefined && hasUpgradeVariant(workload)) return workload.forUpgrades!;
   return workload === lease && hasConsecutiveTokens(scenario, catalogue) ? leaseWithConsecutiveTokens : workload;
 }

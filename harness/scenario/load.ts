@@ -48,7 +48,7 @@ import { compileEnvironment } from "./servers/environment.ts";
 import { withPlatformApp } from "./servers/platform-app.ts";
 import { compileArguments, readProgramKeys } from "./servers/program.ts";
 import { checkRecreation, untestedAddresses } from "./servers/recreation.ts";
-import { compileServices } from "./servers/services.ts";
+import { compileRoundTrip, compileServices, withServiceChecks } from "./servers/services.ts";
 import { readYaml, type Yaml } from "./text/yaml.ts";
 import { readTolerated, toleratedWord } from "./tolerated.ts";
 import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
@@ -271,7 +271,7 @@ function compile(
   const [serving, stated] = Object.entries(file.workload)[0]!;
   const options = { ...compileOptions(file.options, protocol, report), ...compileEnvironment(file.env, protocol, report) };
   const old = compileOld(file, protocol, options, catalogue, report);
-  const workload = workloadOf({ workload: { name: serving, settings: stated }, ...(old && { old }) }, catalogue);
+  const workload = workloadOfFile(file, protocol, old, catalogue);
   const world = worldOf(protocol);
   // Scenarios of Go servers were released with fixed keys, and their servers may rely on those.
   const hasServerDefaults = (world.executableRoles ?? []).length > 0 && !explicit;
@@ -325,7 +325,7 @@ function compile(
   const placed = { ...cluster, ...(zoned && { zones: zoned }), ...(observe && { observe }), ...(old && { old }) };
   const settleUs = file.settle === undefined ? usualSettleUs : parseDuration(file.settle)!;
   if (settleUs === 0) report(["settle"], "wrong-range", `expected a duration above 0, found ${file.settle}`);
-  const check = compileChecks(file, protocol, workload, catalogue, report);
+  const check = compileChecks(withServiceChecks(file, protocol, report), protocol, workload, catalogue, report);
   const oneLiners = compileInvariants(file, protocol, check, workload.script === undefined, report);
   const ownInvariants = oneLiners.map((shape) => invariant(shape));
   const mutant = mutantOf(file, protocol.mutants, report);
@@ -395,6 +395,11 @@ function compile(
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),
     line: variant.name === undefined ? lineOf(["protocol"]) : lineOfCase(variant.name, yaml),
   };
+}
+
+function workloadOfFile(file: ScenarioFile, system: System, old: Scenario["old"], catalogue: Catalogue): Workload {
+  const [name, settings] = Object.entries(file.workload)[0]!;
+  return workloadOf({ workload: { name, settings }, ...(old && { old }), ...compileRoundTrip(file, system) }, catalogue);
 }
 
 function knownOf(file: ScenarioFile): Pick<Scenario, "knownAssertions" | "knownFindings"> {

@@ -10,9 +10,8 @@ import type { Catalogue } from "./catalogue.ts";
 import { claim } from "./docs/claims.ts";
 import { argumentList, check, clients, count, doc, expect, network, nodes, planned, spare, zones } from "./fields.ts";
 import { caseKeys, type Key } from "./keys.ts";
-import { composeSchema, connectSchema, imagesSchema } from "./servers/compose.ts";
-import { kubernetesSchema } from "./servers/kubernetes.ts";
 import { old } from "./servers/old.ts";
+import { keysSchema } from "./servers/platform.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
 import { invariants, invariantsAlias } from "./values/invariants.ts";
 import { limits } from "./values/limits.ts";
@@ -148,10 +147,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "The app under test, instead of a protocol: the path of the file that defines it, relative to this file.",
       "./counter.app.ts",
     ).optional(),
-    compose: composeSchema.optional(),
-    kubernetes: kubernetesSchema.optional(),
-    images: imagesSchema.optional(),
-    connect: connectSchema.optional(),
+    ...keysSchema.shape,
     program: doc(
       z.string(),
       "A node that speaks Maelstrom's protocol, instead of a protocol: the path of the program, relative to this file. A folder with a Go main package, a WASI module (.wasm) and JavaScript run in the simulation. Any other executable file runs as real processes.",

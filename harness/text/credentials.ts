@@ -25,8 +25,11 @@ const places: readonly RegExp[] = [
   String.raw`^${name}\s+${value}\s*(?:$|[;#])`,
   String.raw`(?<!\S)--${name}(?=\s+${value})`,
   `<${name}>(?<bare>[^<]+)</`,
-  // A URL, and Go's connection string for MySQL.
+  // A URL.
   String.raw`://[^\s:/@]*:(?<bare>[^\s@/]+)@`,
+  // A long user without a password is a key, as in the DSN of Sentry.
+  String.raw`://(?<bare>[^\s:/@]{16,}):?@`,
+  // Go's connection string for MySQL.
   String.raw`:(?<bare>[^\s:@]+)@tcp\(`,
   // SQL.
   String.raw`\b(?:identified\s+(?:with\s+\w+\s+)?(?:by|as)|password)[\s(]+'(?<single>[^']+)'`,

@@ -97,3 +97,16 @@ it("restores a name that contains a secret, but no secret", () => {
   const names = ["my-warehouse", "warehouse"];
   expect(withNames(mask(text), names, mask)).toBe("my-warehouse-1 my-warehouse $DB my-$DB_PASS");
 });
+
+it("masks a password in the escapes of HTML, and a key that is the user of a URL", () => {
+  const { mask } = new Secrets([
+    { DB_PASSWORD: `Zq7&m<K'x"2/é`, DSN: "https://0f3a9c41d7e25b86@sentry.example/1", DB: "pg://postgres@db/a" },
+  ]);
+  const spellings = [
+    "Zq7&amp;m&lt;K&#39;x&quot;2/é",
+    "Zq7&#38;m&#x3C;K&#x27;x&#34;2&#x2F;&eacute;",
+    String.raw`Zq7\u0026m\u003cK'x\"2\/\u00e9`,
+  ];
+  for (const text of spellings) expect(mask(`<p>${text}</p>`)).toBe("<p>$DB_PASSWORD</p>");
+  expect(mask("sentry_key=0f3a9c41d7e25b86, user postgres")).toBe("sentry_key=$DSN, user postgres");
+});

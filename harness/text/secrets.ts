@@ -24,6 +24,8 @@ const shortestPart = 12;
 const shortestBeforeEllipsis = 6;
 
 const longestWhole = 4_000;
+/** A longer secret is sought only in its usual encodings, because its pattern would be too large. */
+const longestEscaped = 500;
 
 /** Reports are full of such numbers. Masking "1234 events" would show a reader who knows the count what the password is. */
 const isShortNumber = (text: string): boolean => text.length < shortest.usual && /^\d+$/.test(text);
@@ -63,6 +65,21 @@ const encodings: Readonly<Record<string, (text: string) => string>> = {
   ":base64-1": (text) => inBase64(text, 1),
   ":base64-2": (text) => inBase64(text, 2),
 };
+
+const namedEntities: Readonly<Record<string, string>> = { "&": "amp", "<": "lt", ">": "gt", '"': "quot", "'": "apos" };
+
+/** Libraries escape different characters, by name or by number, and some JSON encoders escape the same ones. So each has its alternatives. */
+function escapedPattern(secret: string): RegExp | undefined {
+  if (/^\w*$/.test(secret)) return undefined;
+  const source = secret.replace(/\W/gu, (character) => {
+    const code = character.codePointAt(0)!;
+    const hex = code.toString(16).replace(/[a-f]/g, (digit) => `[${digit}${digit.toUpperCase()}]`);
+    const name = namedEntities[character] ?? "[A-Za-z]{2,8}";
+    return `(?:&(?:amp;)?(?:#0*${code}|#[xX]0*${hex}|${name});|\\\\+u0*${hex}|\\\\*${inRegExp(character)})`;
+  });
+  return new RegExp(source, "g");
+}
+
 const reference = /\{\{secret:([^{}]+)\}\}/g;
 
 /** One way in which a secret can be written. `id` is unique, and begins with `name`. */
@@ -80,6 +97,7 @@ export class Secrets {
   private readonly pattern: RegExp;
   /** Each level of JSON within JSON adds backslashes, so these patterns accept any number of them. */
   private readonly escaped: readonly (readonly [pattern: RegExp, name: string])[];
+  private readonly inMarkup: Secrets["escaped"];
 
   /**
    * `isPublic`: whether reports show a value anyway, such as the name of a node. `names`: further words that readers may see, unless a variable
@@ -105,6 +123,11 @@ export class Secrets {
     this.escaped = [...this.spellings]
       .filter(([, { id }]) => id.endsWith(":json"))
       .map(([text, { name }]) => [new RegExp(text.split(/\\+/).map(inRegExp).join("\\\\+"), "g"), name]);
+    const plain = [...this.spellings].filter(([text, { id }]) => !id.includes(":") && text.length <= longestEscaped);
+    this.inMarkup = plain.flatMap(([text, { name }]) => {
+      const pattern = escapedPattern(text);
+      return pattern === undefined ? [] : [[pattern, name] as const];
+    });
     const shown = names.filter((name) => this.spellings.has(name) && !isCredential(name, files));
     if (shown.length > 0)
       Object.assign(this.mask, { forReaders: new Secrets(files, (value) => isPublic(value) || shown.includes(value)).mask });
@@ -122,6 +145,8 @@ export class Secrets {
         isShortNumber(found) && !isUsedAsSecret(all, at, found.length) ? found : `$${this.spellings.get(found)!.name}`,
       );
     for (const [pattern, name] of this.escaped) masked = masked.replace(pattern, () => `$${name}`);
+    if (/&#?\w+;|\\[u/]/.test(masked))
+      for (const [pattern, name] of this.inMarkup) masked = masked.replace(pattern, () => `$${name}`);
     if (masked.length < shortestBeforeEllipsis) return masked;
     for (const secret of this.ordered)
       if (!isShortNumber(secret)) masked = withoutParts(masked, secret, `$${this.spellings.get(secret)!.name}`);
@@ -177,6 +202,8 @@ function withPieces([part, secret]: readonly [string, string]): (readonly [strin
 /** The value itself, the password in a URL, and the lines of a PEM key, each with a suffix for its id. */
 function partsOf(name: string, value: string): (readonly [string, string])[] {
   const password = /^[a-z][\w+.-]*:\/\/[^:/@]*:(.{4,})@/.exec(value)?.[1];
+  // A user without a password is a key, as in the DSN of Sentry, unless it is as short as a name.
+  const user = /^[a-z][\w+.-]*:\/\/([^:/@]{16,}):?@/.exec(value)?.[1];
   const lines = value.includes("\n") ? value.split("\n") : [];
   if (/^(?:true|false|none|null)$/i.test(value)) return [];
   // Drivers hold the password without its escapes.
@@ -185,6 +212,7 @@ function partsOf(name: string, value: string): (readonly [string, string])[] {
     ...(password === undefined || decoded === password ? [] : [[".decoded-password", decoded] as const]),
     ...(value.length >= (namesSecret.test(name) ? shortest.ofSecret : shortest.usual) ? [["", value] as const] : []),
     ...(password === undefined ? [] : [[".password", password] as const]),
+    ...(user === undefined ? [] : [[".user", user] as const]),
     ...lines.flatMap((line, i) => (line.length >= shortestPart ? [[`.line${i + 1}`, line] as const] : [])),
   ];
 }

@@ -2,6 +2,7 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
+import { sessionsLast } from "../check/servers/sessions.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkRange, checkTimed, generateTimed, lengthMs, type Timed, timed, withinUs } from "./timed.ts";
@@ -42,6 +43,7 @@ export const requests: Workload<Settings> = {
     const arbitrary = fc.record({ cost, key: fc.integer({ min: 1, max: keys }) });
     return generateTimed(settings, clients, arbitrary, (_number, { cost, key }) => ({ f: "request", cost, key: `k${key}` }));
   },
+  checkers: [sessionsLast],
   probes: () => [{ f: "request", cost: 1 }],
   simpler: (op) => (op["cost"] === 1 ? [] : [{ ...op, cost: 1 }]),
   history: (op, result) => ({ f: op.f, value: result === undefined ? op["cost"] : result, ok: true }),

@@ -39,6 +39,19 @@ export interface RunSoFar {
 export interface LostWrites {
   readonly acknowledged: readonly string[];
   readonly lost: readonly string[];
+  /** In a round trip, these have come back more often than once. */
+  readonly repeated?: readonly string[];
+}
+
+/** How the values of a round trip are read: by an app's own `operate`, or by the HTTP client, in one list or each by itself. */
+export type RoundTripKind = "own" | "list" | "each-value";
+
+/** The requests with which a service is tested for lost work. Their numbers must be unique in a run. */
+export interface RoundTrip {
+  /** Returns a request of the steady load, which may be a write. */
+  requestOf(number: number): Op;
+  writeOf(number: number): Op;
+  readonly readsEachValue: boolean;
 }
 
 /** Reads a file as JSON data. `name` is what messages call it. @throws UserModuleError */
@@ -71,6 +84,9 @@ export interface Workload<Settings = unknown> {
   forServers?(settings: Settings, written: Partial<Settings>): Settings;
   /** The workload of the same name that takes its place in a scenario with `old`. Its check then replaces those of this one. */
   readonly forUpgrades?: Workload<Settings>;
+  /** Returns the workload of the same name that takes its place in the test of a service. That one has `roundTrip`. */
+  forRoundTrip?(kind: RoundTripKind): Workload<Settings>;
+  readonly roundTrip?: RoundTrip;
   /** The readers of the settings that name files of data. Only included workloads can have such settings. */
   readonly documents?: Readonly<Record<string, DocumentReader>>;
   /** Returns the credentials that results must not show. `documents` has the contents of those files, by their paths. */

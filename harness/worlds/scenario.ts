@@ -9,7 +9,7 @@ import type { DiskModelName } from "../sim/contract/write-order.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
 import type { FindingId } from "../sim/model/finding-id.ts";
 import type { RunInputs } from "../sim/servers/inputs.ts";
-import type { PlannedOperation } from "../workloads/workload.ts";
+import type { PlannedOperation, RoundTripKind } from "../workloads/workload.ts";
 import type { Service, ServiceTraffic, Silence } from "./servers/services.ts";
 
 /** A range of microseconds, both ends included; min = max for a single value. */
@@ -57,7 +57,8 @@ export type FigureName =
   | "writes-resume"
   | "lost-writes"
   | "requests-resume"
-  | "failed-requests";
+  | "failed-requests"
+  | "repeated-writes";
 
 /** An upper limit for one figure of a campaign. */
 export interface Limit {
@@ -182,6 +183,8 @@ export interface Scenario {
   readonly toleratesDamage?: true;
   /** It is set if the scenario tests a service by its responses, instead of a store by its data. */
   readonly services?: readonly Service[];
+  /** It is set if that test also looks for lost work. */
+  readonly roundTrip?: RoundTripKind;
   /** Set by `supports: [failover]`. */
   readonly toleratesFailover?: true;
   /** Set by `supports: [recreation]`. */

@@ -1,11 +1,20 @@
 /** Warns that a rolling restart has dropped requests, which violates no check. */
 
 import { type Disruption, judgedFailures, worstSample } from "../../check/servers/disruptions.ts";
+import { countOf } from "../../text/count.ts";
 import { cut, visible } from "../../text/data.ts";
 import { warning } from "../../text/notes.ts";
 import type { World } from "../../worlds/world.ts";
 
 const maxErrorLength = 100;
+
+function describeCuts(row: Disruption): string[] {
+  const resent = worstSample(row, ({ requests }) => requests?.resent)?.requests?.resent;
+  if (resent === undefined) return [];
+  const consequence =
+    "which succeeded only when sent again, as a POST would not be; check that it finishes open requests after its stop signal";
+  return [`the rolling restart of ${row.service} cut ${countOf(resent, "request")} on a kept connection, ${consequence}`];
+}
 
 /** Only what the manifests lack is named, since the requests do not show which pod has failed them. */
 function describeDrops(row: Disruption, containers: World["containers"]): string[] {
@@ -13,7 +22,8 @@ function describeDrops(row: Disruption, containers: World["containers"]): string
   if (row.resumption.kind === "never") return [];
   const { requests } = worstSample(row, judgedFailures) ?? {};
   const shouldServe = requests !== undefined && requests.failedAfterFault === undefined;
-  if (row.name !== `${row.service}:restart` || !shouldServe || requests.failed === 0) return [];
+  if (row.name !== `${row.service}:restart` || !shouldServe) return [];
+  if (requests.failed === 0) return describeCuts(row);
   const lacks = containers?.get(row.servers[0]!)?.lacksForRollout ?? [];
   const hint = lacks.length === 0 ? "" : `, perhaps because its pods have no ${lacks.join(" and no ")}`;
   const [commonest] = requests.errors ?? [];

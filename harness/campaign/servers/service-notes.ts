@@ -28,10 +28,10 @@ function describeUnreached(names: readonly string[], rows: readonly Disruption[]
 }
 
 /** Returns the notes of a pass. */
-export function serviceGaps({ services, faults }: Scenario, search: SearchFigures | undefined): string[] {
+export function serviceGaps({ services, faults, roundTrip }: Scenario, search: SearchFigures | undefined): string[] {
   if (services === undefined) return [];
   const { disruptions = [], sparedServices = [] } = search ?? {};
-  const notes = [notTested("lost writes, because the requests only show whether the service responds")];
+  const notes = roundTrip === undefined ? [notTested("lost work, because the scenario has no `write` and `read`")] : [];
   if (sparedServices.length > 0)
     notes.push(notTested(`disruptions of ${sparedServices.join(" or ")}, because faults spare each service that is unharmed`));
   if (disruptions.length > 0) return notes;

@@ -77,6 +77,8 @@ export interface RequestCounts {
   readonly failed: number;
   /** So many of the failed ones overlapped no fault. It is absent if another replica should have served meanwhile. */
   readonly failedAfterFault?: number;
+  /** So many others were cut on a kept connection, and have succeeded on a new one. */
+  readonly resent?: number;
   /** These are the most frequent errors of all failed ones. */
   readonly errors?: readonly RequestError[];
 }
@@ -98,6 +100,8 @@ export interface NoTraffic {
 export interface WriteCounts {
   readonly acknowledged: number;
   readonly lost: number;
+  /** In a round trip, so many have come back more often than without faults. Each counts in the row in which it was sent. */
+  readonly repeated?: number;
   /** In a row, this is the time during which the lost writes were made. Isolated losses have none. */
   readonly lostUs?: number;
   /** In a row, it is set if no write between the last restart and the first lost one was kept. The row could then lose no more. */
@@ -140,6 +144,8 @@ export interface Disruption {
   readonly unreached?: NoTraffic;
   /** It says what has not recovered, although the requests to a service succeed. It continues "but ". */
   readonly caveat?: string;
+  /** It is set if the disruption has logged a client out. */
+  readonly endsSessions?: true;
   /** For a replica that falls behind: whether it has needed more than the log. `reason` continues "because". */
   readonly copy?: { readonly isSeen: boolean; readonly reason?: string };
   /** Set if it has cut the power of a server whose shared volume lost nothing. */

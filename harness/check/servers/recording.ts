@@ -55,6 +55,13 @@ export interface EndedProgram {
 
 /** Times are microseconds from the start of the run. */
 export interface ServerRecording {
+  /** If a value of a round trip is missing or a session has ended, this is what the same requests get without faults. */
+  readonly withoutFaults?: {
+    /** This sentence is given if values are missing there too. */
+    readonly missingValues?: string;
+    /** If a session expires there, all last until this time. */
+    readonly sessionsLastUs?: number;
+  };
   /** Only if a Linux server has written to its disk. */
   readonly steps?: StepCoverage;
   /** The background jobs that the plan has started. No client performs them, so they are not in the history. */

@@ -5,6 +5,7 @@ import { withExecutor } from "../../campaign/executors/open.ts";
 import { catalogueFor, readCases, readScenario } from "../../project/load.ts";
 import { compared, diffLines, type Side } from "../../report/failure/diff.ts";
 import { folderName, inFolder, traceLines } from "../../report/index.ts";
+import { wordsOf } from "../../report/reporter.ts";
 import { ensureWritable, writePage } from "../../report/write.ts";
 import { difference } from "../../run/failure/diff.ts";
 import { type Catalogue, findMutant, fullName, type Scenario, suggestMutant } from "../../scenario/index.ts";
@@ -76,7 +77,7 @@ async function diff(what: string, otherWhat: string | undefined, given: DiffFlag
   const [one, two] = runs as [Side, Side];
   const found = difference(compared(one.run), compared(two.run));
   const where = `${other === undefined ? fullName(left.scenario) : left.scenario.protocol}, seed ${seeds[0]}`;
-  const lines = diffLines(where, one, two, found, setting(catalogue, flags.out).words(left.scenario.workload.name));
+  const lines = diffLines(where, one, two, found, wordsOf(left.scenario, setting(catalogue, flags.out)));
   if (JSON.stringify(one.run.plan) !== JSON.stringify(two.run.plan))
     lines.splice(1, 0, "(the plans already differ: the runs have different operations or faults)");
   for (const line of lines) out(line);

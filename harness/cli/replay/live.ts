@@ -6,6 +6,7 @@ import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { catalogueFor } from "../../project/load.ts";
 import { inFolder, reportedRun, timeline } from "../../report/index.ts";
 import { doesNotRepeat, type ReportedRun } from "../../report/reported-run.ts";
+import { wordsOf } from "../../report/reporter.ts";
 import { visible } from "../../report/words/text.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
 import type { TracedRun } from "../../run/run.ts";
@@ -95,7 +96,7 @@ export async function replayLive(scenario: Scenario, seed: number, catalogue: Ca
   const { run, reported, page } = sought[0] ?? failed[0] ?? tries[0]!;
   const { violation } = run;
   noteProblem(violation === undefined ? run.unknownCode : codeOf(violation));
-  if (flags.timeline === true) for (const line of timeline(run, reported.scenario, how.words(scenario.workload.name))) out(line);
+  if (flags.timeline === true) for (const line of timeline(run, reported.scenario, wordsOf(scenario, how))) out(line);
   if (violation !== undefined) for (const line of ["", ...violationLines(reported, violation, how), ""]) out(line);
   const judged = tries.filter((one) => one.run.verdict !== "unknown").length;
   const of = `of ${tries.length} ${tries.length === 1 ? "try" : "tries"} on real processes`;

@@ -21,7 +21,10 @@ export function disruptionLines({ origin, run }: ReportedRun, setting: Setting):
 
 /** Whether a row in the table of a service exceeds a limit. Unlike a quantile, that needs no other runs. */
 export function exceedsLimit({ origin, run }: ReportedRun): boolean {
-  return disruptionsOfRun(origin, run)?.rows.some(({ excess }) => excess !== undefined) === true;
+  return (
+    disruptionsOfRun(origin, run)?.rows.some(({ excess, exceedsWriteLimit }) => (excess ?? exceedsWriteLimit) !== undefined) ===
+    true
+  );
 }
 
 /** The check, the headline and the story. `violation` is passed separately, because a nondeterministic run may lack it when it is traced. */

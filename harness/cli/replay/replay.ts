@@ -8,6 +8,7 @@ import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { type RecordedDigest, readRecorded } from "../../project/load.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { doesNotRepeat } from "../../report/reported-run.ts";
+import { wordsOf } from "../../report/reporter.ts";
 import { runCosts } from "../../report/reporters/costs.ts";
 import { readAnalysis } from "../../report/reporters/summary-schema.ts";
 import { lastLinesOf } from "../../report/servers/failure/last-lines.ts";
@@ -252,7 +253,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     const whyTask = { kind: "why", scenario, futures: flags.futures } as const;
     const width = how.width ?? usualWidth;
     const details = [
-      ...(flags.timeline === true ? [...timeline(traced, scenario, how.words(scenario.workload.name)), ""] : []),
+      ...(flags.timeline === true ? [...timeline(traced, scenario, wordsOf(scenario, how)), ""] : []),
       ...(logLevel === undefined ? [] : [...prettyLog(traced, logLevel, how.paint), ""]),
     ];
     for (const line of [...details, ...disruptionLines(alone, how)]) out(line);

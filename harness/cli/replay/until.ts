@@ -4,6 +4,7 @@ import inspector from "node:inspector";
 import { isDeepStrictEqual } from "node:util";
 import { ThisThread } from "../../campaign/executors/this-thread.ts";
 import { timeline } from "../../report/index.ts";
+import { wordsOf } from "../../report/reporter.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { scenarioOfSeed } from "../../run/seeds.ts";
 import type { Heartbeat, RunWatcher } from "../../run/simulate.ts";
@@ -32,7 +33,7 @@ export async function replayUntil(
   const moment = momentOf(until, whole);
   if (inspect !== undefined) return replayInDebugger(scenario, whole, catalogue, moment, inspect);
   const trace = whole.trace.filter(({ n }) => n <= moment.last);
-  const words = setting(catalogue, "").words(scenario.workload.name);
+  const words = wordsOf(scenario, setting(catalogue, ""));
   const { violation: _later, ...before } = whole;
   for (const line of timeline({ ...before, trace }, scenario, words)) out(line);
   out("");

@@ -60,12 +60,12 @@ export class BundledApp {
     const secretFiles = roles.flatMap((role) => ("secretFiles" in role ? role.secretFiles : []));
     this.hasContainers = roles.some((role) => "isContainer" in role);
     this.platform = hosted.platform && platformOf(hosted.platform);
-    const connection = hosted.connect && connectionOf(hosted.connect.written, hosted.connect.settings);
+    const connection = hosted.connect && connectionOf(hosted.connect, hosted.connect.settings);
     const { target, tlsId } = hosted.connect ?? {};
     const { tls, secrets: keys = [] } = tlsId === undefined ? {} : tlsWithId(tlsId);
     const options = { ...connection?.options, ...connection?.secretOptions };
-    const { user, password, requestTarget } = connection ?? {};
-    this.target = target && { ...target, user, password, requestTarget, options, tls };
+    const { user, password, requestTarget, steps } = connection ?? {};
+    this.target = target && { ...target, user, password, requestTarget, steps, options, tls };
     this.secrets = [
       ...secretFiles.map((file) => readEnvFile(resolve(this.root, file))),
       ...(this.platform?.secrets ?? []),

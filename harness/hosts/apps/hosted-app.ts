@@ -1,6 +1,6 @@
 /** The description of a bundled app, which `prepare.ts` writes and `host.ts` reads. */
 
-import type { PlatformSettings } from "../../scenario/servers/platform.ts";
+import type { PlatformSettings, WrittenConnect } from "../../scenario/servers/platform.ts";
 import type { PlainTarget } from "../clients/attach.ts";
 import type { HostName } from "../common/hosts.ts";
 import type { ListedImage } from "../images/archive.ts";
@@ -29,6 +29,7 @@ export interface HostedApp {
   /** If a string in `connect` selects a built-in client. `settings`: the platform that has the values of its variables. */
   readonly connect?: {
     readonly written: string;
+    readonly requests?: WrittenConnect["requests"];
     readonly settings: PlatformSettings | undefined;
     readonly target: Omit<PlainTarget, "password">;
     /** For `tlsWithId`, if the string asks for TLS. */

@@ -281,7 +281,7 @@ export async function preparePlatformApp(
   compiles: boolean,
 ): Promise<PreparedApp> {
   const name = mainFileOf(keys);
-  if (connect?.password !== undefined) reportPaths([connect.password.file]);
+  for (const file of [connect?.password?.file, connect?.secretsFile]) if (file !== undefined) reportPaths([file]);
   // With `install`, the scenario is optional, and must not keep the others of its folder from running.
   if (isLive && installCommandOf(keys) === undefined) throw new BundleError(`${name}: ${containersAreNotLive}`);
   const reason = isLive ? containersAreNotLive : unsupportedPlatform();

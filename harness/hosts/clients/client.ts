@@ -36,7 +36,7 @@ export interface ClientFunctions<Connection = unknown> {
    */
   ready(asked: ReadyContext): Promise<unknown>;
   /** The first client calls it once, after `ready`. All clients get its result, which must be plain data. */
-  learn?(asked: Omit<Asked, "session"> & { readonly warn?: (sentence: string) => void }): Promise<unknown>;
+  learn?(asked: ReadyContext & { readonly warn?: (sentence: string) => void }): Promise<unknown>;
   connect(server: string, asked: Asked): Promise<Connection>;
   /** Never retries a write whose outcome is unknown. */
   operate(op: Operation, asked: ClientContext<Connection>): Promise<unknown>;

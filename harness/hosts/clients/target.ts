@@ -2,6 +2,33 @@
 
 import type { Tls } from "./tls.ts";
 
+/** A request to an HTTP service, with the values of its variables. It has the value of job 0 in place of $value. */
+export interface Step {
+  readonly method: string;
+  /** It includes the query. */
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly form?: Readonly<Record<string, string>>;
+  readonly body?: string;
+  readonly isJson?: true;
+  /** These three are the keys of the scenario. */
+  readonly page?: string;
+  readonly contains?: string;
+  readonly bearer?: string;
+  /** Whether the request has the value. Otherwise a read lists all. */
+  readonly namesValue: boolean;
+  /** A write is never sent twice, whatever its method. */
+  readonly isWrite?: true;
+}
+
+/** These are the keys `login`, `write`, `read` and `headers` of a scenario. */
+export interface Steps {
+  readonly login?: Step | undefined;
+  readonly write?: Step | undefined;
+  readonly read?: Step | undefined;
+  readonly headers: Step["headers"];
+}
+
 /** A parsed connection string. */
 export interface Target {
   /** In lower case, such as "redis+sentinel". */
@@ -17,6 +44,8 @@ export interface Target {
   readonly options: Readonly<Record<string, string>>;
   /** This is the path and query of an HTTP request. It may have secrets, so it is in no bundle. */
   readonly requestTarget?: string | undefined;
+  /** These may have secrets too. */
+  readonly steps?: Steps | undefined;
   /** It is set if the app's file has `operate`. */
   readonly hasOwnOperate?: boolean;
   /** Undefined if the string asks for none. */

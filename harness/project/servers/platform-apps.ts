@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { isAbsolute, resolve } from "node:path";
 import { variants } from "../../scenario/cases.ts";
+import { findRequestProblems } from "../../scenario/servers/http-requests.ts";
 import {
   mainFileOf,
   type PlatformApp,
@@ -15,7 +16,7 @@ import { readYaml, type Yaml } from "../../scenario/text/yaml.ts";
 import { type ExportedModule, exportKey } from "../../scenario/user-files.ts";
 import { exportOldFile, type OldFile } from "../old-versions.ts";
 import { canonical, placesOf } from "../places.ts";
-import { readConnect } from "./saved-passwords.ts";
+import { readConnect, readRequests } from "./saved-passwords.ts";
 
 export class PlatformApps {
   /** By the name of each app's module. Paths count from the working directory. */
@@ -31,7 +32,13 @@ export class PlatformApps {
       const old = platformKeysOf(data, data["old"]);
       if (current === undefined || old === undefined) continue;
       const place = `${file}:${(yaml as Yaml).position(origin(["connect"]), "value").line}`;
-      const connect = current.connect === undefined ? undefined : readConnect(current.connect, file, place);
+      // The client needs well-formed requests, and loading the scenario reports the others.
+      const { requests } = current;
+      if (requests !== undefined && findRequestProblems(requests, current.connect).length > 0) continue;
+      const connect =
+        current.connect === undefined
+          ? undefined
+          : { ...readConnect(current.connect, file, place), ...(requests && readRequests(requests, file, place)) };
       for (const keys of [current, old]) names[JSON.stringify(keys)] = this.add({ ...located(file, keys), connect });
       const { git, build } = Object(data["old"]);
       if (typeof git === "string" && git !== "") this.addCommit(names[JSON.stringify(old)]!, git, build && String(build));
@@ -41,7 +48,7 @@ export class PlatformApps {
 
   /** One file can be several apps, so the name also stands for the other settings. */
   private add(app: PlatformApp): string {
-    const keys = { ...app, connect: app.connect?.written };
+    const keys = { ...app, connect: app.connect?.written, requests: app.connect?.requests };
     const name = `${mainFileOf(keys)}#${createHash("sha256").update(JSON.stringify(keys)).digest("hex").slice(0, 6)}`;
     this.apps[name] ??= app;
     return name;

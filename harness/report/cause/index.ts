@@ -4,6 +4,7 @@ import type { TracedRun } from "../../run/run.ts";
 import { partOf } from "../missing.ts";
 import type { ReportedRun } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
+import { wordsOf } from "../reporter.ts";
 import { serviceCause } from "../servers/cause/linux/service.ts";
 import { alertCause } from "../telemetry/alerts.ts";
 import { visible } from "../words/text.ts";
@@ -20,7 +21,7 @@ const known = new WeakMap<TracedRun, Cause | undefined>();
 export function causeFor({ scenario, run, folder, failure }: ReportedRun, setting: Setting): Cause | undefined {
   if (run.violation === undefined || failure?.unconfirmed === true) return undefined;
   if (!known.has(run)) {
-    const words = setting.words(scenario.workload.name);
+    const words = wordsOf(scenario, setting);
     const isShrunk = (failure?.shrinkRuns ?? 0) > 0;
     const explain = (): Cause | undefined => {
       const general = alertCause(run) ?? causeOf(run, words, run.correct, failure?.minimal, isShrunk);

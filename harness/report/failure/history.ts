@@ -4,6 +4,7 @@
 
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import type { RunFile, Words } from "../reporter.ts";
+import { wordsOf } from "../reporter.ts";
 import { json } from "../words/text.ts";
 
 /** One line. The order of lines is what counts; `time` is virtual, in nanoseconds. */
@@ -92,5 +93,5 @@ export function historyLines(run: TracedRun, words: Words): string {
 
 export const historyFile: RunFile = {
   name: "history.jsonl",
-  render: ({ run, scenario }, { words }) => historyLines(run, words(scenario.workload.name)),
+  render: ({ run, scenario }, { words }) => historyLines(run, wordsOf(scenario, { words })),
 };

@@ -2,7 +2,7 @@
 
 import { causeFor, causeLines, excerptLines, excerptsOf } from "../cause/index.ts";
 import { heading, type ReportedRun, replayOf } from "../reported-run.ts";
-import { noPaint, type Paint, type RunFile, type Setting } from "../reporter.ts";
+import { noPaint, type Paint, type RunFile, type Setting, wordsOf } from "../reporter.ts";
 import { inspectionLines } from "../servers/failure/inspection.ts";
 import { lastLinesOf } from "../servers/failure/last-lines.ts";
 import { correlationLines } from "../telemetry/index.ts";
@@ -45,7 +45,7 @@ export function storyLines(reported: ReportedRun, setting: Setting, width = file
 }
 
 function outlineLines({ run, scenario }: ReportedRun, { words }: Setting): string[] {
-  const { steps, left } = outlineOf(run, words(scenario.workload.name), maxOutlineSteps);
+  const { steps, left } = outlineOf(run, wordsOf(scenario, { words }), maxOutlineSteps);
   const shown = steps.map((step) => ({ ...step, changes: [], weight: weightOfRank(step.rank) }));
   return [
     ...causeLines({ headline: "", steps: shown }, fileWidth, noPaint),

@@ -6,6 +6,7 @@ import type { Scenario } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
 import { heading, judgedTrace } from "../reported-run.ts";
 import type { RunFile, Words } from "../reporter.ts";
+import { wordsOf } from "../reporter.ts";
 import { eventWords, legend } from "../words/events.ts";
 import { messageName } from "../words/messages.ts";
 import { operationWords } from "../words/operations.ts";
@@ -143,7 +144,7 @@ export function timeline(run: TracedRun, scenario: Scenario, words: Words): stri
 export const timelineFile: RunFile = {
   name: "timeline.txt",
   render(reported, setting) {
-    const rows = timeline(reported.run, reported.scenario, setting.words(reported.scenario.workload.name));
+    const rows = timeline(reported.run, reported.scenario, wordsOf(reported.scenario, setting));
     return [
       ...heading(reported, reported.run.violation === undefined ? undefined : headlineFor(reported, setting)),
       "",

@@ -12,6 +12,7 @@ import { outlineOf } from "../failure/outline.ts";
 import { partOf } from "../missing.ts";
 import { asFound, judgedTrace, type ReportedRun, replayOf, smallerOf } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
+import { wordsOf } from "../reporter.ts";
 import { inspectionCommands } from "../servers/failure/inspection.ts";
 import { clusterPart, withoutLeaders } from "../servers/html/cluster-part.ts";
 import { pageDisruptions } from "../servers/html/disruptions-part.ts";
@@ -34,7 +35,7 @@ const longestStory = 30;
 export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   const { run, origin, scenario, failure, why } = reported;
   const { violation } = run;
-  const words = setting.words(scenario.workload.name);
+  const words = wordsOf(scenario, setting);
   const sentence = violation?.sentence ?? run.unknown;
   const demands = violation === undefined ? undefined : setting.demands(scenario, violation.check);
   const trace = judgedTrace(run);

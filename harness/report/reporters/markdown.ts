@@ -9,7 +9,7 @@ import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from
 import type { Reporter, Setting } from "../reporter.ts";
 import { type Comparison, compareCases } from "../servers/words/comparison.ts";
 import { comparisonCells, countedIn } from "../servers/words/comparison-cells.ts";
-import { describeServers, disruptionTable } from "../servers/words/disruptions.ts";
+import { cellsOf, describeServers, disruptionTable, uncheckedWork } from "../servers/words/disruptions.ts";
 import { operationsCell } from "../words/figures.ts";
 import { inFolder } from "../words/names.ts";
 import {
@@ -94,12 +94,12 @@ function disruptionSection({ scenario, metrics: { search } }: Campaign): string[
   const lines = [`### ${escapeMarkdown(fullName(scenario))}`, ""];
   if (table !== undefined) {
     const { head, rows, footnote } = table;
-    const cellsOf = (row: typeof head, seed: string): string[] =>
-      [row.label, row.resumption, ...(head.lost === undefined ? [] : [row.lost ?? ""]), seed].map(escapeMarkdown);
-    const heading = cellsOf(head, "seed");
+    const withSeed = (row: typeof head, seed: string): string[] => [...cellsOf(table, row), seed].map(escapeMarkdown);
+    if (table.isOfService && head.writes === undefined) lines.push(`Note: ${uncheckedWork}.`, "");
+    const heading = withSeed(head, "seed");
     const commands = [...new Set(rows.flatMap(({ replay, excess }) => excess?.replay ?? replay ?? []))];
     lines.push(
-      ...[heading, heading.map(() => "---"), ...rows.map((row) => cellsOf(row, String(row.seed ?? "")))].map(tableRow),
+      ...[heading, heading.map(() => "---"), ...rows.map((row) => withSeed(row, String(row.seed ?? "")))].map(tableRow),
       "",
     );
     if (footnote !== undefined) lines.push(escapeMarkdown(footnote), "");

@@ -141,6 +141,7 @@ const rowNames = [...disruptionNames, ...serviceDisruptionNames.map((name) => `<
 const requestCounts = z.looseObject({
   sent: count,
   failed: count,
+  resent: count.optional().describe("Further ones that were cut on a kept connection, and succeeded on a new one"),
   failedAfterFault: count.optional().describe("Those that overlapped no fault, if `failed-requests` judges only these"),
   errors: z
     .array(z.looseObject({ reason: z.string(), count }))
@@ -169,6 +170,7 @@ const sampledDisruption = z.looseObject({
     .looseObject({
       acknowledged: count,
       lost: count,
+      repeated: count.optional().describe("In a round trip: those that came back more often than without faults"),
       lostUs: us.optional().describe("The time during which the lost writes were made"),
       losesAll: z.literal(true).optional().describe("The loss reaches back to the last restart"),
       missed: count.optional().describe("In a run with a violation: further ones that only some reads lack"),
@@ -181,6 +183,7 @@ const sampledDisruption = z.looseObject({
     .optional()
     .describe("Without faults, so many requests in this time caused no visible traffic to the service"),
   caveat: z.string().optional().describe("What has not recovered, although the requests succeed"),
+  endsSessions: z.literal(true).optional().describe("The disruption has logged a client out"),
   omission: z.string().optional().describe("For untested: skipped (after an earlier disruption of its run) or inapplicable"),
   unnamed: z.array(z.string()).optional().describe("For untested: the servers that `connect` must also name"),
   afterFaultUs: us

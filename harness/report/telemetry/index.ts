@@ -1,6 +1,7 @@
 /** Exports a run for observability tools: metrics, a dashboard and traces. Other folders import them from here. */
 
 import type { RunFile } from "../reporter.ts";
+import { wordsOf } from "../reporter.ts";
 import { dashboardOf } from "./dashboard.ts";
 import { metricsOfRun } from "./metrics.ts";
 import { openMetrics } from "./openmetrics.ts";
@@ -11,7 +12,7 @@ export const telemetryFiles: readonly RunFile[] = [
   { name: "dashboard.json", render: (reported) => `${JSON.stringify(dashboardOf(reported), undefined, 2)}\n` },
   {
     name: "traces.json",
-    render: (reported, { words }) => `${JSON.stringify(tracesOf(reported, words(reported.scenario.workload.name)))}\n`,
+    render: (reported, { words }) => `${JSON.stringify(tracesOf(reported, wordsOf(reported.scenario, { words })))}\n`,
   },
 ];
 

@@ -1,7 +1,7 @@
 /** Measures runs in virtual time, and checks the results against a scenario's limits. */
 
 import { type Checker, valid } from "../../check/checkers/checker.ts";
-import { type Disruption, judgedFailures, type Sample } from "../../check/servers/disruptions.ts";
+import { type Disruption, judgedFailures, type Sample, type WriteCounts } from "../../check/servers/disruptions.ts";
 import { isBound, isCount, limitName } from "../../scenario/index.ts";
 import { formatUs } from "../../text/units.ts";
 import type { FigureName, Limit } from "../../worlds/scenario.ts";
@@ -84,6 +84,8 @@ function unavailable(operations: readonly TimedOperation[], endUs: number): numb
 /** The value of `writes-resume` if writes never resumed. It exceeds every limit, and unlike Infinity it survives JSON. */
 export const neverUs = Number.MAX_SAFE_INTEGER;
 
+type RunWrites = Pick<WriteCounts, "lost" | "repeated">;
+
 /** One value of a figure. `row`: the label of the standard disruption that has it. */
 interface Measurement {
   readonly figure: FigureName;
@@ -95,11 +97,12 @@ interface Measurement {
 
 /**
  * One run's values for the limits on its table. A row that was not tested has none, and losses count only if there was something to
- * lose. `lostInRun`: all writes that the run has lost. Those that belong to no row are a value of their own.
+ * lose. `inRun`: all writes that the run has lost or repeated. Those that belong to no row are a value of their own.
  */
-export function disruptionFigures(rows: readonly Disruption[], lostInRun = 0): Measurement[] {
+export function disruptionFigures(rows: readonly Disruption[], inRun?: RunWrites): Measurement[] {
   const measurements: Measurement[] = [];
-  let elsewhere = lostInRun;
+  let elsewhere = inRun?.lost ?? 0;
+  let repeatedElsewhere = inRun?.repeated ?? 0;
   for (const disruption of rows) {
     const { label: row, resumption, writes, requests, afterFaultUs } = disruption;
     if (resumption.kind === "untested") continue;
@@ -113,14 +116,18 @@ export function disruptionFigures(rows: readonly Disruption[], lostInRun = 0): M
     if (writes === undefined || writes.acknowledged === 0) continue;
     measurements.push({ figure: "lost-writes", value: writes.lost, row });
     elsewhere -= writes.lost;
+    if (writes.repeated === undefined) continue;
+    measurements.push({ figure: "repeated-writes", value: writes.repeated, row });
+    repeatedElsewhere -= writes.repeated;
   }
   if (elsewhere > 0) measurements.push({ figure: "lost-writes", value: elsewhere });
+  if (repeatedElsewhere > 0) measurements.push({ figure: "repeated-writes", value: repeatedElsewhere });
   return measurements;
 }
 
 /** Returns whether these rows exceed a limit, whatever other runs measure. See `disruptionFigures`. */
-export function exceedsLimit(limits: readonly Limit[], rows: readonly Disruption[], lostInRun?: number): boolean {
-  return disruptionFigures(rows, lostInRun).some(({ figure, value }) =>
+export function exceedsLimit(limits: readonly Limit[], rows: readonly Disruption[], inRun?: RunWrites): boolean {
+  return disruptionFigures(rows, inRun).some(({ figure, value }) =>
     limits.some((limit) => limit.figure === figure && limit.quantile === "max" && value > limit.most),
   );
 }
@@ -227,8 +234,8 @@ export class FigureTotals {
   }
 
   /** See `disruptionFigures`. */
-  addDisruptions(seed: number, rows: readonly Disruption[], lostInRun?: number): void {
-    for (const { figure, ...measured } of disruptionFigures(rows, lostInRun)) {
+  addDisruptions(seed: number, rows: readonly Disruption[], inRun?: RunWrites): void {
+    for (const { figure, ...measured } of disruptionFigures(rows, inRun)) {
       if (!this.values.has(figure)) continue;
       // Of equal values the first is kept, so the worst has its row.
       this.consider(figure, { ...measured, seed });
@@ -279,7 +286,8 @@ export class FigureTotals {
       if (count - this.above[i]! >= within) return [];
       const { value, seed, row, isAfterFault } = this.worst.get(figure)!;
       const peak = quantile === "max" ? `at seed ${seed}` : `the worst was ${amount(figure, value)}, at seed ${seed}`;
-      let where = figure === "lost-writes" ? `in the run of seed ${seed}` : `(of ${count} values; ${peak})`;
+      let where =
+        figure === "lost-writes" || figure === "repeated-writes" ? `in the run of seed ${seed}` : `(of ${count} values; ${peak})`;
       if (row !== undefined) where = `${isAfterFault ? "from the fault's end " : ""}in the row "${row}" (seed ${seed})`;
       return `${limitName(limit)} was ${amount(figure, this.value(limit)!)} ${where}, and the limit is ${amount(figure, most)}`;
     });

@@ -5,7 +5,8 @@ import { countsLosses } from "../../workloads/markers.ts";
 import type { Op } from "../../workloads/workload.ts";
 import type { Setup } from "../../worlds/world.ts";
 
-export function clientFactsOf({ scenario, workload, protocol }: Pick<Setup, "scenario" | "workload" | "protocol">): ClientFacts {
+export function clientFactsOf(setup: Pick<Setup, "scenario" | "workload" | "protocol" | "healthy">): ClientFacts {
+  const { scenario, workload, protocol, healthy } = setup;
   const { settings } = scenario.workload;
   // A workload without a model shows by its final reads which operations only read.
   const lastReads = (workload.checkers ?? []).flatMap((checker) => checker.lastReads?.(settings) ?? []);
@@ -25,6 +26,8 @@ export function clientFactsOf({ scenario, workload, protocol }: Pick<Setup, "sce
     usesTcp: protocol.world?.policy.hasConnections === true,
     recyclesLog: protocol.builtInMaintenance?.["recycle-log"] !== undefined,
     markerWrite: isCounted ? workload.markerWrite : undefined,
+    roundTrip: workload.roundTrip,
+    timesShown: healthy?.timesShown,
     isRead,
     readsOfAll,
   };

@@ -56,7 +56,8 @@ export function describeLoss({ lost, acknowledged }: WriteCounts): string {
 /** A sentence without a capital and a full stop. */
 export function describeDamage({ row, damage }: FailedDisruption): string {
   if (row.service !== undefined) {
-    const what = row.resumption.kind === "never" ? "requests kept failing" : "the system did not recover";
+    const outage = row.resumption.kind === "never" ? "requests kept failing" : "the system did not recover";
+    const what = damage === "loss" ? describeLoss(row.writes!) : damage === "sessions" ? "clients were logged out" : outage;
     return `${what} ${occasionOfService(row.label, row.service)}`;
   }
   if (damage === "outage") return `the system did not recover ${occasionOf(row.label, "after")}`;

@@ -95,7 +95,7 @@ it("takes a stale read for no loss", () => {
 
 it("gives no counts where no read shows which disruption lost a write", () => {
   expect(countsOf(1, 2, 3, 4, 5, 6, [2, 3, 4, 5, 6])).toEqual([undefined, undefined]);
-  const figures = disruptionFigures(complete(historyOf(1, 2, 3, 4, 5, 6, [2, 3, 4, 5, 6])), 1);
+  const figures = disruptionFigures(complete(historyOf(1, 2, 3, 4, 5, 6, [2, 3, 4, 5, 6])), { lost: 1 });
   expect(figures.filter(({ figure }) => figure === "lost-writes")).toEqual([{ figure: "lost-writes", value: 1 }]);
 });
 

@@ -60,7 +60,11 @@ export function completeDisruptions(findings: Findings, evidence: Evidence): { r
     const period = periods.find((one) => one.row.name === row.name);
     if (period === undefined) return { row, lost: [] };
     const counts = period.writes && countWrites(period.writes, countMissed(period, periods, evidence));
-    const writes = counts && { ...counts, ...(losesAll(period, final!, evidence) && { losesAll: true as const }) };
+    const writes = counts && {
+      ...counts,
+      ...(losesAll(period, final!, evidence) && { losesAll: true as const }),
+      ...(final!.repeated && { repeated: period.writes!.filter(({ write }) => final!.repeated!.includes(write.id)).length }),
+    };
     return {
       row: { ...row, ...(writes && { writes }), ...(period === last && uncountedLosses > 0 && { uncountedLosses }) },
       lost: lostIn(period),

@@ -14,9 +14,10 @@ const minCalmShare = 1 / 2;
 
 /** A control run is costly, so only a row that fails the scenario or shows a rate limit gets one. */
 function isInDoubt(row: Disruption, requests: readonly RecordedOperation[], limits: readonly Limit[]): boolean {
-  if (!judgedFailures(row) || row.resumption.kind === "never") return false;
+  if (!judgedFailures(row)) return false;
   if (requests.some(({ reason }) => reason?.includes("HTTP 429"))) return true;
-  return exceedsLimit(limits, [row]);
+  const { writes: _writes, ...ofRequests } = row;
+  return exceedsLimit(limits, [ofRequests]);
 }
 
 /** Repeats the requests without the faults, and marks a row as untested if they fail there too. */
@@ -37,14 +38,18 @@ export function withoutDistortedRows(
 
   const atUs = Math.max(...doubtful.map(({ name }) => periods[name]!.toUs));
   const calm = record(prepared, seed, { plan: { ...playedPlan, faults: [] }, purpose: { kind: "control", atUs } });
-  const disruptions = rows.map((row) => (doubtful.includes(row) ? confirm(row, requestsOf(row, calm.history)) : row));
+  const disruptions = rows.map((row) => (doubtful.includes(row) ? confirm(row, requestsOf(row, calm.history), limits) : row));
   return { ...recording, findings: { ...findings, disruptions } };
 }
 
-function confirm(row: Disruption, calmRequests: readonly RecordedOperation[]): Disruption {
+function confirm(row: Disruption, calmRequests: readonly RecordedOperation[], limits: readonly Limit[]): Disruption {
   const errors = errorsOf(calmRequests);
   const failed = errors.reduce((sum, { count }) => sum + count, 0);
-  if (failed < minCalmShare * judgedFailures(row)!) return row;
+  const judged = judgedFailures(row)!;
+  const explainsExcess = limits.some(
+    ({ figure, most }) => figure === "failed-requests" && judged > most && judged - failed <= most,
+  );
+  if (failed < minCalmShare * judged && !explainsExcess) return row;
   const { requests: _requests, afterFaultUs: _afterFaultUs, caveat: _caveat, ...rest } = row;
   const status = /HTTP \d{3}/.exec(errors[0]!.reason)?.[0];
   const reason = `${failed} of its requests also fail without any fault${status ? `, with ${status}` : ""}`;

@@ -3,6 +3,7 @@
 import type { Finding } from "../../check/checkers/checker.ts";
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import type { Disruption } from "../../check/servers/disruptions.ts";
+import { sessionsLast } from "../../check/servers/sessions.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { PlayedRecording } from "../../worlds/world.ts";
 import type { Run, TracedRun } from "../run.ts";
@@ -30,12 +31,13 @@ export function failedDisruptionOf(
   played.sort((a, b) => a.fromUs - b.fromUs);
   const { check, code } = finding.violation;
   const isOutage = check === "liveness" || code === "cannot-start";
-  const found = isOutage
-    ? played.find(({ row }) => findings?.periods?.[row.name]?.hasRecovered === false)
-    : findLosing(played, finding, history, findLostWrites);
+  const damage = isOutage ? "outage" : check === sessionsLast.name ? "sessions" : "loss";
+  const isDamaged = ({ row }: Played): boolean =>
+    isOutage ? findings?.periods?.[row.name]?.hasRecovered === false : row.endsSessions === true;
+  const found = damage === "loss" ? findLosing(played, finding, history, findLostWrites) : played.find(isDamaged);
   if (found === undefined) return undefined;
   const own = [...firstEffectsUs].filter(([, atUs]) => atUs >= found.fromUs && atUs <= found.toUs);
-  return { ...found, damage: isOutage ? "outage" : "loss", faults: own.map(([id]) => id) };
+  return { ...found, damage, faults: own.map(([id]) => id) };
 }
 
 /** The disruption that has lost a write which the finding names. */

@@ -7,7 +7,7 @@ import { isAmong } from "../../sim/model/finding-id.ts";
 import { endsWhenReady, makesDescription, purposeOf } from "../../worlds/purpose.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import type { Director } from "../../worlds/servers/stage.ts";
-import type { Setup, WorldOptions } from "../../worlds/world.ts";
+import type { PlayedRecording, Setup, WorldOptions } from "../../worlds/world.ts";
 import { checkRepetition, runAgain } from "../failure/forensics.ts";
 import { withSingleVersions } from "../failure/single-versions.ts";
 import type { Kind } from "../kind.ts";
@@ -24,6 +24,7 @@ import { withNearest } from "./failure/nearest.ts";
 import { withPatternsWithoutFaults } from "./failure/without-faults.ts";
 import { healthyOf, needsDescription } from "./healthy.ts";
 import { extendRun, extendTracedRun } from "./results.ts";
+import { withRoundTripControl } from "./round-trip.ts";
 import { hasSharedBoot } from "./shared-boots.ts";
 import { withSilences } from "./silences.ts";
 import { checkDeadlock, checkersOf, review } from "./verdict.ts";
@@ -33,9 +34,7 @@ const relatedToShrunk = [withNearest, withSingleVersions, withDiskModel, ...rela
 
 export const servers: Kind<Prepared> = {
   setUp,
-  // The table of a service is compared with runs that have no faults.
-  confirm: (prepared, seed, recording) =>
-    withoutDistortedRows(prepared, seed, withSilences(prepared, seed, recording, recordToConfirm), recordToConfirm),
+  confirm,
   checkers: checkersOf,
   review,
   checkEnd: checkDeadlock,
@@ -50,6 +49,13 @@ export const servers: Kind<Prepared> = {
     ...disruptionAfterShrinking(found, shrunk),
   }),
 };
+
+/** The run of a service is compared with runs that have no faults. */
+function confirm(prepared: Prepared, seed: number, recording: PlayedRecording, plan: Plan): PlayedRecording {
+  const silent = withSilences(prepared, seed, recording, recordToConfirm);
+  const undistorted = withoutDistortedRows(prepared, seed, silent, recordToConfirm);
+  return withRoundTripControl(prepared, seed, plan, undistorted, recordToConfirm);
+}
 
 /** The catalog of commands and the description without faults take runs of their own, which cannot be made inside this one. */
 function setUp(prepared: Prepared, plan: Plan, seed: number, given: WorldOptions): { setup: Setup; options: WorldOptions } {

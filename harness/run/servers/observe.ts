@@ -5,7 +5,7 @@ import type { Replication } from "../../planner/common/context.ts";
 import { Census } from "../../planner/common/dry-run-counts.ts";
 import { hasCopy, type PortScan } from "../../sim/servers/port-scan.ts";
 import type { RoleLog } from "../../sim/servers/roles.ts";
-import type { Reply, TriedUrl } from "../../sim/servers/url-scan.ts";
+import type { FoundApi, Reply, TriedUrl } from "../../sim/servers/url-scan.ts";
 import type { Experiment, Purpose } from "../../worlds/purpose.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Prepared } from "../prepared.ts";
@@ -28,6 +28,7 @@ export interface Observation {
   readonly scan: PortScan;
   /** These are the latest replies to the task's `urls`. */
   readonly replies?: readonly Reply[];
+  readonly api?: FoundApi | undefined;
   readonly isReady: boolean;
   /** Whether writes went on without the leader. Undefined if that was not tried to the end. */
   readonly hasTakeover?: boolean | undefined;
@@ -46,12 +47,15 @@ export function showsTakeover({ leaders, leaderOutageUs, isReplicated }: Replica
 }
 
 export function observe(prepared: Prepared, isLate: () => boolean, urls?: readonly TriedUrl[]): Observation {
-  let seen: Pick<Observation, "scan" | "replies" | "isReady"> = { scan: {}, isReady: false };
+  let seen: Pick<Observation, "api" | "scan" | "replies" | "isReady"> = { scan: {}, isReady: false };
   const onPortScan = (scan: PortScan, isReady: boolean): void => {
     seen = { scan, isReady };
   };
   const onReplies = (replies: readonly Reply[], isReady: boolean): void => {
-    seen = { scan: {}, replies, isReady };
+    seen = { ...seen, scan: {}, replies, isReady };
+  };
+  const onApi = (api: FoundApi): void => {
+    seen = { ...seen, api };
   };
   const plan = { operations: [], faults: [], healAtUs: 0 };
   const census = new Census();
@@ -64,7 +68,7 @@ export function observe(prepared: Prepared, isLate: () => boolean, urls?: readon
   const purpose: Purpose =
     urls === undefined
       ? { kind: "measure", describes: true, experiment, onPortScan }
-      : { kind: "start", urlScan: { urls, onReplies } };
+      : { kind: "start", urlScan: { urls, onReplies, onApi } };
   const recording = abandonable(
     () => ++events % eventsPerCheck === 0 && isLate(),
     () => record(prepared, measuredSeed, { plan, purpose, observer: census.begin() }),

@@ -1,6 +1,7 @@
 /** Sets up the measurement of a failover at the end of a dry run. */
 
 import { finalRequestId } from "../../check/final-requests.ts";
+import { firstJobs } from "../../check/servers/requests.ts";
 import type { Replication } from "../../planner/common/context.ts";
 import type { DryRunCounts } from "../../planner/common/dry-run-counts.ts";
 import { measureReplication } from "../../planner/servers/reactive/measure.ts";
@@ -15,6 +16,9 @@ import { clientFactsOf } from "./client-facts.ts";
 
 /** The rounds of final requests that it may use. The end of the run has used the first ones. */
 const rounds = { first: 500, count: 200 } as const;
+
+/** The survey of a service ends long before it has sent so many requests. */
+const surveyRequests = 2_000;
 
 /** The members that faults may strike, by their kind: they run the same programs, and have one role or are each alone in theirs. */
 export function groupsOf({ scenario, world }: Prepared, healthy: Healthy | undefined): NodeId[][] {
@@ -48,7 +52,14 @@ function askedServers({ policy, servers }: Scenario): NodeId[] {
 export function measureServiceOf(prepared: Prepared, plan: Plan, stage: Stage): Replication | undefined {
   const { scenario, workload } = prepared;
   const planned = plan.operations.flatMap(({ op }) => (isMaintenance(op) ? [] : op));
-  const ops = planned.length > 0 ? planned : workload.probes(scenario.workload.settings, scenario.clients[0]!, rounds.first);
+  // Every second request of a round trip is a write, so that both kinds show where they go.
+  const fresh = Array.from(
+    { length: surveyRequests },
+    (_, i) => workload.roundTrip?.requestOf(firstJobs.survey + 2 * i) ?? [],
+  ).flat();
+  const ops =
+    [fresh, planned].find(({ length }) => length > 0) ??
+    workload.probes(scenario.workload.settings, scenario.clients[0]!, rounds.first);
   return measureService(stage, clientFactsOf(prepared), ops, { services: scenario.services!, asked: askedServers(scenario) });
 }
 

@@ -2,6 +2,7 @@
 
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import type { Disruption, RequestError } from "../../check/servers/disruptions.ts";
+import { wasResent } from "../../check/servers/requests.ts";
 
 /** A row keeps so many kinds of error. */
 const maxErrors = 3;
@@ -24,15 +25,17 @@ export function errorsOf(requests: readonly RecordedOperation[]): RequestError[]
   return [...byKind.values()].sort((a, b) => b.count - a.count);
 }
 
-/** Adds the errors to a row of a service that was tested in this period. */
+/** Adds the errors and the retries to a row of a service that was tested in this period. */
 export function withRequestErrors(
   row: Disruption,
   period: { readonly fromUs: number; readonly toUs: number } | undefined,
   history: readonly RecordedOperation[],
 ): Disruption {
   const { requests } = row;
-  if (period === undefined || requests === undefined || requests.failed === 0) return row;
+  if (period === undefined || requests === undefined) return row;
   const { fromUs, toUs } = period;
   const own = history.filter(({ invokedAtUs }) => invokedAtUs >= fromUs && invokedAtUs < toUs);
-  return { ...row, requests: { ...requests, errors: errorsOf(own).slice(0, maxErrors) } };
+  const resent = own.filter(wasResent).length;
+  const errors = requests.failed > 0 && { errors: errorsOf(own).slice(0, maxErrors) };
+  return { ...row, requests: { ...requests, ...(resent > 0 && { resent }), ...errors } };
 }

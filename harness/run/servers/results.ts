@@ -14,6 +14,7 @@ import { finalLosses, missedWrites } from "./disruptions.ts";
 import { failedDisruptionOf } from "./failed-disruption.ts";
 import { reachedFunctions } from "./metrics/code.ts";
 import { delaySitesOf, listedLines } from "./metrics/delay-sites.ts";
+import { lossFinderOf } from "./round-trip.ts";
 import { searchOf, withFailedTakeover } from "./search-figures.ts";
 
 /** No report shows more of a write. The rest would only be copied from thread to thread. */
@@ -22,7 +23,8 @@ const maxWriteBytes = 16_384;
 export function extendRun(run: Run, recorded: Recorded<Prepared>, finding: Finding): Run {
   const { prepared, plan, recording } = recorded;
   const { brokenSetUp, delayCoverage } = recording;
-  const remarks = [...(run.remarks ?? []), ...migrationRemarks(recording)];
+  const counted = searchAndWritesOf(recorded, finding);
+  const remarks = [...(run.remarks ?? []), ...migrationRemarks(recording), ...repetitionRemarks(prepared, counted)];
   return {
     ...run,
     ...pickPresent(recording, ["traffic", "activity", "serverRequests", "roles", "inputs", "postponedUs"]),
@@ -30,7 +32,7 @@ export function extendRun(run: Run, recorded: Recorded<Prepared>, finding: Findi
     ...(run.verdict !== "valid" && brokenSetUp && { setUpEvidence: brokenSetUp.slice(1) }),
     ...(precedesMigration(prepared, recording) && { precedesMigration: true }),
     ...(delayCoverage && { delaySites: delaySitesOf(delayCoverage, listedLines(prepared.scenario)) }),
-    ...searchAndWritesOf(recorded, finding),
+    ...counted,
     ...(remarks.length > 0 && { remarks }),
     operations: { ...run.operations, asked: plan.operations.filter(({ op }) => !isMaintenance(op)).length },
     goals: [...new Set([...run.goals, ...functionGoals(prepared, recording), ...heldAssertions(recording)])].sort(),
@@ -74,7 +76,7 @@ function withPlaceOfHang(violation: Violation, { waitsIn }: Recording): Violatio
 
 function searchAndWritesOf(recorded: Recorded<Prepared>, finding: Finding): Pick<Run, "search" | "writes" | "disruption"> {
   const { prepared, seed, plan, recording } = recorded;
-  const findLostWrites = prepared.world.policy.hasConnections ? prepared.workload.findLostWrites : undefined;
+  const findLostWrites = prepared.world.policy.hasConnections ? lossFinderOf(prepared.workload, recording) : undefined;
   // Other runs may be allowed to read stale data.
   const isWrong = finding.verdict === "invalid" && finding.violation.family === "checker";
   const missed = isWrong ? missedWrites(findLostWrites, recording.history) : [];
@@ -82,11 +84,20 @@ function searchAndWritesOf(recorded: Recorded<Prepared>, finding: Finding): Pick
   const writes = found && {
     acknowledged: found.acknowledged.length,
     lost: found.lost.length,
+    ...(found.repeated && { repeated: found.repeated.length }),
     ...(missed.length > 0 && { missed: missed.length }),
   };
   const { search } = searchOf(prepared, seed, plan, recording, missed);
   const disruption = search?.disruptions && failedDisruptionOf(finding, search.disruptions, recording, findLostWrites);
   return { ...(search && { search }), ...(disruption && { disruption }), ...(writes && { writes }) };
+}
+
+/** Many queues deliver at least once, so a repetition fails only a scenario that forbids it. */
+function repetitionRemarks({ scenario }: Prepared, { writes }: Pick<Run, "writes">): Remark[] {
+  if (!writes?.repeated || scenario.limits.some(({ figure }) => figure === "repeated-writes")) return [];
+  const text =
+    "acknowledged writes came back more often than without faults, so their work was done again; `limits: { repeated-writes: 0 }` forbids that";
+  return [{ kind: "warning", text, example: `${writes.repeated} of ${writes.acknowledged}` }];
 }
 
 function migrationRemarks({ migrationWaits = [] }: Recording): Remark[] {

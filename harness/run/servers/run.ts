@@ -53,7 +53,7 @@ export interface ServerRun {
 export interface FailedDisruption {
   readonly row: Disruption;
   /** "loss": it has lost a write that the violation names. "outage": the system has not recovered from it. */
-  readonly damage: "loss" | "outage";
+  readonly damage: "loss" | "outage" | "sessions";
   /** Its period in this run, in µs. */
   readonly fromUs: number;
   readonly toUs: number;

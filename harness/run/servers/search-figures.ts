@@ -15,6 +15,7 @@ import { clientFactsOf } from "./client-facts.ts";
 import { completeDisruptions, withSparedVolumes } from "./disruptions.ts";
 import type { SearchFigures } from "./metrics/search.ts";
 import { withRequestErrors } from "./request-errors.ts";
+import { lossFinderOf } from "./round-trip.ts";
 import { withStrip } from "./strips.ts";
 
 /** `missed`: see `missedWrites`. */
@@ -60,10 +61,10 @@ function disruptionsOf(prepared: Prepared, recording: PlayedRecording, missed: r
   const restartsUs = (recording.restarts ?? [])
     .filter(({ node }) => !prepared.scenario.clients.includes(node))
     .map(({ atUs }) => atUs);
-  const evidence = { history, findLostWrites: prepared.workload.findLostWrites, isWrite, missed, restartsUs };
+  const evidence = { history, findLostWrites: lossFinderOf(prepared.workload, recording), isWrite, missed, restartsUs };
   const rows = completeDisruptions(findings, evidence).map(({ row, lost }) => {
     const period = findings.periods?.[row.name];
-    return withStrip(withRequestErrors(row, period, history), period, lost, source);
+    return withStrip(withRequestErrors(row, period, source.writes), period, lost, source);
   });
   const disruptions = withSparedVolumes(rows, remarks);
   const { indispensable = {}, sparedServices } = findings;

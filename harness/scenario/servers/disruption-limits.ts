@@ -25,13 +25,17 @@ export function checkDisruptionLimits(
 ): void {
   const figures = Object.keys(file.limits ?? {}).filter((figure) => isOfDisruptions({ figure }));
   for (const figure of figures) {
-    let problem = whyNoColumn(figure, hasServices) ?? whyUnmeasurable(figure, file, world);
+    let problem = whyNoColumn(figure, hasServices, workload) ?? whyUnmeasurable(figure, file, world);
     if (figure === "lost-writes") problem ??= whyUncounted(file, workload, hasBuiltInClient);
     if (problem !== undefined) report(["limits", figure], "check-does-not-apply", problem, "key");
   }
 }
 
-function whyNoColumn(figure: string, hasServices: boolean): string | undefined {
+function whyNoColumn(figure: string, hasServices: boolean, { roundTrip }: Workload): string | undefined {
+  if (figure === "repeated-writes" || (figure === "lost-writes" && hasServices))
+    return roundTrip === undefined
+      ? 'it needs a round trip through an HTTP service; add "write" and "read", or remove it'
+      : undefined;
   if (isOfServices(figure) === hasServices) return undefined;
   if (hasServices) return "it is for a store, and this scenario tests a service; limit requests-resume or failed-requests";
   return "it is for an HTTP service, which needs a URL in `connect` and the workload requests; for a store, limit writes-resume or lost-writes";

@@ -1,7 +1,9 @@
 /** The key `compose` or `kubernetes`, with `images` and `connect`. Scenarios and app files share them. */
 
 import { z } from "zod";
+import { put } from "../cases.ts";
 import { type ComposeSettings, composeSchema, connectSchema, imagesSchema, settingsOf, withPaths } from "./compose.ts";
+import { type HttpRequests, httpRequestFields, httpRequestsIn } from "./http-requests.ts";
 import {
   type KubernetesSettings,
   kubernetesSchema,
@@ -15,7 +17,11 @@ export type PlatformSettings =
   | { readonly kubernetes: KubernetesSettings; readonly compose?: undefined };
 
 /** The keys of a scenario that stand for an app without a file. */
-export type PlatformKeys = PlatformSettings & { readonly images: readonly string[]; readonly connect?: string | undefined };
+export type PlatformKeys = PlatformSettings & {
+  readonly images: readonly string[];
+  readonly connect?: string | undefined;
+  readonly requests?: HttpRequests | undefined;
+};
 
 /** A connection string as it is written, and its place for messages: "scenarios/db.yaml:2". */
 export interface WrittenConnect {
@@ -23,6 +29,11 @@ export interface WrittenConnect {
   readonly place: string;
   /** If the string has the password itself: the text around that, and the scenario file from which a counterexample takes it. */
   readonly password?: { readonly before: string; readonly after: string; readonly file: string };
+  /** These keys stand beside the URL of an HTTP service. */
+  readonly requests?: HttpRequests;
+  /** If those have secrets themselves, a counterexample takes them from this scenario file. `secretPlaces` lead to them. */
+  readonly secretsFile?: string;
+  readonly secretPlaces?: readonly (readonly string[])[];
 }
 
 /** The app that those keys stand for. */
@@ -57,13 +68,13 @@ export function installCommandOf({ compose, kubernetes }: PlatformSettings): str
   return (compose ?? kubernetes).install;
 }
 
-const keysSchema = platformSchema.extend({ connect: connectSchema.optional() });
+export const keysSchema = platformSchema.extend({ connect: connectSchema.optional(), ...httpRequestFields });
 
 /** The keys of one case, with those of `old` in their place if that is given. Undefined without a platform, or if a key is malformed. */
 export function platformKeysOf(keys: object, old?: unknown): PlatformKeys | undefined {
   const { data } = keysSchema.safeParse({ ...keys, ...Object(old) });
   const settings = data && platformSettingsOf(data);
-  return settings && { ...settings, images: data!.images ?? [], connect: data!.connect };
+  return settings && { ...settings, images: data!.images ?? [], connect: data!.connect, requests: httpRequestsIn(data!) };
 }
 
 /** The keys as a counterexample writes them. `pathOf`: see `writeExplicit`. */
@@ -76,10 +87,19 @@ export function explicitPlatform(app: PlatformApp, pathOf: (path: string) => str
   return {
     [compose ? "compose" : "kubernetes"]: Object.keys(rest).length === 0 ? file : { ...(file && { file }), ...rest },
     images: images.map(move),
-    ...(connect && { connect: withoutPassword(connect, move) }),
+    ...(connect && { connect: withoutPassword(connect, move), ...requestsWithoutSecrets(connect, move) }),
   };
 }
 
 function withoutPassword({ written, password }: WrittenConnect, move: (path: string) => string): string {
   return password === undefined ? written : `${password.before}{{secret:${move(password.file)}}}${password.after}`;
+}
+
+function requestsWithoutSecrets(connect: WrittenConnect, move: (path: string) => string): object | undefined {
+  const { requests, secretsFile, secretPlaces = [] } = connect;
+  const stepsOf = (place: readonly string[]): (string | number)[] => place.map((key) => (/^\d+$/.test(key) ? Number(key) : key));
+  return secretPlaces.reduce(
+    (data, place) => put(data, stepsOf(place), `{{secret:${move(secretsFile!)}}}`) as object,
+    requests as object | undefined,
+  );
 }

@@ -23,6 +23,8 @@ const figureDocs: Readonly<Record<FigureName, string>> = {
     "The longest time in which requests to an HTTP service fail during a standard disruption, counted from the fault's end unless another replica should serve",
   "failed-requests":
     "The number of requests to an HTTP service that fail in a standard disruption, counted from the fault's end unless another replica should serve",
+  "repeated-writes":
+    "The number of acknowledged writes to an HTTP service whose value comes back more often than without faults, in a standard disruption or in any other run",
 };
 
 const quantiles = { p50: "half of the values", p95: "95% of the values", p99: "99% of the values", max: "every value" } as const;
@@ -42,7 +44,7 @@ const shape = Object.fromEntries(
 
 export const limits = doc(
   z.strictObject(shape),
-  "Upper limits on latency, failover time, unavailability, messages and staleness, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value. For Linux servers, writes-resume and lost-writes bound each row of the table of standard disruptions, and lost-writes also every other run. For an HTTP service, requests-resume and failed-requests bound the rows.",
+  "Upper limits on latency, failover time, unavailability, messages and staleness, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value. For Linux servers, writes-resume and lost-writes bound each row of the table of standard disruptions, and lost-writes also every other run. For an HTTP service, requests-resume and failed-requests bound the rows, and with a round trip also lost-writes and repeated-writes.",
   { "failover.p95": "2s", unavailable: "3s", messages: 40 },
 );
 
@@ -75,12 +77,12 @@ export function isOfDisruptions({ figure }: { readonly figure: string }): boolea
 
 /** Whether it is a column of the table of an HTTP service. */
 export function isOfServices(figure: string): boolean {
-  return figure === "requests-resume" || figure === "failed-requests";
+  return figure === "requests-resume" || figure === "failed-requests" || figure === "repeated-writes";
 }
 
 /** Whether its values are counts. Those of the other figures are durations in µs. */
 export function isCount(figure: FigureName): boolean {
-  return figure === "messages" || figure === "lost-writes" || figure === "failed-requests";
+  return figure === "messages" || figure === "lost-writes" || figure === "failed-requests" || figure === "repeated-writes";
 }
 
 /** "failover.p95", or "messages" where no value may exceed it. */

@@ -41,6 +41,8 @@ export interface Healthy {
   readonly startUs: number;
   /** A sentence, if requests to a service have failed. No run can then be judged. */
   readonly calmFailures?: string;
+  /** The read of a round trip has each value at most so many times. */
+  readonly timesShown?: number;
 }
 
 /** How long a system may take to recover at least, in µs. */

@@ -12,11 +12,28 @@ export interface TriedUrl {
 /** A number is a status. A URL with TLS stays untried, since only the scenario's client has the certificates. */
 export type Reply = number | "unreachable" | "silent" | "not-http" | "untried";
 
+/** These are the keys of a scenario that an OpenAPI document suggests. */
+export interface RoundTripDraft {
+  readonly write: { readonly post: string; readonly json: unknown };
+  readonly read: string;
+}
+
+/** What the OpenAPI document of a service has led to. */
+export interface FoundApi {
+  /** This is the index of the URL at whose host and port the document was found, and its own path there. */
+  readonly index: number;
+  readonly document: string;
+  /** This is its first route that responds with 2xx. */
+  readonly route: string | undefined;
+  readonly roundTrip: RoundTripDraft | undefined;
+}
+
 export interface UrlScan {
   /** The first is that of the scenario. */
   readonly urls: readonly TriedUrl[];
   /** It is called for each round, with the replies in the order of `urls`, up to the first 2xx. */
   onReplies(replies: readonly Reply[], isReady: boolean): void;
+  onApi(api: FoundApi): void;
 }
 
 /** Whether it is a status whose first digit is one of these. */

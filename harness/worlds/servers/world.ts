@@ -10,6 +10,7 @@ import type { Healthy } from "../../sim/servers/health.ts";
 import type { Routing } from "../../sim/servers/roles.ts";
 import type { Variables } from "../../text/secrets.ts";
 import type { MaintenanceKind } from "../../workloads/servers/maintenance.ts";
+import type { RoundTripKind } from "../../workloads/workload.ts";
 import type { Findings } from "../scenario.ts";
 import type { ShortWait } from "./short-wait.ts";
 import type { Director } from "./stage.ts";
@@ -78,6 +79,9 @@ export interface ServerSystem {
     /** What each operation needs that it cannot perform with its connection string. */
     readonly unsupportedOperations: Readonly<Record<string, string>>;
     readonly guarantee: { readonly summary: string; readonly settings: readonly string[] };
+    /** These two are set if the scenario of an HTTP service has `login`, and `write` with `read`. */
+    readonly logsIn?: boolean;
+    readonly roundTrip?: RoundTripKind;
   };
   /** Whether `connect` is the URL of an HTTP service. */
   readonly isHttpService?: boolean;

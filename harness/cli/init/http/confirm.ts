@@ -1,6 +1,6 @@
 /** Chooses among the URLs of a service by what a start has shown. */
 
-import { hasClass, type Reply } from "../../../sim/servers/url-scan.ts";
+import { hasClass, type Reply, type RoundTripDraft } from "../../../sim/servers/url-scan.ts";
 import type { Observer } from "../stores/observing.ts";
 import type { Settled } from "../stores/settle.ts";
 import { type Candidate, urlOf } from "./candidates.ts";
@@ -10,6 +10,8 @@ export interface Confirmed extends Pick<Settled, "lines" | "outcome"> {
   readonly chosen: Candidate;
   /** Whether any response was HTTP. It is undefined if a port may still speak that. */
   readonly isHttp: boolean | undefined;
+  /** It is given if the service has an OpenAPI document that suggests one. */
+  readonly roundTrip?: RoundTripDraft | undefined;
 }
 
 type Replies = ReadonlyMap<Candidate, Reply>;
@@ -45,9 +47,11 @@ export async function confirm(
   observe: Observer,
 ): Promise<Confirmed> {
   const replies = new Map<Candidate, Reply>();
+  let roundTrip: RoundTripDraft | undefined;
   const result = (outcome: Confirmed["outcome"], lines: readonly string[], chosen = candidates[0]!): Confirmed => {
     const all = [...replies.values()];
-    if (outcome === "works" || all.some((reply) => typeof reply === "number")) return { outcome, lines, chosen, isHttp: true };
+    if (outcome === "works" || all.some((reply) => typeof reply === "number"))
+      return { outcome, lines, chosen, isHttp: true, roundTrip };
     const isOther = all.length > 0 && all.every((reply) => reply === "not-http");
     return { outcome, lines, chosen, isHttp: isOther ? false : undefined };
   };
@@ -63,6 +67,11 @@ export async function confirm(
     if ("refusal" in seen) return result("fails", [`still needed: ${seen.refusal}`]);
     const { isReady, isLate, problem, replies: own = [] } = seen;
     for (const [i, reply] of own.entries()) replies.set(urls[i]!, reply);
+    const { index = 0, route, document } = seen.api ?? {};
+    roundTrip ??= seen.api?.roundTrip;
+    // A route of the API is more likely to use the database than the root or a health check.
+    if (route !== undefined && !(hasClass(own[0], 2, 3) && !isReady))
+      return result("works", [], { ...urls[index]!, path: route, source: `the OpenAPI document ${document}` });
     if (isReady && !hasClass(own[0], 3)) return accept(current);
     // Another URL does not help if the containers do not start, or if the client rejects a response that has a good status.
     const isBroken = !isReady && (own.length === 0 || hasClass(own[0], 2, 3));

@@ -4,6 +4,8 @@ import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { unsupportedPlatform } from "../../../hosts/executables/limits.ts";
 import { maxRuns } from "../../../planner/servers/reactive/disruptions/services.ts";
+import type { RoundTripDraft } from "../../../sim/servers/url-scan.ts";
+import { flow } from "../../../text/flow.ts";
 import { usersText, writeAndDescribe } from "../generated.ts";
 import { observerFor } from "../stores/observing.ts";
 import { announceStart, type Part, type StoreOptions, type Survey } from "../stores/part.ts";
@@ -41,9 +43,22 @@ function volatileStores({ stores }: Survey, kept: readonly string[]): string[] {
   return volatile.flatMap(({ servers }) => servers).filter((name) => kept.includes(name));
 }
 
-function textOf({ archive, folder }: Survey, { settings }: Selection, candidate: Candidate): string {
+/** Only its user knows whether a write works, and which read shows that its work is done. */
+function roundTripComment(draft: RoundTripDraft | undefined): string[] {
+  const { write, read } = draft ?? { write: { post: "/items", json: { name: "$value" } }, read: "/items?name=$value" };
+  const opening = draft === undefined ? "adapt these two lines" : "check these two lines from the OpenAPI document";
+  return [
+    `# To find lost work, ${opening}: each acknowledged $value must come back.`,
+    `# write: ${flow(write)}`,
+    `# read: ${flow(read)}`,
+    "# login: { post: /login, form: { user: test, password: $TEST_PASSWORD } } # if the requests need a session",
+  ];
+}
+
+function textOf({ archive, folder }: Survey, { settings }: Selection, candidate: Candidate, draft?: RoundTripDraft): string {
   const lines = [
     ...openingOf({ settings, archive: archive && pathFrom(folder, archive), connect: urlOf(candidate) }),
+    ...roundTripComment(draft),
     "supports: [persistence, recreation] # each service may be killed, and may get a new container",
     "faults: [tolerated]",
     "# limits: { requests-resume: 10s } # fails a longer outage",
@@ -65,6 +80,7 @@ function notesOf(survey: Survey, kept: readonly string[], outcome: Part["outcome
     notes.push(
       "a URL that uses the database is better than a health check or a static page; if you have one, put it into `connect`",
     );
+  notes.push("lost work is checked only with `write` and `read`, which the scenario has as a comment");
   if (left.length > 0)
     notes.push(`left out, as tools or because they cannot run here: ${left.join(", ")}; if the service needs one, ${remedy}`);
   for (const name of volatileStores(survey, kept))
@@ -110,7 +126,7 @@ export async function initHttp(survey: Survey, all: readonly Candidate[], option
   const untried = selection.problem !== undefined ? "fails" : isBlocked ? "blocked" : "works";
   const outcome = confirmed?.outcome ?? untried;
   const chosen = confirmed?.chosen ?? first;
-  const written = write(file, textOf(survey, selection, chosen), survey, outcome);
+  const written = write(file, textOf(survey, selection, chosen, confirmed?.roundTrip), survey, outcome);
   const findings = [
     ...(confirmed?.lines ?? []),
     `${outcome === "works" ? "confirmed" : "guessed"} the URL ${urlOf(chosen)}, from ${chosen.source}`,

@@ -1,17 +1,21 @@
 /** An app's connection string with the values of its variables. Each thread builds this itself, because it holds the password. */
 
+import type { HttpRequests } from "../../../scenario/servers/http-requests.ts";
 import type { PlatformSettings } from "../../../scenario/servers/platform.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import { ConnectError, type ConnectionString, findPasswords, parseConnectionString } from "../../clients/connection-string.ts";
+import type { Steps } from "../../clients/target.ts";
 import { threadData } from "../../common/thread-data.ts";
 import { namesIn } from "../../images/compose/sources.ts";
 import { pick } from "../../images/compose/values.ts";
 import { ImageError } from "../../images/error.ts";
 import { connectableOf } from "../platforms.ts";
+import { readSteps } from "./steps.ts";
 
 export interface Connection extends ConnectionString {
   /** The passwords, by the names under which reports show them. */
   readonly secrets: readonly Variables[];
+  readonly steps: Steps | undefined;
 }
 
 /** Without a platform, the values come from the environment alone. @throws ConnectError */
@@ -25,12 +29,20 @@ function readVariables(names: readonly string[], settings: PlatformSettings | un
 }
 
 /** Workers get the values from the main thread. `isFresh`: reads them in any case. @throws ConnectError */
-export function connectionOf(written: string, settings: PlatformSettings | undefined, isFresh = false): Connection {
-  const names = namesIn(written);
+export function connectionOf(
+  { written, requests }: { readonly written: string; readonly requests?: HttpRequests | undefined },
+  settings: PlatformSettings | undefined,
+  isFresh = false,
+): Connection {
+  const names = [...namesIn(written), ...namesIn(JSON.stringify(requests ?? {})).filter((name) => name !== "value")];
   const key = `seedquake connect ${JSON.stringify([names, settings])}`;
   if (isFresh || !threadData.has(key)) threadData.set(key, readVariables(names, settings));
-  const parsed = parseConnectionString(written, threadData.get(key) as Variables);
-  return { ...parsed, secrets: [...secretsOf(parsed, written), ...(parsed.requestSecrets ?? [])] };
+  const variables = threadData.get(key) as Variables;
+  const parsed = parseConnectionString(written, variables);
+  if (requests !== undefined && parsed.client.isHttpService !== true)
+    throw new ConnectError(`expected the URL of an HTTP service, since the scenario has "${Object.keys(requests)[0]}"`);
+  const { steps, secrets = [] } = requests === undefined ? {} : readSteps(requests, variables);
+  return { ...parsed, steps, secrets: [...secretsOf(parsed, written), ...(parsed.requestSecrets ?? []), ...secrets] };
 }
 
 function secretsOf({ password, user, scheme, path, hosts, secretOptions, tls }: ConnectionString, written: string): Variables[] {

@@ -10,6 +10,7 @@ import { targetOf } from "../../clients/attach.ts";
 import type { BuiltInClient, Target } from "../../clients/client.ts";
 import { ConnectError } from "../../clients/connection-string.ts";
 import { kindsOf } from "../../clients/maintenance.ts";
+import type { Steps } from "../../clients/target.ts";
 import type { App } from "../../common/define.ts";
 import { BundleError, bundleProgram, type ProgramBundle } from "../../nodejs/modules/bundle.ts";
 import type { HostedApp } from "../hosted-app.ts";
@@ -81,8 +82,8 @@ function atPlace<T>({ place }: ConnectRequest, work: () => T): T {
 }
 
 /** @throws ConnectError */
-function readRequest({ written, app, roles, settings }: ConnectRequest): [Connection, Servers] {
-  const connection = connectionOf(written, settings, true);
+function readRequest({ written, requests, app, roles, settings }: ConnectRequest): [Connection, Servers] {
+  const connection = connectionOf({ written, requests }, settings, true);
   const platform = settings && connectableOf(settings);
   const defaultPort = connection.client.schemes[connection.scheme]!;
   return [connection, findServers(connection.hosts, defaultPort, { roles, declared: Object.keys(app.roles), platform })];
@@ -108,6 +109,14 @@ function offeredMaintenance(
 function findFiles(request: ConnectRequest, { roles }: Servers): NodeFiles[] {
   const containers = request.platform === undefined ? new Map() : platformOf(request.platform).initialFiles();
   return filesOfNodes({ ...request, servers: roles[0]!, containers });
+}
+
+/** A round trip replaces the plain requests by the workload jobs. */
+function traitsOf({ login, read }: Steps): Partial<System["builtInClient"]> {
+  const logsIn = login !== undefined;
+  if (read === undefined) return { logsIn };
+  const defaults = { workload: { jobs: { operations: 60, within: "10s" } } };
+  return { logsIn, roundTrip: read.namesValue ? "each-value" : "list", workloads: ["jobs"], defaults };
 }
 
 /** @throws BundleError */
@@ -142,6 +151,7 @@ export async function prepareClient(request: ConnectRequest): Promise<PreparedCl
     checks: client.checks?.(target) ?? {},
     unsupportedOperations: client.unsupportedOperations?.(target) ?? {},
     guarantee: client.guarantee(target),
+    ...(connection.steps && traitsOf(connection.steps)),
   };
   const isWholeClient = Object.values(request.app).every((field) => typeof field !== "function");
   return {
@@ -151,6 +161,7 @@ export async function prepareClient(request: ConnectRequest): Promise<PreparedCl
       operates: true,
       connect: {
         written: request.written,
+        requests: request.requests,
         settings: request.settings,
         target: plain,
         tlsId: tls?.id,

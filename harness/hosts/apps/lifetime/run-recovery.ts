@@ -6,6 +6,7 @@ import type { Cluster } from "../../../sim/index.ts";
 import type { Healthy } from "../../../sim/servers/health.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
 import { hasLongWatch, hasLongWatches, longWatchUs, sendFinalRequestsAgain } from "../../../worlds/servers/long-watch.ts";
+import { awaitValues, proveRoundTrip } from "../../../worlds/servers/service-requests/values.ts";
 import { findCalmFailures } from "../../../worlds/servers/service-requests/without-faults.ts";
 import { hasLastReads, isEndStillJudged } from "../../../worlds/settle.ts";
 import type { Simulation } from "../../../worlds/simulation.ts";
@@ -57,6 +58,7 @@ export class RunRecovery {
   private undisturbedUs = 0;
   /** When the last fault other than a crash has ended, in µs. It is known from the heal on. */
   private calmSinceUs = 0;
+  private healedAtUs = 0;
 
   /** It must be created before the machines. `boots` grows during the run. */
   constructor(setup: Setup & RecoveryOptions, run: Simulation, app: StartedApp | undefined, boots: readonly Boot[]) {
@@ -94,7 +96,9 @@ export class RunRecovery {
     const programs = Object.fromEntries(lives.all.map(({ id, programs }) => [id, programs]));
     if (setup.scenario.services !== undefined) {
       const calmFailures = findCalmFailures(setup, cluster, mask);
-      return { ...servers, programs, ...(calmFailures !== undefined && { calmFailures }) };
+      if (calmFailures !== undefined) return { ...servers, programs, calmFailures };
+      const needsProof = setup.protocol.builtInClient?.roundTrip !== undefined && cluster.stop === undefined;
+      return { ...servers, programs, ...(needsProof && proveRoundTrip(setup, cluster, mask)) };
     }
     const responses = cluster.stop === undefined ? this.run.describeResponses() : undefined;
     return { ...servers, responses, programs };
@@ -119,6 +123,7 @@ export class RunRecovery {
     // A switchover disturbs the cluster as a fault does.
     const maintainedUs = operations.findLast(({ op }) => isMaintenance(op))?.invokedAtUs ?? 0;
     this.calmSinceUs = Math.max(this.run.calmSinceUs ?? nowUs, maintainedUs);
+    this.healedAtUs = nowUs;
     this.countEarlierWait();
   }
 
@@ -159,10 +164,19 @@ export class RunRecovery {
     });
     app?.containers?.finishHooks?.(cluster, this.setup.scenario.settleUs, isExcused);
     const lateRequests = hasResponded && !isExcused && !skipsWatch ? this.awaitServers() : undefined;
+    if (!isExcused) this.awaitValues();
     if (!isExcused) recovery?.blameFinalExits();
     const result = { ...(recovery?.result ?? noRecovery), lateRequests, undisturbedUs: this.undisturbedUs };
     this.setup.onRecovery?.(result);
     return result;
+  }
+
+  /** The reads of a round trip come last, so that they cover the final requests, and see late repetitions. */
+  private awaitValues(): void {
+    const { setup, run, cluster } = this;
+    const isJudged = setup.workload.roundTrip !== undefined && run.purpose.kind === "test";
+    if (!isJudged || cluster.stop !== undefined || run.settled?.unanswered.length !== 0) return;
+    run.settled = awaitValues(setup, cluster, this.healedAtUs + setup.scenario.settleUs) ?? run.settled;
   }
 
   private readonly restartedByUs = (fromUs: number): number => this.recovery?.restartedByUs(fromUs) ?? 0;

@@ -6,7 +6,7 @@ import { clientFactsOf } from "../../../run/servers/client-facts.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { PortScan } from "../../../sim/servers/port-scan.ts";
 import type { HealthyStatuses } from "../../../sim/servers/roles.ts";
-import { hasClass, type Reply, type UrlScan } from "../../../sim/servers/url-scan.ts";
+import { type FoundApi, hasClass, type Reply, type TriedUrl, type UrlScan } from "../../../sim/servers/url-scan.ts";
 import { shortened } from "../../../text/data.ts";
 import type { Setup } from "../../../worlds/world.ts";
 import type { Operation, RunInfo } from "../../common/define.ts";
@@ -21,7 +21,7 @@ import { type ClientProcess, StatusMachine, statusClientId } from "./machine.ts"
 import { RolePoller } from "./poller.ts";
 import { type Expected, exchangeOver, type Listeners, look, type Start, watchStart } from "./port-scan.ts";
 import { awaitReplication } from "./replication.ts";
-import { requestStatus, watchUrls } from "./url-scan.ts";
+import { fetchUrl, findApi, watchUrls } from "./url-scan.ts";
 
 /** Far beyond the rounds of the final requests, so that no value is written twice. */
 const firstWriteRound = 900;
@@ -84,13 +84,17 @@ export class StatusRun {
 
   /** See the function of this name. */
   watchUrls(scan: UrlScan): boolean {
+    let api: FoundApi | undefined;
     const askAll = async ({ proc }: ClientProcess): Promise<Reply[]> => {
+      const get = (url: TriedUrl): ReturnType<typeof fetchUrl> => fetchUrl(this.machine!, url, sleep(proc, responseMs));
       const replies: Reply[] = [];
       for (const url of scan.urls) {
         // No later URL would be chosen.
         if (hasClass(replies.at(-1), 2)) break;
-        replies.push(await requestStatus(this.machine!, url, sleep(proc, responseMs)));
+        replies.push((await get(url)).reply);
       }
+      if (api?.route === undefined) api = (await findApi(scan.urls, replies, get)) ?? api;
+      if (api !== undefined) scan.onApi(api);
       return replies;
     };
     return watchUrls(this.start(), () => this.perform(askAll), scan);

@@ -1,24 +1,37 @@
 /** Tries several URLs while a service starts, so that `init` needs no further start if its first choice fails. */
 
-import { hasClass, type Reply, type TriedUrl, type UrlScan } from "../../../sim/servers/url-scan.ts";
+import { type FoundApi, hasClass, type Reply, type TriedUrl, type UrlScan } from "../../../sim/servers/url-scan.ts";
+import { ResponseReader } from "../../clients/http/response.ts";
 import type { Machine } from "../../machine/machine.ts";
+import { documentPaths, readApi } from "./openapi.ts";
 import type { Start } from "./port-scan.ts";
 
 /** A service that is not ready gets a round of requests once its ports have stayed the same for so long, in µs. */
 const quietUs = { first: 5_000_000, further: 30_000_000 } as const;
 
-/** Sends one request, and gives up when `timeout` settles. */
-export async function requestStatus(
+/** An OpenAPI document may have so many bytes. */
+const maxDocumentBytes = 8_000_000;
+/** So many of its routes are tried. */
+const maxRoutes = 8;
+
+/** `body` is as much as has arrived. */
+interface Fetched {
+  readonly reply: Reply;
+  readonly body: string;
+}
+
+/** Sends one GET request, and gives up when `timeout` settles. */
+export async function fetchUrl(
   machine: Pick<Machine, "route" | "tcp">,
   url: TriedUrl,
   timeout: Promise<unknown>,
-): Promise<Reply> {
+): Promise<Fetched> {
   const { host, port, path, isSecure, hostHeader = port === 80 ? host : `${host}:${port}` } = url;
-  if (isSecure) return "untried";
+  if (isSecure) return { reply: "untried", body: "" };
   const route = machine.route(host, port);
-  if (route === undefined) return "unreachable";
+  if (route === undefined) return { reply: "unreachable", body: "" };
   let reply: Reply = "unreachable";
-  let received = "";
+  const reader = new ResponseReader(maxDocumentBytes);
   let finish = (): void => {};
   const finished = new Promise<void>((resolve) => {
     finish = resolve;
@@ -29,9 +42,12 @@ export async function requestStatus(
       connection.write(Buffer.from(`GET ${path} HTTP/1.1\r\nHost: ${hostHeader}\r\nAccept: */*\r\nConnection: close\r\n\r\n`));
     },
     data(bytes: Buffer): void {
-      if (typeof reply === "number") return;
-      received += bytes.toString("latin1");
-      reply = Number(/^HTTP\/1\.\d ([2-5]\d\d)/m.exec(received)?.[1]) || "not-http";
+      try {
+        if (reader.add(bytes)) finish();
+      } catch {
+        finish();
+      }
+      reply = reader.status >= 200 ? reader.status : "not-http";
     },
     ended: finish,
     failed: finish,
@@ -40,7 +56,29 @@ export async function requestStatus(
   const connection = machine.tcp.connect(route.node, route.port, end, undefined, route);
   await Promise.race([finished, timeout]);
   connection.close();
-  return reply;
+  return { reply, body: reader.response.body };
+}
+
+/** Looks for a document behind the first of the URLs that has responded, and tries its routes. */
+export async function findApi(
+  urls: readonly TriedUrl[],
+  replies: readonly Reply[],
+  get: (url: TriedUrl) => Promise<Fetched>,
+): Promise<FoundApi | undefined> {
+  const working = replies.findIndex((reply) => hasClass(reply, 2, 3));
+  // A server refuses an unknown Host header with 400.
+  const index = working >= 0 ? working : replies.findIndex((reply) => hasClass(reply, 4) && reply !== 400);
+  for (const document of index < 0 ? [] : documentPaths) {
+    const { reply, body } = await get({ ...urls[index]!, path: document });
+    if (typeof reply !== "number") return undefined;
+    const api = reply === 200 ? readApi(body) : undefined;
+    if (api === undefined) continue;
+    const found = { index, document, roundTrip: api.roundTrip };
+    for (const route of api.routes.slice(0, maxRoutes))
+      if (hasClass((await get({ ...urls[index]!, path: route })).reply, 2)) return { ...found, route };
+    return { ...found, route: undefined };
+  }
+  return undefined;
 }
 
 /** Whether waiting cannot improve the choice. Until the ports have settled, only a 4xx rules a URL out. */

@@ -6,6 +6,9 @@ import { Connection } from "./connection.ts";
 import { type Request, requestOf } from "./request.ts";
 import { describeResponse, type Response, ResponseReader } from "./response.ts";
 
+/** `isResent` is set if a kept connection was closed without a response, and a new one has got this. */
+export type Exchange = Response & { readonly isResent?: true };
+
 const readerFor = ({ keptBytes, method }: Request): ResponseReader => new ResponseReader(keptBytes, method === "HEAD");
 
 export class Agent {
@@ -25,9 +28,8 @@ export class Agent {
    * Sends a request to `server`, or to the next of `servers` that accepts a connection.
    * @throws if no whole response arrives
    */
-  async send(server: string, servers: readonly string[], signal: AbortSignal, request = this.request): Promise<Response> {
-    // Only GET may be sent again, so any other method could fail when an idle connection closes.
-    const isNew = request.method !== "GET" || this.dueForNew.delete(server);
+  async send(server: string, servers: readonly string[], signal: AbortSignal, request = this.request): Promise<Exchange> {
+    const isNew = !request.mayRepeat || this.dueForNew.delete(server);
     if (!isNew) this.dueForNew.add(server);
     const errors: unknown[] = [];
     for (const host of new Set([server, ...servers])) {
@@ -48,10 +50,11 @@ export class Agent {
     return response;
   }
 
-  private async sendOnKept(host: string, signal: AbortSignal, request: Request): Promise<Response> {
+  private async sendOnKept(host: string, signal: AbortSignal, request: Request): Promise<Exchange> {
     const kept = this.idle.get(host);
     this.idle.delete(host);
-    if (kept?.isReusable) {
+    const isReused = kept?.isReusable === true;
+    if (isReused) {
       const reader = readerFor(request);
       try {
         const response = await kept.send(request.text, reader, signal);
@@ -64,7 +67,7 @@ export class Agent {
     kept?.close();
     const [connection, response] = await this.open(host, signal, request);
     this.keep(host, connection);
-    return response;
+    return isReused ? { ...response, isResent: true } : response;
   }
 
   private keep(host: string, connection: Connection): void {
@@ -77,7 +80,11 @@ export class Agent {
     const address = { host, port: target.portOf(host) };
     return withTls(target, address, signal, async (tls) => {
       const connection = new Connection(address, tls && { ...tls, servername: target.tls!.names[0]! });
-      const response = await connection.send(request.text, readerFor(request), signal);
+      const response = await connection.send(request.text, readerFor(request), signal).catch((error: Error) => {
+        // With its code, the error would send the request to the next server.
+        const mayHaveArrived = !request.mayRepeat && connection.wasOpen && isUnreachable({ code: Object(error).code });
+        throw mayHaveArrived ? new Error(error.message) : error;
+      });
       // nginx refuses a missing certificate in this way, and the next attempt may have one.
       if (tls !== undefined && response.status === 400 && /SSL certificate/.test(response.body)) {
         connection.close();

@@ -44,8 +44,8 @@ const raw =
     response.socket!.end(text);
 
 it.each<[string, Handler, number[], string, number]>([
-  ["a close", raw(""), [3], "HTTP 200", 4],
-  ["a reset", (response) => response.socket!.resetAndDestroy(), [3], "HTTP 200", 4],
+  ["a close", raw(""), [3], "HTTP 200 on a second connection", 4],
+  ["a reset", (response) => response.socket!.resetAndDestroy(), [3], "HTTP 200 on a second connection", 4],
   ["a second close", raw(""), [3, 4], "the connection was closed without a response", 4],
   ["one byte", raw("H"), [3], "the response was cut short", 3],
   ["half a body", raw("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\na"), [3], "HTTP 200, but the response was cut short", 3],
@@ -92,4 +92,20 @@ it("sends an app's own requests, and a POST always on a new connection", async (
   expect(connections()).toEqual([0, 1, 2]);
   expect(requests[0]).toMatchObject({ url: "/a", headers: { host: "shop" } });
   await expect(connection.request({ headers: { a: "b\nc" } })).rejects.toThrow("line break");
+});
+
+it("gives an app each cookie, and refuses a redirect where it got 2xx before", async () => {
+  const cookies = ["a=1; Expires=Thu, 01 Jan 2099 00:00:00 GMT", "b=2"];
+  const { connection } = await serve((response, n) =>
+    response.writeHead(n === 1 ? 200 : 302, { "set-cookie": cookies, location: "/login" }).end(),
+  );
+  expect((await connection.request({ path: "/items/1" })).setCookies).toEqual(cookies);
+  await expect(connection.request({ path: "/items/2" })).rejects.toThrow("HTTP 302 to /login");
+  for (const options of [{ path: "/items/2", mayRedirect: true }, { path: "/other" }])
+    expect((await connection.request(options)).status).toBe(302);
+});
+
+it("limits the bytes of a response", async () => {
+  const { get } = await serve((response) => response.end(Buffer.alloc(17 * 2 ** 20)));
+  expect(await get()).toContain("exceeds 16 MiB");
 });

@@ -1,18 +1,16 @@
-/** The client of an HTTP service. It sends GET requests for one URL, and judges their status. */
+/** The client of an HTTP service. It requests one URL and judges the status. A `Visitor` adds the log-in and the round trip. */
 
 import type { BuiltInClient, ClientFunctions, Target } from "../client.ts";
 import { httpGreeting, listens } from "../greetings.ts";
 import { Agent } from "./agent.ts";
 import { type RequestOptions, requestOf } from "./request.ts";
-import { describeResponse, excerpt, type Response } from "./response.ts";
-import { classOf, Start } from "./start.ts";
-
-/** The reason of a failed request has so many characters of the body. */
-const shownLength = 80;
+import { classOf, describeResponse, describeSuccess, excerpt, type Response, shownLength } from "./response.ts";
+import { Start } from "./start.ts";
+import { type Habits, Visitor } from "./visitor.ts";
 
 /** An app's own `operate` gets this as `connection`. */
 interface HttpConnection {
-  /** @throws unless a whole response with 2xx or 3xx arrives */
+  /** @throws unless a whole response with 2xx or 3xx arrives, and for a redirect where the first such request got 2xx */
   request(options?: RequestOptions): Promise<Response>;
 }
 
@@ -22,9 +20,28 @@ function redirectWarning({ status, headers }: Response): string {
   return `the URL of \`connect\` only redirects (HTTP ${status} to ${location}), and the client does not follow; to test more than the redirect, write a URL that responds with 2xx`;
 }
 
+const unguardedWarning =
+  "no request needs the log-in to succeed, so the end of a session would not be noticed; write a URL in `connect` that refuses or redirects an anonymous client";
+
+/** Returns the function that judges the responses to an app's own requests. Those that differ only in their ids are alike. */
+function ownResponseCheck(target: Target): (options: RequestOptions, response: Response) => void {
+  const firstClasses = new Map<string, number>();
+  return ({ method = "GET", path = target.requestTarget!, mayRedirect }, response) => {
+    const found = describeResponse(response, shownLength);
+    const own = classOf(response.status);
+    if (own > 3) throw new Error(found);
+    const kind = `${method.toUpperCase()} ${path.replace(/[\w-]*\d[\w-]*/g, "#")}`;
+    if (!firstClasses.has(kind)) firstClasses.set(kind, own);
+    if (own === 3 && "location" in response.headers && firstClasses.get(kind) === 2 && mayRedirect !== true)
+      throw new Error(`${found}, where such a request got 2xx before; \`mayRedirect: true\` accepts that`);
+  };
+}
+
 function create(_drivers: unknown, target: Target): ClientFunctions<HttpConnection> {
   const agent = new Agent(target);
-  const start = new Start(agent, target);
+  const visitor = target.steps && new Visitor(agent, target);
+  const start = new Start(agent, target, visitor);
+  const checkOwn = ownResponseCheck(target);
   let hasStarted = false;
   return {
     async ready(asked) {
@@ -35,23 +52,27 @@ function create(_drivers: unknown, target: Target): ClientFunctions<HttpConnecti
       hasStarted = true;
       return true;
     },
-    async learn({ servers, signal, warn }) {
+    async learn({ servers, signal, warn, timeoutMs = 0 }): Promise<Habits> {
       const response = start.usual ?? (await agent.sendOnNew(servers[0]!, signal));
-      if (classOf(response.status) !== 3) return 2;
-      warn?.(redirectWarning(response));
-      return 3;
+      const { guard, trial } = visitor?.learned ?? {};
+      const redirects = classOf(response.status) === 3;
+      if (redirects) warn?.(redirectWarning(response));
+      if (target.steps?.login !== undefined && guard === undefined) warn?.(unguardedWarning);
+      return { usualClass: redirects ? 3 : 2, timeoutMs, guard, trial };
     },
     connect: async (server, { servers, signal }) => ({
       async request(options = {}) {
         const response = await agent.send(server, servers, signal, requestOf(target, options));
-        if (classOf(response.status) > 3) throw new Error(describeResponse(response, shownLength));
+        checkOwn(options, response);
         return response;
       },
     }),
-    async operate(_op, { server, servers, signal, learned: usualClass = 2 }) {
+    async operate(op, { server, servers, signal, learned }) {
+      const habits = learned as Habits | undefined;
+      if (visitor !== undefined) return visitor.operate(op, { server, servers, signal }, habits!);
       const response = await agent.send(server, servers, signal);
-      if (classOf(response.status) !== usualClass) throw new Error(describeResponse(response, shownLength));
-      return `HTTP ${response.status}`;
+      if (classOf(response.status) !== (habits?.usualClass ?? 2)) throw new Error(describeResponse(response, shownLength));
+      return describeSuccess(response);
     },
     status: async () => undefined,
   };

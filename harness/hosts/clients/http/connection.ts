@@ -14,9 +14,13 @@ export class Connection {
   private readonly socket: Socket;
   private exchange: Exchange | undefined;
   private expiresAtMs = 0;
+  private hasConnected = false;
 
   constructor(address: Address, tls: ConnectionOptions | undefined) {
     this.socket = tls === undefined ? connect(address) : connectTls({ ...tls, ...address });
+    this.socket.on("connect", () => {
+      this.hasConnected = true;
+    });
     this.socket.on("data", (bytes: Buffer) => this.onData(bytes));
     this.socket.on("end", () => this.onEnd());
     this.socket.on("error", (error) => this.onEnd(error));
@@ -24,6 +28,11 @@ export class Connection {
 
   get isReusable(): boolean {
     return !this.socket.destroyed && performance.now() < this.expiresAtMs;
+  }
+
+  /** Whether a server may have got a request. */
+  get wasOpen(): boolean {
+    return this.hasConnected;
   }
 
   close(): void {

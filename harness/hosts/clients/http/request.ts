@@ -9,6 +9,8 @@ export interface RequestOptions {
   readonly path?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
+  /** With this, a redirect is a success even where such a request has got 2xx before. */
+  readonly mayRedirect?: boolean;
 }
 
 export interface Request {
@@ -16,6 +18,8 @@ export interface Request {
   readonly text: string;
   /** So much of the response's body is kept. */
   readonly keptBytes: number;
+  /** Whether it may be sent again. Otherwise it could fail when an idle connection closes, so it takes a new one. */
+  readonly mayRepeat: boolean;
 }
 
 /** The text of an error page may follow its styles. */
@@ -46,5 +50,5 @@ export function requestOf(target: Target, options?: RequestOptions): Request {
   const lines = [`${method} ${path} HTTP/1.1`, ...byName.values()];
   if (lines.some((line) => /[\r\n]/.test(line))) throw new TypeError("a header has a line break; remove it");
   const keptBytes = options === undefined ? keptBodyBytes : Number.POSITIVE_INFINITY;
-  return { method, text: `${lines.join("\r\n")}\r\n\r\n${body}`, keptBytes };
+  return { method, text: `${lines.join("\r\n")}\r\n\r\n${body}`, keptBytes, mayRepeat: method === "GET" };
 }

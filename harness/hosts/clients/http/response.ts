@@ -1,9 +1,13 @@
 /** Reads one HTTP/1.x response from the bytes of a connection, as RFC 9112 frames it. */
 
+import { resentMark } from "../../../check/servers/requests.ts";
+
 export interface Response {
   readonly status: number;
   /** The names are in lower case. Repeated fields are joined by commas. */
   readonly headers: Readonly<Record<string, string>>;
+  /** These are the Set-Cookie fields. Their dates have commas, so `headers` cannot keep them apart. */
+  readonly setCookies: readonly string[];
   /** This is as much of the body as the reader was asked to keep. */
   readonly body: string;
 }
@@ -12,7 +16,17 @@ type State = "status" | "header" | "data" | "size" | "chunk-end" | "trailer" | "
 
 /** Browsers refuse longer headers too. */
 const maxHeadBytes = 262_144;
+/** A body may never end, and the timeout does not stop one that takes no virtual time. */
+const maxBodyBytes = 16 * 1_024 * 1_024;
 const lineFeed = 10;
+
+/** The reason of a failed request has so many characters of the body. An error of the start has more. */
+export const shownLength = 80;
+export const startLength = 200;
+
+export const classOf = (status: number): number => Math.floor(status / 100);
+
+export class TooLargeError extends Error {}
 
 /** Returns the start of a text as one line, without control characters. */
 export function excerpt(text: string, maxLength: number): string {
@@ -29,6 +43,8 @@ export class ResponseReader {
   status = 0;
   hasBytes = false;
   private headers: Record<string, string> = Object.create(null);
+  private setCookies: string[] = [];
+  private bodyBytes = 0;
   private state: State = "status";
   private line = "";
   private headBytes = 0;
@@ -48,8 +64,8 @@ export class ResponseReader {
   }
 
   get response(): Response {
-    const { status, headers, kept } = this;
-    return { status, headers, body: Buffer.concat(kept).toString() };
+    const { status, headers, setCookies, kept } = this;
+    return { status, headers, setCookies, body: Buffer.concat(kept).toString() };
   }
 
   get endsAtClose(): boolean {
@@ -79,6 +95,9 @@ export class ResponseReader {
 
   private readData(bytes: Buffer, at: number): number {
     const length = Math.min(this.leftBytes, bytes.length - at);
+    this.bodyBytes += length;
+    if (this.bodyBytes > maxBodyBytes)
+      throw new TooLargeError(`HTTP ${this.status}, but the body of the response exceeds 16 MiB`);
     const keptBytes = Math.min(length, this.roomBytes);
     if (keptBytes > 0) this.kept.push(bytes.subarray(at, at + keptBytes));
     this.roomBytes -= keptBytes;
@@ -115,6 +134,7 @@ export class ResponseReader {
     this.status = Number(status);
     this.isVersion10 = minor === "0";
     this.headers = Object.create(null);
+    this.setCookies = [];
     return "header";
   }
 
@@ -124,6 +144,7 @@ export class ResponseReader {
     if (colon <= 0) return "header";
     const name = line.slice(0, colon).toLowerCase();
     const value = line.slice(colon + 1).trim();
+    if (name === "set-cookie") this.setCookies.push(value);
     this.headers[name] = name in this.headers ? `${this.headers[name]}, ${value}` : value;
     return "header";
   }
@@ -156,9 +177,14 @@ function textOfPage(page: string, status: number): string {
 }
 
 /** Returns the status with the target of a redirect, or else with the start of the body's text. */
-export function describeResponse({ status, headers, body }: Response, maxLength: number): string {
+export function describeResponse({ status, headers, body }: Omit<Response, "setCookies">, maxLength: number): string {
   const { location } = headers;
   if (location !== undefined) return `HTTP ${status} to ${excerpt(location, maxLength)}`;
   const text = excerpt(/^\s*</.test(body) ? textOfPage(body, status) : body, maxLength);
   return text === "" ? `HTTP ${status}` : `HTTP ${status}: ${text}`;
+}
+
+/** Returns the result of an operation that has succeeded. */
+export function describeSuccess({ status, isResent }: { readonly status: number; readonly isResent?: true }): string {
+  return `HTTP ${status}${isResent ? resentMark : ""}`;
 }

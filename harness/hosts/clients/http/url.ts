@@ -34,9 +34,13 @@ const parameter = /(?<=[?&#])([^?&#=]+)=([^&#]+)/g;
 
 export const isHttpUrl = (text: string): boolean => /^https?:\/\//i.test(text);
 
-/** Whether a query or a fragment anywhere in the text has a parameter that is named like a secret. */
-export const hasSecretParameter = (text: string): boolean =>
-  [...text.matchAll(parameter)].some(([, name]) => secretName.test(name!));
+export const isSecretName = (name: string): boolean => secretName.test(name);
+
+/** Returns the values of the parameters that are named like a secret, in a query or a fragment anywhere in the text. */
+export const secretParametersIn = (text: string): string[] =>
+  [...text.matchAll(parameter)].flatMap(([, name, value]) => (secretName.test(name!) ? value! : []));
+
+export const hasSecretParameter = (text: string): boolean => secretParametersIn(text).length > 0;
 
 /** As in RFC 3986, the credentials end before the first "/", "?" or "#". */
 function cutUrl(written: string): WrittenParts {

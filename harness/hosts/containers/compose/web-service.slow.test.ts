@@ -18,10 +18,10 @@ function images(): TestImage[] {
   ];
 }
 
-describe("nginx in front of a web app", () => {
+describe("the example of an HTTP service", () => {
   const { folder, write, read, seedquake, textOf } = composeProject(images);
 
-  it("keeps the address of a replaced container, unless it has a resolver", async () => {
+  it("has an nginx that keeps the address of a replaced container, unless it has a resolver", async () => {
     cpSync(join(import.meta.dirname, "../../../../scenarios/compose/web-service"), folder, { recursive: true });
     write("stale-proxy.yaml", read("stale-proxy.yaml"), "images: [./images.tar]");
     const { status, said } = await seedquake("run stale-proxy.yaml --workers 1 --shrink none");
@@ -31,5 +31,15 @@ describe("nginx in front of a web app", () => {
     const reports = textOf("reports");
     expect(reports.includes("Requests kept failing after web was recreated")).toBe(true);
     expect(reports.includes("proxy last tried to reach web at its former address")).toBe(true);
+  }, 600_000);
+
+  it("has a worker that loses a job, unless that stays in the queue", async () => {
+    cpSync(join(import.meta.dirname, "../../../../scenarios/compose/web-service"), folder, { recursive: true });
+    write("lost-job.yaml", read("lost-job.yaml"), "images: [./images.tar]");
+    const { status, said } = await seedquake("run lost-job.yaml --workers 1 --shrink none");
+    expect(status, said).toBe(0);
+    expect(said).toContain("2 as expected");
+    expect(said).toMatch(/worker: is killed and restarts +no interruption +0 of \d+ +0 of [1-9]/);
+    expect(textOf("reports")).toMatch(/[1-9]\d* of \d+ acknowledged writes (?:was|were) lost after (?:worker|queue) /);
   }, 600_000);
 });

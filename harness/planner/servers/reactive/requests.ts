@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
-import type { Op, PlannedOperation } from "../../../workloads/workload.ts";
+import type { Op, PlannedOperation, RoundTrip } from "../../../workloads/workload.ts";
 import type { Stage, StageListener } from "../../../worlds/servers/stage.ts";
 import { primariesOf } from "./primaries.ts";
 import { Traffic } from "./traffic.ts";
@@ -17,6 +17,9 @@ export interface ClientFacts {
   readonly recyclesLog?: boolean;
   /** It is given if only markers can show lost writes. See `Workload.markerWrite`. */
   readonly markerWrite?: ((number: number) => Op) | undefined;
+  /** These two are given if a service is tested for lost work. See `Healthy.timesShown`. */
+  readonly roundTrip?: RoundTrip | undefined;
+  readonly timesShown?: number | undefined;
   isRead(op: Op): boolean;
   /** Reads that show which of these operations have been lost. Empty if the workload cannot count losses. */
   readsOfAll(operations: readonly Op[]): Op[];
@@ -40,7 +43,7 @@ export class Requests implements StageListener {
   onResult: ((client: NodeId, request: Request, isOk: boolean) => void) | undefined;
   /** The operations that have been sent. */
   readonly offered: Op[] = [];
-  /** By id: the responses to maintenance operations. */
+  /** By id: the responses to maintenance operations, and to those of a round trip. */
   readonly responses = new Map<string, Response>();
   /** How many writes have succeeded at another server than the leader. */
   forwards = 0;
@@ -168,7 +171,7 @@ export class Requests implements StageListener {
     if (request?.id !== id) return;
     const server = this.backendOf(client.id, request) ?? this.serverOf(client.id);
     this.open.delete(client.id);
-    if (request.kind === "maintenance") this.responses.set(id, { outcome, output, reason });
+    if (request.kind === "maintenance" || this.facts.roundTrip !== undefined) this.responses.set(id, { outcome, output, reason });
     this.onResult?.(client.id, request, outcome === "ok");
     if (outcome !== "ok" || this.traffic.ignored.includes(server)) return;
     this.successes[request.kind] = { ...request, server };

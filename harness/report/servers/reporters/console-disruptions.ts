@@ -7,7 +7,14 @@ import { cellLines, fitColumns, columnGap as gap } from "../../words/columns.ts"
 import { wrapped } from "../../words/wrap.ts";
 import { compareCases } from "../words/comparison.ts";
 import { comparisonCells, countedIn } from "../words/comparison-cells.ts";
-import { type DisruptionRow, type DisruptionTable, describeServers, disruptionTable } from "../words/disruptions.ts";
+import {
+  cellsOf,
+  type DisruptionRow,
+  type DisruptionTable,
+  describeServers,
+  disruptionTable,
+  uncheckedWork,
+} from "../words/disruptions.ts";
 
 type Look = Pick<Setting, "paint" | "width">;
 
@@ -28,24 +35,25 @@ export function disruptionLines(campaign: Campaign, setting: Look & Pick<Setting
     ...(table !== undefined && hasReplay && excesses.length === 0 ? replayLines(table, paint) : []),
     ...(servers === undefined ? [] : wrapped(servers, "servers   ", " ".repeat(10), inner)),
   ].map((line) => line && `${gap}${line}`);
-  return table === undefined ? lines : ["", ...lines, ""];
+  const isUnchecked =
+    scenario.services !== undefined &&
+    scenario.roundTrip === undefined &&
+    campaign.verdict === "as expected" &&
+    failures.length === 0;
+  const first = isUnchecked ? wrapped(uncheckedWork, gap, gap + gap, width) : [];
+  return [...first, ...(table === undefined ? lines : ["", ...lines, ""])];
 }
 
 /** The heading, the rows and the footnote. A reason why a row was not tested runs over the columns to its right. */
 export function rowLines({ head, rows, footnote, isOfService }: DisruptionTable, look: Look, hasSeeds: boolean): string[] {
   const { paint, width = Infinity } = look;
   const seedOf = ({ seed }: DisruptionRow): string => (hasSeeds ? String(seed ?? "") : "");
-  const cellsOf = (row: typeof head, seed: string): string[] => [
-    row.label,
-    row.resumption,
-    ...(head.lost === undefined ? [] : [row.lost ?? ""]),
-    seed,
-  ];
+  const withSeed = (row: typeof head, seed: string): string[] => [...cellsOf({ head }, row), seed];
   const seedHead = hasSeeds && rows.some(({ result }) => result !== "untested") ? "seed" : "";
-  const cells = rows.map((row) => (row.result === "untested" ? [row.label] : cellsOf(row, seedOf(row))));
-  const whole = cellsOf(head, seedHead);
+  const cells = rows.map((row) => (row.result === "untested" ? [row.label] : withSeed(row, seedOf(row))));
+  const whole = withSeed(head, seedHead);
   const fits = cellLines(whole, fitColumns([whole, ...cells], Infinity))[0]!.length <= width;
-  const heading = fits || isOfService ? whole : cellsOf({ ...head, resumption: "outage", lost: "writes lost" }, seedHead);
+  const heading = fits || isOfService ? whole : withSeed({ ...head, resumption: "outage", lost: "writes lost" }, seedHead);
   const widths = fitColumns([heading, ...cells], width);
   const body = rows.flatMap((row, i) => {
     if (row.result !== "untested")

@@ -9,7 +9,7 @@ function cellText(cell: ComparedCell | null): string {
   if (cell === null) return "-";
   if (cell.result === "untested") return "not tested";
   const lost = cell.lost === "" ? "" : `; ${cell.isOfService ? "failed" : "lost"}: ${cell.lost}`;
-  return `${cell.isWorse ? `${worseMark} ` : ""}${cell.resumption}${lost}`;
+  return `${cell.isWorse ? `${worseMark} ` : ""}${cell.resumption}${lost}${cell.writes === undefined ? "" : `; lost: ${cell.writes}`}`;
 }
 
 /** Returns what a comparison counts beside outages, for its title. */

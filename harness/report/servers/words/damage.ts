@@ -78,7 +78,8 @@ export function resumesLater(row: Disruption, other: Disruption): boolean {
 
 /** Lost writes count before any outage. Undefined if no row did damage. */
 export function worstOf(rows: readonly Disruption[]): Disruption | undefined {
-  if (rows[0]?.service !== undefined) return highest(rows, (row) => [outageUs(row)]);
+  if (rows[0]?.service !== undefined)
+    return highest(rows, (row) => [maxWrites(row, "lost"), Number(row.endsSessions === true), outageUs(row)]);
   return highest(rows, (row) => [maxWrites(row, "lost"), maxWrites(row, "missed"), outageLevel(row), outageUs(row)]);
 }
 

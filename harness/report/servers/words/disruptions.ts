@@ -8,7 +8,7 @@ import type { Scenario } from "../../../worlds/scenario.ts";
 import { replayCommand } from "../../words/names.ts";
 import { count, visible } from "../../words/text.ts";
 import { describeLosses, describeResumption } from "./disruption-cells.ts";
-import { errorLines, failuresCell, resumptionCell } from "./service-cells.ts";
+import { errorLines, failuresCell, resumptionCell, writesCell } from "./service-cells.ts";
 
 export interface DisruptionRow {
   readonly label: string;
@@ -16,6 +16,8 @@ export interface DisruptionRow {
   readonly resumption: string;
   /** "16 of 27 (1.6 s of writes)", "0 of 44; some reads lack 3". Empty if they were not counted. A service has its failed requests here. */
   readonly lost: string;
+  /** A service with a round trip has its lost and repeated writes here. */
+  readonly writes?: string;
   /** "bad": writes were lost or missed, or never resumed, or a row of a service has a caveat or exceeds a limit. */
   readonly result: "good" | "bad" | "untested";
   readonly seed?: number;
@@ -24,6 +26,7 @@ export interface DisruptionRow {
   /** In the page of a suite: the relative link to the report of its run, if that has failed. */
   readonly link?: string;
   readonly excess?: Excess;
+  readonly exceedsWriteLimit?: true;
 }
 
 /** It describes the sample of a service's row that exceeds a limit. */
@@ -38,7 +41,7 @@ export interface Excess {
 /** Plain data, which pages embed. */
 export interface DisruptionTable {
   /** The heading of `lost` is absent if no row has a count. */
-  readonly head: { readonly label: string; readonly resumption: string; readonly lost?: string };
+  readonly head: { readonly label: string; readonly resumption: string; readonly lost?: string; readonly writes?: string };
   readonly rows: readonly DisruptionRow[];
   /** It says what the times leave out, and explains the marks of some labels. */
   readonly footnote?: string;
@@ -46,10 +49,13 @@ export interface DisruptionTable {
   readonly isOfService?: true;
 }
 
-type Replayed = Pick<Scenario, "file" | "case" | "strategy"> & Partial<Pick<Scenario, "workload" | "limits">>;
+type Replayed = Pick<Scenario, "file" | "case" | "strategy"> & Partial<Pick<Scenario, "workload" | "limits" | "roundTrip">>;
 
 /** This workload is for a service that stores nothing, such as a web app. */
 const hasNoWrites = ({ workload }: Replayed): boolean => workload?.name === "requests";
+
+/** A pass of a service without a round trip begins with this. */
+export const uncheckedWork = "lost work was not checked, only that requests succeed; add `write` and `read` to the scenario";
 
 const startNote = "times exclude container start-up";
 const serviceTimesNote = "times exclude computation and container start-up";
@@ -96,14 +102,23 @@ const isUnreached = ({ unreached }: Disruption): boolean => unreached !== undefi
 
 function serviceTable(scenario: Replayed, disruptions: readonly Disruption[]): DisruptionTable {
   const rows = disruptions.map((row) => serviceRowOf(scenario, row));
-  const hasBadRecreation = disruptions.some(({ name }, i) => name.endsWith(":recreate") && rows[i]!.result === "bad");
+  const hasBadRecreation = disruptions.some(
+    ({ name, resumption, caveat, endsSessions }, i) =>
+      name.endsWith(":recreate") &&
+      (resumption.kind === "never" || (caveat !== undefined && !endsSessions) || rows[i]!.excess !== undefined),
+  );
   const footnotes = [
     ...(disruptions.some(isUnreached) ? [`${marks.unreached} ${unreachedNote}`] : []),
     ...(hasBadRecreation ? [addressNote] : []),
     ...(disruptions.some(hasStartedServer) ? [serviceTimesNote] : []),
   ];
   return {
-    head: { label: "disruption", resumption: "requests resume after", lost: "failed requests" },
+    head: {
+      label: "disruption",
+      resumption: "requests resume after",
+      lost: "failed requests",
+      ...(scenario.roundTrip && { writes: "writes lost" }),
+    },
     rows,
     ...(footnotes.length > 0 && { footnote: footnotes.join("; ") }),
     isOfService: true,
@@ -115,7 +130,13 @@ function serviceRowOf(scenario: Replayed, disruption: Disruption): DisruptionRow
   const time = resumptionCell(disruption, limits);
   const failures = failuresCell(disruption, limits);
   const label = visible(disruption.label) + (isUnreached(disruption) ? marks.unreached : "");
-  const row = { ...rowOf(scenario, disruption, false), label, resumption: time.text, lost: failures.text };
+  const plain = { ...rowOf(scenario, disruption, false), label, resumption: time.text, lost: failures.text };
+  const writes = scenario.roundTrip && plain.result !== "untested" ? writesCell(disruption, limits) : undefined;
+  const row = {
+    ...plain,
+    ...(writes && { writes: writes.text }),
+    ...(writes?.isOverLimit && { result: "bad" as const, exceedsWriteLimit: true as const }),
+  };
   const { seed, requests } = time.excess ?? failures.excess ?? {};
   if (requests === undefined) return row;
   const fate = requests.failed === 0 ? "requests were slow, but none failed" : `${count(requests.failed, "request")} failed`;
@@ -126,6 +147,12 @@ function serviceRowOf(scenario: Replayed, disruption: Disruption): DisruptionRow
     replay: replayCommand(file, seed, scenario.case, strategy),
   };
   return { ...row, result: "bad", excess };
+}
+
+/** Returns the cells of the heading or of a row, in the columns that the table has. */
+export function cellsOf({ head }: Pick<DisruptionTable, "head">, row: DisruptionTable["head"]): string[] {
+  const counts = (["lost", "writes"] as const).flatMap((column) => (head[column] === undefined ? [] : (row[column] ?? "")));
+  return [row.label, row.resumption, ...counts];
 }
 
 /** The table of the disruptions that this run has gone through. */

@@ -12,7 +12,7 @@ import {
 import { downtimeUs } from "../../../run/metrics/figures.ts";
 import type { FigureName, Limit } from "../../../worlds/scenario.ts";
 import { cut, visible } from "../../words/text.ts";
-import { describeResumption, range, seconds } from "./disruption-cells.ts";
+import { describeLosses, describeResumption, range, seconds } from "./disruption-cells.ts";
 
 const afterFault = "after it returned";
 const overLimitMark = " [over limit]";
@@ -67,7 +67,18 @@ export function failuresCell(row: Disruption, limits: readonly Limit[]): Cell {
   let text = `${range(minFailed, failed)} of ${sent}`;
   const upTo = row.samples !== undefined && judged > 0 ? "up to " : "";
   if (judged < failed) text += ` (${upTo}${judged} ${afterFault})`;
+  const resent = Math.max(...counts.map((one) => one.resent ?? 0));
+  if (resent > 0) text += `; ${row.samples === undefined ? "" : "up to "}${resent} sent again`;
   return cellOf(text, worst, judged > limit);
+}
+
+/** Its text is "0 of 21", "3 of 21 (0.4 s of writes)", "0 of 21; 2 repeated" or "not known". */
+export function writesCell(row: Disruption, limits: readonly Limit[]): { readonly text: string; readonly isOverLimit: boolean } {
+  const maxOf = (kind: "lost" | "repeated"): number => Math.max(...samplesOf(row).map(({ writes }) => writes?.[kind] ?? 0));
+  const repeated = maxOf("repeated");
+  const isOverLimit = maxOf("lost") > limitOn("lost-writes", limits) || repeated > limitOn("repeated-writes", limits);
+  const repetitions = repeated === 0 ? "" : `; ${row.samples === undefined ? "" : "up to "}${repeated} repeated`;
+  return { text: (describeLosses(row) ?? "not known") + repetitions + (isOverLimit ? overLimitMark : ""), isOverLimit };
 }
 
 /** Returns a line such as "3 x timed out" for each kind of error. */

@@ -20,6 +20,8 @@ const keptFigures: readonly ((sample: Sample) => number | undefined)[] = [
   judgedFailures,
   ({ requests }) => requests?.failed,
   ({ requests }) => requests && -requests.failed,
+  ({ requests }) => requests?.resent,
+  ({ writes }) => writes?.repeated,
   ({ writes }) => writes?.lost,
   ({ writes }) => writes && -writes.lost,
   ({ writes }) => writes?.lostUs,

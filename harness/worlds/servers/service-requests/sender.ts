@@ -3,6 +3,7 @@
 import { finalRequestId } from "../../../check/final-requests.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { ClientOperation, Cluster } from "../../../sim/index.ts";
+import type { Op } from "../../../workloads/workload.ts";
 import type { Setup } from "../../world.ts";
 
 /** The standard disruptions have the same time between two requests, in µs. */
@@ -30,8 +31,8 @@ export class Sender {
     return this.cluster.operations.slice(this.first);
   }
 
-  /** Sends a request if a client is free, and runs the cluster until the next one is due. */
-  sendNext(): void {
+  /** Sends a request if a client is free, and runs the cluster until the next one is due. By default it is a final request. */
+  sendNext(given?: Op): void {
     const { cluster, count } = this;
     const { scenario, workload } = this.setup;
     const client = this.freeClient();
@@ -43,7 +44,7 @@ export class Sender {
       const turn = Math.floor(count / (2 * scenario.clients.length));
       const entry = servers[(turn + scenario.clients.indexOf(client)) % servers.length];
       if (entry !== undefined) cluster.routes.direct(id, entry);
-      const [op] = workload.probes(scenario.workload.settings, client, round);
+      const op = given ?? workload.probes(scenario.workload.settings, client, round)[0];
       cluster.offer(cluster.nowUs, client, id, op);
     }
     cluster.linger(paceUs);

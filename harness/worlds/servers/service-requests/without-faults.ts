@@ -1,6 +1,7 @@
 /** Checks that a service bears the pace of the requests while there is no fault. */
 
 import { describeCalmFailures } from "../../../check/checkers/liveness.ts";
+import { showsEndedSession } from "../../../check/servers/requests.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Setup } from "../../world.ts";
 import { hasFailed, Sender } from "./sender.ts";
@@ -22,7 +23,10 @@ export function findCalmFailures(setup: Setup, cluster: Cluster, mask = (text: s
     sender.sendNext();
   }
   sender.awaitResponses();
-  const failed = sender.sent.filter(hasFailed);
+  // The session of each client may expire once.
+  const expiries = sender.sent.filter(showsEndedSession);
+  const haveExpired = new Set(expiries.map(({ client }) => client.id)).size === expiries.length;
+  const failed = sender.sent.filter((one) => hasFailed(one) && !(haveExpired && expiries.includes(one)));
   if (failed.length === 0 || cluster.firstEffectsUs.size > 0) return undefined;
   const counts = `${failed.length} of ${sender.sent.length} requests failed without any fault`;
   return describeCalmFailures(counts, mask(failed.at(-1)!.reason ?? ""));

@@ -12,6 +12,7 @@ import { DisruptionRun } from "./disruption-run.ts";
 import { definitionOf } from "./rows.ts";
 import { takeoverIn, waitsFor } from "./takeover.ts";
 import { awaitTraffic, withReach } from "./traffic.ts";
+import { awaitRowValues } from "./values.ts";
 
 const tooFewWrites = "the workload has too few writes";
 
@@ -127,6 +128,7 @@ function play(run: DisruptionRun, name: RowName): Played | Untested {
   const fromUs = run.stage.nowUs;
   // The fault must meet slow requests at every stage, and they must count in this row.
   run.load.writeUntil(() => false, fromUs + run.load.latencyUs);
+  run.load.submitJobs();
   const action = definitionOf(run.plan, name).play(run);
   if ("reason" in action) return action;
   timeTakeover(run, name, action);
@@ -160,6 +162,7 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
       : run.resumptionSince(fromUs, action.outageEndUs, action.isUnreplaced);
   const afterFaultUs = afterFaultOf(run, name, fromUs, resumption);
   if (resumption.kind !== "never") load.finish(requests.facts.readsOfAll(requests.offered.filter((op) => !isMaintenance(op))));
+  if (resumption.kind !== "never") awaitRowValues(run);
   const { label } = recovered;
   const copy = hasRecovered ? action.findCopy?.() : undefined;
   const caveat = service && !hasRecovered && resumption.kind !== "never" ? caveatOf(run, action) : undefined;

@@ -31,6 +31,8 @@ export class DisruptionRun {
   readonly requests: Requests;
   readonly load: Load;
   readonly silenceWatch: SilenceWatch | undefined;
+  /** These values of a round trip were missing at the end of a row. */
+  readonly overdueJobs = new Set<number>();
   /** These servers listened before the first disruption. Jobs that have finished are not among them. */
   running: readonly NodeId[] = [];
   /** A disruption has taken this server away for good. */

@@ -17,6 +17,9 @@ const writesPerRead = 5;
 /** A periodic sync may follow one write at once, but not each of so many in a row. */
 const writesPerBurst = 3;
 
+/** These pauses precede the last writes of a round trip before a disruption, in µs. */
+const jobPausesUs = [0, 200_000, 50_000, 10_000] as const;
+
 /** After a failure, a client goes to a server at which another has succeeded within this time, in µs. */
 const recentUs = 1_000_000;
 
@@ -43,6 +46,9 @@ export class Load {
   /** By client: its server. As a real client does, it keeps one connection while that works, and otherwise tries another server. */
   private readonly servers = new Map<NodeId, NodeId>();
   private lastSuccess: { readonly server: NodeId; readonly atUs: number } | undefined;
+  /** By id: the jobs of a round trip. */
+  private readonly jobs = new Map<string, number>();
+  private hasWriteFailed = false;
   private writesSinceRead = 0;
   private writesSinceMarker = 0;
   private markers = 0;
@@ -61,6 +67,10 @@ export class Load {
 
   get isExhausted(): boolean {
     return this.options.serviceRequests === undefined && !this.requests.has("write");
+  }
+
+  get acknowledgedJobs(): number[] {
+    return [...this.jobs].flatMap(([id, job]) => (this.sent.get(id)?.isOk ? job : []));
   }
 
   /** The latency adds this much to the time that a streak takes, in µs. */
@@ -154,6 +164,16 @@ export class Load {
     }
   }
 
+  /** Sends a few writes of a round trip, so that their work is at several stages when it returns, at the moment of the last response. */
+  submitJobs(): void {
+    const { roundTrip } = this.requests.facts;
+    for (const pauseUs of roundTrip === undefined ? [] : jobPausesUs) {
+      if (pauseUs > 0) this.stage.wait(pauseUs);
+      this.sendToService(roundTrip!.writeOf(this.sent.size + 1));
+      this.awaitIdle();
+    }
+  }
+
   /** Waits for the open requests, and then performs these reads one after the other. */
   finish(reads: Parameters<Requests["perform"]>[1][]): void {
     this.awaitIdle();
@@ -182,20 +202,26 @@ export class Load {
   readonly serverOf = (client: NodeId): NodeId => this.servers.get(client)!;
 
   /** A client changes its entry after two requests, so that each entry gets both a new and a kept connection. */
-  private sendToService(ops: readonly Op[]): void {
+  private sendToService(op: Op): void {
     const { entries, clients } = this.options;
     const { size } = this.sent;
     const usable = entries.filter((entry) => !this.avoided.has(entry));
     const round = Math.floor(size / (2 * clients.length));
     const entryOf = (client: NodeId): NodeId => usable[(round + clients.indexOf(client)) % usable.length]!;
-    const id = this.requests.perform(entryOf, ops[size % ops.length]!);
-    if (id !== undefined) this.sent.set(id, undefined);
+    const id = this.requests.perform(entryOf, op);
+    if (id === undefined) return;
+    this.sent.set(id, undefined);
+    if (op.f === "submit") this.jobs.set(id, size + 1);
   }
 
   private sendWrite(): void {
     const { serviceRequests } = this.options;
     if (serviceRequests !== undefined) {
-      this.sendToService(serviceRequests);
+      const { roundTrip } = this.requests.facts;
+      const { size } = this.sent;
+      // While writes fail, the success of other requests is no recovery.
+      const own = this.hasWriteFailed ? roundTrip?.writeOf(size + 1) : roundTrip?.requestOf(size + 1);
+      this.sendToService(own ?? serviceRequests[size % serviceRequests.length]!);
       return;
     }
     const request = this.requests.sendFromIdle(this.serverOf, "write");
@@ -234,6 +260,7 @@ export class Load {
     if (!this.sent.has(id)) return;
     const { lastSuccess, stage } = this;
     this.sent.set(id, { sentUs, endedUs: stage.nowUs, isOk, isMisdirected: this.misdirected.has(id) });
+    if (this.jobs.has(id)) this.hasWriteFailed = !isOk;
     this.writesSinceRead = isOk ? this.writesSinceRead + 1 : 0;
     this.writesSinceMarker = isOk ? this.writesSinceMarker + 1 : 0;
     if (isOk) {

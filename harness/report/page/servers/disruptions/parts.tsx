@@ -23,10 +23,11 @@ export function lookOf({ result, hasViolation }: PageDisruption): string {
   return `result-${hasViolation ? "bad" : result}`;
 }
 
-export function cellLooksOf(row: PageDisruption): Record<"resumption" | "lost", string | undefined> {
+export function cellLooksOf(row: PageDisruption): Record<"resumption" | "lost" | "writes", string | undefined> {
   return {
     resumption: row.neverResumed || row.excess?.cells.resumption ? "damage" : undefined,
-    lost: row.hasLoss || row.excess?.cells.lost ? "damage" : undefined,
+    lost: (row.hasLoss && row.writes === undefined) || row.excess?.cells.lost ? "damage" : undefined,
+    writes: row.hasLoss || row.exceedsWriteLimit ? "damage" : undefined,
   };
 }
 
@@ -77,6 +78,11 @@ export function Figures({ row, table: { head } }: RowProps & TableProps): JSX.El
   if (row.result === "untested") return <>{row.resumption}</>;
   return (
     <>
+      {row.writes !== undefined && (
+        <span class="figure">
+          {head.writes}: <strong class={cellLooksOf(row).writes}>{withWholeTimes(row.writes)}</strong>,{" "}
+        </span>
+      )}
       {row.lost !== "" && (
         <span class="figure">
           {head.lost}: <strong class={cellLooksOf(row).lost}>{withWholeTimes(row.lost)}</strong>,
@@ -102,6 +108,9 @@ export function Summary({ table, scenario }: TableProps & { readonly scenario: S
           <span class="tag">✗ violation</span> <a href={`./${folder}/report.html`}>{cut(sentence, maxSentence)}</a>
         </div>
       ))}
+      {hasPassed && table.isOfService && table.head.writes === undefined && (
+        <p class="ranked">Lost work was not checked, because the scenario has no round trip.</p>
+      )}
       {rows.map(({ name, excess }) => excess && <ExcessNote key={name} excess={excess} />)}
       {ranked.map((row) => (
         <div key={row.label} class={`ranked ${lookOf(row)}`}>

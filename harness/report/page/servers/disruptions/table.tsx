@@ -53,6 +53,7 @@ function Table(props: TableProps): JSX.Element {
           <th scope="col">{head.label}</th>
           <th scope="col">{head.resumption}</th>
           {head.lost !== undefined && <th scope="col">{head.lost}</th>}
+          {head.writes !== undefined && <th scope="col">{head.writes}</th>}
           {scale && (
             <th scope="col" class="picture" aria-label="time since the fault began">
               <TimeAxis scale={scale} />
@@ -80,7 +81,7 @@ function Row({ row, table: { head, isOfService }, scale, hasSeeds }: TableProps 
         <Course row={row} />
       </th>
       {result === "untested" ? (
-        <td colSpan={1 + Number(hasLosses) + Number(scale !== undefined)}>{resumption}</td>
+        <td colSpan={1 + Number(hasLosses) + Number(head.writes !== undefined) + Number(scale !== undefined)}>{resumption}</td>
       ) : (
         <>
           <td class={cellLooksOf(row).resumption} data-name={head.resumption}>
@@ -89,6 +90,11 @@ function Row({ row, table: { head, isOfService }, scale, hasSeeds }: TableProps 
           {hasLosses && (
             <td class={cellLooksOf(row).lost} data-name={head.lost}>
               {withWholeTimes(lost)}
+            </td>
+          )}
+          {head.writes !== undefined && (
+            <td class={cellLooksOf(row).writes} data-name={head.writes}>
+              {withWholeTimes(row.writes ?? "")}
             </td>
           )}
           {scale && (

@@ -17,7 +17,7 @@ export function withDamage(run: TracedRun, sentence: string): string {
   const { disruption, violation } = run;
   if (disruption === undefined) return withTrueAnomaly(run, sentence);
   const damage = visible(describeDamage(disruption)).replace(/^./, (first) => first.toUpperCase());
-  if (disruption.damage === "outage") return `${damage}. ${sentence}`;
+  if (disruption.damage !== "loss") return `${damage}. ${sentence}`;
   const opening = disruption.isShrunk === true ? "In the shrunk run" : "For example";
   return `${damage}. ${opening}, ${withoutAnomaly(violation!, sentence)}`;
 }

@@ -1,0 +1,123 @@
+/** Fills the variables into the requests of a scenario, and finds their secrets. */
+
+import { valueOfJob } from "../../../check/servers/requests.ts";
+import {
+  asRequest,
+  type HttpRequests,
+  httpMethods,
+  sendsValue,
+  type WrittenRequest,
+} from "../../../scenario/servers/http-requests.ts";
+import type { Variables } from "../../../text/secrets.ts";
+import { ConnectError } from "../../clients/connect-error.ts";
+import { isSecretName, secretParametersIn } from "../../clients/http/url.ts";
+import { fill } from "../../clients/string-parts.ts";
+import type { Step, Steps } from "../../clients/target.ts";
+
+/** The client puts the value of each write in its place. */
+const placeholder = valueOfJob(0);
+
+/** The names of the fields that lead to a text. */
+export type Place = readonly string[];
+
+/** Returns a copy of the data in which `change` has replaced each text and number. */
+export function mapLeaves<Data>(data: Data, change: (leaf: string | number, place: Place) => unknown, place: Place = []): Data {
+  if (typeof data === "string" || typeof data === "number") return change(data, place) as Data;
+  if (typeof data !== "object" || data === null) return data;
+  const entries = Object.entries(data).map(([key, value]) => [key, mapLeaves(value, change, [...place, key])] as const);
+  return (Array.isArray(data) ? entries.map(([, value]) => value) : Object.fromEntries(entries)) as Data;
+}
+
+/** Returns the secrets in a text of the requests. The name of its field or of a parameter marks one. */
+export function secretsAt(place: Place, text: string): string[] {
+  const name = place.at(-1)!;
+  if (!isSecretName(name) && !/(?:^cookie|[-_]key|password.+)$/i.test(name)) {
+    const inJson = [...text.matchAll(/"([^"]+)"\s*:\s*"([^"]+)"/g)].flatMap(([, key, value]) =>
+      isSecretName(key!) ? value! : [],
+    );
+    return [...secretParametersIn(`?${text}`), ...inJson];
+  }
+  if (/^cookie$/i.test(name)) return text.split(";").map((pair) => pair.slice(pair.indexOf("=") + 1).trim());
+  return [/authorization$/i.test(name) ? text.replace(/^\w+ +/, "") : text];
+}
+
+/** The value of a variable is percent-encoded, so it cannot add a parameter or a segment. */
+function fillPath(written: string, variables: Variables): string {
+  const encoded = Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, encodeURIComponent(value)]));
+  return fill(written, encoded).replace(/[^!-~]+|#/g, encodeURIComponent);
+}
+
+function fillTexts(fields: Readonly<Record<string, unknown>>, variables: Variables): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => [fill(name, variables), fill(String(value), variables)]),
+  );
+}
+
+function fillHeaders(written: HttpRequests["headers"], variables: Variables): Record<string, string> {
+  const headers = fillTexts(written ?? {}, variables);
+  const broken = Object.keys(headers).find((name) => /[\r\n\0]/.test(headers[name]!));
+  if (broken !== undefined) throw new ConnectError(`the header ${broken} has a line break; remove it`);
+  return headers;
+}
+
+function fillJson(data: unknown, variables: Variables): unknown {
+  if (typeof data === "string") return fill(data, variables);
+  if (Array.isArray(data)) return data.map((item) => fillJson(item, variables));
+  if (typeof data !== "object" || data === null) return data;
+  // A key such as "$set" is no variable.
+  const keyOf = (key: string): string => key.replace(/\$(?:value(?!\w)|\{value\})/g, placeholder);
+  return Object.fromEntries(Object.entries(data).map(([key, value]) => [keyOf(key), fillJson(value, variables)]));
+}
+
+function stepOf(request: WrittenRequest, variables: Variables): Step {
+  const { form, json, body, page, contains, bearer } = request;
+  const method = httpMethods.find((name) => request[name] !== undefined)!;
+  return {
+    method: method.toUpperCase(),
+    path: fillPath(request[method]!, variables),
+    headers: fillHeaders(request.headers, variables),
+    namesValue: sendsValue(request),
+    ...(form && { form: fillTexts(form, variables) }),
+    ...(json !== undefined && { body: JSON.stringify(fillJson(json, variables)), isJson: true }),
+    ...(body !== undefined && { body: fill(body, variables) }),
+    ...(page !== undefined && { page: fillPath(page, variables) }),
+    ...(contains !== undefined && { contains: fill(contains, variables) }),
+    ...(bearer !== undefined && { bearer }),
+  };
+}
+
+/** Returns the secrets by the names under which reports show them. */
+function secretsOf(requests: HttpRequests, variables: Variables): Variables[] {
+  const secrets: Variables[] = [];
+  const plain = new Set<string>();
+  mapLeaves(requests, (leaf, place) => {
+    const text = fill(String(leaf), variables);
+    const found = secretsAt(place, text).filter((secret) => secret !== "" && !secret.includes(placeholder));
+    if (found.length === 0) plain.add(text);
+    for (const [, name = ""] of String(leaf).matchAll(/\$\{?(\w+)/g)) {
+      const isSecret = found.length > 0 || isSecretName(name) || /_key$/i.test(name);
+      if (isSecret && name !== "value" && variables[name]) secrets.push({ [name]: variables[name] });
+    }
+    secrets.push(...found.map((secret) => ({ [place[0] === "login" ? "PASSWORD" : "REQUEST_SECRET"]: secret })));
+  });
+  // Masking a password that equals the name of its user would give it away.
+  return secrets.filter((one) => !plain.has(Object.values(one)[0]!));
+}
+
+/** @throws ConnectError, whose message begins with the key */
+export function readSteps(requests: HttpRequests, given: Variables): { steps: Steps; secrets: Variables[] } {
+  const variables = { ...given, value: placeholder };
+  const at = <T>(key: string, work: () => T): T => {
+    try {
+      return work();
+    } catch (error) {
+      throw error instanceof ConnectError ? new ConnectError(`in "${key}", ${error.message}`) : error;
+    }
+  };
+  const [login, write, read] = (["login", "write", "read"] as const).map((key) => {
+    const written = requests[key];
+    return written === undefined ? undefined : at(key, () => stepOf(asRequest(written), variables));
+  });
+  const headers = at("headers", () => fillHeaders(requests.headers, variables));
+  return { steps: { login, write, read, headers }, secrets: secretsOf(requests, variables) };
+}

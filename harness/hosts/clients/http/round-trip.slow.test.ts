@@ -1,0 +1,114 @@
+/** The round trip through the command line, against a small service with one behaviour in each test. */
+
+import { realpathSync } from "node:fs";
+import { basename } from "node:path";
+import { expect, it } from "vitest";
+import { composeProject } from "../../containers/common/testing/compose-project.ts";
+import { installedFiles, shellFiles } from "../../images/testing/build.ts";
+
+const python = () => installedFiles(["/usr/bin/python3", `/usr/lib/${basename(realpathSync("/usr/bin/python3"))}`]);
+const { write, read, seedquake, textOf } = composeProject(() => [{ name: "python", layers: [shellFiles(), python()] }]);
+
+/** Files are its database. A job is done 0.3 s after its response, and MODE has the words that change that. */
+const service = String.raw`
+import os, select, socket, time
+mode = os.environ["MODE"].split()
+def lines(name): return open(name).read().split() if os.path.exists(name) else []
+def add(name, line):
+    with open(name, "a") as file: file.write(line + "\n")
+done = lines("done")
+due = [] if "forgets" in mode else [(0, job) for job in lines("jobs") if job not in done[: -1 if "repeats" in mode else None]]
+sessions = [] if "logs-out" in mode else lines("sessions")
+def respond(head, body):
+    path = head.split()[1]
+    if path == "/login":
+        sessions.append(str(time.time())); add("sessions", sessions[-1])
+        return "200 OK\r\nSet-Cookie: s=" + sessions[-1], ""
+    valid = [one for one in sessions if "expires" not in mode or time.time() < float(one) + 40]
+    if "login" in mode and not any("s=" + one in head for one in valid): return "302 Found\r\nLocation: /login", ""
+    if head.startswith("POST"):
+        add("jobs", body); due.append((time.time() + 0.3, body))
+        return "202 Accepted", ""
+    if "?" in path: return "200 OK", " ".join([path] + [job + job for job in done if job in path])
+    return "200 OK", " ".join(done[-int(os.environ.get("PAGE", 9999)) :])
+server = socket.create_server(("", 8000))
+while True:
+    while due and due[0][0] <= time.time(): done.append(due.pop(0)[1]); add("done", done[-1])
+    if not select.select([server], [], [], max(0, due[0][0] - time.time()) if due else None)[0]: continue
+    with server.accept()[0] as client:
+        head, _, body = client.recv(9999).decode().partition("\r\n\r\n")
+        if head: client.sendall(("HTTP/1.0 %s\r\n\r\n%s" % respond(head, body)).encode())
+`;
+
+function runWith(environment: object, keys: object = {}, options = "--shrink none") {
+  write("web.py", service);
+  const web = {
+    image: "python",
+    command: "python3 -S /web.py",
+    init: true,
+    working_dir: "/data",
+    restart: "always",
+    environment,
+  };
+  const services = { web: { ...web, volumes: ["./web.py:/web.py:ro", "data:/data"] } };
+  write("compose.yaml", JSON.stringify({ services, volumes: { data: {} } }));
+  const roundTrip = { connect: "http://web:8000/", write: { post: "/", body: "$value" }, read: "/?q=$value" };
+  const rest = { supports: ["persistence"], faults: ["tolerated"], runs: 1 };
+  write("s.yaml", JSON.stringify({ compose: "./compose.yaml", images: ["./images.tar"], ...roundTrip, ...rest, ...keys }));
+  return seedquake(`run s.yaml --workers 1 ${options}`);
+}
+
+const login = { post: "/login", json: { user: "anna", password: "Zq7mKx2Lw9" } };
+
+it("passes a service that is late, echoes its query and shows each value twice", { tags: "gate" }, async () => {
+  const { status, said } = await runWith({ MODE: "login" }, { login, limits: { "lost-writes": 0, "repeated-writes": 0 } });
+  expect(status, said).toBe(0);
+  expect(said).toMatch(/web: is killed and restarts .* 0 of [1-9]\d* +1/);
+  expect(said).not.toMatch(/warning|lost work/);
+});
+
+it("counts a loss in its row, and replays it without the password in any report", async () => {
+  const { status, said } = await runWith({ MODE: "login forgets" }, { login });
+  expect(status, said).toBe(1);
+  expect(said).toMatch(/[1-9] of \d+ acknowledged writes were lost after web stopped/);
+  expect(said).toMatch(/write sq\d{7}x -> HTTP 202/);
+  expect(textOf("reports").includes(login.json.password)).toBe(false);
+  expect(read("reports/s-1/counterexample.yaml")).toContain("{{secret:");
+  const replayed = await seedquake("replay reports/s-1/counterexample.yaml");
+  expect([replayed.status, replayed.said]).toEqual([1, expect.stringContaining("done-at-least-once is violated")]);
+});
+
+it("lets a limit allow losses", async () => {
+  const { status, said } = await runWith({ MODE: "forgets" }, { read: "/", limits: { "lost-writes": 20 } });
+  expect(status, said).toBe(0);
+});
+
+it("warns of a repetition, which a limit can forbid", async () => {
+  expect(await runWith({ MODE: "repeats" })).toMatchObject({
+    status: 0,
+    said: expect.stringMatching(/1 repeated.*warning: .*more often/s),
+  });
+  const { status, said } = await runWith({ MODE: "repeats" }, { limits: { "repeated-writes": 0 } });
+  expect([status, said]).toEqual([1, expect.stringContaining("repeated-writes was")]);
+});
+
+it.each([10, 32])("has no verdict for a list with pages of %d", async (PAGE) => {
+  const { status, said } = await runWith({ MODE: "", PAGE }, { read: "/", limits: { "lost-writes": 0 } });
+  expect([status, said]).toEqual([3, expect.stringMatching(/even without any fault.*read each value by itself/s)]);
+});
+
+it("blames a restart that logs clients out", async () => {
+  const { status, said } = await runWith({ MODE: "login logs-out" }, { login, write: undefined, read: undefined });
+  expect(status, said).toBe(1);
+  expect(said).toMatch(/web: stops and starts .*but clients were logged out.*sessions-last is violated/s);
+});
+
+it("does not blame it for a session that expires", async () => {
+  const { status, said } = await runWith({ MODE: "login expires" }, { login });
+  expect([status, said]).toEqual([0, expect.stringContaining("sessions also expire without faults")]);
+});
+
+it("says first that a pass without a round trip has not checked lost work", async () => {
+  const { status, said } = await runWith({ MODE: "forgets" }, { write: undefined, read: undefined });
+  expect([status, said]).toEqual([0, expect.stringMatching(/as expected[^\n]*\s+lost work was not checked/)]);
+});

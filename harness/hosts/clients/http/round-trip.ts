@@ -1,0 +1,97 @@
+/** Writes values and finds them in the responses of a read, by what a trial without faults has shown of both. */
+
+import { firstJobs, valueOfJob, valuePattern } from "../../../check/servers/requests.ts";
+import { PermanentError } from "../errors.ts";
+import type { Step, Steps } from "../target.ts";
+import { withoutQuery } from "./cookies.ts";
+import { classOf, describeResponse, type Response, startLength } from "./response.ts";
+import { locationOf, startError } from "./session.ts";
+
+/** How the service responds without faults. It is plain data. */
+export interface Trial {
+  /** If a write redirects, these are the segments of its target. Those that differ between writes are null. */
+  readonly redirect: readonly (string | null)[] | undefined;
+  /** The read of a value that was not written has this status. It repeats the value so often, as a page of search results does. */
+  readonly absent: { readonly status: number; readonly echoes: number };
+}
+
+const placeholder = valueOfJob(0);
+
+export function withJob(step: Step, job: number): Step {
+  return JSON.parse(JSON.stringify(step).replaceAll(placeholder, valueOfJob(job)));
+}
+
+export function writeOf({ write }: Steps, job: number): Step {
+  return { ...withJob(write!, job), isWrite: true };
+}
+
+/** Returns a job for each place at which the body shows one. A text without a value stands for the `job` of the request. */
+function jobsIn({ contains = placeholder }: Step, { body }: Response, job: number | undefined): number[] {
+  const parts = contains.split(placeholder).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\s+/g, "\\s*"));
+  // A service may change the case of what it stores.
+  const found = [...body.matchAll(new RegExp(parts.join(valuePattern), "gi"))].map(([, digits]) => Number(digits ?? job));
+  return found.filter((one) => (job === undefined ? one < firstJobs.trial : one === job));
+}
+
+export function isAcknowledgement(write: Step, response: Response, { redirect }: Trial): boolean {
+  if (write.contains !== undefined && !response.body.includes(write.contains)) return false;
+  if (redirect === undefined) return classOf(response.status) === 2;
+  const location = locationOf(response, write);
+  const segments = location?.split("/");
+  if (segments?.length !== redirect.length) return false;
+  // "/items/new" is no item.
+  if (redirect.includes(null) && write.page !== undefined && location === withoutQuery(write.page)) return false;
+  return redirect.every((segment, i) => segment === null || segment === segments[i]);
+}
+
+export function isReadResult({ status }: Response, { absent }: Trial): boolean {
+  return classOf(status) === 2 || status === absent.status;
+}
+
+/** Returns each job once for each copy in the response. A single copy appears `shown` times. */
+export function jobsShown(read: Step, response: Response, { absent }: Trial, job: number | undefined, shown = 1): number[] {
+  if (classOf(response.status) !== 2) return [];
+  const counts = new Map<number, number>();
+  for (const one of jobsIn(read, response, job).slice(absent.echoes)) counts.set(one, (counts.get(one) ?? 0) + 1);
+  return [...counts].flatMap(([one, count]) => Array<number>(Math.ceil(count / shown)).fill(one));
+}
+
+/** What a trial needs of a session. */
+export interface TrialClient {
+  send(step: Step): Promise<Response>;
+  isRefusal(response: Response, step: Step): boolean;
+  /** Returns the number of a job that no earlier trial has used. */
+  nextJob(): number;
+}
+
+async function tryWrite(steps: Steps, client: TrialClient): Promise<string[] | undefined> {
+  const step = writeOf(steps, client.nextJob());
+  const response = await client.send(step);
+  if (client.isRefusal(response, step))
+    throw startError("`write`", response, steps.login ? "check the credentials of `login`" : "add `login` or `headers`");
+  if (classOf(response.status) > 3)
+    throw startError(
+      "`write`",
+      response,
+      "check its path and body; if it needs a CSRF token, name a page that has one as `page`",
+    );
+  if (step.contains !== undefined && !response.body.includes(step.contains))
+    throw new PermanentError(
+      `expected the text of \`contains\` in the response to \`write\`, found ${describeResponse(response, startLength)}`,
+    );
+  return locationOf(response, step)?.split("/");
+}
+
+/** @throws if the service refuses a request */
+export async function makeTrial(steps: Steps, client: TrialClient): Promise<Trial> {
+  const first = await tryWrite(steps, client);
+  const second = first && (await tryWrite(steps, client));
+  const read = withJob(steps.read!, firstJobs.unwritten);
+  const response = await client.send(read);
+  const { status } = response;
+  const meansAbsent = status === 404 || (read.namesValue && [302, 303, 400, 410, 422].includes(status));
+  if (client.isRefusal(response, read) || (classOf(status) !== 2 && !meansAbsent))
+    throw startError("`read`", response, "it must respond with 2xx, or with 404 for a value that is missing");
+  const echoes = classOf(status) === 2 && read.namesValue ? jobsIn(steps.read!, response, firstJobs.unwritten).length : 0;
+  return { redirect: first?.map((segment, i) => (segment === second?.[i] ? segment : null)), absent: { status, echoes } };
+}

@@ -1,0 +1,195 @@
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import { expect, it, onTestFinished } from "vitest";
+import type { HttpRequests } from "../../../scenario/servers/http-requests.ts";
+import { readSteps } from "../../apps/connect/steps.ts";
+import type { Operation } from "../../common/define.ts";
+import { parseConnectionString } from "../connection-string.ts";
+import { http } from "./client.ts";
+import { CookieJar } from "./cookies.ts";
+import { extrasIn } from "./forms.ts";
+
+type Request = IncomingMessage & { body: string; path: string; query: URLSearchParams };
+type Handler = (request: Request, response: ServerResponse) => unknown;
+
+const host = "127.0.0.1";
+
+async function start(requests: HttpRequests, handle: Handler, variables = {}) {
+  const seen: Request[] = [];
+  const server = createServer(async (message, response) => {
+    const { pathname: path, searchParams: query } = new URL(message.url!, "http://web");
+    seen.push(Object.assign(message, { body: await text(message), path, query }));
+    handle(seen.at(-1)!, response);
+  });
+  await once(server.listen(0, host), "listening");
+  onTestFinished(() => server.close().closeAllConnections());
+  const { steps } = readSteps(requests, variables);
+  const portOf = () => (server.address() as AddressInfo).port;
+  const client = http.create({}, { ...parseConnectionString("http://web/", {}), tls: undefined, steps, portOf });
+  const asked = { servers: [host], client: "c1", nodes: () => [host], signal: new AbortController().signal, timeoutMs: 60_000 };
+  for (;;) {
+    const error = await client.ready(asked).then(() => undefined, Object);
+    if (error === undefined) break;
+    if (error.isPermanent) throw error;
+  }
+  const warnings: string[] = [];
+  const learned = await client.learn!({ ...asked, warn: (sentence) => warnings.push(sentence) });
+  const context = {
+    ...asked,
+    server: host,
+    session: undefined,
+    connection: await client.connect(host, { ...asked, session: undefined }),
+    learned,
+  };
+  const operate = (op: Operation) => client.operate(op, context).catch((error: Error) => `error: ${error.message}`);
+  return { operate, seen, warnings };
+}
+
+const roundTrip = { write: { post: "/items", json: { name: "$value" } }, read: "/items?name=$value" };
+
+it("counts a value only beyond the echo of its query, and by how often one copy is shown", async () => {
+  const stored: string[] = [];
+  const { operate } = await start(roundTrip, ({ method, body, query }, response) => {
+    if (method === "POST") stored.push(JSON.parse(body).name.toUpperCase());
+    const rows = stored.map((name) => `<a href="/${name}">${name}</a>`);
+    response.end(`Results for ${query.get("name")}: ${rows}`);
+  });
+  expect(await operate({ f: "done", job: 1, shown: 2 })).toEqual([]);
+  for (const job of [1, 10, 11, 11]) expect(await operate({ f: "submit", job })).toBe("HTTP 200");
+  expect(await operate({ f: "done", job: 1 })).toEqual([1, 1]);
+  expect(await operate({ f: "done", job: 1, shown: 2 })).toEqual([1]);
+  expect(await operate({ f: "done", job: 11, shown: 2 })).toEqual([11, 11]);
+});
+
+it("lists only the values with the text of `contains`, and not those of its own trial", async () => {
+  const read = { get: "/items", contains: '"$value": "sent"' };
+  const { operate } = await start({ ...roundTrip, read }, (_, response) =>
+    response.end('{"sq0000001x":"sent","sq0000002x":"queued","sq9000000x":"sent"}'),
+  );
+  expect(await operate({ f: "done" })).toEqual([1]);
+});
+
+it("keeps variables as text in a path, a form, JSON and a header", async () => {
+  const odd = 'a&b="c"/ #é%$';
+  const write = { post: "/items/$ODD?x=$ODD", json: { $set: ["$ODD", "$value"], price: "$$5" } };
+  const read = { post: "/search", form: { odd: "$ODD", q: "$value" }, page: "/" };
+  const { operate, seen } = await start({ write, read, headers: { "X-Odd": "$ODD" } }, (_, response) => response.end(), {
+    ODD: odd,
+  });
+  await operate({ f: "submit", job: 7 });
+  const { path, query, body, headers } = seen.at(-1)!;
+  expect([decodeURIComponent(path), query.get("x")]).toEqual([`/items/${odd}`, odd]);
+  expect(JSON.parse(body)).toEqual({ $set: [odd, "sq0000007x"], price: "$5" });
+  expect(Buffer.from(String(headers["x-odd"]), "latin1").toString()).toBe(odd);
+  await operate({ f: "done", job: 7 });
+  expect(Object.fromEntries(new URLSearchParams(seen.at(-1)!.body))).toEqual({ odd, q: "sq0000007x" });
+});
+
+it("never sends a write twice, even by GET", async () => {
+  const { operate, seen } = await start({ ...roundTrip, write: { get: "/add?v=$value" } }, ({ query }, response) =>
+    query.get("v")?.startsWith("sq0") ? response.socket!.destroy() : response.end(),
+  );
+  for (let job = 1; job <= 4; job++) {
+    await operate({ f: "request" });
+    expect(await operate({ f: "submit", job })).toMatch(/^error: /);
+  }
+  expect(seen.filter(({ query }) => query.get("v")?.startsWith("sq0"))).toHaveLength(4);
+});
+
+it("takes only the usual redirect for an acknowledgement", async () => {
+  let reply: [number, string?] | undefined;
+  let id = 0;
+  const { operate } = await start(roundTrip, ({ method }, response) => {
+    const [status, location = ""] = method === "GET" ? [200] : (reply ?? [303, `/items/${++id}`]);
+    response.writeHead(status, location ? { location } : {}).end();
+  });
+  expect(await operate({ f: "submit", job: 1 })).toBe("HTTP 303");
+  for (reply of [[200], [302, "/error"], [302, "/users/login"]] as const as [number, string?][])
+    expect(await operate({ f: "submit", job: 2 })).toMatch(/^error: HTTP /);
+});
+
+/** It has a form with a CSRF token for its log-in, and another for its items. */
+function site() {
+  const state = { sessions: new Set<string>(), isStoreDown: false, count: 0 };
+  const handle: Handler = ({ method, path, body, headers: { cookie = "" } }, response) => {
+    const id = /sid=(\d+)/.exec(cookie)?.[1] ?? String(++state.count);
+    const form = new URLSearchParams(body);
+    const isKnown = state.sessions.has(id) && !state.isStoreDown;
+    response.setHeader("set-cookie", ["old=; Expires=Thu, 01 Jan 1970 00:00:00 GMT", `sid=${id}; Path=/; Secure`]);
+    if (method === "POST" && (form.get("_csrf") !== `a+${id}` || cookie.includes("old="))) return response.writeHead(403).end();
+    if (path === "/session" && method === "GET") return response.writeHead(404).end();
+    if (path === "/session" && form.get("password") === "right") state.sessions.add(id);
+    if (path !== "/signin" && !isKnown)
+      return response.writeHead(302, { location: path === "/session" ? "/" : "/signin?next=1" }).end();
+    if (method === "POST") return response.writeHead(302, { location: "/" }).end();
+    return response.end(
+      `<form method=post action="/${path === "/signin" ? "session" : "items"}"><input value='a&#43;${id}' type="hidden" name="_csrf"></form>`,
+    );
+  };
+  const login = { post: "/session", form: { password: "right" } };
+  return { state, handle, keys: { login, write: { post: "/items", form: { name: "$value" } }, read: "/items" } };
+}
+
+it("logs in through a form, and reports a session that has ended once", async () => {
+  const { state, handle, keys } = site();
+  const { operate, warnings } = await start(keys, handle);
+  expect([await operate({ f: "submit", job: 1 }), warnings]).toEqual(["HTTP 302", []]);
+  state.sessions.clear();
+  expect(await operate({ f: "submit", job: 2 })).toMatch(/^error: the session has ended: HTTP /);
+  expect([await operate({ f: "request" }), await operate({ f: "submit", job: 3 })]).toEqual(["HTTP 200", "HTTP 302"]);
+});
+
+it("keeps a session that is refused only during an outage", async () => {
+  const { state, handle, keys } = site();
+  const { operate } = await start(keys, handle);
+  state.isStoreDown = true;
+  expect(await operate({ f: "request" })).toBe("error: HTTP 302 to /signin?next=1");
+  state.isStoreDown = false;
+  expect(await operate({ f: "request" })).toBe("HTTP 200");
+});
+
+it("refuses a log-in without effect, and warns of one that nothing needs", async () => {
+  const { handle, keys } = site();
+  const login = { ...keys.login, form: { password: "wrong" } };
+  await expect(start({ login }, handle)).rejects.toThrow(/after `login`.*302 to \/signin.*credentials/);
+  expect((await start({ login }, (_, response) => response.end())).warnings).toEqual([
+    expect.stringContaining("would not be noticed"),
+  ]);
+});
+
+it("sends the token of a log-in", async () => {
+  const { operate, warnings } = await start(
+    { login: { post: "/token", json: {}, bearer: "data.token" } },
+    ({ path, headers }, response) =>
+      response.writeHead(path === "/token" || headers.authorization === "Bearer t1" ? 200 : 401).end('{"data":{"token":"t1"}}'),
+  );
+  expect([await operate({ f: "request" }), warnings]).toEqual(["HTTP 200", []]);
+});
+
+it("keeps cookies by path and lifetime", () => {
+  const jar = new CookieJar();
+  jar.add(
+    ["a=1", "a=2=3; path=/", "b=4; Max-Age=10; Expires=Thu, 01-Jan-1970 00:00:00 GMT; Path=/", "broken"],
+    "/admin/login?x=/y",
+    5_000,
+  );
+  expect(jar.pairsFor("/admin/users", 6_000).join(" ")).toBe("a,1 a,2=3 b,4");
+  expect(jar.pairsFor("/administrator", 15_000).join(" ")).toBe("a,2=3");
+});
+
+it("takes only the token of another form", () => {
+  const page = `<meta content="m" name="csrf-token"><form method="post" action="/items/1">
+    <input type="hidden" name="_method" value="delete"><input type="hidden" name="authenticity_token" value="t"></form>`;
+  expect(extrasIn(page, "/", "/items")).toEqual({ fields: { authenticity_token: "t" }, headers: { "X-CSRF-Token": "m" } });
+});
+
+it("finds the secrets of the requests", () => {
+  const requests = {
+    login: { post: "/login?api_key=inQuery", json: { user: "anna", password: "literal" } },
+    headers: { Authorization: "Bearer $BOT", Cookie: "sid=crumb", Accept: "$KIND" },
+  };
+  const { secrets } = readSteps(requests, { BOT: "fromVariable", KIND: "text/html" });
+  expect(new Set(secrets.flatMap(Object.values))).toEqual(new Set(["inQuery", "literal", "fromVariable", "crumb"]));
+});
