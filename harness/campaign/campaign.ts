@@ -60,6 +60,8 @@ export interface Campaign {
   readonly findings?: readonly Finding[];
   /** With a baseline: the ids of the faults that had an effect once the failing runs went on. */
   readonly laterEffects?: ReadonlySet<string>;
+  /** With a baseline: its counterexamples that still fail, although no seed of the scenario has ever shown their bugs. */
+  readonly stillFailing?: ReadonlySet<Example>;
   readonly findingNotes?: readonly FindingNote[];
   /** With a baseline that has other seeds: set if those were run again, and have given exactly the recorded runs. */
   readonly isUnchanged?: true;

@@ -31,7 +31,7 @@ function commit(changes: string[]): void {
       if (${has("loses")} && (luck[1] < 30 || ${has("always")}) && writes === 2) return null;
       if (${has("loses another")} && luck[2] < 15 && writes === 3) return null;
       ctx.disk.write(key, value);
-      ctx.disk.sync();
+      if (!(${has("rarely syncs")} && luck[3] < 6)) ctx.disk.sync();
       return null;
     }
     return {
@@ -53,7 +53,7 @@ function commit(changes: string[]): void {
     `protocol: ./store.js
 clients: 1
 workload: { key-value: { operations: 20, within: 2s, keys: 1, mix: { read: 2, write: 1 } } }
-faults: []
+faults: ${has("crashes") ? "[{ crash: n1, between: handlers, every: 300ms..600ms, back-after: 5ms }]" : "[]"}
 strategy: random
 runs: 30
 `,
@@ -76,6 +76,7 @@ it("a rarer bug with the known symptom is not green, although the same commit ch
   commit(["loses", "slower", "loses another"]);
   const { status, text } = await gate();
   expect([status, text]).toEqual([3, expect.stringMatching(/has got worse in \d+ seeds that did not show it/)]);
+  expect((await gate("--runs 15")).status).toBe(3);
 });
 
 it("a known bug is not worse once an error that ended most runs is fixed", async () => {
@@ -91,4 +92,13 @@ it("a bug that only further seeds show is reported by the update, and is not cal
   );
   const { status, text } = await gate();
   expect([status, text]).toEqual([0, expect.not.stringContaining("contract")]);
+  expect(await record(["rarely throws"])).toContain("1 known failure, 0 added, 1 removed");
+  expect(await record([])).toContain("0 known failures");
+});
+
+it("an update reports a lost write that hides behind a known violation of its check", async () => {
+  expect(await record(["loses", "crashes"])).not.toContain("further seeds");
+  expect(await record(["loses", "crashes", "rarely syncs"])).toMatch(
+    /one of the baseline's further seeds[\s\S]*crashes[^\n]*los/,
+  );
 });

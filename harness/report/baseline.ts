@@ -290,7 +290,7 @@ function rateOfFindings(campaign: Campaign, check: string | undefined): FailureR
 function ratesOf(
   campaign: Campaign,
   entries: readonly BaselineEntry[],
-): (Omit<WorseFailure, "before"> & Partial<WorseFailure>)[] {
+): (Omit<WorseFailure, "before"> & Partial<WorseFailure> & { readonly isWorse?: boolean })[] {
   const ofScenario = entries.filter(({ scenario }) => scenario === fullName(campaign.scenario));
   // Runs that ended early, for a reason that is gone, could not show the other bugs.
   const exits = campaign.findings === undefined ? [] : fixedExits(ofScenario, campaign.findings);
@@ -305,8 +305,9 @@ function ratesOf(
     // After a merge of two branches, entries may come from campaigns of different sizes.
     const runs = Math.min(...own.map((entry) => entry.runs!));
     const failed = Math.ceil(own.reduce((sum, entry) => sum + (entry.failed! * runs) / entry.runs!, 0));
-    const complete = Math.min(runs, Math.max(failed, Math.round(runs * (1 - endedEarly))));
-    return [{ scenario, check, now, before: { failed: Math.min(failed, complete), runs: complete } }];
+    const before = { failed: Math.min(failed, runs), runs };
+    const complete = Math.max(before.failed, Math.round(runs * (1 - endedEarly)));
+    return [{ scenario, check, now, before, isWorse: isWorse({ ...before, runs: complete }, now) }];
   });
 }
 
@@ -367,8 +368,8 @@ function compareCampaign(
   bailed: boolean,
 ): CampaignComparison {
   const rates = ratesOf(campaign, entries);
-  const worse = rates.flatMap(({ before, ...rest }) =>
-    bailed || campaign.isUnchanged || before === undefined || !isWorse(before, rest.now) ? [] : { ...rest, before },
+  const worse = rates.flatMap(({ before, isWorse, ...rest }) =>
+    bailed || campaign.isUnchanged || before === undefined || !isWorse ? [] : { ...rest, before },
   );
   const rulings = rulingsOf(campaign, entries, file).map((ruling): SeedRuling => {
     const isMoreFrequent = ruling.failure !== undefined && worse.some(({ check }) => check === ruling.check);
@@ -467,7 +468,8 @@ export function updateBaseline(entries: readonly BaselineEntry[], campaigns: rea
     return figures === undefined ? [] : [{ scenario: fullName(campaign.scenario), verdict: "violation", note, figures }];
   });
   const stillFails = ({ example }: BaselineEntry): boolean =>
-    ended.some(({ searches }) => {
+    ended.some(({ searches, stillFailing }) => {
+      if (example !== undefined && stillFailing?.has(example)) return true;
       const search = example && searches?.get(example);
       return search !== undefined && "found" in search && search.found !== undefined;
     });
@@ -506,7 +508,7 @@ export function describeBaselineEntry({ scenario, verdict, check, service, signa
 export function describeRates({ file, worse = [], uncompared }: BaselineComparison): string[] {
   const hints = {
     "no counts": `${file} does not say how often its failures occur, so a more frequent one would pass; add the counts with --update-baseline`,
-    bail: "with --bail, known failures pass however often they occur",
+    bail: "with --bail, the rates of known failures are not compared, but their seeds are",
   };
   return [
     ...worse.map(

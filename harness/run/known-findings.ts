@@ -5,7 +5,7 @@ import { violationOf } from "../check/checkers/invariants.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import { findingIdOf, isAmong } from "../sim/model/finding-id.ts";
 import type { Scenario } from "../worlds/scenario.ts";
-import { plainSymptom, symptomOf } from "./failure/symptom.ts";
+import { isAfterLoss, plainSymptom, symptomOf, withoutLoss } from "./failure/symptom.ts";
 
 /** A violation that has not decided the verdict of its run. */
 export interface KnownViolation {
@@ -56,7 +56,8 @@ export class KnownViolations {
     const id = findingIdOf(finding.violation, servers);
     if (!knownFindings.some(({ check }) => check === id.check)) return finding;
     const symptom = symptomOf(finding.violation, finding.evidence, this.recording);
-    if (!isAmong(knownFindings, { ...id, symptom: plainSymptom(symptom) })) return finding;
+    const names = [plainSymptom(symptom), ...(isAfterLoss(symptom) ? [] : [withoutLoss])];
+    if (!names.some((name) => isAmong(knownFindings, { ...id, symptom: name }))) return finding;
     this.all.push({ violation: finding.violation, symptom });
     return valid;
   }

@@ -96,6 +96,12 @@ export class Comparer {
     return found !== undefined && known.length > 0 && known.every(differs);
   }
 
+  /** Whether the shrunk story needs its faults, and one of them loses a write. */
+  async needsLoss(failure: Failure): Promise<boolean> {
+    const found = await this.fingerprintOf(failure);
+    return found?.losesWrites === true && found.needsFaults;
+  }
+
   /** Whether the shrunk story differs from every known one, in its signature, its steps or what it needs. */
   async differsFromKnown(failure: Failure): Promise<boolean> {
     const found = await this.fingerprintOf(failure);

@@ -41,9 +41,9 @@ export class FurtherFailures {
   }
 
   /** The failure of a finding's lowest seed, which stands for the others. */
-  async of(finding: Finding): Promise<Failure | undefined> {
+  async of(finding: Finding, avoided: readonly string[] = []): Promise<Failure | undefined> {
     const [seed, ...others] = finding.seeds.keys();
-    const failure = await this.at(seed!, finding);
+    const failure = await this.at(seed!, finding, avoided);
     const otherSeeds = lowestSeeds(others);
     const moreSeeds = others.length - otherSeeds.length;
     return failure && { ...failure, otherSeeds, ...(moreSeeds > 0 && { moreSeeds }) };

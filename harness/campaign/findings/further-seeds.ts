@@ -14,7 +14,7 @@ import { isFailureOf } from "./further-failures.ts";
 import { seedsOf } from "./known-figures.ts";
 import { KnownSeeds } from "./known-seeds.ts";
 
-/** A sample has at most so many further runs for each run of the campaign, and in all. */
+/** A baseline records at most so many further runs for each run of the campaign, and in all. */
 const maxFurther = { perRun: 4, total: 600 } as const;
 
 export const ownSample = (campaign: ExaminedCampaign): Sample => ({ ...seedsOf(campaign), findings: campaign.findings });
@@ -25,7 +25,9 @@ export function sampleToRecord(
   catalogue: Catalogue,
   campaign: ExaminedCampaign,
 ): Promise<Sample | undefined> {
-  return extendSample(executor, campaign.scenario, ownSample(campaign), maxRunsOf(campaign, catalogue));
+  const own = ownSample(campaign);
+  const further = allowsFurtherSeeds(campaign, catalogue) ? Math.min(maxFurther.perRun * own.runs, maxFurther.total) : 0;
+  return extendSample(executor, campaign.scenario, own, own.runs + further);
 }
 
 /** Doubles the campaign's seeds until they are no longer suspect, or decide, or all recorded ones have run. Undefined after an interrupt. */
@@ -37,7 +39,7 @@ export async function sampleToCompare(
 ): Promise<Sample | undefined> {
   let seeds = new KnownSeeds(known, ownSample(campaign));
   const isPlainlyNew = seeds.unlisted.some((finding) => campaign.failures.some((failure) => isFailureOf(failure, finding)));
-  const maxRuns = isPlainlyNew ? 0 : Math.min(seeds.recordedRuns, maxRunsOf(campaign, catalogue));
+  const maxRuns = isPlainlyNew || !allowsFurtherSeeds(campaign, catalogue) ? 0 : seeds.recordedRuns;
   const hasUnlisted = seeds.unlisted.length > 0;
   while (seeds.sample.runs < maxRuns) {
     const comparisons = seeds.sample.findings.flatMap((finding) => seeds.comparisonOf(finding) ?? []);
@@ -51,9 +53,7 @@ export async function sampleToCompare(
 }
 
 /** Further runs would take too long for Linux executables, and where runs hang. They say nothing if runs are not independent. */
-function maxRunsOf(campaign: ExaminedCampaign, catalogue: Catalogue): number {
-  const { runs } = seedsOf(campaign);
+function allowsFurtherSeeds(campaign: ExaminedCampaign, catalogue: Catalogue): boolean {
   const { hasExecutables } = worldOf(protocolOf(campaign.scenario, catalogue)).policy;
-  if (hasExecutables || settledSeeds(campaign).size > 0 || !hasFailureRates(campaign)) return runs;
-  return runs + Math.min(maxFurther.perRun * runs, maxFurther.total);
+  return !hasExecutables && settledSeeds(campaign).size === 0 && hasFailureRates(campaign);
 }

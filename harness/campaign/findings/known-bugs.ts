@@ -7,22 +7,24 @@
  *    further-seeds.ts. One that is still in doubt is shrunk.
  */
 
-import { causesOf, kindOf } from "../../run/failure/violation-shape.ts";
+import { kindOf } from "../../run/failure/violation-shape.ts";
 import type { NearbySearch } from "../../run/servers/failure/nearby.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { loadSavedRun, type Unusable } from "../../scenario/saved-runs.ts";
-import { type FindingId, findingIdOf } from "../../sim/model/finding-id.ts";
+import type { FindingId } from "../../sim/model/finding-id.ts";
 import type { Campaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
 import { compareFailures, idOf } from "../failure-groups.ts";
 import { unlessHung } from "../unfinished-runs.ts";
-import { listFindings, unexpectedFailures } from "./all-findings.ts";
+import { listFindings } from "./all-findings.ts";
 import { Attribution } from "./attribution.ts";
 import { Comparer, unfinished } from "./comparer.ts";
-import type { Evidence, Example, KnownBug, Sample } from "./evidence.ts";
-import { FurtherFailures, isFailureOf } from "./further-failures.ts";
+import type { Example, KnownBug } from "./evidence.ts";
+import { FurtherFailures } from "./further-failures.ts";
 import { sampleToCompare, sampleToRecord } from "./further-seeds.ts";
-import { recordSeeds } from "./recorded-seeds.ts";
+import { seedsOf } from "./known-figures.ts";
+import { passedAt } from "./recorded-seeds.ts";
+import { recordFindings } from "./recording.ts";
 
 export type { KnownBug };
 
@@ -50,7 +52,7 @@ export async function withEvidence(
   const further = new FurtherFailures(executor, catalogue, { ...campaign, findings: sample.findings });
   const comparer = new Comparer(executor, catalogue, examined, known);
   const result = records
-    ? await record(examined, sample, further, comparer)
+    ? await recordFindings(examined, sample, further, comparer)
     : await new Attribution(examined, sample, known, further, comparer).result();
   return { ...examined, ...result, failures: result.failures.toSorted(compareFailures) };
 }
@@ -63,47 +65,19 @@ export function patternsOf(entries: readonly KnownBug[]): FindingId[] {
   });
 }
 
-async function record(
+/** Adds `stillFailing`. The scenario's own seeds cannot show the fix of a bug that only further seeds have shown, so its counterexample runs. */
+export async function withRareBugs(
+  executor: Executor,
+  catalogue: Catalogue,
   campaign: Campaign,
-  sample: Sample,
-  further: FurtherFailures,
-  comparer: Comparer,
-): Promise<Pick<Campaign, "failures" | "evidence">> {
-  const failures = unexpectedFailures(campaign);
-  for (const finding of sample.findings) {
-    if (failures.some((failure) => isFailureOf(failure, finding))) continue;
-    const failure = await further.of(finding);
-    if (failure !== undefined) failures.push(failure);
-  }
-  const evidence = new Map<number | string, Evidence>();
-  for (const failure of failures) {
-    const matches = await comparer.compare(failure);
-    const first = failures.find((other) => entryKeyOf(other) === entryKeyOf(failure))!;
-    const example = evidence.get(idOf(first))?.example ?? (await comparer.exampleOf(failure));
-    if (example !== undefined) matches.set(example, "same");
-    evidence.set(idOf(failure), { matches, errors: comparer.errors, example, ...seedsOfEntry(failure, failures, sample) });
-  }
-  return { failures: [...new Set([...campaign.failures, ...failures])], evidence };
-}
-
-/** A baseline has one entry for the failures with the same key. */
-function entryKeyOf({ signature, shrinkRuns, violation, scenario }: Failure): string {
-  return JSON.stringify([findingIdOf(violation, scenario.servers), shrinkRuns > 0 && signature, causesOf(violation)]);
-}
-
-/** Each symptom of a finding belongs to the entry that has its first seed, or else to the first entry. */
-function seedsOfEntry(failure: Failure, all: readonly Failure[], sample: Sample): Pick<Evidence, "seeds" | "failed"> {
-  const finding = sample.findings.find((one) => isFailureOf(failure, one));
-  if (finding === undefined) return {};
-  const rivals = all.filter((one) => isFailureOf(one, finding));
-  const owners = new Map<string, string>();
-  for (const [seed, { symptom }] of finding.seeds) {
-    if (owners.has(symptom)) continue;
-    owners.set(symptom, entryKeyOf(rivals.find((one) => one.seed === seed || one.otherSeeds.includes(seed)) ?? rivals[0]!));
-  }
-  const symptoms = [...owners].flatMap(([symptom, key]) => (key === entryKeyOf(failure) ? symptom : []));
-  const failed = [...finding.seeds.values()].filter(({ symptom }) => symptoms.includes(symptom)).length;
-  return { seeds: recordSeeds(finding, symptoms, sample), failed };
+  known: readonly KnownBug[],
+): Promise<Campaign> {
+  const comparer = new Comparer(executor, catalogue, campaign, known);
+  const stillFailing = new Set<Example>();
+  for (const entry of campaign.findings === undefined ? known : [])
+    if (entry.seeds !== undefined && passedAt(entry.seeds, seedsOf(campaign)) && (await comparer.recurs([entry])))
+      stillFailing.add(entry.example!);
+  return stillFailing.size === 0 ? campaign : { ...campaign, stillFailing };
 }
 
 /** Adds `searches`. A rebuilt executable gives every seed another run, so a known bug may be missing from a campaign by chance. */

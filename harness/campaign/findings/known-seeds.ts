@@ -2,7 +2,7 @@
 
 import { coversCause, exitCauseIn } from "../../run/failure/violation-shape.ts";
 import type { Finding, KnownBug, RecordedSeeds, Sample } from "./evidence.ts";
-import { occurrencesIn, SeedComparison } from "./recorded-seeds.ts";
+import { occurrencesIn, SeedComparison, type Timing, timingOf } from "./recorded-seeds.ts";
 
 /** Whether an entry has the check, service and cause of a finding. */
 export function isEntryOf({ check, service, cause }: KnownBug, { kind, id }: Finding): boolean {
@@ -17,15 +17,15 @@ export function fixedExits<Entry extends KnownBug>(known: readonly Entry[], find
 export class KnownSeeds {
   readonly sample: Sample;
   private readonly known: readonly KnownBug[];
-  private readonly endedEarly: ReadonlySet<number>;
-  /** Whether any finding has lost a seed. */
-  private readonly isShifted: boolean;
+  private readonly endedUs = new Map<number, number>();
+  private readonly timing: Timing = "unknown";
 
   constructor(known: readonly KnownBug[], sample: Sample) {
     this.known = known;
     this.sample = sample;
-    this.endedEarly = new Set(occurrencesIn(fixedExits(known, sample.findings).flatMap(({ seeds }) => seeds ?? [])).keys());
-    this.isShifted = sample.findings.some((finding) => this.comparisonOf(finding, false)?.hasLostSeeds);
+    const exits = occurrencesIn(fixedExits(known, sample.findings).flatMap(({ seeds }) => seeds ?? []));
+    for (const [seed, { atUs = 0 }] of exits) this.endedUs.set(seed, atUs);
+    this.timing = timingOf(sample.findings.flatMap((finding) => this.comparisonOf(finding) ?? []));
   }
 
   /** The findings that no entry has. */
@@ -50,13 +50,13 @@ export class KnownSeeds {
    * A finding without an entry is compared with recorded seeds that all pass. The result is undefined if its entries have no seeds, or if
    * the user has deleted a signature to accept every failure of the check.
    */
-  comparisonOf(finding: Finding, isShifted = this.isShifted): SeedComparison | undefined {
+  comparisonOf(finding: Finding): SeedComparison | undefined {
     const entries = this.entriesOf(finding);
     if (entries.some(({ signature, example }) => signature === undefined && example !== undefined)) return undefined;
     const records = entries.length > 0 ? entries.flatMap(({ seeds }) => seeds ?? []) : this.passingRecords;
     return records.length === 0
       ? undefined
-      : new SeedComparison(finding, records, this.sample, { isShifted, ignored: this.endedEarly });
+      : new SeedComparison(finding, records, this.sample, { timing: this.timing, endedUs: this.endedUs });
   }
 
   private get records(): RecordedSeeds[] {

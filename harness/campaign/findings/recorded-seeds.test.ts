@@ -21,13 +21,20 @@ it("judges the examples of the CI guide", () => {
   expect(compare(finding(seeds(1, 29), retimed)).worseSeeds()).toMatchObject({ seed: 21, mayBeChance: false });
   expect(compare(finding(seeds(1, 21))).addedSeeds()).toMatchObject({ seed: 21 });
   const oneMore = compare(finding(seeds(1, 21), retimed));
-  expect([oneMore.worseSeeds(), oneMore.addedSeeds(), oneMore.isSuspect]).toEqual([undefined, undefined, false]);
+  expect([oneMore.worseSeeds(), oneMore.addedSeeds(), oneMore.isSuspect]).toEqual([undefined, undefined, true]);
+  expect(new SeedComparison(finding(seeds(2, 21), retimed), [recorded], range, { timing: "shifted" }).isSuspect).toBe(false);
   const fourMore = compare(finding(seeds(1, 24), retimed));
   expect([fourMore.worseSeeds(), fourMore.isSuspect]).toEqual([undefined, true]);
 });
 
 it("blames timing for one more seed if another finding has lost one", () => {
-  expect(new SeedComparison(finding(seeds(1, 21)), [recorded], range, { isShifted: true }).addedSeeds()).toBeUndefined();
+  expect(new SeedComparison(finding(seeds(1, 21)), [recorded], range, { timing: "shifted" }).addedSeeds()).toBeUndefined();
+});
+
+it("doubts one more seed of a rare finding while the other findings are steady", () => {
+  const rare = recordSeeds(finding([400]), ["read after read"], { baseSeed: 1, runs: 900 });
+  expect(new SeedComparison(finding([17]), [rare], range).addedSeeds()).toBeUndefined();
+  expect(new SeedComparison(finding([17]), [rare], range, { timing: "steady" }).addedSeeds()).toMatchObject({ seed: 17 });
 });
 
 it("lets no delayed seed excuse one that used to pass, while the timing is steady", () => {
@@ -61,13 +68,15 @@ it("sees a symptom that has got worse while the whole check has not", () => {
 
 it("ignores the seeds whose recorded runs ended early", () => {
   const now = finding(seeds(1, 40), retimed);
+  const endedAt = (us: number) => ({ endedUs: new Map(seeds(21, 20).map((seed) => [seed, us])) });
   expect(new SeedComparison(now, [recorded], range).worseSeeds()).toBeDefined();
-  expect(new SeedComparison(now, [recorded], range, { ignored: new Set(seeds(21, 20)) }).worseSeeds()).toBeUndefined();
+  expect(new SeedComparison(now, [recorded], range, endedAt(500)).worseSeeds()).toBeUndefined();
+  expect(new SeedComparison(now, [recorded], range, endedAt(2_000)).worseSeeds()).toBeDefined();
 });
 
 it("compares only the seeds that both campaigns have run", () => {
   expect(compare(finding(seeds(301, 25)), { baseSeed: 301, runs: 300 }).worseSeeds()).toBeUndefined();
-  expect(compare(finding(seeds(1, 10)), { baseSeed: 1, runs: 10 }).counts).toEqual({ before: 10, now: 10 });
+  expect(compare(finding(seeds(1, 10)), { baseSeed: 1, runs: 10 }).counts).toEqual({ before: 10, now: 10, lost: 0, exact: 10 });
 });
 
 it("leaves another symptom to chance only if it is rare and the timing has changed", () => {

@@ -53,6 +53,11 @@ export function passedAt(record: RecordedSeeds, { baseSeed, runs }: SeedRange): 
   return isRecorded && failing.every((seed) => seed < baseSeed || seed >= baseSeed + runs);
 }
 
+/** The error that the check has reported. It is empty for checks whose symptoms only name operations, which vary from run to run. */
+export function errorIn({ violation }: Finding, symptom: string): string {
+  return ["linearizable", "liveness"].includes(violation.family) ? "" : shapeInSymptom(symptom);
+}
+
 type Occurrences = ReadonlyMap<number, Occurrence>;
 
 /** A seed that its symptom does not attribute to a known bug. */
@@ -72,12 +77,22 @@ interface Worsening {
   readonly doubt: Doubt;
 }
 
-/** What the other findings of the campaign say. */
+/** What all findings of the campaign say together. */
 interface Context {
-  /** Whether one of them `hasLostSeeds`. */
-  readonly isShifted?: boolean;
-  /** Seeds whose recorded runs ended too early to be compared. */
-  readonly ignored?: ReadonlySet<number>;
+  /** See `timingOf`. */
+  readonly timing?: Timing;
+  /** For the seeds whose recorded runs ended early: the time of that in µs. Later violations are not compared. */
+  readonly endedUs?: ReadonlyMap<number, number>;
+}
+
+/** "shifted": recorded seeds have lost findings, and not far more have gained one. "steady": otherwise, if most have their exact times. */
+export type Timing = "steady" | "shifted" | "unknown";
+
+export function timingOf(comparisons: readonly SeedComparison[]): Timing {
+  const sum = (key: keyof SeedComparison["counts"]): number => comparisons.reduce((all, { counts }) => all + counts[key], 0);
+  const gained = sum("now") - sum("before") + sum("lost");
+  if (sum("lost") > 0 && gained <= imbalance * sum("lost")) return "shifted";
+  return sum("exact") > 0 && sum("exact") >= steadyShare * sum("before") ? "steady" : "unknown";
 }
 
 /** The seeds of one finding, then and now. */
@@ -85,7 +100,7 @@ export class SeedComparison {
   private readonly finding: Finding;
   private readonly records: readonly RecordedSeeds[];
   private readonly range: SeedRange;
-  private readonly isShifted: boolean;
+  private readonly timing: Timing;
   /** These have only the seeds that both campaigns have run. */
   private readonly before: Occurrences;
   private readonly now: Occurrences;
@@ -95,31 +110,29 @@ export class SeedComparison {
     finding: Finding,
     records: readonly RecordedSeeds[],
     range: SeedRange,
-    { isShifted = false, ignored }: Context = {},
+    { timing = "unknown", endedUs }: Context = {},
   ) {
-    this.isShifted = isShifted;
+    this.timing = timing;
     this.finding = finding;
     this.records = records;
     this.range = range;
-    const inBoth = (all: Occurrences) => new Map([...all].filter(([seed]) => this.isInBoth(seed) && !ignored?.has(seed)));
-    this.before = inBoth(occurrencesIn(records));
-    this.now = inBoth(finding.seeds);
+    this.before = new Map([...occurrencesIn(records)].filter(([seed]) => this.isInBoth(seed)));
+    const wasReached = (seed: number, atUs = Number.POSITIVE_INFINITY): boolean => atUs <= (endedUs?.get(seed) ?? atUs);
+    this.now = new Map(
+      [...finding.seeds].filter(([seed, { atUs }]) => this.before.has(seed) || (this.isInBoth(seed) && wasReached(seed, atUs))),
+    );
   }
 
-  /** How many seeds failed then and fail now, among those that both campaigns have run. */
-  get counts(): { readonly before: number; readonly now: number } {
-    return { before: this.before.size, now: this.now.size };
-  }
-
-  /** Whether a recorded seed no longer has the finding. An added bug rarely causes that, and a shift of timing often does. */
-  get hasLostSeeds(): boolean {
-    return [...this.before.keys()].some((seed) => !this.now.has(seed));
+  /** Among the seeds that both campaigns have run: how many failed then, fail now, fail no longer, and fail at the same microsecond. */
+  get counts(): Readonly<Record<"before" | "now" | "lost" | "exact", number>> {
+    const lost = [...this.before.keys()].filter((seed) => !this.now.has(seed)).length;
+    const exact = this.countRepeated((then, now) => then.atUs !== undefined && then.atUs === now.atUs);
+    return { before: this.before.size, now: this.now.size, lost, exact };
   }
 
   /** Whether the known failures are unchanged, so that a shift of timing explains no difference. */
   get isSteady(): boolean {
-    const same = this.countRepeated((then, now) => then.atUs !== undefined && then.atUs === now.atUs);
-    return same > 0 && same >= steadyShare * this.before.size && !this.hasLostSeeds && !this.isShifted;
+    return this.timing === "steady" || (this.timing !== "shifted" && timingOf([this]) === "steady");
   }
 
   /** Whether at least half of the recorded seeds still fail with their symptom. */
@@ -151,9 +164,8 @@ export class SeedComparison {
     return [...bySymptom].map(([symptom, seeds]) => {
       const recorded = { failed: 0, runs: Math.min(...this.records.map(({ runs }) => runs)) };
       const now = { failed: Math.min(seeds.length, this.range.runs), runs: this.range.runs };
-      // The operations that contradict each other vary from run to run, whereas another error of a check is rarely a matter of timing.
-      const hasShapes = !["linearizable", "liveness"].includes(this.finding.violation.family);
-      const isOtherError = hasShapes && !symptoms.some((known) => shapeInSymptom(known) === shapeInSymptom(symptom));
+      // Another error of a check is rarely a matter of timing.
+      const isOtherError = !symptoms.some((known) => errorIn(this.finding, known) === errorIn(this.finding, symptom));
       const seed = seeds.find((one) => !this.before.has(one)) ?? seeds[0]!;
       const isCaused = (this.isSteady || isOtherError) && seeds.length > 1 && seeds.some((one) => this.isInBoth(one));
       const isOtherConflict = !plain.has(plainSymptom(symptom));
@@ -172,12 +184,15 @@ export class SeedComparison {
   addedSeeds(): Doubt | undefined {
     const [better, worse] = [changesFrom(this.before, this.now), changesFrom(this.now, this.before)];
     // A second bug may also delay the known one in a seed, which excuses no seed that used to pass.
-    const isWorse = worse.only.length > 0 || (better.earlier.length === 0 && worse.earlier.length >= minEarlier);
+    const isWorse =
+      worse.only.length > imbalance * better.only.length || (better.earlier.length === 0 && worse.earlier.length >= minEarlier);
     return this.isSteady && isWorse ? doubtAbout("it", worse, better) : undefined;
   }
 
   /** Whether the seeds have got worse by enough that further ones may rule out chance. */
   get isSuspect(): boolean {
+    const { before, now } = this.counts;
+    if (now > before && this.timing !== "shifted") return true;
     return this.addedSeeds() !== undefined || this.worsenings().some(({ pValue }) => pValue < suspicion);
   }
 

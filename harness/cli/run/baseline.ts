@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import type { Campaign, Failure } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
-import { patternsOf, withEvidence, withSearches } from "../../campaign/findings/known-bugs.ts";
+import { patternsOf, withEvidence, withRareBugs, withSearches } from "../../campaign/findings/known-bugs.ts";
 import { isUnjudged } from "../../campaign/findings/known-figures.ts";
 import { runCampaign } from "../../campaign/run-campaign.ts";
 import { withRecordedRuns, withRemeasured } from "../../campaign/servers/findings/remeasure.ts";
@@ -55,6 +55,7 @@ export async function examineCampaign(
     await withEvidence(executor, catalogue, measured, known, updates),
     known,
   );
+  if (updates) return withRareBugs(executor, catalogue, examined, known);
   if (figures === undefined || !hasNewViolation(examined, known)) return examined;
   return withRecordedRuns(executor, catalogue, examined, figures, interrupted);
 }

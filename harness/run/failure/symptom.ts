@@ -11,6 +11,9 @@ import { kindOf, violationShape } from "./violation-shape.ts";
 const afterLoss = " | after the loss of an unsynced write";
 const beforeFaults = " | before any fault";
 
+/** As the symptom of a known finding, it stands for every symptom that does not follow a loss. */
+export const withoutLoss = "without a loss";
+
 /** Returns a text such as "read after write" for a lost write, or "read after read during write" for a read that goes back in time. */
 export function symptomOf(
   violation: Violation,

@@ -1,0 +1,92 @@
+/** Prepares what `--update-baseline` keeps of a campaign: a counterexample and the failing seeds of each bug. */
+
+import { isAfterLoss, withoutLoss } from "../../run/failure/symptom.ts";
+import { causesOf, violationShape } from "../../run/failure/violation-shape.ts";
+import { findingIdOf } from "../../sim/model/finding-id.ts";
+import type { Campaign, Failure } from "../campaign.ts";
+import { idOf } from "../failure-groups.ts";
+import { unexpectedFailures } from "./all-findings.ts";
+import type { Comparer } from "./comparer.ts";
+import type { Evidence, Finding, Sample, SeedRange } from "./evidence.ts";
+import { type FurtherFailures, isFailureOf } from "./further-failures.ts";
+import { seedsOf } from "./known-figures.ts";
+import { errorIn, recordSeeds } from "./recorded-seeds.ts";
+
+/** Gives every finding of the sample a failure, and every failure the evidence that its entry keeps. */
+export async function recordFindings(
+  campaign: Campaign,
+  sample: Sample,
+  further: FurtherFailures,
+  comparer: Comparer,
+): Promise<Pick<Campaign, "failures" | "evidence">> {
+  const failures = unexpectedFailures(campaign);
+  for (const finding of sample.findings) {
+    const first = failures.some((failure) => isFailureOf(failure, finding)) ? undefined : await further.of(finding);
+    if (first !== undefined) failures.push(first);
+    for (const seeds of otherWays(finding, failures, seedsOf(campaign))) {
+      const failure = await failureOfWay(seeds, finding, failures, further, comparer);
+      if (failure !== undefined) failures.push(failure);
+    }
+  }
+  const evidence = new Map<number | string, Evidence>();
+  for (const failure of failures) {
+    const matches = await comparer.compare(failure);
+    const first = failures.find((other) => entryKeyOf(other) === entryKeyOf(failure))!;
+    const example = evidence.get(idOf(first))?.example ?? (await comparer.exampleOf(failure));
+    if (example !== undefined) matches.set(example, "same");
+    evidence.set(idOf(failure), { matches, errors: comparer.errors, example, ...seedsOfEntry(failure, failures, sample) });
+  }
+  return { failures: [...new Set([...campaign.failures, ...failures])], evidence };
+}
+
+/**
+ * The seeds of each way of failing that the user would otherwise accept unseen: another error that only further seeds show, and a
+ * violation after the loss of a write.
+ */
+function otherWays(finding: Finding, failures: readonly Failure[], { baseSeed, runs }: SeedRange): number[][] {
+  const shown = failures.filter((failure) => isFailureOf(failure, finding)).map(({ seed }) => seed);
+  const byError = new Map<string, number[]>();
+  for (const [seed, { symptom }] of finding.seeds) {
+    const error = errorIn(finding, symptom);
+    byError.set(error, [...(byError.get(error) ?? []), seed]);
+  }
+  const further = [...byError.values()].filter(([seed]) => seed! >= baseSeed + runs);
+  const afterLoss = [...finding.seeds].flatMap(([seed, { symptom }]) => (isAfterLoss(symptom) ? seed : []));
+  return [...further, afterLoss].filter((seeds) => seeds.length > 0 && !seeds.some((seed) => shown.includes(seed)));
+}
+
+/** Shrinking keeps the way of failing. The result is undefined if the run has a reported error, and needs no loss after all. */
+async function failureOfWay(
+  seeds: readonly number[],
+  finding: Finding,
+  reported: readonly Failure[],
+  further: FurtherFailures,
+  comparer: Comparer,
+): Promise<Failure | undefined> {
+  const own = new Map(seeds.map((seed) => [seed, finding.seeds.get(seed)!]));
+  const failure = await further.of({ ...finding, seeds: own }, isAfterLoss(own.get(seeds[0]!)!.symptom) ? [withoutLoss] : []);
+  if (failure === undefined) return undefined;
+  const isOtherError = reported.every(({ violation }) => violationShape(violation) !== violationShape(failure.violation));
+  return isOtherError || (await comparer.needsLoss(failure)) ? failure : undefined;
+}
+
+/** A baseline has one entry for the failures with the same key. */
+function entryKeyOf({ signature, shrinkRuns, violation, scenario }: Failure): string {
+  return JSON.stringify([findingIdOf(violation, scenario.servers), shrinkRuns > 0 && signature, causesOf(violation)]);
+}
+
+/** Each symptom of a finding belongs to the entry that has its first seed, or else to the first entry. */
+function seedsOfEntry(failure: Failure, all: readonly Failure[], sample: Sample): Pick<Evidence, "seeds" | "failed"> {
+  const finding = sample.findings.find((one) => isFailureOf(failure, one));
+  if (finding === undefined) return {};
+  const rivals = all.filter((one) => isFailureOf(one, finding));
+  const owners = new Map<string, string>();
+  for (const [seed, { symptom }] of finding.seeds) {
+    if (owners.has(symptom)) continue;
+    const owner = rivals.findLast((one) => one.seed === seed || one.otherSeeds.includes(seed));
+    owners.set(symptom, entryKeyOf(rivals.find((one) => one.seed === seed) ?? owner ?? rivals[0]!));
+  }
+  const symptoms = [...owners].flatMap(([symptom, key]) => (key === entryKeyOf(failure) ? symptom : []));
+  const failed = [...finding.seeds.values()].filter(({ symptom }) => symptoms.includes(symptom)).length;
+  return { seeds: recordSeeds(finding, symptoms, sample), failed };
+}
