@@ -47,7 +47,7 @@ it("coaty applies a late write twice, and the story shows that message", () => {
   installSet(packageSets.libraries, folder);
   const { status, out } = seedquake("run", "libraries/coaty.yaml", "--out", "reports-coaty", "--shrink", "all", "--workers", "1");
   expect(status, out).toBe(0);
-  const [report] = readdirSync(join(project, "reports-coaty")).filter((name) => name.startsWith("coaty"));
+  const [report] = readdirSync(join(project, "reports-coaty")).filter((name) => name.includes("coaty"));
   const story = readFileSync(join(project, "reports-coaty", report!, "story.txt"), "utf8");
   expect(story.replaceAll(/\s+/g, " ")).toMatch(/receives MsgProp[^;]* sent at [\d.]+ ms; sends MsgApp/);
 }, 600_000);
