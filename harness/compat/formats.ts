@@ -192,6 +192,8 @@ const lastFormatWith = {
   defaultRestartCondition: 9,
   /** Under the workload `jobs`, containers and HTTP services are judged as a store. */
   jobsOfStores: 9,
+  /** An autoscaler adds no pod, `lifecycle.stopSignal` applies, and an upgrade has revision 1 and runs no Job. */
+  plainManifests: 9,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -8,6 +8,7 @@ import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts"
 import type { DiskModelName } from "../sim/contract/write-order.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
 import type { FindingId } from "../sim/model/finding-id.ts";
+import type { UpgradeJob } from "../sim/model/rollout.ts";
 import type { RunInputs } from "../sim/servers/inputs.ts";
 import type { PlannedOperation, RoundTripKind } from "../workloads/workload.ts";
 import type { Service, ServiceTraffic, Silence } from "./servers/services.ts";
@@ -134,6 +135,7 @@ export interface OldVersion {
   readonly unchanged?: readonly NodeId[];
   /** The pods that their controller does not replace, even if it is not. */
   readonly kept?: readonly NodeId[];
+  readonly jobs?: readonly UpgradeJob[];
   readonly notes: readonly string[];
   /** In a run that is made for comparison: every node has this version throughout, and an upgrade only restarts it. */
   readonly only?: "old" | "new";

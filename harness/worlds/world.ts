@@ -14,7 +14,7 @@ import type { Findings, Format, OldVersion, Plan, Scenario } from "./scenario.ts
 import type { ServerOptions, ServerSetup, ServerSystem, ServerWorld } from "./servers/world.ts";
 
 /** See `OldVersion`. */
-export type VersionComparison = Partial<Pick<OldVersion, "services" | "migrated" | "notes" | "unchanged" | "kept">>;
+export type VersionComparison = Partial<Pick<OldVersion, "services" | "migrated" | "notes" | "unchanged" | "kept" | "jobs">>;
 
 /** What a scenario adds to the comparison of two versions. */
 export interface VersionContext {

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { z } from "zod";
+import { HarmlessKeys } from "../../hosts/images/unread-keys.ts";
 import { expectGenerated } from "../testing/transcripts.ts";
 import { clientsTable, composeTables, formatsTable, keysTable, kubernetesTables } from "./tables.ts";
 
@@ -13,10 +14,12 @@ it.each([
 });
 
 it("separates the keys that are read from the others, and lists a shared object once", () => {
-  const check = z.object({ kind: z.enum(["tcp", "http"]).optional(), note: z.unknown().optional() });
+  const check = z.object({ kind: z.enum(["tcp", "http"]).optional(), note: z.unknown(), limit: z.unknown() });
   const pod = z.object({ ready: check.optional(), live: z.array(check).default([]) });
-  expect(keysTable({ Pod: pod }).trim().split("\n").slice(2)).toEqual([
-    "| `Pod` | `ready`, `live` |  |",
-    "| `Pod.ready`, `Pod.live` | `kind` (tcp, http) | `note` |",
-  ]);
+  expect(
+    keysTable({ Pod: pod }, new HarmlessKeys({ "it is a comment": "note" }, {}))
+      .trim()
+      .split("\n")
+      .slice(2),
+  ).toEqual(["| `Pod` | `ready`, `live` |  |  |", "| `Pod.ready`, `Pod.live` | `kind` (tcp, http) | `note` | `limit` |"]);
 });

@@ -7,8 +7,9 @@ import type { BuiltInClient, Target } from "../../hosts/clients/client.ts";
 import { builtInClients } from "../../hosts/clients/index.ts";
 import { kindRemedies } from "../../hosts/containers/kubernetes/manifests/objects.ts";
 import { fieldRemedies } from "../../hosts/containers/kubernetes/manifests/problems.ts";
-import { inertKinds, schemas } from "../../hosts/containers/kubernetes/manifests/schema.ts";
-import { project, remedies } from "../../hosts/images/compose/model.ts";
+import { harmlessFields, inertKinds, schemas } from "../../hosts/containers/kubernetes/manifests/schema.ts";
+import { harmlessKeys, project, remedies } from "../../hosts/images/compose/model.ts";
+import { coreOf, type HarmlessKeys } from "../../hosts/images/unread-keys.ts";
 
 const code = (text: string): string => `\`${text}\``;
 const codeList = (names: Iterable<string>): string => [...names].map(code).join(", ");
@@ -40,13 +41,6 @@ export function clientsTable(): string {
   return table(head, builtInClients.map(clientRow));
 }
 
-/** The schema of a value, or of the items of a list or a map, without defaults and preprocessing. */
-function coreOf(schema: z.ZodType): z.ZodType {
-  const { innerType, element, valueType, out }: Record<string, z.ZodType | undefined> = Object(schema.def);
-  const inner = innerType ?? element ?? valueType ?? out;
-  return inner === undefined ? schema : coreOf(inner);
-}
-
 /** The key, with its values if only some are accepted. */
 function describeKey(key: string, schema: z.ZodType): string {
   if (schema instanceof z.ZodEnum) return `${code(key)} (${schema.options.join(", ")})`;
@@ -54,26 +48,27 @@ function describeKey(key: string, schema: z.ZodType): string {
 }
 
 /** A row for each kind of object below `roots`. One that occurs in several places has a single row, which names each with its parent. */
-export function keysTable(roots: Readonly<Record<string, z.ZodType>>): string {
-  const places = new Map<z.ZodObject, Set<string>>();
-  const visit = (schema: z.ZodType, name: string, place: string): void => {
+export function keysTable(roots: Readonly<Record<string, z.ZodType>>, harmless: HarmlessKeys): string {
+  const places = new Map<z.ZodObject, { readonly path: readonly string[]; readonly names: Set<string> }>();
+  const visit = (schema: z.ZodType, path: readonly string[]): void => {
+    const place = path.filter(Boolean).slice(-2).join(".");
     if (!(schema instanceof z.ZodObject)) return;
     const known = places.get(schema);
-    if (known !== undefined) return void known.add(place);
-    places.set(schema, new Set([place]));
-    for (const [key, value] of Object.entries(schema.shape)) visit(coreOf(value), key, name === "" ? key : `${name}.${key}`);
+    if (known !== undefined) return void known.names.add(place);
+    places.set(schema, { path, names: new Set([place]) });
+    for (const [key, value] of Object.entries(schema.shape)) visit(coreOf(value), [...path, key]);
   };
-  for (const [name, schema] of Object.entries(roots)) visit(schema, name, name);
-  const rows = [...places].flatMap(([{ shape }, names]) => {
+  for (const [name, schema] of Object.entries(roots)) visit(schema, [name]);
+  const rows = [...places].flatMap(([{ shape }, { path, names }]) => {
     const keys = Object.entries(shape).flatMap(([key, value]) => (key === "" ? [] : { key, schema: coreOf(value) }));
     const read = keys.filter(({ schema }) => !(schema instanceof z.ZodUnknown));
     const others = keys.filter((one) => !read.includes(one)).map(({ key }) => key);
+    const idle = others.filter((key) => harmless.has([...path, key]));
+    const unread = [idle, others.filter((key) => !idle.includes(key))].map(codeList);
     const place = names.has("") ? "the file" : codeList(names);
-    return keys.length === 0
-      ? []
-      : [[place, read.map(({ key, schema }) => describeKey(key, schema)).join(", "), codeList(others)]];
+    return keys.length === 0 ? [] : [[place, read.map(({ key, schema }) => describeKey(key, schema)).join(", "), ...unread]];
   });
-  return table(["under", "seedquake reads", "accepted, but not read"], rows);
+  return table(["under", "seedquake reads", "cannot change a result", "named in the result"], rows);
 }
 
 /** Names with the same remedy share a row. */
@@ -84,15 +79,19 @@ function remediesTable(entries: readonly (readonly [string, string])[]): string 
 }
 
 export function composeTables(): string {
-  return [keysTable({ "": project }), remediesTable(Object.entries(remedies))].join("\n");
+  return [keysTable({ "": project }, harmlessKeys), remediesTable(Object.entries(remedies))].join("\n");
 }
 
 export function kubernetesTables(): string {
   const kinds = [
     ["simulated", codeList(Object.keys(schemas))],
-    ["accepted without effect", codeList(new Set([...inertKinds.values()].flat()))],
+    ["accepted, and not simulated", codeList(new Set([...inertKinds.values()].flat()))],
   ];
-  return [table(["", "kinds"], kinds), keysTable(schemas), remediesTable([...kindRemedies, ...fieldRemedies])].join("\n");
+  return [
+    table(["", "kinds"], kinds),
+    keysTable(schemas, harmlessFields),
+    remediesTable([...kindRemedies, ...fieldRemedies]),
+  ].join("\n");
 }
 
 /** The text of each row is the comment on its switch. @throws Error if a switch has none */

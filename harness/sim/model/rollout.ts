@@ -19,6 +19,17 @@ export interface Rollout {
   readonly graceUs?: number;
 }
 
+/** One pod of a hook or a Job that an upgrade runs. Its node is not among the servers of the scenario. */
+export interface UpgradeJob {
+  readonly node: NodeId;
+  /** That of the Job. */
+  readonly name: string;
+  /** Whether it must have completed before any server changes. */
+  readonly isPreHook: boolean;
+  /** The nodes whose pods must have completed before it starts. */
+  readonly after: readonly NodeId[];
+}
+
 /** The name of the check that every scenario with `old` has. */
 export const upgradeCheck = "upgrade";
 

@@ -29,6 +29,12 @@ export interface Controllers {
   rollOut(request: RolloutRequest): () => void;
 }
 
+export interface JobState {
+  readonly phase: "running" | "completed" | "failed";
+  /** How a container has last failed: "its container migrate exits with code 1". */
+  readonly lastFailure: string | undefined;
+}
+
 export interface Orchestrator {
   /** Whether the node passes its probes or health check, as far as it did without faults. */
   isReady(node: NodeId): boolean;
@@ -36,6 +42,8 @@ export interface Orchestrator {
   awaitsContainer?(node: NodeId): boolean;
   /** Whether the old pod of a surge still takes traffic, beside the new one on this node. */
   hasServingPredecessor?(node: NodeId): boolean;
+  /** Lets the node of an upgrade's Job create a pod at the order "deploy". Returns the function that gives its state. */
+  renewJob?(node: NodeId): () => JobState;
   /** Compose has none. */
   readonly controllers?: Controllers;
 }

@@ -3,9 +3,10 @@
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import type { FaultId, Versions } from "../../sim/model/fault-target.ts";
-import { type Rollout, upgradeCheck, type Version } from "../../sim/model/rollout.ts";
+import { type Rollout, type UpgradeJob, upgradeCheck, type Version } from "../../sim/model/rollout.ts";
 import type { Controllers } from "../../sim/servers/orchestrator.ts";
 import type { OldVersion } from "../scenario.ts";
+import { JobRun } from "./job-run.ts";
 
 /** `isCertain`: no other fault can have caused the error. */
 export type MigrationOutcome = "done" | { readonly error: string; readonly isCertain: boolean };
@@ -58,6 +59,8 @@ export class Rollouts implements Versions {
   private readonly upgraded = new Set<NodeId>();
   /** The version of the template of each pod that a controller has been given. */
   private readonly templates = new Map<NodeId, Version>();
+  /** The Jobs of the latest upgrade, until a rollback begins. */
+  private jobs: JobRun | undefined;
   private queue: Step[] = [];
   private state: "idle" | "busy" | "abandoned" = "idle";
 
@@ -121,6 +124,7 @@ export class Rollouts implements Versions {
       return;
     }
     const { to, batch = 1 } = rollout;
+    if (this.awaitsHooks(rollout)) return;
     this.applyObjects(rollout);
     const left = rollout.nodes.filter(
       (node) => this.plannedFor(node) !== to && !cluster.isGone(node) && (to === "new" || !this.isService(node)),
@@ -134,7 +138,8 @@ export class Rollouts implements Versions {
       this.queue[0] = { ...rollout, nodes: rollout.nodes.filter((node) => !pods.includes(node)) };
       for (const node of pods) this.templates.set(node, to);
       this.delegate(controllers!, { ...rollout, nodes: left.filter((node) => pods.includes(node)) });
-    } else if (first === undefined) {
+    } else if (first === undefined && this.jobs?.isBusy === true) cluster.later(10 * pollUs, () => this.next());
+    else if (first === undefined) {
       this.queue.shift();
       this.next();
     } else if (this.isService(first) && !old.migrated.includes(first)) {
@@ -148,6 +153,29 @@ export class Rollouts implements Versions {
       if (this.isService(first)) this.migrate({ ...rollout, nodes: [first] });
       else this.restart({ ...rollout, nodes: left.slice(0, batch).filter((node) => !this.isService(node)) });
     }
+  }
+
+  /** Begins the Jobs of an upgrade. Returns whether the step has to wait for one, or is abandoned. */
+  private awaitsHooks({ id, to }: Step): boolean {
+    const { cluster, old } = this;
+    if (to === "old") this.jobs = undefined;
+    else if (old.jobs !== undefined && old.only === undefined)
+      this.jobs ??= new JobRun(cluster, id, old.jobs, (job, sentence) => this.failJob(job, sentence));
+    if (this.jobs?.holdsServers !== true) return false;
+    if (this.jobs.isBusy) cluster.later(10 * pollUs, () => this.next());
+    return true;
+  }
+
+  /** As in an installation, there is no verdict, since a Job may need something that is not simulated. */
+  private failJob({ node, name, isPreHook }: UpgradeJob, sentence: string): void {
+    const remedy = `if the test does not need it, list Job/${name} under \`ignore\``;
+    if (!this.hasOtherFaults()) this.cluster.halt({ check: "cannot-host", sentence: `${sentence}; ${remedy}` }, "budget");
+    else if (isPreHook) this.fail(node, "migration-failed", sentence, false);
+  }
+
+  /** A new server may wait for a Job, so its time counts only from the end of the last. */
+  private afterJobs(atUs: number): number {
+    return Math.max(atUs, this.jobs?.busyUntilUs ?? 0);
   }
 
   /** A pod with an unchanged template runs on. If a fault replaces it, the next one gets the present ConfigMaps and Secrets. */
@@ -197,7 +225,7 @@ export class Rollouts implements Versions {
       if (ready.length > 0) this.stage += 2;
       this.announce({ ...step, nodes: ready });
       if (progressUs === undefined) this.finish({ ...step, nodes: [] });
-      else if (cluster.nowUs < progressUs + longestStepUs) cluster.later(10 * pollUs, poll);
+      else if (cluster.nowUs < this.afterJobs(progressUs) + longestStepUs) cluster.later(10 * pollUs, poll);
       else {
         stop();
         const node = cluster.servers.find((one) => !isReady(one)) ?? step.nodes[0]!;
@@ -284,8 +312,9 @@ export class Rollouts implements Versions {
 
   private waitFor(condition: () => boolean, timeoutS: number, then: () => void): void {
     const { cluster } = this;
-    const untilUs = cluster.nowUs + timeoutS * 1_000_000;
-    const poll = (): void => (condition() || cluster.nowUs >= untilUs ? then() : cluster.later(pollUs, poll));
+    const fromUs = cluster.nowUs;
+    const isLate = (): boolean => cluster.nowUs >= this.afterJobs(fromUs) + timeoutS * 1_000_000;
+    const poll = (): void => (condition() || isLate() ? then() : cluster.later(pollUs, poll));
     poll();
   }
 }

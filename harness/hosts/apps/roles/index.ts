@@ -3,6 +3,8 @@
 import type { Context, Options } from "../../../protocol.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
 import type { MachineContext } from "../../../sim/servers/machine.ts";
+import type { Platform } from "../../containers/common/platform.ts";
+import { upgradeJobRelease } from "../../containers/kubernetes/pod-node.ts";
 import type { StartFiles } from "../../machine/disk/image.ts";
 import type { Server } from "../../simulated-databases/service.ts";
 import type { BundledApp, Environment } from "../bundled-app.ts";
@@ -77,6 +79,10 @@ export class Roles implements Release {
     return this.hosts
       .get(ctx.role)
       ?.releaseOn?.(ctx as MachineContext, env as Environment, version, toleratesRecreation, installed);
+  }
+
+  jobOf(ctx: Context, env: Options, installed: Platform): RoleRelease {
+    return upgradeJobRelease(this.app, ctx as MachineContext, env as Environment, installed);
   }
 
   databaseOf(role: string): DatabaseRelease | undefined {

@@ -14,15 +14,17 @@ import type { MachineOptions } from "../../machine/options.ts";
 import { withNode } from "../../nodejs/node-process.ts";
 import type { Server } from "../../simulated-databases/service.ts";
 import type { PendingMigration } from "../../simulated-databases/upgrades/pending.ts";
+import { JobMachine } from "./job-machine.ts";
 import { LockWaits } from "./lock-waits.ts";
 import { Migrator } from "./migrator.ts";
 import { pendingMigrations, type Release, type RoleRelease, type RunOptions, releaseOf } from "./release.ts";
 import { VersionedMachine } from "./versioned-machine.ts";
 
-/** Adds a node for each database that has a migration. It is a spare without a role, so the app does not see it among its nodes. */
+/** Adds a node for each database that has a migration, and for each pod of an upgrade's Job. It is a spare without a role, so the app does not see it among its nodes. */
 export function withMigrators(scenario: Setup["scenario"]): Setup["scenario"] {
-  const migrators = (scenario.old?.migrated ?? []).map((database) => ({
-    id: migratorOf(database),
+  const { migrated = [], jobs = [] } = scenario.old ?? {};
+  const migrators = [...migrated.map(migratorOf), ...jobs.map(({ node }) => node)].map((id) => ({
+    id,
     role: "",
     spare: true as const,
   }));
@@ -75,6 +77,10 @@ export class AppDeployment implements Deployment {
     const { scenario, releases, first, setUp } = this;
     const database = scenario.old!.migrated.find((one) => migratorOf(one) === ctx.id);
     if (database !== undefined) return this.migratorOf(ctx, database);
+    if (scenario.old!.jobs?.some(({ node }) => node === ctx.id)) {
+      const job = releases.new.jobOf(ctx, scenario.options, releases.old.platform!);
+      return new JobMachine(ctx, { ...job.machineOptions(shared), image: job.firstDisk(shared) });
+    }
     const installed = first === "old" ? releases.old.platform : undefined;
     const current = releases.new.roleOf(ctx, scenario.options, "new", scenario.toleratesRecreation, installed)!;
     // A role that the old version lacks runs a program that ends at once.

@@ -59,6 +59,8 @@ export interface Release {
     toleratesRecreation?: boolean,
     installed?: Platform,
   ): RoleRelease | undefined;
+  /** For a node among the `jobs` of the upgrade from `installed`. */
+  jobOf(ctx: Context, env: Options, installed: Platform): RoleRelease;
   /** Undefined for a service without migrations. */
   databaseOf(role: string): DatabaseRelease | undefined;
 }

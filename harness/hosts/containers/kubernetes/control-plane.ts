@@ -1,6 +1,7 @@
 /** The controllers of one run: when each pod may be created, and when the start is over. */
 
 import type { NodeId } from "../../../protocol.ts";
+import type { JobState } from "../../../sim/servers/orchestrator.ts";
 import { remark } from "../../machine/activity.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
 import type { ContainerRun, RunView } from "../common/platform.ts";
@@ -23,12 +24,19 @@ function probeDelayOf({ pods, isOrdered, minReadyMs }: Workload): number {
   return (Math.max(0, ...delays) + minReadyMs) * (isOrdered ? pods.length : 1);
 }
 
+function describePending({ node, problem, firstStarts }: PodSlot): string {
+  const suspicion = firstStarts.installation?.suspicion;
+  return `${node} is ${problem() ?? "still running"}${suspicion === undefined ? "" : `; it ${suspicion}`}`;
+}
+
 export class ControlPlane implements ContainerRun {
   readonly addressing: ClusterNetwork;
   readonly longestStartMs: number;
   readonly view: RunView;
   readonly controllers: WorkloadControllers;
   private readonly slots = new Map<NodeId, PodSlot>();
+  /** The pods of an upgrade's Jobs, which are no part of the start. */
+  private readonly upgradeJobs = new Map<NodeId, PodSlot>();
   /** The pods that have been ready, have completed, or are standbys. */
   private readonly started = new Set<NodeId>();
   private readonly standbys = new Set<NodeId>();
@@ -46,7 +54,24 @@ export class ControlPlane implements ContainerRun {
   }
 
   slotOf(node: NodeId): PodSlot {
-    return this.slots.get(node)!;
+    return this.slots.get(node) ?? this.upgradeJobs.get(node)!;
+  }
+
+  /** The rollout keeps the order of such Jobs. */
+  addUpgradeJob(node: NodeId, workload: Workload): void {
+    if (this.upgradeJobs.has(node)) return;
+    this.addressing.addresses.set(node, `10.243.${this.upgradeJobs.size}.2`);
+    this.upgradeJobs.set(node, new PodSlot(node, { ...workload, after: [] }, this.addressing, this.view));
+  }
+
+  renewJob(node: NodeId): () => JobState {
+    const slot = this.slotOf(node);
+    Object.assign(slot, { hasCompleted: false, failures: 0, lastFailure: undefined });
+    return () => {
+      const { hasCompleted, failures, lastFailure, workload } = slot;
+      if (hasCompleted) return { phase: "completed", lastFailure };
+      return { phase: failures > workload.backoffLimit ? "failed" : "running", lastFailure };
+    };
   }
 
   isReady(node: NodeId): boolean {
@@ -71,7 +96,7 @@ export class ControlPlane implements ContainerRun {
     const pending: [NodeId, string][] = [];
     for (const [node, slot] of this.slots) {
       if (this.started.has(node) || this.isStartOver(slot)) this.started.add(node);
-      else pending.push([node, `${node} is ${slot.problem() ?? "still running"}`]);
+      else pending.push([node, describePending(slot)]);
     }
     return pending.sort(([a], [b]) => Number(this.isWaiting(a)) - Number(this.isWaiting(b)));
   }

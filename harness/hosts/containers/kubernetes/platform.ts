@@ -1,5 +1,6 @@
 /** The pods and Services of one version of an app. */
 
+import type { Legacy } from "../../../compat/formats.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { KubernetesSettings } from "../../../scenario/servers/kubernetes.ts";
 import type { Variables } from "../../../text/secrets.ts";
@@ -11,15 +12,19 @@ import type { Addressing } from "../../machine/network/addressing.ts";
 import type { Platform, RunView } from "../common/platform.ts";
 import { ControlPlane } from "./control-plane.ts";
 import type { Manifests, PodSpec, Probe, Service, Workload } from "./manifests/model.ts";
+import type { Reading } from "./manifests/objects.ts";
 import { readManifests, readUpgrade } from "./manifests/read.ts";
 import { domainOf, labelOf } from "./network/cluster-dns.ts";
 import { PodImages } from "./pod-images.ts";
 import { identityOf } from "./pod-slot.ts";
 import { changesOf, type Upgrade, upgradeOf } from "./upgrade.ts";
-import { compareManifests } from "./versions.ts";
+import { scheduleOf, skippedJobsOf, type UpgradeJobs, upgradeJobsOf } from "./upgrade-jobs.ts";
+import { whyIncompatible } from "./versions.ts";
 
 /** What a container gets after its stop signal at least, and a sidecar after that. In ms. */
 const stopMarginMs = 5_000;
+
+export const longestStopUsOf = ({ graceMs }: PodSpec): number => 1_000 * (graceMs + stopMarginMs);
 
 /** The node that stands for a ClusterIP, if `connect` names it. */
 export function proxyNodeOf({ name, namespace }: Service, manifests: Pick<Manifests, "namespace">): NodeId {
@@ -56,7 +61,8 @@ function hangMsOf(probe: Probe | undefined, podGraceMs: number): number {
   return initialDelayMs + (failureThreshold + 1) * Math.max(periodMs, timeoutMs) + graceMs;
 }
 
-function traitsOf({ containers, graceMs, volumes }: PodSpec, workload: Workload, place: number): ContainerTraits {
+function traitsOf(pod: PodSpec, workload: Workload, place: number): ContainerTraits {
+  const { containers, graceMs, volumes } = pod;
   const { minReadyMs, strategy } = workload;
   const probes = containers.flatMap(({ startupProbe, livenessProbe }) => [startupProbe, livenessProbe]);
   return {
@@ -67,7 +73,7 @@ function traitsOf({ containers, graceMs, volumes }: PodSpec, workload: Workload,
       ...(containers.some((one) => one.readinessProbe ?? one.startupProbe) ? [] : ["readiness probe" as const]),
     ],
     names: containers.flatMap(({ kind, name }) => (kind === "init" ? [] : name)),
-    longestStopUs: 1_000 * (graceMs + stopMarginMs),
+    longestStopUs: longestStopUsOf(pod),
     hasVolume: [...volumes.values()].some(({ kind }) => kind === "claim"),
     isReplacedAtStop: true,
     rolloutPlace: place,
@@ -86,16 +92,20 @@ export class PodPlatform implements Platform {
   readonly relays: readonly NodeId[];
   readonly allowedFaults = new Map<NodeId, readonly string[]>();
   readonly traits: ReadonlyMap<NodeId, ContainerTraits>;
-  private readonly settings: KubernetesSettings;
+  private readonly settings: KubernetesSettings & Reading;
+  private readonly listedImages: Readonly<Record<string, ListedImage>>;
   /** By the installed version. */
   private readonly upgrades = new WeakMap<PodPlatform, Upgrade>();
+  private readonly jobs = new WeakMap<PodPlatform, UpgradeJobs>();
+  private plain: PodPlatform | undefined;
 
   /** `images`: by name. @throws ImageError */
-  constructor(settings: KubernetesSettings, images: Readonly<Record<string, ListedImage>>) {
+  constructor(settings: KubernetesSettings & Reading, images: Readonly<Record<string, ListedImage>>) {
     const manifests = readManifests(settings);
     const { workloads, services } = manifests;
     this.manifests = manifests;
     this.settings = settings;
+    this.listedImages = images;
     this.images = new PodImages(images);
     this.addressing = addressingOf(manifests);
     this.secrets = manifests.secrets;
@@ -116,22 +126,40 @@ export class PodPlatform implements Platform {
     return new Map(this.manifests.workloads.flatMap((workload) => workload.pods.map((pod) => filesOf(pod, workload))));
   }
 
-  createRun(view: RunView): ControlPlane {
-    return new ControlPlane(this.manifests, this.addressing, view);
+  /** The same manifests, as a run in this format reads them. */
+  inFormat({ plainManifests }: Legacy): PodPlatform {
+    if (!plainManifests || this.settings.isPlain === true) return this;
+    this.plain ??= new PodPlatform({ ...this.settings, isPlain: true }, this.listedImages);
+    return this.plain;
   }
 
-  compareWith(old: Platform, { legacy, hasOtherEnv }: VersionContext): VersionComparison | string {
-    if (!(old instanceof PodPlatform)) return {};
-    const notes = compareManifests(old.manifests, this.manifests);
-    if (typeof notes === "string") return notes;
-    if (legacy.reinstalledPods) return { notes };
+  createRun(view: RunView): ControlPlane {
+    const { manifests, addressing } = this.inFormat(view.legacy);
+    return new ControlPlane(manifests, addressing, view);
+  }
+
+  compareWith(old: Platform, context: VersionContext): VersionComparison | string {
+    return old instanceof PodPlatform ? this.inFormat(context.legacy).changesFrom(old.inFormat(context.legacy), context) : {};
+  }
+
+  private changesFrom(old: PodPlatform, { legacy, hasOtherEnv }: VersionContext): VersionComparison | string {
+    const incompatibility = whyIncompatible(old.manifests, this.manifests);
+    if (incompatibility !== undefined) return incompatibility;
+    if (legacy.reinstalledPods) return { notes: skippedJobsOf(this).notes };
+    const { mask } = new Secrets([...old.secrets, ...this.secrets]);
     try {
       const changes = changesOf(old, this.upgradeFrom(old, true), hasOtherEnv);
       if (typeof changes === "string") return changes;
-      return { ...changes, unchanged: [...changes.unchanged!, ...this.relays], notes: [...notes, ...changes.notes!] };
+      const jobs = this.jobsFrom(old);
+      return {
+        ...changes,
+        unchanged: [...changes.unchanged!, ...this.relays],
+        ...(jobs.workloads.length > 0 && { jobs: scheduleOf(jobs) }),
+        notes: [...jobs.notes.map(mask), ...changes.notes!],
+      };
     } catch (error) {
       if (!(error instanceof ImageError)) throw error;
-      return new Secrets([...old.secrets, ...this.secrets]).mask(error.message);
+      return mask(error.message);
     }
   }
 
@@ -141,6 +169,15 @@ export class PodPlatform implements Platform {
     if (settings.chart === undefined) return { manifests, images, notes: [] };
     if (isFresh || !upgrades.has(old)) upgrades.set(old, upgradeOf(this, readUpgrade(settings, old.settings, isFresh)));
     return upgrades.get(old)!;
+  }
+
+  /** Call it after `upgradeFrom`, whose rendering it shares. */
+  jobsFrom(old: PodPlatform): UpgradeJobs {
+    const { settings, jobs } = this;
+    if (settings.isPlain === true) return skippedJobsOf(this);
+    const read = (): Manifests => readUpgrade({ ...settings, hasUpgradeHooks: true }, old.settings, false);
+    if (!jobs.has(old)) jobs.set(old, upgradeJobsOf(old.manifests, this, read));
+    return jobs.get(old)!;
   }
 
   serviceOf(node: NodeId): Service | undefined {

@@ -15,13 +15,15 @@ import type { ContainerControl, RestartPolicy } from "../../machine/containers.t
 import type { MachineOptions } from "../../machine/options.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import { describeResult } from "../common/commands.ts";
+import type { Platform } from "../common/platform.ts";
 import type { ControlPlane } from "./control-plane.ts";
 import { containerHost, podHost } from "./kubelet/container-host.ts";
 import { Pod, type PodSite } from "./kubelet/pod.ts";
-import type { PodSpec, Service } from "./manifests/model.ts";
+import { FirstStartWatch } from "./left-out.ts";
+import type { LeftOut, PodSpec, Service, Workload } from "./manifests/model.ts";
 import { LatePorts } from "./network/late-ports.ts";
 import { ServiceProxy } from "./network/service-proxy.ts";
-import { PodPlatform } from "./platform.ts";
+import { longestStopUsOf, PodPlatform } from "./platform.ts";
 import { emptyPodDisk, type PodSlot } from "./pod-slot.ts";
 import type { PodVersion } from "./upgrade.ts";
 
@@ -31,6 +33,10 @@ interface PodRelease {
   readonly spec: PodSpec;
   readonly env: Environment;
   readonly version: Version;
+  /** Set if an upgrade creates it. It may wait for these objects, besides those that the installation has done without. */
+  readonly leftOut?: readonly LeftOut[];
+  /** Set if it belongs to this Job of an upgrade. */
+  readonly job?: Workload;
 }
 
 const planeOf = ({ containers }: RunOptions): ControlPlane => containers as ControlPlane;
@@ -43,13 +49,13 @@ function mainContainerOf({ containers, defaultContainer }: PodSpec, storePort: n
 function processCreatorOf(
   host: ProcessHost,
   slot: PodSlot,
-  { platform, spec, env, version }: PodRelease,
+  { platform, spec, env, version, job }: PodRelease,
   latePorts: LatePorts | undefined,
 ): ReturnType<PodSite["create"]> {
   const sandbox = slot.createSandbox(host, { spec, images: platform.images, env });
   const ofPod = slot.suffix;
   const suffix = version === "old" ? " (old)" : "";
-  noteInput(`the manifests${suffix}`, platform.manifests.hash);
+  noteInput(job === undefined ? `the manifests${suffix}` : "the Jobs of the upgrade", platform.manifests.hash);
   const onCall: CallObserver = (_thread, { entry }) => latePorts?.onCall(entry.name);
   return (container, onExit) => {
     const { name, kind, image } = container;
@@ -59,6 +65,13 @@ function processCreatorOf(
     noteInput(`the image ${image}${suffix}`, platform.images.digestOf(image));
     return startExecutable(own, { ...sandbox.optionsOf(container, own), onCall }, name + ofPod);
   };
+}
+
+function firstStartOf(slot: PodSlot, { platform, leftOut }: PodRelease, { view }: ControlPlane): FirstStartWatch {
+  const kind = leftOut === undefined ? "installation" : "upgrade";
+  const objects = view.legacy.plainManifests ? [] : (leftOut ?? platform.manifests.leftOut);
+  slot.firstStarts[kind] ??= new FirstStartWatch(slot, kind, objects, view);
+  return slot.firstStarts[kind];
 }
 
 function launchPod(host: ProcessHost, plane: ControlPlane, release: PodRelease): Pod {
@@ -80,13 +93,14 @@ function launchPod(host: ProcessHost, plane: ControlPlane, release: PodRelease):
       return createProcess;
     },
     publish(state) {
+      firstStartOf(slot, release, plane).hasBeenReady ||= state.isServing && kind !== "Job";
       latePorts?.onReadiness(state.isServing && !state.isTerminating);
       slot.publish(own.address(host.id), state);
     },
     onFailure(container, exit) {
+      slot.lastFailure = `its container ${container.name} ${describeResult(exit)}`;
       if (++slot.failures <= backoffLimit || kind !== "Job" || !host.ctx.isCalm) return;
-      const sentence = `the Job ${name} has reached its backoffLimit: its container ${container.name} ${describeResult(exit)}`;
-      host.escaped(new CannotHostError(sentence));
+      host.escaped(new CannotHostError(`the Job ${name} has reached its backoffLimit: ${slot.lastFailure}`));
     },
     onCompleted() {
       slot.hasCompleted = true;
@@ -120,7 +134,7 @@ function controlOf(slot: PodSlot, longestStopUs: number): ContainerControl {
 }
 
 function podRelease(app: BundledApp, ctx: MachineContext, release: PodRelease): RoleRelease {
-  const { longestStopUs } = app.platform!.traits.get(ctx.id)!;
+  const longestStopUs = app.platform!.traits.get(ctx.id)?.longestStopUs ?? longestStopUsOf(release.spec);
   // An upgrade may have secrets that an installation of its version lacks.
   const { secrets } = release.platform.manifests;
   const mask = secrets === app.platform!.secrets ? app.machineOptions.mask : maskOf([...app.secrets, ...secrets]);
@@ -129,6 +143,7 @@ function podRelease(app: BundledApp, ctx: MachineContext, release: PodRelease): 
     setup: undefined,
     firstDisk: (run) => planeOf(run).slotOf(ctx.id).disk.image,
     machineOptions(run): MachineOptions {
+      if (release.job !== undefined) planeOf(run).addUpgradeJob(ctx.id, release.job);
       const slot = planeOf(run).slotOf(ctx.id);
       return {
         ...app.machineOptions,
@@ -163,13 +178,23 @@ function serviceRelease(app: BundledApp, service: Service): RoleRelease {
   };
 }
 
-export function loadPodRole(app: BundledApp, platform: PodPlatform): RoleHost {
+/** For a node among the `jobs` of the upgrade from `installed`. */
+export function upgradeJobRelease(app: BundledApp, ctx: MachineContext, env: Environment, installed: Platform): RoleRelease {
+  const jobs = (app.platform as PodPlatform).jobsFrom(installed as PodPlatform);
+  const job = jobs.workloads.find(({ pods }) => pods.some(({ node }) => node === ctx.id))!;
+  const spec = job.pods.find(({ node }) => node === ctx.id)!;
+  return podRelease(app, ctx, { platform: jobs, spec, env, version: "new", leftOut: jobs.leftOut, job });
+}
+
+export function loadPodRole(app: BundledApp, latest: PodPlatform): RoleHost {
   return {
     releaseOn(ctx, env, version, _toleratesRecreation, installed) {
-      const isUpgrade = installed instanceof PodPlatform && !ctx.legacy.reinstalledPods;
-      const own = isUpgrade ? platform.upgradeFrom(installed) : platform;
+      const platform = latest.inFormat(ctx.legacy);
+      const old = installed instanceof PodPlatform && !ctx.legacy.reinstalledPods ? installed.inFormat(ctx.legacy) : undefined;
+      const own = old === undefined ? platform : platform.upgradeFrom(old);
+      const ofUpgrade = old && { leftOut: platform.jobsFrom(old).leftOut };
       const spec = own.manifests.workloads.flatMap(({ pods }) => pods).find(({ node }) => node === ctx.id);
-      if (spec !== undefined) return podRelease(app, ctx, { platform: own, spec, env, version });
+      if (spec !== undefined) return podRelease(app, ctx, { platform: own, spec, env, version, ...ofUpgrade });
       const service = platform.serviceOf(ctx.id);
       if (service !== undefined) return serviceRelease(app, service);
       throw new CannotHostError(`${app.hosted.name} has no pod ${ctx.id}; give both versions the same number of replicas`);

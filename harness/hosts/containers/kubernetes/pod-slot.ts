@@ -7,6 +7,7 @@ import type { ProcessHost } from "../../machine/process.ts";
 import { describeWrittenFiles } from "../common/lost-files.ts";
 import { NodeDisk, noFiles } from "../common/node-disk.ts";
 import type { RunView } from "../common/platform.ts";
+import type { FirstStartWatch } from "./left-out.ts";
 import type { PodIdentity, PodSpec, Workload } from "./manifests/model.ts";
 import type { ClusterNetwork } from "./network/cluster-network.ts";
 import { folderOf, PodSandbox, type SandboxOptions } from "./sandbox.ts";
@@ -56,6 +57,10 @@ export class PodSlot {
   isRunning: () => boolean = () => false;
   /** How many of its containers have failed. */
   failures = 0;
+  /** How the last of them did. */
+  lastFailure: string | undefined;
+  /** The first start of each version of its pod. */
+  readonly firstStarts: { installation?: FirstStartWatch; upgrade?: FirstStartWatch } = {};
   predecessor: Predecessor | undefined;
   /** The kubelet of its latest pod. */
   kubelet: PredecessorControl | undefined;

@@ -11,7 +11,7 @@ import { ImageError, NotInstalledError } from "../../images/error.ts";
 import type { WantedImage } from "../../images/find.ts";
 import { containerRole, type PreparedContainers, portableImages } from "../common/images.ts";
 import { manifestsIfInstalled } from "./connectable.ts";
-import type { Manifests } from "./manifests/model.ts";
+import type { Manifests, Workload } from "./manifests/model.ts";
 import { isSpared, PodPlatform } from "./platform.ts";
 import { identityOf } from "./pod-slot.ts";
 
@@ -40,7 +40,8 @@ function rolesOf({ workloads }: Manifests, settings: KubernetesSettings, { roles
   const present = workloads.filter(({ pods }) => pods.length > 0);
   if (present.every((workload) => isSpared(workload, settings)) && Object.keys(roles).length === 0)
     throw new ImageError("every workload is a Job or is unharmed, so no fault would have a target");
-  const rankOf = (workload: (typeof present)[number]): number => (isSpared(workload, settings) ? 0 : workload.pods.length);
+  // The order of the roles is part of a saved run, and those of earlier formats lack the pods of autoscalers.
+  const rankOf = (one: Workload): number => (isSpared(one, settings) ? 0 : one.pods.length - one.addedPods);
   return present
     .toSorted((a, b) => rankOf(b) - rankOf(a))
     .map(({ name, pods }) => ({ ...containerRole, name, names: pods.map(({ node }) => node), nodes: pods.length }));

@@ -5,7 +5,7 @@ import type { VersionComparison } from "../../../worlds/world.ts";
 import { keptPodsOf } from "./controllers/strategies.ts";
 import type { Manifests, Workload } from "./manifests/model.ts";
 import type { PodImages } from "./pod-images.ts";
-import { compareManifests, notesOnPods, whyRefused } from "./versions.ts";
+import { notesOnPods, whyIncompatible, whyRefused } from "./versions.ts";
 
 /** One version of the pods. */
 export interface PodVersion {
@@ -25,7 +25,7 @@ export function upgradeOf({ manifests, images }: PodVersion, rendered: Manifests
   const own = rendered.workloads.filter((one) => !isJob(one));
   const merged = { ...rendered, workloads: [...own, ...manifests.workloads.filter(isJob)] };
   const hasImages = own.flatMap(imagesOf).every((image) => images.has(image));
-  if (hasImages && typeof compareManifests(manifests, merged) !== "string")
+  if (hasImages && whyIncompatible(manifests, merged) === undefined)
     return { manifests: merged, images: images.copy(), notes: [] };
   const note = notTested(
     "what the chart does only in an upgrade, because that has other pods, Services or images than an installation",

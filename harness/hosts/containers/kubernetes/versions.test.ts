@@ -1,16 +1,17 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { ListedImage } from "../../images/archive.ts";
-import { controller, job, object, podSpec, read, store } from "./manifests/testing/samples.ts";
+import { controller, job, object, pod, podSpec, read, store } from "./manifests/testing/samples.ts";
 import { PodImages } from "./pod-images.ts";
 import { ownClaim, updates } from "./testing/updates.ts";
 import { changesOf } from "./upgrade.ts";
-import { compareManifests, whyRefused } from "./versions.ts";
+import { scheduleOf, upgradeJobsOf } from "./upgrade-jobs.ts";
+import { whyIncompatible, whyRefused } from "./versions.ts";
 
-const compareWith = (text: string): string[] | string => compareManifests(read(store), read(text));
+const compareWith = (text: string): string | undefined => whyIncompatible(read(store), read(text));
 
 it("accepts another image and a further port", () => {
   const ports = store.replace("targetPort: sql }", "targetPort: sql }, { name: metrics, port: 9187 }");
-  expect(compareWith(ports.replace("db:1", "db:2"))).toEqual([]);
+  expect(compareWith(ports.replace("db:1", "db:2"))).toBeUndefined();
 });
 
 it.each([
@@ -21,9 +22,40 @@ it.each([
   expect(compareWith(store.replace(before, after))).toContain(message);
 });
 
-it("lists the new version of a Job as not tested", () => {
-  const manifests = read(`${store}---\n${JSON.stringify(job("migrate"))}`);
-  expect(compareManifests(manifests, manifests)).toEqual([expect.stringContaining("the new version of migrate")]);
+describe("the Jobs of an upgrade", () => {
+  const hook = (name: string, when: string, weight = "0") => job(name, { "helm.sh/hook": when, "helm.sh/hook-weight": weight });
+  function jobsOf(before: object[], after: object[], ignore: string[] = []) {
+    const [old, installed] = [before, after].map((objects) => read([pod(), ...objects], { ignore }));
+    const images = new PodImages({ "app:1": { digest: "1" } as ListedImage });
+    return upgradeJobsOf(old!, { manifests: installed!, images }, () =>
+      read([pod(), ...after], { ignore, hasUpgradeHooks: true }),
+    );
+  }
+
+  it("are its hooks in their order, and the Jobs that are new or have deleted themselves", () => {
+    const same = [job("once"), job("expiring", {}, { ttlSecondsAfterFinished: 0 }), hook("seed", "post-install")];
+    const hooks = [hook("a", "pre-install,pre-upgrade", "2"), hook("b", "pre-upgrade", "1"), hook("c", "post-upgrade")];
+    const schedule = scheduleOf(jobsOf([...same, job("migrate-1")], [...same, job("migrate-2"), ...hooks]));
+    expect(schedule.map(({ node, isPreHook, after }) => `${node}${isPreHook ? " first" : ""}: ${after}`)).toEqual([
+      "expiring-upgrade: a-upgrade,b-upgrade",
+      "migrate-2-upgrade: a-upgrade,b-upgrade",
+      "a-upgrade first: b-upgrade",
+      "b-upgrade first: ",
+      "c-upgrade: a-upgrade,b-upgrade",
+    ]);
+  });
+
+  const annotations = { "helm.sh/hook": "pre-upgrade" };
+  const hookWith = (container: object, spec: object) =>
+    controller("Job", "m", {}, podSpec(container, { restartPolicy: "Never", ...spec }), { annotations });
+  it.each([
+    [hookWith({ image: "tools:1" }, {}), [], "Job/m", ["has its image tools:1"]],
+    [hookWith({}, { hostNetwork: true }), [], "the hooks and Jobs of the upgrade", ["hostNetwork` of Job/m is not supported"]],
+    [hookWith({}, {}), ["Job/m"], "Job/m", []],
+  ])("are named if they cannot run (%#)", (object, ignore, title, notes) => {
+    const expected = { workloads: [], leftOut: [{ title }], notes: notes.map((note) => expect.stringContaining(note)) };
+    expect(jobsOf([], [object], ignore)).toMatchObject(expected);
+  });
 });
 
 it.each(updates)("refuses an update only for an immutable field: %s", (field, before, after) => {

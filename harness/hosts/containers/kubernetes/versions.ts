@@ -8,25 +8,26 @@ import type { FixedFields, Manifests, PodSpec, Service, Workload } from "./manif
 const nodesOf = ({ workloads }: Manifests): string[] => workloads.flatMap(({ pods }) => pods.map(({ node }) => node));
 
 /** What a client of the Service may rely on. A version may add to that. */
-function routesOf({ namespace, name, address, externalName, publishesUnready, pods, ports }: Service): string[] {
+function routesOf(service: Service, { workloads }: Manifests): string[] {
+  const { namespace, name, address, externalName, publishesUnready } = service;
+  // A selector may match the pods of Jobs too, whose names often have the revision.
+  const lasting = workloads.flatMap(({ kind, pods }) => (kind === "Job" ? [] : pods.map(({ node }) => node)));
+  const pods = service.pods.filter((node) => lasting.includes(node));
   const kind = [namespace, name, address === undefined, externalName, publishesUnready, pods];
-  return [[], ...ports.map(({ protocol, port, targets }) => [protocol, port, [...targets]])].map((one) =>
-    JSON.stringify([kind, one]),
-  );
+  const ports = service.ports.map(({ protocol, port, targets }) => [protocol, port, pods.map((node) => targets.get(node))]);
+  return [[], ...ports].map((one) => JSON.stringify([kind, one]));
 }
 
-/** Returns notes on what the upgrade leaves untested, or else why it cannot be simulated. */
-export function compareManifests(old: Manifests, current: Manifests): string[] | string {
+/** Returns why one run cannot have both versions, if it cannot. */
+export function whyIncompatible(old: Manifests, current: Manifests): string | undefined {
   const [before, after] = [nodesOf(old), nodesOf(current)];
   const single = [...before, ...after].find((node) => !before.includes(node) || !after.includes(node));
   if (single !== undefined)
     return `only one version has the pod ${single}; give both the same workloads and replicas, or list that workload under \`ignore\``;
-  const routes = current.services.flatMap(routesOf);
-  const changed = old.services.find((service) => routesOf(service).some((route) => !routes.includes(route)));
-  if (changed !== undefined)
-    return `the new version changes or removes the Service ${changed.name}, which cannot be simulated; give both versions the same, or add Service/${changed.name} to \`ignore\``;
-  const jobs = current.workloads.flatMap(({ kind, name }) => (kind === "Job" ? name : []));
-  return jobs.length === 0 ? [] : [notTested(`the new version of ${jobs.join(", ")}, because an upgrade runs no Jobs`)];
+  const routes = current.services.flatMap((service) => routesOf(service, current));
+  const changed = old.services.find((service) => routesOf(service, old).some((route) => !routes.includes(route)));
+  if (changed === undefined) return undefined;
+  return `the new version changes or removes the Service ${changed.name}, which cannot be simulated; give both versions the same, or add Service/${changed.name} to \`ignore\``;
 }
 
 /** The pod that mounts each claim. */

@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { ImageError, UnsupportedError } from "../error.ts";
+import { HarmlessKeys } from "../unread-keys.ts";
 
 const text = z.string().optional();
 const flag = z.boolean().optional();
@@ -10,7 +11,7 @@ const texts = z.array(z.string()).nullish();
 const numeral = z.union([z.string(), z.number()]);
 const mapOf = <T extends z.ZodType>(value: T) => z.record(z.string(), value).default({});
 
-/** An object with these keys, and with `ignored` ones, which change nothing that a program in the simulation could notice. */
+/** An object with these keys, and with `ignored` ones. A note lists those of the latter that are not among `harmlessKeys`. */
 function keys<Shape extends z.ZodRawShape>(shape: Shape, ignored = ""): z.ZodObject<Shape, z.core.$strict> {
   const others = Object.fromEntries(ignored.split(/\s+/).map((key) => [key, z.unknown().optional()]));
   return z.strictObject({ ...others, ...shape } as Shape);
@@ -23,6 +24,19 @@ const limits = `mem_limit mem_reservation memswap_limit mem_swappiness cpus cpu_
 /** These keys set up a real kernel and engine. A program that needs one of their privileges gets an error that reports name. A note lists them. */
 const kernelSettings = `cap_add cap_drop privileged security_opt sysctls userns_mode cgroup cgroup_parent device_cgroup_rules runtime isolation
   mac_address dns_opt`;
+
+export const harmlessKeys: HarmlessKeys = new HarmlessKeys(
+  {
+    "Compose has applied them before the file is read": "profiles env_file label_file",
+    "the images exist already": "build pull_policy",
+    "the clients are inside the network, which has no way out": "ports expose internal attachable",
+    "they only describe something": "version labels annotations secrets.name configs.name",
+    "they concern the terminal, the log files or the editing of sources": "attach logging develop",
+    "a bind mount is a copy": "consistency create_host_path selinux propagation",
+    "only Swarm reads them": "deploy.mode placement rollback_config restart_policy.delay restart_policy.window",
+  },
+  { "networks.driver": "bridge", "ipam.driver": "default", enable_ipv4: "true" },
+);
 
 /** Earlier versions refused these keys, so `ignore` may list them, and still removes them. */
 const ignorable = [...kernelSettings.split(/\s+/), "post_start", "pre_stop", "dns", "dns_search"];
@@ -150,12 +164,12 @@ export function limitsOf(one: Service): string[] {
 }
 
 /** The keys that are accepted without effect, although a program might notice them under Docker. */
-export function settingsWithoutEffect({ services, networks, volumes }: Project): string[] {
-  const isUsed = (owners: object, key: string): boolean => Object.values(owners).some((owner) => Boolean(owner[key]));
-  const keys = [...kernelSettings.split(/\s+/), "dns", "ipc", "pid"].filter((key) => isUsed(services, key));
-  if (Object.values(services).some((one) => one.network_mode === "none")) keys.push("network_mode: none");
-  if (isUsed(networks, "enable_ipv6")) keys.push("networks.enable_ipv6");
-  if (isUsed(volumes, "external")) keys.push("volumes.external");
+export function settingsWithoutEffect(parsed: Project): string[] {
+  const services = Object.values(parsed.services);
+  const unread = harmlessKeys.othersIn(project, parsed).map((path) => path.join(".").replace(/^services\./, ""));
+  const keys = [...new Set(unread)].filter((key) => !limits.split(/\s+/).includes(key));
+  keys.push(...(["dns", "ipc", "pid"] as const).filter((key) => services.some((one) => one[key])));
+  if (services.some((one) => one.network_mode === "none")) keys.push("network_mode: none");
   return keys;
 }
 

@@ -187,6 +187,18 @@ it("renders an upgrade that finds the installed Secrets, also from a packed depe
   expect(readUpgrade({ chart }, { chart }, true).variables).toEqual({ ...variables, S_MODE: "true", S_PIPED: "Secret" });
 });
 
+it("gives an upgrade the next revision, also in a dependency and in `tpl`, but not in earlier formats", () => {
+  const chart = chartWith({ own: ".Release.Revision", templated: "tpl .Values.suffix ." });
+  write("--chart/values.yaml", 'suffix: "r{{ .Release.Revision }}"');
+  write("--chart/charts/db/Chart.yaml", "apiVersion: v2\nname: db\nversion: 1.0.0\n");
+  const secret = 'apiVersion: v1\nkind: Secret\nmetadata: { name: d }\nstringData: { r: "{{ .Release.Revision }}" }';
+  write("--chart/charts/db/templates/deep/secret.yaml", secret);
+  const revision = (n: number) => ({ S_OWN: `${n}`, S_TEMPLATED: `r${n}`, D_R: `${n}` });
+  expect(read({ chart }).variables).toMatchObject(revision(1));
+  expect(readUpgrade({ chart }, { chart }, true).variables).toMatchObject(revision(2));
+  expect(readUpgrade({ chart, isPlain: true }, { chart }, true).variables).toMatchObject(revision(1));
+});
+
 it("says where an installation on a cluster would differ", () => {
   const chart = chartWith({ a: '.Capabilities.APIVersions.Has "policy/v1beta1"', b: '.Capabilities.APIVersions.Has "apps/v1"' });
   write("--chart/values.schema.json", '{ "required": ["size"] }');

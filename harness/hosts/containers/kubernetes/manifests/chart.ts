@@ -20,6 +20,7 @@ import { reading, shownPath } from "./files.ts";
 import { type ChartRequest, Helm, valuesNameOf } from "./helm.ts";
 import { withLookups } from "./lookups.ts";
 import type { NamedValue } from "./passwords.ts";
+import { withRevision } from "./revision.ts";
 import { simulateHelm } from "./simulated-helm.ts";
 
 export interface Rendered {
@@ -120,10 +121,11 @@ function renderCached(
   values: readonly Buffer[],
   epochMs: number,
 ): Repeatable & Pick<Rendered, "notes"> {
-  const { installed, namespace } = request;
+  const { installed, namespace, revision } = request;
   const name = statSync(request.chart).isDirectory() ? "chart" : "chart.tgz";
   const own = reading(request.chart, () => filesAt(request.chart, name));
   helm.copy = installed && withLookups(own, installed, namespace);
+  if (revision !== undefined) helm.copy = withRevision(helm.copy ?? own, values, revision) ?? helm.copy;
   const chart = helm.copy === undefined ? name : "chart";
   const files = [...(helm.copy ?? own), ...values.map((bytes, i) => [valuesNameOf(i), bytes] as const)];
   const key = JSON.stringify([helm.argumentsFor(chart), epochMs, hashOfProgram(helm.executable)]);

@@ -10,6 +10,7 @@ import { ImageError, NotInstalledError } from "../../../images/error.ts";
 import type { StartFiles } from "../../../machine/disk/image.ts";
 import type { Fields } from "./documents.ts";
 import { shownPath } from "./files.ts";
+import { kubernetesVersion } from "./schema.ts";
 
 /** The paths are absolute. */
 export interface ChartRequest {
@@ -19,10 +20,9 @@ export interface ChartRequest {
   readonly namespace: string;
   /** For an upgrade: the objects of the installed release. */
   readonly installed?: readonly Fields[] | undefined;
+  /** That of the release. Default: 1. */
+  readonly revision?: number | undefined;
 }
-
-/** The version whose defaults and rules the simulation has. */
-const kubernetesVersion = "1.34.0";
 
 /** Validation fetches the URLs that a chart's schema refers to. Helm has this flag since 3.16. */
 const noValidation = "--skip-schema-validation";
@@ -74,7 +74,7 @@ export class Helm {
     return [
       "template",
       `--namespace=${namespace}`,
-      `--kube-version=${kubernetesVersion}`,
+      `--kube-version=${kubernetesVersion}.0`,
       ...flags,
       ...(installed === undefined ? [] : ["--is-upgrade"]),
       ...files,

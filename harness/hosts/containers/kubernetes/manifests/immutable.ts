@@ -65,11 +65,12 @@ function fixedValuesOf({ kind, fields, place }: ObjectOf<Kind>): Fields {
 }
 
 /** Helm deletes a hook before it creates it again, and a Job with a time to live deletes itself. */
+export function isLasting({ phase, fields }: ObjectOf<Kind>): boolean {
+  return phase === "install" && Object(fields).spec?.ttlSecondsAfterFinished === undefined;
+}
+
 export function fixedFieldsOf(objects: Objects): FixedFields[] {
-  const all = objects.all(...(Object.keys(schemas) as Kind[]));
-  const lasting = all.filter(
-    ({ phase, fields }) => phase === "install" && Object(fields).spec?.ttlSecondsAfterFinished === undefined,
-  );
+  const lasting = objects.all(...(Object.keys(schemas) as Kind[])).filter(isLasting);
   return lasting.map((object) => ({
     title: `${object.kind} ${object.name}`,
     namespace: object.namespace,

@@ -84,6 +84,7 @@ export interface PodContainer {
   readonly gid?: number | undefined;
   readonly hasReadOnlyRoot: boolean;
   readonly hasInput: boolean;
+  /** Only in earlier formats: see `plainManifests`. */
   readonly stopSignal?: string | undefined;
   /** The TCP ports that it declares. */
   readonly ports: readonly number[];
@@ -146,6 +147,12 @@ export interface Workload {
   readonly backoffLimit: number;
   /** The Jobs that must have completed before its pods are created, as Helm's hooks demand. */
   readonly after: readonly string[];
+  /** Whether it is a hook that must have completed before Helm applies the other objects. */
+  readonly isPreHook: boolean;
+  /** Whether an upgrade finds it still installed. Helm creates a hook again, and a Job with a time to live deletes itself. */
+  readonly isLasting: boolean;
+  /** How many of its pods an autoscaler has added. */
+  readonly addedPods: number;
 }
 
 export interface ServicePort {
@@ -206,6 +213,14 @@ export interface StandIn {
   readonly mayLackKeys: boolean;
 }
 
+/** An object that a cluster would have, and the simulation does not. */
+export interface LeftOut {
+  /** "Job/migrate". */
+  readonly title: string;
+  /** Whether it is a Job or a hook. */
+  readonly isJob: boolean;
+}
+
 export interface Manifests {
   /** That of the release, in which clients look names up. */
   readonly namespace: string;
@@ -214,6 +229,7 @@ export interface Manifests {
   readonly routes: readonly Route[];
   readonly standIns: readonly StandIn[];
   readonly fixed: readonly FixedFields[];
+  readonly leftOut: readonly LeftOut[];
   /** The values to mask, also in base64. */
   readonly secrets: readonly Variables[];
   /** What `connect` may use as ${NAME}. */

@@ -1,14 +1,36 @@
 /** Decides which of the written objects an installation creates and the simulation supports, and checks their fields. */
 
+import type { KubernetesSettings } from "../../../../scenario/servers/kubernetes.ts";
 import { notTested, warning } from "../../../../text/notes.ts";
 import { ImageError } from "../../../images/error.ts";
+import { endsWith, isUnset } from "../../../images/unread-keys.ts";
+import { scaleUp } from "./autoscalers.ts";
 import type { Written } from "./documents.ts";
 import { forEachField, IgnoreList } from "./ignore.ts";
-import { errorOf, fieldRemedies, isUnset, Place, problemOf, type Refusal, refusalOf, titleOf, valueAt } from "./problems.ts";
-import { apiVersionOf, inertKinds, type Kind, notedFields, type Parsed, schemas, workloadKinds } from "./schema.ts";
+import type { LeftOut } from "./model.ts";
+import { errorOf, fieldRemedies, Place, problemOf, type Refusal, refusalOf, titleOf, valueAt } from "./problems.ts";
+import {
+  apiVersionOf,
+  featureGates,
+  harmlessFields,
+  inertKinds,
+  type Kind,
+  kubernetesVersion,
+  type Parsed,
+  schemas,
+  workloadKinds,
+} from "./schema.ts";
 
-/** When Helm creates an object. Those of "install" are no hooks. */
+/** When Helm creates an object. Those of "install" are no hooks. The hooks of an upgrade have the phases of their counterparts. */
 export type Phase = "pre-install" | "install" | "post-install";
+
+/** How to read the objects. */
+export interface Reading extends Pick<KubernetesSettings, "namespace" | "ignore"> {
+  /** See `plainManifests` in compat/formats.ts. */
+  readonly isPlain?: boolean;
+  /** Whether the Jobs and Pods among the hooks are those of an upgrade. */
+  readonly hasUpgradeHooks?: boolean;
+}
 
 export type ObjectOf<K extends Kind> = {
   [One in K]: {
@@ -18,6 +40,8 @@ export type ObjectOf<K extends Kind> = {
     readonly phase: Phase;
     readonly fields: Parsed<One>;
     readonly place: Place;
+    /** How many of its replicas an autoscaler has added. */
+    readonly addedPods: number;
   };
 }[K];
 
@@ -35,11 +59,16 @@ export const kindRemedies: ReadonlyMap<string, string> = new Map([
   ["Kustomization", "name a file with the output of `kubectl kustomize` instead"],
 ]);
 
-/** Undefined for a hook that an installation does not run. */
-function phaseOf({ data }: Written): Phase | undefined {
-  const hooks = valueAt(data, ["metadata", "annotations", "helm.sh/hook"]);
+const isJobOrPod = ({ data: { kind } }: Written): boolean => kind === "Job" || kind === "Pod";
+
+/** Undefined for a hook that does not run. What other hooks of the installation have created is still there in an upgrade. */
+function phaseOf(written: Written, isUpgrade: boolean): Phase | undefined {
+  const hooks = valueAt(written.data, ["metadata", "annotations", "helm.sh/hook"]);
   if (typeof hooks !== "string") return "install";
   const names = hooks.split(",").map((one) => one.trim().toLowerCase());
+  if (isUpgrade && names.includes("pre-upgrade")) return "pre-install";
+  if (isUpgrade && names.includes("post-upgrade")) return "post-install";
+  if (isUpgrade && isJobOrPod(written)) return undefined;
   return (["pre-install", "post-install"] as const).find((phase) => names.includes(phase));
 }
 
@@ -73,6 +102,14 @@ export class Objects {
   /** That of the release. */
   readonly namespace: string;
   readonly ignore: IgnoreList;
+  readonly isPlain: boolean;
+  private readonly hasUpgradeHooks: boolean;
+  private readonly ignored: LeftOut[] = [];
+  private readonly autoscalers: Written[] = [];
+  private readonly addedPods: ReadonlyMap<Written, number>;
+  /** The fields that a feature gate turns off. */
+  private readonly gated = new Set<string>();
+  private readonly upgradeHooks = new Set<string>();
   private readonly byKey = new Map<string, ObjectOf<Kind>>();
   private readonly refusals: Refusal[] = [];
   /** The kinds and fields without effect. */
@@ -83,7 +120,9 @@ export class Objects {
   private readonly barePods: string[] = [];
 
   /** It changes `written`. @throws ImageError */
-  constructor(written: readonly Written[], namespace: string | undefined, ignore: readonly string[]) {
+  constructor(written: readonly Written[], { namespace, ignore = [], isPlain = false, hasUpgradeHooks = false }: Reading) {
+    this.isPlain = isPlain;
+    this.hasUpgradeHooks = hasUpgradeHooks;
     this.ignore = new IgnoreList(
       ignore,
       written.map(({ data }) => data),
@@ -96,6 +135,8 @@ export class Objects {
     for (const { data } of supported) this.ignore.removeSupported(data);
     this.refusals.push(...supported.flatMap(unsupportedIn));
     if (this.refusals.length > 0) throw refusalOf(this.refusals);
+    for (const { data } of this.autoscalers) this.ignore.removeSupported(data);
+    this.addedPods = scaleUp(isPlain ? [] : this.autoscalers, supported, this.namespace);
     for (const one of supported) this.add(one);
   }
 
@@ -116,6 +157,11 @@ export class Objects {
     this.add({ data, placeOf: () => "a stand-in" });
   }
 
+  /** The objects that `ignore` has removed, and that have no stand-in. */
+  get leftOut(): LeftOut[] {
+    return this.ignored.filter(({ title }) => !this.standIns.has(title));
+  }
+
   get notes(): string[] {
     const { unused } = this.ignore;
     const used = [...this.ignore.used].filter((entry) => !this.standIns.has(entry));
@@ -128,7 +174,15 @@ export class Objects {
     const kept = this.all("StatefulSet")
       .filter(keepsOldPods)
       .map(({ name }) => name);
+    const scaled = this.all("Deployment", "StatefulSet").filter(({ addedPods }) => addedPods > 0);
     return [
+      ...scaled.map(({ name, fields }) => `${name} has ${fields.spec.replicas} pods, the minReplicas of its autoscaler`),
+      ...[...this.gated].map((field) =>
+        warning(
+          `${field} has no effect, because Kubernetes ${kubernetesVersion} drops it unless the feature gate ${featureGates.get(field)} is on`,
+        ),
+      ),
+      ...[...this.upgradeHooks].map((title) => `the Helm hook ${title} runs only in an upgrade, which the key \`old\` tests`),
       ...sentence(kept, "its updateStrategy keeps old pods; to replace them, list that field under `ignore`").map((one) =>
         notTested(`a complete rollout of ${one}`),
       ),
@@ -143,12 +197,22 @@ export class Objects {
 
   private isSupported(written: Written): boolean {
     const { kind, apiVersion, group } = typeOf(written);
-    if (this.ignore.hasObject(written.data)) return false;
+    const phase = phaseOf(written, this.hasUpgradeHooks);
+    const isInert = inertKinds.get(group)?.includes(kind) === true;
+    if (this.ignore.hasObject(written.data)) {
+      if (phase !== undefined && !isInert)
+        this.ignored.push({ title: titleOf(written), isJob: kind === "Job" || phase !== "install" });
+      return false;
+    }
     const isKnown = Object.hasOwn(schemas, kind);
     const isCustom = group.includes(".") && !group.endsWith(".k8s.io");
-    if (phaseOf(written) === undefined) {
-      if (kind === "Job" || kind === "Pod") this.skippedHooks.add(titleOf(written));
-    } else if (inertKinds.get(group)?.includes(kind)) {
+    if (phase === undefined) {
+      const hooks = phaseOf(written, true) === undefined ? this.skippedHooks : this.upgradeHooks;
+      if (isJobOrPod(written)) hooks.add(titleOf(written));
+    } else if (kind === "HorizontalPodAutoscaler" && isInert) {
+      this.autoscalers.push(written);
+      this.inert.add("HorizontalPodAutoscaler beyond minReplicas");
+    } else if (isInert) {
       if (kind !== "Namespace") this.inert.add(group.startsWith("rbac.") ? "RBAC" : kind);
     } else if (isKnown && !isCustom) {
       const expected = apiVersionOf(kind as Kind);
@@ -176,18 +240,29 @@ export class Objects {
     }
   }
 
+  /** Collects the fields that have no effect, or only a part of it. */
+  private noteFields(kind: Kind, { data }: Written): void {
+    for (const path of harmlessFields.othersIn(schemas[kind], data, [kind])) {
+      const gated = [...featureGates.keys()].find((field) => endsWith(path, field));
+      if (gated === undefined) this.inert.add(path.at(-1)!);
+      else if (!this.isPlain) this.gated.add(gated);
+    }
+    if (!isUnset(valueAt(data, ["metadata", "finalizers"]))) this.inert.add("finalizers");
+    forEachField(data["spec"], (owner, names) => {
+      if (names.at(-2)?.toLowerCase().endsWith("containers") && names.at(-1) === "resources" && !isUnset(owner["resources"]))
+        this.inert.add("resources");
+      if (names.at(-1) === "fsGroup") this.inert.add("fsGroup on existing files");
+    });
+  }
+
   private add(written: Written): void {
     const kind = written.data["kind"] as Kind;
     const { data: fields, error } = schemas[kind].safeParse(written.data);
     if (fields === undefined) throw errorOf(written, error.issues[0]!);
-    forEachField(written.data["spec"], (owner, names) => {
-      const name = names.at(-1)!;
-      const isOfClaim = kind === "PersistentVolumeClaim" || names.some((one) => one.startsWith("volumeClaimTemplate"));
-      if (notedFields.includes(name) && !isOfClaim && !isUnset(owner[name])) this.inert.add(name);
-      if (name === "fsGroup") this.inert.add("fsGroup on existing files");
-    });
+    this.noteFields(kind, written);
     const { name, namespace = this.namespace } = fields.metadata;
-    const object = { kind, name, namespace, fields, phase: phaseOf(written)!, place: new Place(written) } as ObjectOf<Kind>;
+    const [phase, addedPods] = [phaseOf(written, this.hasUpgradeHooks)!, this.addedPods.get(written) ?? 0];
+    const object = { kind, name, namespace, fields, phase, place: new Place(written), addedPods } as ObjectOf<Kind>;
     if (kind === "Pod" && object.phase === "install") this.barePods.push(name);
     const earlier = this.find(kind, namespace, name);
     if (earlier?.phase === object.phase && JSON.stringify(earlier.fields) !== JSON.stringify(fields))

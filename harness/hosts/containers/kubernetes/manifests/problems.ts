@@ -30,12 +30,12 @@ export class Place {
     return new Place(this.written, [...this.path, ...steps]);
   }
 
-  /** "manifests.yaml:31", or a chart's template. */
   /** What is written there. */
   get value(): unknown {
     return valueAt(this.written.data, this.path);
   }
 
+  /** "manifests.yaml:31", or a chart's template. */
   get line(): string {
     return this.written.placeOf(this.path);
   }
@@ -86,9 +86,6 @@ export function refusalOf(refusals: readonly Refusal[]): ImageError {
 }
 
 export const valueAt = (data: unknown, path: Path): unknown => path.reduce((at, step) => Object(at)[step], data);
-
-/** Whether a field asks for nothing. */
-export const isUnset = (value: unknown): boolean => !value || (typeof value === "object" && Object.keys(value).length === 0);
 
 const typeNames: Readonly<Record<string, string>> = {
   object: "a map",

@@ -120,6 +120,29 @@ describe("workloads", () => {
     expect(notes).toContain("not tested: Job/check (Helm hooks that an installation does not run)");
   });
 
+  it.each([
+    [undefined, {}, 3],
+    [2, {}, 3],
+    [5, {}, 5],
+    [0, {}, 0],
+    [undefined, { namespace: "other" }, 1],
+  ])("with %s replicas and an autoscaler in %j have %i pods", (replicas, metadata, count) => {
+    const spec = { scaleTargetRef: { kind: "Deployment", name: "web" }, minReplicas: 3, maxReplicas: 9 };
+    const autoscaler = object("HorizontalPodAutoscaler", "h", { apiVersion: "autoscaling/v2", spec }, metadata);
+    const objects = [autoscaler, controller("Deployment", "web", { replicas }), controller("StatefulSet", "web")];
+    const { notes } = read(objects);
+    expect(podsOf(read(objects))).toHaveLength(count + 1);
+    expect(notes.includes("web has 3 pods, the minReplicas of its autoscaler")).toBe(count === 3);
+    expect(podsOf(read(objects, { isPlain: true }))).toHaveLength((replicas ?? 1) + 1);
+  });
+
+  it("lose a field whose feature gate is off, except in earlier formats", () => {
+    const objects = [controller("Deployment", "web", {}, podSpec({ lifecycle: { stopSignal: "SIGQUIT" } }))];
+    expect(podsOf(read(objects))[0]!.containers[0]!.stopSignal).toBeUndefined();
+    expect(read(objects).notes).toEqual([expect.stringMatching(/^warning: lifecycle.stopSignal .* ContainerStopSignals/)]);
+    expect(podsOf(read(objects, { isPlain: true }))[0]!.containers[0]!.stopSignal).toBe("SIGQUIT");
+  });
+
   it("number the pods of an indexed Job", () => {
     const [, second] = podsOf(read([job("load", {}, { completionMode: "Indexed", completions: 2, parallelism: 5 })]));
     expect(second).toMatchObject({ node: "load-1", hostname: "load-1" });

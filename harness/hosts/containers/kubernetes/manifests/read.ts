@@ -14,9 +14,10 @@ import type { PodDraft } from "./draft.ts";
 import type { Surroundings } from "./environment.ts";
 import { shownPath, sourcesAt } from "./files.ts";
 import { settleGenerated } from "./generated.ts";
+import type { ChartRequest } from "./helm.ts";
 import { fixedFieldsOf } from "./immutable.ts";
 import type { Manifests } from "./model.ts";
-import { Objects } from "./objects.ts";
+import { Objects, type Reading } from "./objects.ts";
 import { type NamedValue, passwordsOf } from "./passwords.ts";
 import { podOf } from "./pods.ts";
 import { routesOf } from "./routes.ts";
@@ -37,25 +38,26 @@ interface Loaded {
   readonly values: readonly NamedValue[];
 }
 
+type UpgradeRequest = Pick<ChartRequest, "installed" | "revision">;
+
 const dataIn = (sources: readonly Source[]): Fields[] => sources.flatMap(parseSource).map(({ data }) => data);
 
 function load(
   { file = [], chart, values = [], release = "release", namespace = "default" }: KubernetesSettings,
   epochMs: number,
-  installed?: readonly Fields[],
+  upgrade?: UpgradeRequest,
 ): Loaded {
   const files = file.flatMap(sourcesAt);
   if (chart === undefined) return { sources: files, notes: [], secrets: [], values: [] };
-  const { text, ...rest } = renderChart({ chart, values, release, namespace, installed }, epochMs);
+  const { text, ...rest } = renderChart({ chart, values, release, namespace, ...upgrade }, epochMs);
   return { sources: [...files, { name: shownPath(chart), text, isRendered: true }], ...rest };
 }
 
-/** `installed`: see ChartRequest. */
-function loadOnce(settings: KubernetesSettings, epochMs: number, isFresh: boolean, installed?: readonly Fields[]): Loaded {
+function loadOnce(settings: KubernetesSettings, epochMs: number, isFresh: boolean, upgrade?: UpgradeRequest): Loaded {
   const absolute = withKubernetesPaths(settings, resolve);
   const { file, chart, values, release, namespace } = absolute;
-  const key = `seedquake kubernetes ${JSON.stringify([file, chart, values, release, namespace, chart && epochMs, installed])}`;
-  if (isFresh || !threadData.has(key)) threadData.set(key, load(absolute, epochMs, installed));
+  const key = `seedquake kubernetes ${JSON.stringify([file, chart, values, release, namespace, chart && epochMs, upgrade])}`;
+  if (isFresh || !threadData.has(key)) threadData.set(key, load(absolute, epochMs, upgrade));
   return threadData.get(key) as Loaded;
 }
 
@@ -74,7 +76,7 @@ function hashOf(objects: Objects): string {
 /** @throws ImageError */
 export function manifestsIn(
   sources: readonly Source[],
-  { namespace, ignore = [] }: Pick<KubernetesSettings, "namespace" | "ignore"> = {},
+  reading: Reading = {},
   chart: Pick<Loaded, "secrets" | "values" | "other"> = { secrets: [], values: [] },
   installed: readonly Fields[] = [],
 ): Manifests {
@@ -85,7 +87,7 @@ export function manifestsIn(
     other,
     installed,
   );
-  const objects = new Objects(written, namespace, ignore);
+  const objects = new Objects(written, reading);
   const workloads = workloadsOf(objects);
   const drafts = workloads.flatMap(({ pods }) => pods);
   if (drafts.length === 0)
@@ -100,7 +102,7 @@ export function manifestsIn(
   const around = (draft: PodDraft): Surroundings => ({
     objects,
     draft,
-    services: draft.phase === "pre-install" ? early : services,
+    services: draft.phase === "pre-install" && reading.hasUpgradeHooks !== true ? early : services,
   });
   return {
     namespace: objects.namespace,
@@ -109,6 +111,7 @@ export function manifestsIn(
     routes: written.flatMap(({ data }) => routesOf(data, objects.namespace)),
     standIns,
     fixed: fixedFieldsOf(objects),
+    leftOut: objects.leftOut,
     // The first name of a value is its mask, which baselines store.
     secrets: [...secrets, ...chart.secrets, ...passwordsOf(objects, drafts, chart.values)],
     variables: variablesOf(objects.all("Secret"), drafts.map(around)),
@@ -124,17 +127,22 @@ export function manifestsIn(
  * Paths count from the working directory. `epochMs`: that of the runs' machines. `isFresh`: reads the files even if this command has done so.
  * @throws ImageError with a message that has the place, or NotInstalledError
  */
-export function readManifests(settings: KubernetesSettings, epochMs: number = defaultEpochMs, isFresh = false): Manifests {
+export function readManifests(
+  settings: KubernetesSettings & Reading,
+  epochMs: number = defaultEpochMs,
+  isFresh = false,
+): Manifests {
   const { sources, notes, ...ofChart } = loadOnce(settings, epochMs, isFresh);
   const manifests = manifestsIn(sources, settings, ofChart);
   return { ...manifests, notes: [...notes, ...manifests.notes] };
 }
 
 /** What `helm upgrade` applies where `old` is installed. @throws ImageError */
-export function readUpgrade(settings: KubernetesSettings, old: KubernetesSettings, isFresh: boolean): Manifests {
+export function readUpgrade(settings: KubernetesSettings & Reading, old: KubernetesSettings, isFresh: boolean): Manifests {
   // The files beside a chart were not visible to its installation either.
   const own = loadOnce(old, defaultEpochMs, false).sources.filter(({ isRendered }) => isRendered || old.chart === undefined);
   const installed = dataIn(own);
-  const { sources, ...ofChart } = loadOnce(settings, defaultEpochMs, isFresh, installed);
+  const upgrade = settings.chart === undefined ? undefined : { installed, ...(settings.isPlain !== true && { revision: 2 }) };
+  const { sources, ...ofChart } = loadOnce(settings, defaultEpochMs, isFresh, upgrade);
   return manifestsIn(sources, settings, ofChart, installed);
 }

@@ -2,19 +2,49 @@
 
 import { isIP, isIPv4 } from "node:net";
 import { z } from "zod";
+import { HarmlessKeys } from "../../../images/unread-keys.ts";
 
-/** `inert`: the names of further fields, which are accepted and have no effect. */
+/** `inert`: the names of further fields, which have no effect. A note lists those that are not among `harmlessFields`. */
 function fields<Shape extends z.ZodRawShape>(shape: Shape, inert = ""): z.ZodObject<Shape, z.core.$strict> {
   const others = (inert.match(/\S+/g) ?? []).map((name) => [name, z.unknown().optional()]);
   return z.strictObject({ ...Object.fromEntries(others), ...shape }) as z.ZodObject<Shape, z.core.$strict>;
 }
 
-/** The inert fields that a program might notice on a cluster. Reports list those that are set. */
-export const notedFields: readonly string[] = `resources affinity nodeSelector nodeName tolerations topologySpreadConstraints
-  priorityClassName runtimeClassName sysctls capabilities privileged seccompProfile seLinuxOptions appArmorProfile sizeLimit
-  activeDeadlineSeconds externalIPs hostPort runAsNonRoot`.split(/\s+/);
+export const harmlessFields: HarmlessKeys = new HarmlessKeys(
+  {
+    "they identify or describe an object": `apiVersion kind status volumeClaimTemplate.metadata os appProtocol
+      matchExpressions Job.spec.selector manualSelector`,
+    "they only change what Kubernetes reports or remembers": `terminationMessagePath terminationMessagePolicy
+      progressDeadlineSeconds revisionHistoryLimit`,
+    "the images exist already": "imagePullPolicy imagePullSecrets",
+    "the clients are inside the cluster": `nodePort hostIP externalTrafficPolicy healthCheckNodePort loadBalancerIP
+      loadBalancerClass loadBalancerSourceRanges allocateLoadBalancerNodePorts`,
+    "they choose the disk of a new claim, which has one pod": `accessModes storageClassName volumeAttributesClassName
+      PersistentVolumeClaim.spec.resources volumeClaimTemplates.spec.resources volumeClaimTemplate.spec.resources`,
+    "a connection to the API server gets a warning of its own": "audience expirationSeconds ServiceAccount.secrets",
+    "nothing is resized, attached to, scaled down or run on Windows": `resizePolicy stdinOnce
+      persistentVolumeClaimRetentionPolicy windowsOptions`,
+    "only an upgrade depends on them, and it reads them": "immutable ttlSecondsAfterFinished",
+  },
+  {
+    hostUsers: "true",
+    allowPrivilegeEscalation: "true",
+    schedulerName: "default-scheduler",
+    ipFamilies: "IPv4",
+    ipFamilyPolicy: "SingleStack",
+  },
+);
 
-const maxReplicas = 100;
+/** The API server drops these fields, because their feature gates are off by default in the version that is simulated. */
+export const featureGates: ReadonlyMap<string, string> = new Map([
+  ["lifecycle.stopSignal", "ContainerStopSignals"],
+  ["updateStrategy.rollingUpdate.maxUnavailable", "MaxUnavailableStatefulSet"],
+]);
+
+/** The version whose defaults and rules the simulation has. */
+export const kubernetesVersion = "1.34";
+
+export const maxReplicas = 100;
 
 const text = z.string();
 const flag = z.boolean();
@@ -136,7 +166,7 @@ const container = fields(
     startupProbe: probe.optional(),
     readinessProbe: probe.optional(),
     livenessProbe: probe.optional(),
-    lifecycle: fields({ postStart: hook.optional(), preStop: hook.optional(), stopSignal: optional(word) }).prefault({}),
+    lifecycle: fields({ postStart: hook.optional(), preStop: hook.optional(), stopSignal: z.unknown().optional() }).prefault({}),
     securityContext: fields(
       { ...user, readOnlyRootFilesystem: flag.default(false) },
       `${hardening} capabilities privileged allowPrivilegeEscalation procMount`,

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import type { NodeId } from "../../../../protocol.ts";
 import type { DraftContainer, PodDraft } from "./draft.ts";
-import { fingerprintOf } from "./immutable.ts";
+import { fingerprintOf, isLasting } from "./immutable.ts";
 import type { Strategy, Workload } from "./model.ts";
 import type { ObjectOf, Objects } from "./objects.ts";
 import type { Place } from "./problems.ts";
@@ -191,6 +191,9 @@ export function workloadsOf(objects: Objects): WorkloadDraft[] {
       revision: fingerprintOf(kind === "Pod" ? fields.spec : templateOf(owner)),
       backoffLimit: kind === "Job" ? fields.spec.backoffLimit : retriesOfPod,
       after: owners.filter((other) => isAwaited(other) && isBefore(other, owner)).map((other) => names.get(other)!),
+      isPreHook: owner.phase === "pre-install",
+      isLasting: isLasting(owner),
+      addedPods: owner.addedPods,
     };
   });
 }

@@ -1,13 +1,13 @@
 /** Small manifests for the tests of the reader. */
 
-import type { KubernetesSettings } from "../../../../../scenario/servers/kubernetes.ts";
 import type { Manifests, PodContainer, PodIdentity, PodSpec } from "../model.ts";
+import type { Reading } from "../objects.ts";
 import { manifestsIn } from "../read.ts";
 
 export const identity: PodIdentity = { name: "web-x7k2p", uid: "uid-1", address: "10.244.0.5", hostAddress: "10.0.0.5" };
 
 /** Each object is a document of one line, so the first is at m.yaml:1 and the second at m.yaml:3. */
-export function read(documents: string | readonly object[], settings: KubernetesSettings = {}): Manifests {
+export function read(documents: string | readonly object[], settings: Reading = {}): Manifests {
   const text = typeof documents === "string" ? documents : documents.map((one) => JSON.stringify(one)).join("\n---\n");
   return manifestsIn([{ name: "m.yaml", text, isRendered: false }], settings);
 }
