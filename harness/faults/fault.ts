@@ -21,6 +21,8 @@ export interface ContainerTraits {
   readonly dependents?: readonly NodeId[];
   /** Whether one of those waits until it is healthy. */
   readonly isHealthAwaited?: boolean;
+  /** Whether only an autoscaler asks for this pod. Earlier formats lack it. */
+  readonly isAutoscaled?: boolean;
   /** The names of the containers that keep running. */
   readonly names: readonly string[];
   /** How long an orderly stop with its own grace period takes at most, in µs. */

@@ -1,5 +1,6 @@
 /** The cluster of a scenario: servers, spares, clients and zones by name, and how clients behave. */
 
+import { latestFormat, legacyOf } from "../compat/formats.ts";
 import type { ClientPolicy, NodeId, Protocol, Role } from "../protocol.ts";
 import { countOf } from "../text/count.ts";
 import { didYouMean } from "../text/suggest.ts";
@@ -27,9 +28,19 @@ export function compileServers(file: ScenarioFile, protocol: Protocol, report: R
   });
 }
 
+/** Earlier formats lack the pods that an autoscaler adds. */
+function roleInFormat(role: Role, protocol: Protocol, { format = latestFormat }: ScenarioFile): Role {
+  const { nodeNames, containers } = worldOf(protocol);
+  const added = nodeNames?.get(role.name)?.filter((node) => containers?.get(node)?.isAutoscaled).length ?? 0;
+  if (added === 0 || !legacyOf(format).plainManifests) return role;
+  const count = role.default - added;
+  return { ...role, min: count, max: count, default: count };
+}
+
 function numberedServers(file: ScenarioFile, protocol: Protocol, report: Report): Servers {
   const naming = { first: numberingOf(file, protocol).first, allowsList: worldOf(protocol).runs === "program" };
-  const { name, roles } = protocol;
+  const { name } = protocol;
+  const roles = protocol.roles.map((role) => roleInFormat(role, protocol, file));
   const asked = file.nodes;
   const only = roles.length === 1 ? roles[0] : undefined;
   // The servers of an app are known by their host names, which are those of its roles.

@@ -68,6 +68,7 @@ function traitsOf(pod: PodSpec, workload: Workload, place: number): ContainerTra
   return {
     service: workload.name,
     hasSurge: strategy.kind === "rolling" && strategy.maxSurge > 0,
+    isAutoscaled: workload.pods.indexOf(pod) >= workload.pods.length - workload.addedPods,
     lacksForRollout: [
       ...(containers.some(({ preStop }) => preStop) ? [] : ["preStop delay" as const]),
       ...(containers.some((one) => one.readinessProbe ?? one.startupProbe) ? [] : ["readiness probe" as const]),

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { composeProject, report } from "../common/testing/compose-project.ts";
 import { controller, object } from "./manifests/testing/samples.ts";
 
-const { write, seedquake, textOf } = composeProject();
+const { read, write, seedquake, textOf } = composeProject();
 
 /** Writes NAME.ts, an app whose pods run `lines` before they serve. `claim`: the names of a volume and of its claim. */
 function app(name: string, lines: string, spec: object = {}, claim?: readonly [string, string]): string {
@@ -74,4 +74,19 @@ it("repeats the rollout of the table from its counterexample", async () => {
   const first = linesOf(textOf("first"));
   expect(first).toHaveLength(2);
   expect(linesOf(textOf("again"))).toEqual(first);
+});
+
+it("runs the pods of an autoscaler, but not in a counterexample of an earlier format", async () => {
+  const web = app("new", report("started"));
+  const { items } = JSON.parse(read("new.json"));
+  const spec = { scaleTargetRef: { kind: "Deployment", name: "web" }, minReplicas: 3 };
+  const autoscaler = object("HorizontalPodAutoscaler", "web", { apiVersion: "autoscaling/v2", spec });
+  write("new.json", JSON.stringify({ kind: "List", items: [...items, autoscaler] }));
+  await run({ app: web, faults: [] }, " --out scaled");
+  const saved = read("scaled/s-1/counterexample.yaml");
+  expect(saved).toContain("nodes: [web-0, web-1, web-2]");
+  const calm = saved.replace(/^faults:\n(?: {2}- .*\n)*/m, "faults: []\n");
+  write("earlier.yaml", calm.replace(/^format: \d+/m, "format: 9").replace(", web-1, web-2]", "]"));
+  const { status, said } = await seedquake("replay earlier.yaml");
+  expect([status, said]).toEqual([1, expect.stringContaining('"started"')]);
 });
