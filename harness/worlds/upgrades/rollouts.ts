@@ -6,7 +6,7 @@ import type { FaultId, Versions } from "../../sim/model/fault-target.ts";
 import { type Rollout, type UpgradeJob, upgradeCheck, type Version } from "../../sim/model/rollout.ts";
 import type { Controllers } from "../../sim/servers/orchestrator.ts";
 import type { OldVersion } from "../scenario.ts";
-import { JobRun } from "./job-run.ts";
+import { JobRun } from "../servers/job-run.ts";
 
 /** `isCertain`: no other fault can have caused the error. */
 export type MigrationOutcome = "done" | { readonly error: string; readonly isCertain: boolean };
