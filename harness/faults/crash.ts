@@ -81,12 +81,14 @@ const container = z
   .optional();
 
 const unsynced = z
-  .literal("lost", { error: "expected lost" })
-  .describe("every unsynced write is lost, unless the kernel has written it back (default: the seed decides what survives)")
+  .enum(["lost", "kept"], { error: "expected lost or kept" })
+  .describe(
+    "lost: every unsynced write is lost, unless the kernel has written it back; kept: none is (default: the seed decides what survives)",
+  )
   .optional();
 
 interface Options {
-  readonly unsynced?: "lost" | undefined;
+  readonly unsynced?: "lost" | "kept" | undefined;
   readonly "back-after"?: string | undefined;
   readonly disk?: "keep" | "wipe" | undefined;
   readonly spread?: string | undefined;
@@ -106,6 +108,7 @@ type How = Beyond & {
   readonly spreadUs?: number;
   readonly resetsClients?: true;
   readonly losesUnsynced?: true;
+  readonly keepsUnsynced?: true;
   /** See `ProcessOnly`. */
   readonly container?: string;
 };
@@ -157,6 +160,7 @@ export function crashFault<const W extends string>({ only, cutsPower, ...kind }:
           ...beyondOf(item),
           ...(item.clients === "reset" && { resetsClients: true }),
           ...(item.unsynced === "lost" && { losesUnsynced: true }),
+          ...(item.unsynced === "kept" && { keepsUnsynced: true }),
           ...(item.container !== undefined && { container: item.container }),
         }),
       );
@@ -164,8 +168,9 @@ export function crashFault<const W extends string>({ only, cutsPower, ...kind }:
       return fc.tuple(how, generateUs(item.spread)).map(([generated, spreadUs]) => ({ ...generated, spreadUs }));
     },
     exact: (item) => (item.between === undefined && item.cut === undefined ? { ...item, between: "handlers" } : item),
-    explicit: ({ disk, where, spreadUs, resetsClients, losesUnsynced, container, ...rest }) => ({
+    explicit: ({ disk, where, spreadUs, resetsClients, losesUnsynced, keepsUnsynced, container, ...rest }) => ({
       ...(losesUnsynced && { unsynced: "lost" as const }),
+      ...(keepsUnsynced && { unsynced: "kept" as const }),
       ...(container !== undefined && { container }),
       ...(resetsClients && { clients: "reset" as const }),
       ...(disk === "wipe" && { disk }),
@@ -285,7 +290,7 @@ function crashOne(
   world: FaultTarget,
   id: string,
   node: NodeId,
-  { where, disk, beyond, resetsClients, losesUnsynced }: How,
+  { where, disk, beyond, resetsClients, losesUnsynced, keepsUnsynced }: How,
   forUs: number | undefined,
   only: ProcessOnly | undefined,
 ): () => void {
@@ -305,8 +310,8 @@ function crashOne(
     state = "up";
   };
   const prepareDisk = (): void => {
-    hasDiskFault = losesUnsynced === true;
-    if (hasDiskFault) world.addDiskFault(id, node, { kind: "drops" });
+    hasDiskFault = losesUnsynced === true || keepsUnsynced === true;
+    if (hasDiskFault) world.addDiskFault(id, node, { kind: keepsUnsynced === true ? "keeps" : "drops" });
   };
   const crashNow = (): void => {
     prepareDisk();

@@ -20,7 +20,7 @@ import type { ScenarioFile } from "./schema.ts";
 import { isBound } from "./values/limits.ts";
 
 /** Keys that only explicit scenarios have. */
-const keys = ["seed", "boot-seed", "start-offsets", "heal", "plan", "inputs"] as const;
+const keys = ["seed", "boot-seed", "skip-starts", "start-offsets", "heal", "plan", "inputs"] as const;
 
 /** Whether the file is explicit. Reports a file that has only some of the keys of one. */
 export function isExplicit(file: ScenarioFile, report: Report): boolean {
@@ -110,9 +110,14 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
   });
   const withinUs = workloadOf(scenario, catalogue).withinUs(scenario.workload.settings);
   const healAtUs = file.heal === undefined ? healAt(withinUs, faults, scenario.faults) : parseDuration(file.heal)!;
-  const bootSeed = file["boot-seed"];
-  const offsets = readStartOffsets(file, scenario, catalogue, report);
-  return { operations, faults, healAtUs, ...(bootSeed !== undefined && { bootSeed }), ...offsets };
+  return { operations, faults, healAtUs, ...startKeysOf(file), ...readStartOffsets(file, scenario, catalogue, report) };
+}
+
+function startKeysOf({
+  "boot-seed": bootSeed,
+  "skip-starts": skipsStarts,
+}: ScenarioFile): Pick<Plan, "bootSeed" | "skipsStarts"> {
+  return { ...(bootSeed !== undefined && { bootSeed }), ...(skipsStarts && { skipsStarts }) };
 }
 
 /** Under `--live`, real processes start as fast as they can. */

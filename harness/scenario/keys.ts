@@ -58,6 +58,7 @@ const keys = {
   matrix: "file",
   seed: "file",
   "boot-seed": "file",
+  "skip-starts": "file",
   "start-offsets": "file",
   heal: "file",
   plan: "file",

@@ -293,6 +293,12 @@ const keys: Readonly<Record<string, Kind>> = {
     lines(...explicit, "boot-seed: 1.5"),
     lines(...explicit, "boot-seed: one"),
   ],
+  "skip-starts": [
+    lines(...explicit, "skip-starts: true"),
+    lines("skip-starts: true"),
+    lines(...explicit, "skip-starts: false"),
+    lines(...explicit, "skip-starts: 3"),
+  ],
   "start-offsets": [
     lines(...explicit, "start-offsets: {}"),
     lines("start-offsets: {}"),
@@ -524,6 +530,10 @@ test("every key of a file", () => {
       3:1: boot-seed: only an explicit scenario has this key; add "format: 10", or remove the key.
       6:12: boot-seed: expected a whole number such as 2, found the number 1.5.
       6:12: boot-seed: expected a whole number such as 2, found the text "one".
+    skip-starts
+      3:1: skip-starts: only an explicit scenario has this key; add "format: 10", or remove the key.
+      6:14: skip-starts: expected true, found false.
+      6:14: skip-starts: expected true, found the number 3.
     start-offsets
       3:1: start-offsets: only an explicit scenario has this key; add "format: 10", or remove the key.
       6:18: start-offsets.n1: there is no Node.js server "n1"; remove the key.

@@ -45,6 +45,7 @@ import { compileDate, dateNotes } from "./servers/date.ts";
 import { diskModel, firstStart } from "./servers/disk.ts";
 import { checkDisruptionLimits, limitsOwnLoad } from "./servers/disruption-limits.ts";
 import { compileEnvironment } from "./servers/environment.ts";
+import { checkHostFailure } from "./servers/host-failure.ts";
 import { withPlatformApp } from "./servers/platform-app.ts";
 import { compileArguments, readProgramKeys } from "./servers/program.ts";
 import { checkRecreation, untestedAddresses } from "./servers/recreation.ts";
@@ -336,7 +337,7 @@ function compile(
   const hasTargets = always.length > 0 && (file.old === undefined || old !== undefined);
   const implied = hasTargets ? readImpliedUpgrade(file, items, catalogue, targets, withinUs, report) : [];
   const tolerated = hasTargets ? readTolerated(file, items, catalogue, targets, withinUs, report) : undefined;
-  checkRecreation(file, protocol, targets, report);
+  for (const checkClaim of [checkRecreation, checkHostFailure]) checkClaim(file, protocol, targets, report);
   const hasBuiltInClient = protocol.builtInClient !== undefined;
   checkDisruptionLimits(file, world, workload, { hasBuiltInClient, hasServices: "services" in cluster }, report);
   const aimed = tolerated === undefined ? [] : [...items, ...implied, ...tolerated.items];
@@ -466,12 +467,13 @@ function claimsOf({
   format,
 }: ScenarioFile): Pick<
   Scenario,
-  "supports" | "toleratesDamage" | "toleratesFailover" | "toleratesMaintenance" | "toleratesRecreation"
+  "supports" | "toleratesDamage" | "toleratesFailover" | "toleratesHostFailure" | "toleratesMaintenance" | "toleratesRecreation"
 > {
   return {
     ...(supports.length > 0 && format === undefined && { supports }),
     ...(supports.includes("damaged-files") && { toleratesDamage: true }),
     ...(supports.includes("failover") && { toleratesFailover: true }),
+    ...(supports.includes("host-failure") && { toleratesHostFailure: true }),
     ...(supports.includes("maintenance") && { toleratesMaintenance: true }),
     ...(supports.includes("recreation") && { toleratesRecreation: true }),
   };

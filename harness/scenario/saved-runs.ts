@@ -56,6 +56,7 @@ const runKeys = [
   "start",
   "seed",
   "boot-seed",
+  "skip-starts",
   "start-offsets",
   "heal",
   "faults",

@@ -98,6 +98,11 @@ const seedKeys = {
     "Explicit scenarios: the seed until the app is ready, if the run shared its boot with others (default: seed).",
     2,
   ).optional(),
+  "skip-starts": doc(
+    z.literal(true),
+    "Explicit scenarios of an HTTP service: a container that keeps failing with one error is not started again until the deadline of its recovery.",
+    true,
+  ).optional(),
   "start-offsets": doc(
     z.record(z.string(), duration),
     "Explicit scenarios: when each Node.js server starts. The others start at 0 (default: a few milliseconds apart, by the seed).",
@@ -109,6 +114,7 @@ const seedKeys = {
 const claims = z.enum([
   "persistence",
   "recreation",
+  "host-failure",
   "failover",
   "maintenance",
   "membership",
@@ -160,7 +166,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     supports: doc(
       z.array(claims),
-      "What Maelstrom nodes or an app's servers can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts, and the deletion of pods. recreation: new containers for the services that have a volume, and exchanged addresses for containers that stop together. failover: one server stays away for good. maintenance (only with `connect`): the built-in client's checkpoints, switchovers and other routine operations. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. overlapping-changes (with membership): any number of open changes, also at a leader that is cut off. For a protocol with a `membership` role, [] keeps the members fixed.",
+      "What Maelstrom nodes or an app's servers can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts, and the deletion of pods. recreation: new containers for the services that have a volume, and exchanged addresses for containers that stop together. host-failure (only for an HTTP service): the table also has a dependency whose host vanishes, and starts that are interrupted. failover: one server stays away for good. maintenance (only with `connect`): the built-in client's checkpoints, switchovers and other routine operations. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. overlapping-changes (with membership): any number of open changes, also at a leader that is cut off. For a protocol with a `membership` role, [] keeps the members fixed.",
       ["persistence"],
     ).optional(),
     mutant: doc(

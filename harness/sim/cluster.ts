@@ -132,6 +132,11 @@ export class Cluster extends FaultableCluster {
     if (node.up) this.parts.timers.set(node, timer, undefined, node.clock.elapsedUs(this.nowUs), 0, 0, undefined);
   }
 
+  /** Returns what the node's monotonic clock shows, in µs, also outside its handlers. */
+  elapsedUsOf(id: NodeId): number {
+    return this.find(id).clock.elapsedUs(this.nowUs);
+  }
+
   protected pausesOf(node: NodeId): readonly FaultId[] {
     return [...this.find(node).pausedBy];
   }

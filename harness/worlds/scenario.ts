@@ -191,6 +191,8 @@ export interface Scenario {
   readonly toleratesFailover?: true;
   /** Set by `supports: [recreation]`. */
   readonly toleratesRecreation?: true;
+  /** Set by `supports: [host-failure]`. */
+  readonly toleratesHostFailure?: true;
   /** Set by `supports: [maintenance]`. */
   readonly toleratesMaintenance?: true;
   /** For the roles whose size is generated: the fewest members. `servers` has the most. */
@@ -327,6 +329,8 @@ export interface Plan {
    * timer of the servers. A counterexample has the extended `settle` instead.
    */
   readonly longOutage?: { readonly timerUs: number } | undefined;
+  /** A container that keeps failing with one error is not started again until the deadline of its recovery. */
+  readonly skipsStarts?: true | undefined;
   /** When all faults end. */
   readonly healAtUs: number;
   /** The run adds faults and a later heal as it goes, and chooses among the operations. It records what it has done as an ordinary plan. */
@@ -406,6 +410,8 @@ export interface DisruptionPlan {
   readonly traffic?: ServiceTraffic | undefined;
   /** See `Findings`. */
   readonly sparedServices?: readonly string[];
+  /** A row interrupts at most `count` starts. It leaves out the `skipped` most promising moments, which earlier runs have had. */
+  readonly interruptedStarts?: { readonly count: number; readonly skipped: number };
   /** The maintenance operations that come before the first disruption. */
   readonly routine?: readonly string[];
   /** See `Findings`. */

@@ -1,5 +1,6 @@
 /** What the passing runs of Linux servers did not test, from what happened in them. */
 
+import { isHostFailure } from "../../check/servers/disruptions.ts";
 import type { SearchFigures } from "../../run/servers/metrics/search.ts";
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
@@ -39,6 +40,7 @@ export function untestedNotes(
     ...(metrics.search === undefined
       ? []
       : [...untestedLoss(scenario, metrics.search), ...untestedStart(scenario, metrics.search)]),
+    ...untestedHostFailure(scenario, metrics.search),
   ].map(notTested);
 }
 
@@ -91,6 +93,19 @@ function unsentOperations({ asked, ok, fail, info }: Campaign["operations"]): st
   if (unsent <= asked / 2) return [];
   const advice = "give the workload a longer `within`, more `clients`, or the app a shorter `timeoutMs`";
   return [`${unsent} of ${asked} planned operations, because their clients were still waiting for earlier ones; ${advice}`];
+}
+
+function untestedHostFailure(
+  { services, toleratesHostFailure, explicit }: Scenario,
+  search: SearchFigures | undefined,
+): string[] {
+  if (services === undefined || explicit !== undefined) return [];
+  if (toleratesHostFailure !== true) return ["lost hosts and interrupted starts (`supports: [host-failure]`)"];
+  const rows = search?.disruptions?.filter(({ name }) => isHostFailure(name)) ?? [];
+  if (rows.some(({ resumption }) => resumption.kind !== "untested")) return [];
+  return [
+    `\`supports: [host-failure]\`, because ${rows.length > 0 ? "no run had one of its rows" : "it needs the table of `faults: [tolerated]`"}`,
+  ];
 }
 
 function untestedStart({ faults, start, services }: Scenario, { firstStarts = 1 }: SearchFigures): string[] {

@@ -24,8 +24,11 @@ export const disruptionNames = [
 ] as const;
 export type DisruptionName = (typeof disruptionNames)[number];
 
+/** These rows of a service need `supports: [host-failure]`. */
+const hostFailureNames = ["host-loss", "interrupted-start"] as const;
+
 /** Where a scenario tests an HTTP service, each service of its stack gets these instead, in this order. */
-export const serviceDisruptionNames = ["restart", "kill", "recreate", "cut-off", "outage"] as const;
+export const serviceDisruptionNames = ["restart", "kill", "recreate", "cut-off", "outage", ...hostFailureNames] as const;
 export type ServiceDisruptionName = (typeof serviceDisruptionNames)[number];
 
 /** The name of a row: "power-cut", or "db:kill" for the service db. */
@@ -33,6 +36,10 @@ export type RowName = DisruptionName | `${string}:${ServiceDisruptionName}`;
 
 export function isDisruptionName(name: string): name is DisruptionName {
   return disruptionNames.includes(name as DisruptionName);
+}
+
+export function isHostFailure(name: RowName): boolean {
+  return hostFailureNames.some((kind) => name.endsWith(`:${kind}`));
 }
 
 /** Returns each name once, in the order of the table. Every run lists the rows of all services in one order. */
@@ -46,7 +53,7 @@ const firstMakeUpSeed = 1_000_001;
 const addedNames: readonly DisruptionName[] = ["returns-in-failover", "replica-stays-down"];
 
 function makeUpOrderOf(table: readonly RowName[]): readonly RowName[] {
-  if (!table.every(isDisruptionName)) return table;
+  if (!table.every(isDisruptionName)) return table.toSorted((a, b) => Number(isHostFailure(a)) - Number(isHostFailure(b)));
   return [...disruptionNames.filter((name) => !addedNames.includes(name)), ...addedNames];
 }
 

@@ -52,7 +52,11 @@ export async function initStack(stack: Stack, options: StoreOptions): Promise<St
   return {
     lines: [...linesOf(parts), ...(images.settings.size === 0 && archive === undefined ? ["", archiveNote] : [])],
     next: ["next", ...stepsOf(parts, survey).map((step) => `  ${step}`)],
-    search: working && { args: [relative(project, working.file!), "--runs", String(working.tableRuns)], hasLongRuns: true },
+    search: working && {
+      args: [relative(project, working.file!), "--runs", String(working.tableRuns)],
+      hasLongRuns: true,
+      table: { runs: working.tableRuns, startMs: working.startMs },
+    },
     hasFailed: working === undefined && (ofStores[0] ?? ofService)!.outcome === "fails",
   };
 }

@@ -3,12 +3,15 @@
 import { Command } from "commander";
 import { formatUs } from "../../text/units.ts";
 import { exit, out } from "../terminal.ts";
+import { estimateTable, finishedRunsIn, type Table } from "./table-time.ts";
 
 export interface Search {
   /** The scenario, from the project's folder, and the options with which to run it. */
   readonly args: readonly string[];
   /** Set if a run may take minutes, so that it is abandoned when the time is up. */
   readonly hasLongRuns?: true;
+  /** It is set if the search consists of the standard disruptions. */
+  readonly table?: Table;
 }
 
 const defaultMs = 60_000;
@@ -41,6 +44,9 @@ export async function searchBriefly(project: string, search: Search, timeMs = de
   // Reports and counterexamples name files from the project's folder.
   process.chdir(project);
   await cli.parseAsync(args, { from: "user" }).finally(() => process.chdir(before));
-  if (performance.now() >= deadlineMs) out("the time of `init` is up; the command below has no limit");
+  if (performance.now() < deadlineMs) return status;
+  out("the time of `init` is up; the command below has no limit");
+  const estimate = search.table && estimateTable(search.table, finishedRunsIn(project), limitMs);
+  if (estimate !== undefined && status !== exit.violation) out(estimate);
   return status;
 }

@@ -156,8 +156,14 @@ export class HostedRun {
     if (this.readyAtUs !== undefined || this.app?.waits === false) this.beginPolling(cluster);
     this.app?.containers?.onReady?.();
     run.start();
+    if (this.plan.skipsStarts && this.options.purpose === undefined) this.recovery!.skipStarts();
     this.mark("begun", cluster);
-    run.runPlan({ instruments: this.instruments, listens: (node) => this.listens(node), roles: this.status?.roles });
+    run.runPlan({
+      instruments: this.instruments,
+      listens: (node) => this.listens(node),
+      timeoutsEndUs: () => this.recovery!.timeoutsEndUs(),
+      roles: this.status?.roles,
+    });
     if (run.awaitsHeal) {
       this.recovery!.beforeHeal();
       run.heal();
@@ -172,6 +178,11 @@ export class HostedRun {
         "no fault had an effect, because ANTITHESIS_STOP_FAULTS ended or skipped them; ask for fewer or shorter periods",
       );
     this.mark("ended", cluster);
+  }
+
+  /** See `Lives`. */
+  get hasSkippedWrongly(): boolean {
+    return this.recovery?.hasSkippedWrongly === true;
   }
 
   /** Undefined unless the servers are asked for their roles in this run. */

@@ -13,9 +13,11 @@ import type { BundledApp } from "./bundled-app.ts";
 import { staysAway } from "./lifetime/servers.ts";
 
 function testsDisks({ scenario, faults }: Setup): boolean {
-  return [...scenario.faults, ...(scenario.explicit?.plan.faults ?? [])].some(({ fault }) => {
+  return [...scenario.faults, ...(scenario.explicit?.plan.faults ?? [])].some((one) => {
+    const { fault } = one;
+    const keepsDisk = "params" in one ? one.params["keepsUnsynced"] === true : Object(one.item).unsynced === "kept";
     const { failsCalls, destroysState, stallsSyncs } = faults.get(fault)?.traits ?? {};
-    return fault === "power-cut" || (failsCalls ?? destroysState ?? stallsSyncs) !== undefined;
+    return (fault === "power-cut" && !keepsDisk) || (failsCalls ?? destroysState ?? stallsSyncs) !== undefined;
   });
 }
 

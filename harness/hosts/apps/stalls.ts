@@ -16,6 +16,8 @@ interface Trial {
   readonly recovery: RecoveryResult;
   /** Whether it has stalled after a TCP connection had timed out sooner than on Linux. */
   readonly followsShortTimeout: boolean;
+  /** Whether it has skipped a start that might have succeeded. */
+  readonly hasSkippedWrongly?: boolean;
 }
 
 export type RunOnce = (setup: Setup & RecoveryOptions, plan: Plan, seed: number, options: WorldOptions) => Trial;
@@ -50,6 +52,10 @@ export function confirmStall(runOnce: RunOnce, setup: Setup, plan: Plan, seed: n
   if (options.purpose !== undefined || !canRepeat(options)) return first.recording;
   if (options.shortWait?.hasExpired === true) return first.recording;
   const runAgain: RunOnce = (...given) => forReason("confirm", () => runOnce(...given));
+  if (first.hasSkippedWrongly === true) {
+    options.onRestart?.();
+    return confirmStall(runAgain, setup, { ...plan, skipsStarts: undefined }, seed, options);
+  }
   const { playedPlan, findings, failovers } = first.recording;
   if (playedPlan === undefined) return confirm(runAgain, first, { setup, plan, seed, options });
   // The further runs are those that the counterexample would get.

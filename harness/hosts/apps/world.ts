@@ -66,7 +66,8 @@ export function worldOfApp(hosting?: Hosting): World {
     } finally {
       countRoundTrips(realRoundTrips() - earlierTrips);
     }
-    return { recording: withWatch(recording, recovery), recovery, followsShortTimeout: hosted!.followsShortTimeout };
+    const { followsShortTimeout, hasSkippedWrongly } = hosted!;
+    return { recording: withWatch(recording, recovery), recovery, followsShortTimeout, hasSkippedWrongly };
   };
   const run: World["run"] = (setup, plan, seed, options) => {
     const recording = confirmStall(runOnce, { ...setup, faults: withDatagramFaults(setup.faults) }, plan, seed, options);

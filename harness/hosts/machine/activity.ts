@@ -3,7 +3,7 @@
 import type { Recording } from "../../check/checkers/recording.ts";
 import { hashText } from "../../sim/core/chance.ts";
 import { maxRemarks, type Remark, type RemarkKind, remarkKinds } from "../../sim/model/remarks.ts";
-import type { ConnectionAttempt, ServerActivity } from "../../sim/servers/activity.ts";
+import type { ConnectionAttempt, HalfOpenConnection, ServerActivity } from "../../sim/servers/activity.ts";
 
 import { parseLogLine, patternOf, restartPattern } from "../../text/log-lines.ts";
 
@@ -32,6 +32,7 @@ class ActivityCounter {
   /** Of the nodes that have started a process. */
   private readonly addresses = new Map<string, string>();
   private readonly staleConnections = new Map<string, ConnectionAttempt>();
+  halfOpenConnections: readonly HalfOpenConnection[] = [];
   private workUs = 0;
   /** False once an executable has done what a tape cannot replay. */
   fitsTape = true;
@@ -103,6 +104,7 @@ class ActivityCounter {
       ...(this.commands.size > 0 && { commands: Object.fromEntries(this.commands) }),
       nodesByAddress: Object.fromEntries([...this.addresses].map(([node, address]) => [address, node])),
       ...(this.staleConnections.size > 0 && { staleConnections: [...this.staleConnections.values()] }),
+      ...(this.halfOpenConnections.length > 0 && { halfOpenConnections: this.halfOpenConnections }),
       logPatterns: [...this.patterns.keys()].map(hashText),
       hasThreads: this.hasThreads,
       ...(this.usesUdp && { usesUdp: true }),

@@ -437,7 +437,8 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   /** No process is started on a machine that is paused. */
   protected restart(): void {
     if (this.current !== undefined || this.isKilled || this.staysDown) return;
-    if (this.progress.isStopped) this.kernel.after(restartMs.min, () => this.restart());
+    const waitMs = this.progress.isStopped ? restartMs.min : this.life?.skipStart?.();
+    if (waitMs !== undefined) this.kernel.after(waitMs, () => this.restart());
     else {
       this.life?.onRestartDue?.();
       this.boot();
@@ -530,6 +531,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     this.startedMs = this.elapsed();
     const stepMask = this.ctx.legacy.unmaskedSteps ? undefined : this.mask;
     this.files.steps = this.hasSteps ? new StepNames((step, weight) => this.passStep(step, weight), stepMask) : undefined;
+    if (this.files.steps !== undefined) this.files.steps.onUse = (use) => this.ctx.noteDiskUse(use);
     this.files.home = home;
     this.files.deploy(overlay?.());
     const process = launch(this);

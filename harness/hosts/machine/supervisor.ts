@@ -34,6 +34,8 @@ export interface Life extends LifeOfProcess {
   /** Whether its platform has given up on it, so that no fault starts it either. */
   readonly staysDown?: boolean;
   lastLine: string | undefined;
+  /** Returns the time until the next start is due in ms, if the one that is due now is left out. */
+  skipStart?(): number | undefined;
   /** The wait after an exit is over, and the next process starts now. */
   onRestartDue?(): void;
   onStart(): void;

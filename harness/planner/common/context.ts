@@ -63,6 +63,8 @@ export interface Replication {
   readonly fronts?: readonly NodeId[];
   /** With `services`: the jobs, whose containers have ended without any fault. */
   readonly finished?: readonly NodeId[];
+  /** With `services`: the servers that listen. */
+  readonly listeners?: readonly NodeId[];
   /** It is measured if there are several `services`. */
   readonly traffic?: ServiceTraffic | undefined;
 }

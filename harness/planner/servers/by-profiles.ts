@@ -47,8 +47,9 @@ export function planByProfiles(context: PlanContext, generate: (seed: number) =>
     const draft = new Draft(context, isStandard ? app : timed!, plan, { chance, seed, turn });
     profiles[name]!.build(draft);
     const built = avoidIdleSpares(context, spreadOverRollout(context, draft.finish()), chance);
+    const skips = context.scenario.services !== undefined && { skipsStarts: true as const };
     // The strategy behind `listed` has already decided whether removed servers are shut down.
-    return { ...(name === "listed" ? built : shutDownRemoved(built, chance)), profile: name };
+    return { ...(name === "listed" ? built : shutDownRemoved(built, chance)), ...skips, profile: name };
   };
 }
 

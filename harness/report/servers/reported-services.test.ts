@@ -144,6 +144,8 @@ it("a comparison marks failed requests, and a slower recovery after the fault", 
 it.each([
   ["rolling restart", "the rolling restart of db"],
   ["is killed and restarts", "db was killed and restarted"],
+  ["loses its host", "db lost its host"],
+  ["is killed during its start", "db was killed during its start"],
   ["one is killed", "one replica of db was killed"],
   ["each is recreated in turn", "each replica of db was recreated in turn"],
 ])("a failure names the disruption: %s", (predicate, occasion) => {

@@ -44,7 +44,7 @@ function occasionOfService(label: string, service: string): string {
   const verb = words.findIndex((word) => pastTenses.has(word));
   if (verb < 0) return `after the ${words.join(" ")} of ${service}`;
   const subject = verb === 0 ? service : `${words[0]} replica of ${service}`;
-  const predicate = words.slice(verb).map((word) => pastTenses.get(word) ?? word);
+  const predicate = words.slice(verb).map((word, i, all) => (all[i - 1] === "its" ? word : (pastTenses.get(word) ?? word)));
   return ["after", subject, ...predicate].join(" ");
 }
 

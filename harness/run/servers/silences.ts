@@ -30,28 +30,36 @@ export function withSilences(prepared: Prepared, seed: number, recording: Played
     regular = measureServiceOf(prepared, plan, stage)?.traffic?.regular ?? [];
   };
   record(prepared, seed, { plan, purpose: { kind: "measure", describes: false, experiment } });
-  const confirmed = silences.filter((silence) => regular.some((link) => isSameLink(link, silence)));
+  const confirmed = silences.filter((silence) =>
+    regular.some((link) => isSameLink(link, silence) && (link.isShared || !silence.isShared)),
+  );
   const disruptions = confirmed.reduce(markSilentRows, findings?.disruptions ?? []);
   return { ...recording, findings: { ...findings, disruptions }, remarks: [...remarks, ...confirmed.map(remarkOf)] };
 }
 
 /** The silence lasts through the later rows of its run, until one disrupts the silent service itself. */
-export function markSilentRows(rows: readonly Disruption[], { from, to, after }: Silence): readonly Disruption[] {
+export function markSilentRows(rows: readonly Disruption[], silence: Silence): readonly Disruption[] {
+  const { from, after } = silence;
   let isSilent = false;
   return rows.map((row) => {
     isSilent = row.label === after || (isSilent && row.service !== from);
     const { kind } = row.resumption;
     if (!isSilent || kind === "untested" || kind === "never") return row;
-    return { caveat: `${from} stopped talking to ${to}`, ...row };
+    return { caveat: describe(silence), ...row };
   });
 }
 
-function remarkOf({ from, to, after, gapUs, forUs }: Silence): Remark {
+function describe({ from, to, isShared }: Silence): string {
+  return isShared ? `${from} stopped its background traffic to ${to}` : `${from} stopped talking to ${to}`;
+}
+
+function remarkOf(silence: Silence): Remark {
+  const { after, gapUs, forUs, isShared } = silence;
   const silent = formatUs(forUs - (forUs % 1_000_000));
   const usual = formatUs(Math.ceil(gapUs / 100_000) * 100_000);
   return {
     kind: "warning",
-    text: `${from} stopped talking to ${to}, although the requests succeeded; check that it reconnects and resumes its work`,
-    example: `no data in ${silent} after "${after}", but at least every ${usual} without faults`,
+    text: `${describe(silence)}, although the requests succeeded; check that it reconnects and resumes its work`,
+    example: `no ${isShared ? "regular data apart from requests" : "data"} in ${silent} after "${after}", but at least every ${usual} without faults`,
   };
 }

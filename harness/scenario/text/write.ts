@@ -81,6 +81,7 @@ export function writeExplicit(
   add("expect", scenario.expect.kind === "valid" ? "valid" : { violation: scenario.expect.check });
   add("seed", seed);
   if (plan.bootSeed !== undefined) add("boot-seed", plan.bootSeed);
+  add("skip-starts", plan.skipsStarts);
   add("start-offsets", explicitOffsets(scenario, catalogue));
   add("heal", formatUs(plan.healAtUs));
   list("faults", explicitFaults(plan, scenario, catalogue));
@@ -101,6 +102,7 @@ function supportsOf({
   membership,
   toleratesDamage,
   toleratesFailover,
+  toleratesHostFailure,
   toleratesMaintenance,
   toleratesRecreation,
 }: Scenario): unknown[] {
@@ -108,6 +110,7 @@ function supportsOf({
     membership && "membership",
     toleratesDamage && "damaged-files",
     toleratesFailover && "failover",
+    toleratesHostFailure && "host-failure",
     toleratesMaintenance && "maintenance",
     toleratesRecreation && "recreation",
   ].filter(Boolean);

@@ -104,10 +104,10 @@ export type ProcessOnly = "process" | { readonly container: string };
 /**
  * What is wrong with a disk while a fault lasts. unreadable: reads fail. full: writes fail. unsyncable: syncs of an app fail. slow: a sync takes longer. lies: a sync has
  * no effect. tears: a crash tears the last unsynced write, even one to a record. `beyond`: also when that destroys more than the protocol
- * tolerates. drops: a crash loses every unsynced write.
+ * tolerates. drops: a crash loses every unsynced write. keeps: it loses none.
  */
 export type DiskFault =
-  | { readonly kind: "unreadable" | "full" | "unsyncable" | "drops" }
+  | { readonly kind: "unreadable" | "full" | "unsyncable" | "drops" | "keeps" }
   | { readonly kind: "slow"; readonly extraUs: number }
   | { readonly kind: "lies" | "tears"; readonly beyond: boolean };
 

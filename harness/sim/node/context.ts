@@ -10,6 +10,7 @@ import { channelNumber } from "../model/events.ts";
 import { operatorName } from "../model/membership.ts";
 import type { ContainerOutput, MachineEvent, StatedFact, Statement } from "../model/trace.ts";
 import type { NodeDelays } from "../servers/delays.ts";
+import type { DiskUse } from "../servers/disk-steps.ts";
 import type { GoroutineDelays } from "../servers/goroutine-delays.ts";
 import type { Drive, MachineContext, Route } from "../servers/machine.ts";
 import type { StepWatches } from "../servers/step-watches.ts";
@@ -258,6 +259,10 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   beforeStep(name: string, weight: number): void {
     for (const begin of this.deps.steps.pass(this.node.id, name, weight)) this.whenApplied(begin);
+  }
+
+  noteDiskUse(use: DiskUse): void {
+    this.deps.steps.onDiskUse?.(this.node.id, use);
   }
 
   whenApplied(action: () => void): void {

@@ -166,6 +166,7 @@ export class DiskFaults {
     const key = mix(mix(random.roots.disks, node.key), occasion);
     const nextRandom = (i: number): number => finish(mix(key, i));
     disk.writeBack(node.code, loop.nowUs);
+    if ([...disk.defects.values()].some(({ kind }) => kind === "keeps")) this.sync(node);
     if (disk.sound && disk.pretended === 0) return disk.crash(nextRandom, loop.nowUs, undefined, node.code);
     this.losePretended(node);
     // The lowest random number loses a write.

@@ -67,6 +67,8 @@ export interface ServerActivity {
   readonly nodesByAddress?: Readonly<Record<string, string>>;
   /** Each is the last attempt of a node to connect to that port, and went to an address that had been given up. */
   readonly staleConnections?: readonly ConnectionAttempt[];
+  /** These were left at the end of a run whose requests kept failing. */
+  readonly halfOpenConnections?: readonly HalfOpenConnection[];
   /** The hashes of the patterns of all lines that were logged. */
   readonly logPatterns: readonly number[];
   /** By program: a bit for each block of its `CodeMap` that ran, in base64. Absent without coverage. */
@@ -122,4 +124,12 @@ export interface ConnectionAttempt {
   readonly node: string;
   readonly address: string;
   readonly port: number;
+}
+
+/** A program on `node` has a connection that `peer` has forgotten. */
+export interface HalfOpenConnection {
+  readonly node: string;
+  readonly peer: string;
+  /** The kernel will notice after this time, in µs. It is absent if the kernel never will. */
+  readonly leftUs?: number;
 }

@@ -3,6 +3,9 @@
 /** In place of the name of a step: the seed chooses one, and prefers those that the run has seldom passed. */
 export const rareStep = "rare";
 
+/** "volume": a container creates, removes or opens for writing a file in a volume. "change": any other call that changes a disk. */
+export type DiskUse = "sync" | "change" | "volume";
+
 /** One pass of a step: its `nth` by the node from `fromUs` on. */
 export interface StepPass {
   readonly name: string;

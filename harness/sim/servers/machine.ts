@@ -11,6 +11,7 @@ import type { ConnectionBreak, ContainerOutput, MachineEvent, Statement } from "
 import type { KnownFindings } from "../trace/known-findings.ts";
 import type { PathLoss } from "./activity.ts";
 import type { NodeDelays } from "./delays.ts";
+import type { DiskUse } from "./disk-steps.ts";
 
 /** What a fault asks of a machine. Only one with `isSupervised` gets "pause" and "resume", and a `ContainerKill`. */
 export type MachineOrder =
@@ -185,6 +186,8 @@ export interface MachineContext extends Context {
   drive(): Drive;
   /** The process is about to take this step on its disk. A fault may begin here, and `weight` times as likely as at a usual step. */
   beforeStep(name: string, weight: number): void;
+  /** Tells the director of the run, if there is one. It changes nothing in the run. */
+  noteDiskUse(use: DiskUse): void;
   /** The process begins a sync for which only the caller waits. A fault may begin here. */
   beforeSync(): void;
   /** Calls `work`, between whose writes to the disk no fault may then fall. */

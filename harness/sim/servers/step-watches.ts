@@ -4,7 +4,7 @@ import type { NodeId } from "../../protocol.ts";
 import { type CurrentRoots, randomForFault } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import type { FaultId } from "../model/fault-target.ts";
-import { rareStep, type StepCoverage, type StepPass } from "./disk-steps.ts";
+import { type DiskUse, rareStep, type StepCoverage, type StepPass } from "./disk-steps.ts";
 
 /** A fault that waits for a step. It fires once. */
 export interface StepWatch extends Omit<StepPass, "name" | "by"> {
@@ -40,6 +40,8 @@ interface Passes {
 export class StepWatches {
   /** The faults that have begun at a step. */
   readonly fired = new Set<FaultId>();
+  /** It must not act on the cluster, except by `finish`. */
+  onDiskUse: ((node: NodeId, use: DiskUse) => void) | undefined;
   private readonly loop: EventLoop;
   private readonly random: CurrentRoots;
   /** With the number of passes that each has counted. */

@@ -23,6 +23,7 @@ export interface StageView {
   /** Default: a server listens whenever it is up. */
   readonly listens?: (node: NodeId) => boolean;
   readonly hasFinished?: Stage["hasFinished"];
+  readonly timeoutsEndUs?: Stage["timeoutsEndUs"];
   readonly roles?: Roles | undefined;
 }
 
@@ -30,6 +31,7 @@ export class ClusterStage implements Stage {
   listener: StageListener | undefined;
   readonly roles: Roles | undefined;
   readonly hasFinished: Stage["hasFinished"];
+  readonly timeoutsEndUs: Stage["timeoutsEndUs"];
   readonly findings: Findings = {};
   readonly operations: PlannedOperation[] = [];
   readonly faults: PlannedFault[] = [];
@@ -44,11 +46,12 @@ export class ClusterStage implements Stage {
   private readonly listens: (node: NodeId) => boolean;
   private isOver: (() => boolean) | undefined;
 
-  constructor(cluster: Cluster, schedule: FaultSchedule, { listens = () => true, hasFinished, roles }: StageView) {
+  constructor(cluster: Cluster, schedule: FaultSchedule, { listens = () => true, hasFinished, timeoutsEndUs, roles }: StageView) {
     this.cluster = cluster;
     this.schedule = schedule;
     this.listens = listens;
     this.hasFinished = hasFinished;
+    this.timeoutsEndUs = timeoutsEndUs;
     this.roles = roles;
   }
 
@@ -63,12 +66,19 @@ export class ClusterStage implements Stage {
       this.listener?.onReturn(operation);
       if (this.isOver?.() === true) cluster.finish();
     };
+    cluster.steps.onDiskUse = (node, use) => {
+      // Other directors expect to be asked only after a message.
+      if (this.listener?.onDiskUse === undefined) return;
+      this.listener.onDiskUse(node, use);
+      if (this.isOver?.() === true) cluster.finish();
+    };
     try {
       direct();
     } catch (error) {
       if (error !== stopped) throw error;
     } finally {
       cluster.onTransmit = undefined;
+      cluster.steps.onDiskUse = undefined;
       cluster.onReturn = () => {};
     }
   }

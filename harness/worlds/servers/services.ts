@@ -19,6 +19,8 @@ export interface Link {
 export interface RegularLink extends Link {
   /** This is its longest time without data in the dry run, in µs. */
   readonly gapUs: number;
+  /** It is set if requests cause traffic on the link too. `gapUs` is then that of the time without requests. */
+  readonly isShared?: true;
 }
 
 /** The dry run has shown this of the traffic between the services. */
@@ -27,7 +29,7 @@ export interface ServiceTraffic {
   readonly unreached: readonly { readonly service: string; readonly evidence: NoTraffic }[];
 }
 
-/** A regular link has carried no data after a disruption, although the requests succeeded. */
+/** A regular link has carried no data of its own after a disruption, although the requests succeeded. */
 export interface Silence extends RegularLink {
   /** This is the label of the row. */
   readonly after: string;

@@ -4,6 +4,7 @@ import type { PlannedFault } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { ClientOperation } from "../../sim/index.ts";
 import type { Standing } from "../../sim/model/membership.ts";
+import type { DiskUse } from "../../sim/servers/disk-steps.ts";
 import type { Orchestrator } from "../../sim/servers/orchestrator.ts";
 import type { Roles } from "../../sim/servers/roles.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
@@ -13,6 +14,7 @@ import type { Findings } from "../scenario.ts";
 export interface StageListener {
   /** A node has sent a message, whatever becomes of it. */
   onSend(from: NodeId, to: NodeId, message: unknown): void;
+  onDiskUse?(node: NodeId, use: DiskUse): void;
   onReturn(
     operation: Pick<ClientOperation, "id" | "client" | "outcome"> & Partial<Pick<ClientOperation, "output" | "reason">>,
   ): void;
@@ -33,11 +35,13 @@ export interface Stage {
   isReady(node: NodeId): boolean;
   /** Whether it has ended as a job, which nothing starts again. */
   readonly hasFinished?: ((node: NodeId) => boolean) | undefined;
+  /** Returns when Linux will have ended the connections that a vanished host has left, in µs. It is 0 if none is due. */
+  readonly timeoutsEndUs?: (() => number) | undefined;
   /** A director only asks it questions. It acts through `begin`, so that the plan repeats the run. */
   readonly orchestrator?: Orchestrator | undefined;
   /** A server that is gone counts as removed. */
   standingOf(node: NodeId): Standing;
-  /** Runs for this long, in µs, or until `isOver` returns true after a message or a response. */
+  /** Runs for this long, in µs, or until `isOver` returns true after a message, a response or the use of a disk. */
   wait(forUs: number, isOver?: () => boolean): void;
   /** Begins a fault, and appends a number to its id. Without `forUs`, it lasts until the returned function is called. */
   begin(fault: Pick<PlannedFault, "id" | "fault" | "params" | "forUs">): () => void;

@@ -59,7 +59,7 @@ function textOf({ archive, folder }: Survey, { settings }: Selection, candidate:
   const lines = [
     ...openingOf({ settings, archive: archive && pathFrom(folder, archive), connect: urlOf(candidate) }),
     ...roundTripComment(draft),
-    "supports: [persistence, recreation] # each service may be killed, and may get a new container",
+    "supports: [persistence, recreation, host-failure] # each service may be killed, get a new container, or lose its host",
     "faults: [tolerated]",
     "# limits: { requests-resume: 10s } # fails a longer outage",
     `runs: ${maxRuns} # the table takes one run for each service, and at most this many`,
@@ -115,6 +115,7 @@ export async function initHttp(survey: Survey, all: readonly Candidate[], option
   const isUsers = usersText(file) !== undefined;
   const isBlocked = lacksImages || unsupportedPlatform() !== undefined;
   let confirmed: Confirmed | undefined;
+  const beganMs = performance.now();
   if (selection.problem === undefined && !isBlocked && !isUsers) {
     announceStart(kept, options);
     const candidates = all.filter(({ service }) => kept.includes(service));
@@ -147,5 +148,6 @@ export async function initHttp(survey: Survey, all: readonly Candidate[], option
     steps: [],
     outcome,
     tableRuns: Math.min(maxRuns, struck.length),
+    startMs: confirmed && performance.now() - beganMs,
   };
 }

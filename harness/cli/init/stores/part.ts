@@ -35,6 +35,8 @@ export interface Part {
   readonly outcome: "works" | "fails" | "late" | "blocked";
   /** The standard disruptions take so many runs. */
   readonly tableRuns: number;
+  /** The trial of an HTTP service took this long, in ms. */
+  readonly startMs?: number | undefined;
 }
 
 export function announceStart(names: readonly string[], { limitMs, progress }: StoreOptions): void {

@@ -2,8 +2,11 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
+import type { HalfOpenConnection } from "../../../sim/servers/activity.ts";
+import { linuxTimeoutUs } from "../../../sim/servers/health.ts";
 import type { Setup } from "../../../worlds/world.ts";
 import type { Machine } from "../../machine/machine.ts";
+import type { TcpStack } from "../../machine/network/tcp.ts";
 import type { Process } from "../../machine/process.ts";
 import { starts } from "../../machine/restart-invariant.ts";
 import { type LifeContext, ServerLife } from "./server-life.ts";
@@ -16,6 +19,7 @@ export class Lives implements LifeContext {
   readonly isAppStarting: () => boolean;
   onListening: ((life: ServerLife) => void) | undefined;
   restartsPeersPromptly = true;
+  skipsStarts = false;
   private readonly setup: Setup;
 
   constructor(setup: Setup, cluster: Cluster, isAppStarting: () => boolean) {
@@ -27,6 +31,16 @@ export class Lives implements LifeContext {
 
   get all(): ServerLife[] {
     return [...this.byNode.values()];
+  }
+
+  /** Returns whether a start was skipped that might have succeeded. */
+  get hasSkippedWrongly(): boolean {
+    return this.all.some((life) => life instanceof ServiceLife && life.hasSkippedWrongly());
+  }
+
+  /** The latest start was skipped at this time, in µs. It counts for a deadline as any other start does. */
+  get skippedUs(): number {
+    return Math.max(0, ...this.all.map((life) => (life instanceof ServiceLife ? life.skippedUs : 0)));
   }
 
   /** Called for the machine of each server, also after a power cut. */
@@ -50,6 +64,26 @@ export class Lives implements LifeContext {
     const { services = [] } = this.setup.scenario;
     const others = services.flatMap(({ nodes }) => (nodes.includes(id) ? [] : nodes));
     return this.all.filter((life) => life.hasServed && others.includes(life.id));
+  }
+
+  /** It is empty without `supports: [host-failure]`. */
+  halfOpenConnections(): HalfOpenConnection[] {
+    if (this.setup.scenario.toleratesHostFailure !== true) return [];
+    const stackOf = (node: NodeId): TcpStack | undefined => this.byNode.get(node)?.machine.tcp;
+    return this.all.flatMap(({ id: node, machine }) =>
+      machine.tcp.halfOpen(node, stackOf).map(({ peer, failsAtMs }) => {
+        const leftUs = Math.ceil(1_000 * failsAtMs) - this.cluster.elapsedUsOf(node);
+        return { node, peer, ...(Number.isFinite(leftUs) && { leftUs }) };
+      }),
+    );
+  }
+
+  /** See `Stage`. It leaves out what takes longer than Linux retransmits, such as the default keep-alive of two hours. */
+  timeoutsEndUs(): number {
+    const due = this.halfOpenConnections().flatMap(({ leftUs }) =>
+      leftUs !== undefined && leftUs <= linuxTimeoutUs ? leftUs : [],
+    );
+    return due.length === 0 ? 0 : this.cluster.nowUs + Math.max(...due);
   }
 
   isUnavailable(node: NodeId, peer: NodeId): boolean {

@@ -20,6 +20,8 @@ import { type Watch, watchCluster } from "./watch.ts";
 export interface RecoverySetup extends Pick<Setup, "healthy" | "invariants" | "format" | "shortWait"> {
   readonly scenario: Pick<Scenario, "settleUs" | "old" | "services">;
   readonly containers?: World["containers"];
+  /** See `Stage`. The deadlines allow for it as they do for a back-off. */
+  readonly timeoutsEndUs?: () => number;
 }
 
 /** A server and an ability that it lacks. */
@@ -84,8 +86,9 @@ export class Recovery {
     }
   }
 
-  /** Returns when the probes and back-offs should have restarted what fails since `fromUs`, in µs. */
+  /** Returns when the probes and back-offs should have restarted what fails since `fromUs`, in µs. Call it only at a deadline. */
   restartedByUs(fromUs: number): number {
+    this.stopSkipping();
     const { scenario, healthy } = this.setup;
     const times = [...this.restartTimesUs, ...(this.hangUs > 0 ? [fromUs + this.hangUs] : [])];
     return Math.max(0, ...times.map((atUs) => atUs + scenario.settleUs + (healthy?.startUs ?? 0)));
@@ -132,11 +135,17 @@ export class Recovery {
     cluster.runWhile(fromUs + limitUs, isLacking);
     if (cluster.nowUs < fromUs + limitUs) return limitUs;
     noteExpiry(this.setup);
+    this.stopSkipping();
     const lastUs = this.backoffUs;
     if (lastUs === 0) return limitUs;
     const extendedUs = limitUs + lastUs + restartUs;
     cluster.runWhile(fromUs + extendedUs, isLacking);
     return extendedUs;
+  }
+
+  /** Each container whose starts were skipped gets a last one. */
+  private stopSkipping(): void {
+    for (const { crashLoop } of this.servers()) crashLoop?.onDeadline();
   }
 
   /** How long a container can hang before its probes stop it, in µs. */
@@ -146,7 +155,8 @@ export class Recovery {
 
   private get restartTimesUs(): number[] {
     const awaited = this.servers().filter(({ id }) => this.mustRecover(id));
-    return awaited.flatMap((server) => (server.containers ?? server).restartsAtUs || []);
+    const times = [...awaited.map((server) => (server.containers ?? server).restartsAtUs), this.setup.timeoutsEndUs?.()];
+    return times.flatMap((atUs) => atUs || []);
   }
 
   /** How long it is until every container that waits in a back-off has been restarted, in µs and in whole seconds. */

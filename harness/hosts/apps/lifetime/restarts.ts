@@ -56,8 +56,7 @@ export class Restarts {
 
   onExit(policy: RestartPolicy, ended: EndedProcess, context: ExitContext): Sequel {
     if (context.hasLaterFault) this.isPremature = false;
-    const lastMs = ended.uptimeMs >= backoff.resetMs ? 0 : this.delayMs;
-    this.delayMs = Math.min(backoff.maxMs, Math.max(backoff.firstMs, 2 * lastMs));
+    this.backOff(ended.uptimeMs);
     if (this.isRestartedBy(policy, ended)) {
       this.count++;
       this.next = "policy";
@@ -70,6 +69,18 @@ export class Restarts {
     this.next = "retry";
     this.delayMs = Math.min(retry.maxMs, Math.max(retry.minMs, this.delayMs));
     return { why: `${excuse}, and only seedquake restarted it`, delayMs: this.delayMs };
+  }
+
+  /** Returns the wait that would follow another exit like this one, in ms. It is undefined unless the policy would go on for ever. */
+  skip({ maxRestarts }: RestartPolicy, { uptimeMs }: EndedProcess): number | undefined {
+    if (this.next !== "policy" || maxRestarts !== undefined) return undefined;
+    this.backOff(uptimeMs);
+    return this.delayMs;
+  }
+
+  private backOff(uptimeMs: number): void {
+    const lastMs = uptimeMs >= backoff.resetMs ? 0 : this.delayMs;
+    this.delayMs = Math.min(backoff.maxMs, Math.max(backoff.firstMs, 2 * lastMs));
   }
 
   private isRestartedBy({ after, maxRestarts = Number.POSITIVE_INFINITY }: RestartPolicy, { code }: Exit): boolean {

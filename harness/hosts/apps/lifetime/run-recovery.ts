@@ -11,7 +11,7 @@ import { findCalmFailures } from "../../../worlds/servers/service-requests/witho
 import { hasLastReads, isEndStillJudged } from "../../../worlds/settle.ts";
 import type { Simulation } from "../../../worlds/simulation.ts";
 import type { Setup } from "../../../worlds/world.ts";
-import { remark } from "../../machine/activity.ts";
+import { activity, remark } from "../../machine/activity.ts";
 import type { StartedApp } from "../hosting.ts";
 import { type Control, confirmedPartOf, repeatRequests, takeAway } from "./control.ts";
 import { describeServers, groupByProgram } from "./description.ts";
@@ -59,6 +59,8 @@ export class RunRecovery {
   /** When the last fault other than a crash has ended, in µs. It is known from the heal on. */
   private calmSinceUs = 0;
   private healedAtUs = 0;
+  /** This is `timeoutsEndUs` at the heal. A server also needs time to recover from a timeout that has passed. */
+  private timeoutsAtHealUs = 0;
 
   /** It must be created before the machines. `boots` grows during the run. */
   constructor(setup: Setup & RecoveryOptions, run: Simulation, app: StartedApp | undefined, boots: readonly Boot[]) {
@@ -75,9 +77,25 @@ export class RunRecovery {
     const lives = new Lives(setup, cluster, () => waits && !readiness.areClientsReady);
     readiness.onMachine = (machine) => lives.watch(machine);
     this.lives = lives;
+    const timeoutsEndUs = (): number => Math.max(this.timeoutsAtHealUs, lives.timeoutsEndUs());
     this.recovery = this.legacy.undescribedHealth
       ? new LegacyRecovery(setup, lives)
-      : new Recovery({ ...setup, containers: setup.protocol.world?.containers }, cluster, () => lives.all);
+      : new Recovery({ ...setup, containers: setup.protocol.world?.containers, timeoutsEndUs }, cluster, () => lives.all);
+  }
+
+  /** From now on, repeated starts are skipped. See `Plan`. */
+  skipStarts(): void {
+    if (this.lives !== undefined) this.lives.skipsStarts = true;
+  }
+
+  /** See `Lives`. */
+  get hasSkippedWrongly(): boolean {
+    return this.lives?.hasSkippedWrongly === true;
+  }
+
+  /** See `Stage`. */
+  timeoutsEndUs(): number {
+    return this.lives?.timeoutsEndUs() ?? 0;
   }
 
   /** The server that has not recovered. */
@@ -124,6 +142,7 @@ export class RunRecovery {
     const maintainedUs = operations.findLast(({ op }) => isMaintenance(op))?.invokedAtUs ?? 0;
     this.calmSinceUs = Math.max(this.run.calmSinceUs ?? nowUs, maintainedUs);
     this.healedAtUs = nowUs;
+    this.timeoutsAtHealUs = this.timeoutsEndUs();
     this.countEarlierWait();
   }
 
@@ -135,7 +154,8 @@ export class RunRecovery {
     // A change of the members may be completed after the heal.
     if (membership !== undefined || servers.some(({ id, spare }) => spare !== true && isAway(id))) return;
     const sentUs = cluster.operations.map(({ invokedAtUs }) => invokedAtUs);
-    cluster.earlierWaitUs = earlierWaitUs(cluster.nowUs, Math.max(calmSinceUs, boots.at(-1)?.atUs ?? 0), sentUs);
+    const startedUs = Math.max(boots.at(-1)?.atUs ?? 0, this.lives?.skippedUs ?? 0);
+    cluster.earlierWaitUs = earlierWaitUs(cluster.nowUs, Math.max(calmSinceUs, startedUs), sentUs);
   }
 
   /** For a cluster that may not have formed: its servers must only be able to start. */
@@ -162,6 +182,7 @@ export class RunRecovery {
       skippedQuietUs: this.skippedQuietUs,
       restartedByUs: this.restartedByUs,
     });
+    if (!hasResponded && activity !== undefined) activity.halfOpenConnections = this.lives?.halfOpenConnections() ?? [];
     app?.containers?.finishHooks?.(cluster, this.setup.scenario.settleUs, isExcused);
     const lateRequests = hasResponded && !isExcused && !skipsWatch ? this.awaitServers() : undefined;
     if (!isExcused) this.awaitValues();
@@ -176,7 +197,8 @@ export class RunRecovery {
     const { setup, run, cluster } = this;
     const isJudged = setup.workload.roundTrip !== undefined && run.purpose.kind === "test";
     if (!isJudged || cluster.stop !== undefined || run.settled?.unanswered.length !== 0) return;
-    run.settled = awaitValues(setup, cluster, this.healedAtUs + setup.scenario.settleUs) ?? run.settled;
+    const fromUs = Math.max(this.healedAtUs, this.timeoutsAtHealUs);
+    run.settled = awaitValues(setup, cluster, fromUs + setup.scenario.settleUs) ?? run.settled;
   }
 
   private readonly restartedByUs = (fromUs: number): number => this.recovery?.restartedByUs(fromUs) ?? 0;

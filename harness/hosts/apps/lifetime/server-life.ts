@@ -35,6 +35,8 @@ export interface LifeContext {
   readonly checksStarts: boolean;
   /** Whether servers that may need each other are restarted without a growing wait after the heal. */
   readonly restartsPeersPromptly: boolean;
+  /** See `Plan`. */
+  readonly skipsStarts?: boolean;
   processOf(node: NodeId): Pick<Process, "isDead"> | undefined;
   isUnavailable(node: NodeId, peer: NodeId): boolean;
   /** The servers of the other services that have listened in this run. */

@@ -6,6 +6,7 @@ import type { Ability } from "../../../sim/servers/health.ts";
 import type { ContainerGroup } from "../../machine/process.ts";
 import type { RecoveryFailure } from "../../machine/restart-invariant.ts";
 import { type PresentAbility, ready, running, working } from "./abilities.ts";
+import type { CrashLoop } from "./crash-loop.ts";
 import type { Stability } from "./stability.ts";
 
 export interface WatchedServer {
@@ -16,10 +17,11 @@ export interface WatchedServer {
   readonly isFinished: boolean;
   /** Whether it has finished under faults, although none had stopped it. It may be a worker that has taken a lost connection for the end of its work. */
   readonly hasQuit?: boolean;
-  /** For these three, see `ServiceLife`. */
+  /** For these four, see `ServiceLife`. */
   readonly finalExit?: RecoveryFailure | undefined;
   readonly quitting?: RecoveryFailure | undefined;
   readonly restartsAtUs?: number | undefined;
+  readonly crashLoop?: Pick<CrashLoop, "onDeadline">;
   readonly hasProcess: boolean;
   /** Set while it is a pod. */
   readonly containers?: Pick<ContainerGroup, "isReady" | "problem" | "isPending" | "restartsAtUs"> | undefined;

@@ -5,6 +5,7 @@ import { type Circumstances, type ExitVerdict, isExpected } from "../../machine/
 import type { ContainerExit, Exit } from "../../machine/process.ts";
 import type { RecoveryFailure } from "../../machine/restart-invariant.ts";
 import type { AfterExit, EndedProcess } from "../../machine/supervisor.ts";
+import { CrashLoop, longestFailedStartUs } from "./crash-loop.ts";
 import { Restarts, type Sequel, stayingDown } from "./restarts.ts";
 import { ServerLife } from "./server-life.ts";
 import { Stability } from "./stability.ts";
@@ -24,11 +25,15 @@ export class ServiceLife extends ServerLife {
   quitting: RecoveryFailure | undefined;
   /** When the back-off after its latest failure ends, in µs. The kubelet keeps that of a pod. */
   restartsAtUs: number | undefined;
+  /** Its latest start was skipped at this time, in µs. */
+  skippedUs = 0;
+  readonly crashLoop = new CrashLoop();
   private readonly restarts = new Restarts();
   /** It follows the latest exit, unless a signal or the first start explains that. */
   private sequel: Sequel | undefined;
   /** By this time, in µs, it and all other services had got through their starts. */
   private settledUs: number | undefined;
+  private atStart = { responses: 0, hadHealed: false };
   private crashedChild: { readonly exit: Exit; readonly atUs: number } | undefined;
 
   get staysDown(): boolean {
@@ -39,8 +44,30 @@ export class ServiceLife extends ServerLife {
     return this.sequel?.delayMs;
   }
 
+  /** Returns whether it has skipped a start that might have succeeded. */
+  hasSkippedWrongly(): boolean {
+    // An idle process has no events.
+    if (this.hasProcess && this.hasStarted) this.crashLoop.onChange();
+    return this.crashLoop.isInDoubt;
+  }
+
   onRestartDue(): void {
     this.restarts.onDue();
+  }
+
+  skipStart(): number | undefined {
+    const { crashLoop, run } = this;
+    const exit = run.skipsStarts ? crashLoop.repeatedExit((sinceUs) => this.isDisturbedSince(sinceUs)) : undefined;
+    // The final requests wait until each port has been open once.
+    if (exit === undefined || (exit.hasListened && run.cluster.healed && !this.atStart.hadHealed)) return undefined;
+    const delayMs = this.restarts.skip(this.policy, exit);
+    if (delayMs === undefined) return undefined;
+    crashLoop.onSkip();
+    this.skippedUs = run.cluster.nowUs;
+    const waitMs = exit.uptimeMs + delayMs;
+    this.restartsAtUs = run.cluster.nowUs + 1_000 * waitMs;
+    this.machine.log("skips a start, because its last ones have failed with the same error");
+    return waitMs;
   }
 
   /** Otherwise each row of the table would inherit the back-off of those before it. */
@@ -51,8 +78,14 @@ export class ServiceLife extends ServerLife {
 
   override onStart(): void {
     super.onStart();
+    this.atStart = { responses: this.machine.tcp.responses, hadHealed: this.run.cluster.healed };
     this.restartsAtUs &&= Math.min(this.restartsAtUs, this.startedUs);
     this.noteStart();
+  }
+
+  override onIdle(): void {
+    super.onIdle();
+    if (this.hasProcess && this.hasStarted) this.crashLoop.onChange();
   }
 
   override onContainerRestart(): void {
@@ -83,6 +116,8 @@ export class ServiceLife extends ServerLife {
     const { restartDelayMs } = this;
     if (restartDelayMs !== undefined && !mayBeJob) this.restartsAtUs = this.run.cluster.nowUs + 1_000 * restartDelayMs;
     this.quitting = isFinished ? stayingDown(this.policy, ended, this.lastLine) : undefined;
+    if (this.sequel === undefined || ended.code === 0 || this.hasStarted) this.crashLoop.onChange();
+    else this.crashLoop.onFailedStart(explained, this.startedUs);
     const usual = super.onExit(this.sequel === undefined ? ended : explained);
     return next ?? usual;
   }
@@ -134,6 +169,15 @@ export class ServiceLife extends ServerLife {
       const isFresh = peer.stability.starts > 1 && peer.upSinceUs > sinceUs - startingUs;
       return isFresh || !peer.isListening || run.cluster.isTerminating(peer.id) || this.isUnavailable(peer.id);
     });
+  }
+
+  /** An open port is not enough, since the master of a server may open it before its workers load the application. */
+  private get hasStarted(): boolean {
+    return this.machine.tcp.responses > this.atStart.responses || this.run.cluster.nowUs - this.startedUs >= longestFailedStartUs;
+  }
+
+  private isDisturbedSince(sinceUs: number): boolean {
+    return this.missesPeer(sinceUs) || [...this.run.cluster.firstEffectsUs.values()].some((atUs) => atUs > sinceUs);
   }
 
   /** Sets `sequel`, and returns "failed" if the container stays down. */

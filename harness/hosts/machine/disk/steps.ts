@@ -1,5 +1,6 @@
 /** Names the steps of a process on its disk by the call, the file and the step before: "db starting: rename *.tmp after sync *.tmp". */
 
+import type { DiskUse } from "../../../sim/servers/disk-steps.ts";
 import type { Mask } from "../../../text/secrets.ts";
 
 /** A file's name without what differs between the files of one kind: numbers, hexadecimal ids, and the random letters of mkstemp(3). */
@@ -23,6 +24,8 @@ const syncWeight = 3;
 const send = "send";
 
 export class StepNames {
+  /** It hears of each call on the disk, whatever its step is called. */
+  onUse: ((use: DiskUse) => void) | undefined;
   private readonly pass: (step: string, weight: number) => void;
   private readonly kinds = new Map<string, string>();
   /** The kinds of file that were written since their last sync. */
@@ -39,6 +42,7 @@ export class StepNames {
   onCall(call: string, path: string): void {
     const kind = this.kinds.get(path) ?? kindWithoutFragments(path, this.mask);
     this.kinds.set(path, kind);
+    this.onUse?.(call === "sync" ? "sync" : "change");
     const isFlush = call === "sync" && this.written.delete(kind);
     if (call === "write" || call === "store") this.written.add(kind);
     this.take(`${call} ${kind}`, isFlush ? syncWeight : 1);

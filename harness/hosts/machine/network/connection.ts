@@ -36,6 +36,7 @@ export interface Stack {
   readonly timeoutMs: number;
   readonly progress: Progress;
   writes: number;
+  responses: number;
   draw(): number;
   send(to: NodeId, segment: Segment): void;
   /** Calls `connection.notify` as soon as the process runs. */
@@ -119,6 +120,8 @@ export class Connection {
   private windowProbe: Task | undefined;
   private windowProbeMs = firstRetryMs;
   private probe: Task | undefined;
+  /** Keep-alive probes the peer after this much silence. */
+  private idleMs: number | undefined;
 
   private nextIn = 0;
   /** Segments that arrived out of order. */
@@ -176,6 +179,7 @@ export class Connection {
   write(bytes: Buffer): boolean {
     if (this.state === "closed" || this.hasEnded) return true;
     this.stack.writes++;
+    if (this.isAccepted) this.stack.responses++;
     if (this.isAccepted) this.stack.watcher?.onResponse(this.peer);
     this.rest = this.rest === undefined ? bytes : Buffer.concat([this.rest, bytes]);
     return this.takeRest();
@@ -215,6 +219,7 @@ export class Connection {
   /** TCP keep-alive: probes the peer with an empty segment after `afterMs` of silence. Undefined turns it off. */
   keepAlive(afterMs: number | undefined): void {
     this.probe?.cancel();
+    this.idleMs = afterMs;
     if (afterMs === undefined || this.state === "closed") return;
     const check = (): void => {
       if (this.hasEnded) return;
@@ -427,6 +432,18 @@ export class Connection {
       this.retryNow();
     });
     this.retry = task;
+  }
+
+  /**
+   * Returns when the kernel will find out that the peer has forgotten the connection, in ms, which is infinite if it never will.
+   * It is undefined if no program has the connection. `isLost`: the peer's address is gone, so that nothing answers with a reset.
+   */
+  failsAtMs(isLost: boolean): number | undefined {
+    if (this.state === "closed" || this.isOrphan) return undefined;
+    if (this.unacknowledged.length > 0) return isLost ? this.waitingSinceMs + this.timeoutMs : this.retry?.dueMs;
+    if (this.idleMs === undefined || this.hasEnded) return Number.POSITIVE_INFINITY;
+    const probeMs = Math.max(this.probe?.dueMs ?? 0, this.heardMs + this.idleMs);
+    return probeMs + (isLost ? Math.min(this.stack.timeoutMs, this.timeouts.keepAliveMs) : 0);
   }
 
   /** How long Linux would wait for the acknowledgement that is due. */

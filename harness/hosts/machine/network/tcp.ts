@@ -44,6 +44,8 @@ export class TcpStack implements Stack {
   readonly progress: Progress;
   /** How often programs have written to a connection. */
   writes = 0;
+  /** How many of those writes went to a connection that they had accepted. */
+  responses = 0;
   /** Ports that lead to the first listener, unless they have one of their own. */
   forwarded: readonly number[] = [];
   /** False in earlier formats, in which ports grow past 65535. */
@@ -266,6 +268,16 @@ export class TcpStack implements Stack {
   forget(connection: Connection): void {
     this.connections.delete(keyOf(connection.peer, connection.number));
     if (this.outgoing.get(connection.localPort) === connection) this.outgoing.delete(connection.localPort);
+  }
+
+  /** Returns the connections of its programs that their peers have forgotten. `own` is this machine. See `Connection.failsAtMs`. */
+  halfOpen(own: NodeId, stackOf: (peer: NodeId) => TcpStack | undefined): { peer: NodeId; failsAtMs: number }[] {
+    return [...this.connections].flatMap(([key, connection]) => {
+      const { peer, number } = connection;
+      const isForgotten = stackOf(peer)?.connections.has(keyOf(own, -number)) === false;
+      const failsAtMs = isForgotten ? connection.failsAtMs(this.lost.has(key)) : undefined;
+      return failsAtMs === undefined ? [] : { peer, failsAtMs };
+    });
   }
 
   get pendingCount(): number {

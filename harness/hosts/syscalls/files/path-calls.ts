@@ -52,7 +52,7 @@ import { finishOpening } from "../pipes.ts";
 import { absent, type CallTable, Flags, full, otherBits, partial } from "../support.ts";
 import type { Result, Task } from "../task.ts";
 import { DiskVolume } from "../tree/disk-volume.ts";
-import { isMountPoint, mountOf } from "../tree/mount-points.ts";
+import { isMountPoint, mountOf, noteChange } from "../tree/mount-points.ts";
 import { type Existing, pathAt, type Resolved, Tree } from "../tree/tree.ts";
 import { DiskFile } from "./disk-file.ts";
 import { flagsWithPath } from "./open-flags.ts";
@@ -109,6 +109,7 @@ function openPath(task: Task, directory: number, name: string, flags: number, mo
     fail("EROFS");
   const isWritable = volume instanceof DiskVolume || node.isWritable === true;
   if (node.type === S_IFREG && writes && !isWritable && node.status().links !== 0) fail("EROFS");
+  if (node.type === S_IFREG && writes) noteChange(task.kernel, path);
   const file = node.open(task, flags);
   return file instanceof DiskFile ? file.opened(has(O_TRUNC)) : file;
 }

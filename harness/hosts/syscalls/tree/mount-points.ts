@@ -16,6 +16,12 @@ export function isMountPoint(kernel: Kernel, path: string): boolean {
   return mountOf(kernel, path)?.target === path;
 }
 
+/** A program is about to create, change or remove this path. */
+export function noteChange(kernel: Kernel, path: string): void {
+  const mount = mountOf(kernel, path);
+  if (mount !== undefined && mount.isTmpfs !== true) kernel.host.ctx.noteDiskUse("volume");
+}
+
 const rootId = 1;
 /** The lower ones belong to the mounts that every machine has. */
 const firstId = 5;

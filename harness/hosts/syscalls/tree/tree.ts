@@ -10,6 +10,7 @@ import type { Kernel } from "../kernel.ts";
 import { type Listed, typeOf } from "../open-file.ts";
 import type { Task, ThreadState } from "../task.ts";
 import { DiskVolume, sharedMemoryFolder } from "./disk-volume.ts";
+import { noteChange } from "./mount-points.ts";
 import { directoryNode, systemMountPoints, systemVolume } from "./system-volume.ts";
 import { hashOfName, inodeOfPath, type Node, type Volume } from "./volume.ts";
 
@@ -148,6 +149,7 @@ export class Tree {
   /** The volume on which a program may create, change or remove this path. @throws Failure EROFS */
   writable({ path, volume }: Resolved): DiskVolume {
     if (!(volume instanceof DiskVolume) || this.kernel.container?.isReadOnly(path) === true) return fail("EROFS");
+    noteChange(this.kernel, path);
     volume.fileSystem.files.creator = this.caller && { uid: this.caller.uid[1], gid: this.caller.gid[1] };
     if (volume === this.disk || (volume.isBound && !this.mounts.has(path))) this.materialize(volume, dirname(path));
     return volume;

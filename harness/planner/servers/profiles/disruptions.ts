@@ -31,13 +31,17 @@ const catchUpUs = 10_000_000;
 const restUs = { short: 2_000_000, long: 15_000_000 } as const;
 /** A repeated run shifts its disruptions by up to this time, which covers the usual periods of timers, in µs. */
 const maxShiftUs = 10_000_000;
+/** A row interrupts as many starts as there are boots of the stack in this much work, in µs. */
+const interruptedStarts = { min: 3, max: 8, workUs: 30_000_000 } as const;
 
 /** Returns the disruptions that apply, by run. */
 export function disruptionRuns(context: PlanContext, app: AppFacts): RowName[][] {
   const services = struckServices(context, app);
   if (services === undefined) return storeRuns(context, app);
   const containers = Object.fromEntries(context.containers ?? []);
-  return serviceRuns({ services, containers, items: app.targets, fronts: app.replication?.fronts ?? [] });
+  const { fronts = [], listeners = [] } = app.replication ?? {};
+  const hostFailure = context.scenario.toleratesHostFailure && { listeners };
+  return serviceRuns({ services, containers, items: app.targets, fronts, hostFailure });
 }
 
 /** It leaves out jobs, and the services that faults must spare. */
@@ -117,6 +121,14 @@ function restsOf({ context, chance }: Draft, isRepeat: boolean): Pick<Disruption
   return { restUs: isRepeat || isLimited ? longUs : restUs.short, lastRestUs: longUs };
 }
 
+/** Each repeat of a run interrupts the starts at further moments. */
+function interruptedStartsOf({ app, context }: Draft, repeats: number): Pick<DisruptionPlan, "interruptedStarts"> {
+  if (context.scenario.toleratesHostFailure !== true) return {};
+  const { min, max, workUs } = interruptedStarts;
+  const count = Math.max(min, Math.min(max, Math.floor(workUs / app.costs.bootUs)));
+  return { interruptedStarts: { count, skipped: repeats * count } };
+}
+
 export function disruptions(draft: Draft): void {
   const { app, context, plan, chance, turn } = draft;
   const { scenario } = context;
@@ -146,6 +158,7 @@ export function disruptions(draft: Draft): void {
     entries: scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : [])),
     ...routineOf(context, runs[index]!),
     ...(services && { traffic: replication?.traffic, sparedServices: sparedServicesOf(context, app) }),
+    ...interruptedStartsOf(draft, isRepeat ? Math.floor(turn / runs.length) : 0),
     indispensable: replication?.indispensable ?? {},
     timeoutUs: Math.ceil(scenario.policy.timeoutMs * 1_000),
     // The faults that the scenario lists come first, so that they do not distort the figures.

@@ -69,6 +69,16 @@ describe("regular traffic", () => {
     expect(regular).toEqual([{ from: "worker", to: "db", gapUs: periodMs * 1_000 }]);
   });
 
+  it("is measured without requests where they share its link, and an idle pool has none", () => {
+    const run = (hasWorker: boolean) =>
+      measure((stack) => {
+        if (hasWorker) stack.every(2_000, () => stack.exchange("web", "db"));
+        stack.onRequest = () => stack.exchange("web", "db");
+      }).regular;
+    expect(run(true)).toEqual([{ from: "web", to: "db", gapUs: 2_000_000, isShared: true }]);
+    expect(run(false)[0]).not.toHaveProperty("isShared");
+  });
+
   it("does not include the traffic of the start", () => {
     const { regular } = measure((stack) => stack.every(500, () => stack.nowMs < 7_000 && stack.exchange("web", "db")));
     expect(regular).toEqual([]);

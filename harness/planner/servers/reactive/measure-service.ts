@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import type { Op } from "../../../workloads/workload.ts";
-import type { Link, Service, ServiceTraffic } from "../../../worlds/servers/services.ts";
+import type { Link, RegularLink, Service, ServiceTraffic } from "../../../worlds/servers/services.ts";
 import type { Stage } from "../../../worlds/servers/stage.ts";
 import { Chance } from "../../common/chance.ts";
 import type { Replication } from "../../common/context.ts";
@@ -38,9 +38,11 @@ export function measureService(
   const traffic = survey.measure();
   const { fronts, successesUs } = survey;
   if (successesUs.length === 0) return undefined;
+  const nodes = options.services.flatMap((service) => service.nodes);
   return {
     fronts,
-    finished: options.services.flatMap(({ nodes }) => nodes).filter((node) => stage.hasFinished?.(node)),
+    finished: nodes.filter((node) => stage.hasFinished?.(node)),
+    listeners: nodes.filter((node) => stage.isReady(node)),
     traffic,
     leader: fronts[0],
     leaders: "none",
@@ -104,7 +106,7 @@ class Survey {
       unreached = unreached
         .filter(({ nodes }) => !nodes.some((node) => fronts.includes(node) || stage.hasFinished?.(node)))
         .filter((service) => !caused.some((link) => touches(link, service)));
-      if (!unreached.some((service) => this.needsMore(service, phases))) return this.describe(unreached, phases);
+      if (!unreached.some((service) => this.needsMore(service, phases))) return this.describe(unreached, caused, phases);
     }
   }
 
@@ -137,14 +139,17 @@ class Survey {
     return links.some(({ messages }) => isUndecided(newMessages(messages, phases), phases.busy));
   }
 
-  private describe(unreached: readonly Service[], { idle, busy, requests }: Phases): ServiceTraffic {
+  private describe(unreached: readonly Service[], caused: readonly Link[], { idle, busy, requests }: Phases): ServiceTraffic {
     const { links } = this.log;
     const active = links.filter(({ messages }) => within(messages, busy).length > 0);
     const whole = { fromUs: idle.fromUs, toUs: busy.toUs };
     return {
-      regular: links.flatMap(({ from, to, messages }) => {
+      regular: links.flatMap((link): RegularLink[] => {
+        const { from, to, messages } = link;
+        const idleGapUs = caused.includes(link) ? regularGapIn(messages, idle) : undefined;
+        if (idleGapUs !== undefined) return [{ from, to, gapUs: idleGapUs, isShared: true }];
         const gapUs = regularGapIn(messages, busy) ?? regularGapIn(messages, whole);
-        return gapUs === undefined ? [] : { from, to, gapUs };
+        return gapUs === undefined ? [] : [{ from, to, gapUs }];
       }),
       unreached: unreached.map((service) => {
         const hasOtherTraffic = active.some((link) => touches(link, service));

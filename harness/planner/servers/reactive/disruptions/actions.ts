@@ -20,6 +20,8 @@ export interface Action {
   readonly subject?: string;
   /** This says why the disruption has done less than its label says. Its row then counts only if the cluster does not recover. */
   readonly shortfall?: string;
+  /** It is set if the `shortfall` is due to the system, so that no limit needs the row. */
+  readonly isNeedless?: boolean;
   /** The director calls this when the cluster has recovered. */
   findCopy?(): CopyEvidence;
 }

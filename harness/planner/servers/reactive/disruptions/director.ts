@@ -172,6 +172,7 @@ function measure(run: DisruptionRun, played: Played, restUs: number): { row: Dis
     servers: action.servers,
     ...(isInferred && { isInferred }),
     resumption,
+    ...(action.isNeedless && resumption.kind === "untested" && { omission: "inapplicable" as const }),
     ...(afterFaultUs !== undefined && { afterFaultUs }),
     ...(service && { service, requests: run.countRequests(fromUs, othersShouldServe) }),
     ...(caveat && { caveat }),

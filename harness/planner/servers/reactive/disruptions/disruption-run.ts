@@ -115,6 +115,11 @@ export class DisruptionRun {
     };
   }
 
+  /** Counts the time from `fromUs` until now as one fault, since seedquake has kept a server from working between its faults too. */
+  joinFaultsSince(fromUs: number): void {
+    this.endedFaults.push({ fromUs, toUs: this.stage.nowUs });
+  }
+
   /** Returns the time until which an outage that begins now may last, if it is meant to last `forUs`. */
   endOfOutage(forUs: number): number {
     // Each action takes a microsecond or two.
@@ -257,6 +262,6 @@ export class DisruptionRun {
   }
 
   private idOf(word: string): string {
-    return this.plan.items[word]?.id ?? "failover-gone";
+    return this.plan.items[word]?.id ?? (word === "gone" ? "failover-gone" : `host-failure-${word}`);
   }
 }

@@ -21,16 +21,22 @@ function stopParams({ plan }: DisruptionRun, word: string, nodes: readonly NodeI
   return { nodes, disk: "keep", ...(word === "power-cut" && { losesUnsynced: true }) };
 }
 
-/** Returns when the server has been started again. `onExit` is called when it is down. */
-export function restart(run: DisruptionRun, word: string, node: NodeId, onExit?: () => void): void {
-  restartTogether(run, word, [node], onExit);
+/** Returns when the server has been started again. `onExit` is called when it is down. `params` replace the usual ones. */
+export function restart(run: DisruptionRun, word: string, node: NodeId, onExit?: () => void, params?: Params): void {
+  restartTogether(run, word, [node], onExit, params);
 }
 
 /** All start again when the last has ended. Each has a fault of its own, whose time counts from its exit. */
-export function restartTogether(run: DisruptionRun, word: string, nodes: readonly NodeId[], onExit?: () => void): void {
+export function restartTogether(
+  run: DisruptionRun,
+  word: string,
+  nodes: readonly NodeId[],
+  onExit?: () => void,
+  params?: Params,
+): void {
   const { load, stage } = run;
   const avoided = nodes.map((node) => load.avoid(node));
-  const ends = nodes.map((node) => run.begin(word, stopParams(run, word, [node], nodes)));
+  const ends = nodes.map((node) => run.begin(word, params ?? stopParams(run, word, [node], nodes)));
   const dependents = word === "recreate" ? dependentsOf(run, nodes) : [];
   // A dependent that has finished as a job has no process to stop, and stays up.
   const hasExited = (): boolean =>

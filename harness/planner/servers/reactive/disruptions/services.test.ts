@@ -88,6 +88,17 @@ describe("the list", () => {
     expect(serviceRuns({ services, fronts, items: itemsOf("partition") })).toEqual([["db:cut-off"], ["web:cut-off"]]);
   });
 
+  it("has the rows of a host failure last, also among the make-up seeds", () => {
+    const all = [...services, { name: "worker", nodes: ["worker"] }];
+    const runs = serviceRuns({ services: all, fronts, items: itemsOf("partition"), hostFailure: { listeners: nodes } });
+    expect(runs).toEqual([
+      ["db:cut-off", "db:host-loss", "db:interrupted-start"],
+      ["worker:cut-off", "worker:interrupted-start"],
+      ["web:cut-off", "web:interrupted-start"],
+    ]);
+    expect(makeUpSeedOf("web:cut-off", runs.flat())).toBe(1_000_003);
+  });
+
   it.each([5, 6, 50])("chains %i services into five runs, and can make up for each row", (count) => {
     const many = Array.from({ length: count }, (_, i) => ({ name: `s${i}`, nodes: [`s${i}`] }));
     const runs = serviceRuns({ services: many, fronts: [], items });

@@ -9,6 +9,8 @@ import { linksBetween } from "../outages.ts";
 import { isPod, stopWordOf } from "../stops.ts";
 import { type Action, inapplicable, isExcluded, type RowDefinition, type Untested } from "./actions.ts";
 import type { DisruptionRun } from "./disruption-run.ts";
+import { loseHost } from "./host-loss.ts";
+import { interruptStarts } from "./interrupted-start.ts";
 import { restart, restartByHand, restartDependents, restartInTurn, restartTogether } from "./restarts.ts";
 
 /** The table of a service takes at most so many runs. */
@@ -26,6 +28,8 @@ export interface Stack extends PlanFacts {
   readonly services: readonly Service[];
   /** Clients send their requests to these servers, directly or through a Service. */
   readonly fronts: readonly NodeId[];
+  /** It is given with `supports: [host-failure]`. The `listeners` have had an open port in the dry run. */
+  readonly hostFailure?: { readonly listeners: readonly NodeId[] } | undefined;
 }
 
 interface ServiceDisruption {
@@ -91,6 +95,17 @@ const serviceDisruptions: Readonly<Record<ServiceDisruptionName, ServiceDisrupti
     isListed: (service, stack) => "kill" in stack.items && !isFront(service, stack),
     predicate: (_service, { longestOutageUs = outageUs }) => `is down for ${formatUs(Math.min(outageUs, longestOutageUs))}`,
     play: keepDown,
+  },
+  "host-loss": {
+    // Nobody waits for the response of a worker.
+    isListed: (service, stack) => stack.hostFailure?.listeners.includes(service.nodes[0]!) === true && !isFront(service, stack),
+    predicate: () => "loses its host",
+    play: loseHost,
+  },
+  "interrupted-start": {
+    isListed: (_service, { hostFailure }) => hostFailure !== undefined,
+    predicate: () => "is killed during its start",
+    play: interruptStarts,
   },
 };
 

@@ -7,10 +7,13 @@ import type { DisruptionRun } from "./disruption-run.ts";
 /** Extends the rest while a service has yet to resume its regular traffic. Returns whether the requests still succeed. */
 export function awaitTraffic(run: DisruptionRun, row: RecoveredRow): boolean {
   const { stage, load } = run;
-  run.silenceWatch?.watch(row, () => {
-    // This sends one request, and pauses.
-    load.writeSlowly(stage.nowUs + 1);
-    return load.worksSince(0) || run.rest(1);
+  run.silenceWatch?.watch(row, {
+    proceed() {
+      // This sends one request, and pauses.
+      load.writeSlowly(stage.nowUs + 1);
+      return load.worksSince(0) || run.rest(1);
+    },
+    finish: () => run.awaitOpenRequests(),
   });
   return run.silenceWatch === undefined || load.worksSince(0);
 }

@@ -5,7 +5,7 @@ import type { Link, Service } from "../../../../worlds/servers/services.ts";
 import type { Stage } from "../../../../worlds/servers/stage.ts";
 
 /** It has the fields of a TCP segment or a datagram. `c` is negative from server to client. */
-interface Packet {
+export interface Packet {
   readonly kind: string;
   readonly c: number;
   readonly n?: number;
@@ -19,6 +19,8 @@ export interface Message {
   readonly isReply: boolean;
   /** Each number counts as one byte, so that counters and times do not change it. */
   readonly size: number;
+  /** It is true if it accepts a new connection. */
+  readonly opens: boolean;
 }
 
 export interface LinkLog extends Link {
@@ -65,7 +67,7 @@ export class MessageLog {
     const { kind, c, n = 0, ack, bytes = "" } = packet;
     const isReply = c < 0;
     const link = isReply ? { from: to, to: from } : { from, to };
-    const message = { atUs, isReply, size: bytes.replace(/\d+/g, "0").length };
+    const message = { atUs, isReply, size: bytes.replace(/\d+/g, "0").length, opens: kind === "accept" };
     if (ack !== undefined) this.acknowledge(link, this.streamOf(receiver, sender, -c), ack);
     if (kind === "accept" || (kind === "datagram" && bytes !== "")) this.add(link, message);
     if (kind !== "data" || bytes === "") return;

@@ -29,9 +29,9 @@ function longestGapIn(messages: readonly Message[], period: Period): number {
 }
 
 /** Returns the longest gap, or undefined unless the messages are regular. */
-export function regularGapIn(messages: readonly Message[], period: Period): number | undefined {
+export function regularGapIn(messages: readonly Message[], period: Period, limitUs = maxGapUs): number | undefined {
   const gapUs = longestGapIn(messages, period);
-  return gapUs < maxGapUs && lengthOf(period) > minGaps * gapUs ? gapUs : undefined;
+  return gapUs < limitUs && lengthOf(period) > minGaps * gapUs ? gapUs : undefined;
 }
 
 /** Returns whether only a longer period can show if they are regular. */

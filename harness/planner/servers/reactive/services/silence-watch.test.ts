@@ -10,10 +10,11 @@ function watch(poll: (stack: ModelStack) => unknown, disrupted = ["db"]) {
   for (const [i, service] of disrupted.entries()) {
     const recoveredUs = stack.nowUs;
     stack.wait(15_000_000);
-    silence.watch({ service, label: `row ${i + 1}`, recoveredUs }, () => {
+    const proceed = () => {
       stack.wait(500_000);
       return true;
-    });
+    };
+    silence.watch({ service, label: `row ${i + 1}`, recoveredUs }, { proceed, finish: () => true });
   }
   return { rows: stack.findings.silences!.map(({ after }) => after), tookMs: stack.nowMs };
 }
@@ -57,5 +58,63 @@ describe("a worker after a disruption", () => {
 
   it("may leave its work to another service", () => {
     expect(watch((stack) => stack.exchange("web", "db")).rows).toEqual([]);
+  });
+});
+
+/** Requests use the link too, and its worker polls every second without faults. */
+function watchShared(background: (stack: ModelStack) => unknown, rows = 1) {
+  const stack = new ModelStack();
+  const silence = new SilenceWatch(stack.stage, services, [{ from: "web", to: "db", gapUs: 1_000_000, isShared: true }]);
+  const proceed = () => {
+    stack.exchange("web", "db");
+    stack.wait(500_000);
+    return true;
+  };
+  background(stack);
+  for (let row = 1; row <= rows; row++) {
+    const recoveredUs = stack.nowUs;
+    for (let i = 0; i < 10; i++) proceed();
+    silence.watch({ service: "db", label: `row ${row}`, recoveredUs }, { proceed, finish: () => true });
+  }
+  return { rows: stack.findings.silences!.map(({ after }) => after), tookMs: stack.nowMs };
+}
+
+describe("a worker inside a web server", () => {
+  const pollsEvery =
+    (ms: number, fromMs = 0) =>
+    (stack: ModelStack) =>
+      stack.every(ms, () => stack.nowMs > fromMs && stack.exchange("web", "db"));
+
+  it("is not hidden by the queries of the requests, and is reported once", () => {
+    expect(watchShared(() => {}, 3).rows).toEqual(["row 1"]);
+  });
+
+  it("costs a few of its periods if it polls, also at a slower pace", () => {
+    expect(watchShared(pollsEvery(1_000))).toEqual({ rows: [], tookMs: 9_500 });
+    expect(watchShared(pollsEvery(10_000)).rows).toEqual([]);
+  });
+
+  it("has resumed if it opens a connection", () => {
+    const { rows } = watchShared((stack) => stack.after(50_000, () => stack.send("db", "web", { kind: "accept", c: -99 })));
+    expect(rows).toEqual([]);
+  });
+
+  it("is not hidden by a pool that closes its idle connections", () => {
+    const { rows } = watchShared((stack) => {
+      for (const ms of [15_000, 15_200, 15_400]) stack.after(ms, () => stack.exchange("web", "db", "QUIT"));
+    });
+    expect(rows).toEqual(["row 1"]);
+  });
+
+  it("may back off until a later row", () => {
+    expect(watchShared(pollsEvery(1_000, 130_000), 2).rows).toEqual([]);
+  });
+
+  it("may wait for its keep-alive", () => {
+    const { rows } = watchShared((stack) => {
+      Object.assign(stack, { timeoutsEndUs: () => 700_000_000 });
+      pollsEvery(1_000, 710_000)(stack);
+    });
+    expect(rows).toEqual([]);
   });
 });

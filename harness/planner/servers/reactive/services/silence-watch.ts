@@ -4,10 +4,13 @@ import { slowRecoveryUs } from "../../../../sim/servers/health.ts";
 import type { Link, RegularLink, Service, Silence } from "../../../../worlds/servers/services.ts";
 import type { Stage } from "../../../../worlds/servers/stage.ts";
 import { isSameLink, MessageLog } from "./messages.ts";
-import { minGaps, regularGapIn } from "./regularity.ts";
+import { maxGapUs, minGaps, regularGapIn, within } from "./regularity.ts";
 
 /** This outlasts the longest back-off of a kubelet, and a silence after it. */
 const maxWatchUs = 600_000_000;
+/** A request may cause traffic for this long after its response. */
+const aftermathUs = 1_000_000;
+const pollUs = 500_000;
 
 /** A longer gap is suspicious. The requests of a rest are up to a second apart. */
 const allowedGapOf = ({ gapUs }: RegularLink): number => 2 * gapUs + 1_000_000;
@@ -17,6 +20,14 @@ export interface RecoveredRow {
   readonly service: string | undefined;
   readonly label: string;
   readonly recoveredUs: number;
+}
+
+/** Each function returns false if requests fail. */
+export interface Clients {
+  /** Lets some time pass, with requests. */
+  proceed(): boolean;
+  /** Waits for the open requests. */
+  finish(): boolean;
 }
 
 /** It keeps `silences` of the stage's findings. */
@@ -35,21 +46,55 @@ export class SilenceWatch {
     this.log = new MessageLog(stage, services);
   }
 
-  /** Calls `proceed` while a link is suspect. That lets some time pass, and returns false if requests fail. */
-  watch({ service, label, recoveredUs }: RecoveredRow, proceed: () => boolean): void {
+  /** Lets time pass while a link is suspect. The requests stop for the links that they share, whose silence they would hide. */
+  watch(row: RecoveredRow, clients: Clients): void {
+    const known = this.reviewSilences(row.service);
+    const links = this.links.filter((link) => !known.some((silence) => isSameLink(silence, link)));
+    const own = links.filter(({ isShared }) => isShared !== true);
+    this.awaitTraffic(row, own, (link) => this.talks(link, row.recoveredUs), clients.proceed);
+    const shared = links.filter(({ isShared }) => isShared);
+    const doubtful = known.filter((silence) => silence.isShared && !this.cured.has(silence));
+    if (shared.length + doubtful.length > 0 && clients.finish()) this.watchWithoutRequests(row, shared, doubtful);
+  }
+
+  /** The `doubtful` silences of earlier rows get only a short look, which shows whether they have ended. */
+  private watchWithoutRequests(row: RecoveredRow, links: readonly RegularLink[], doubtful: readonly Silence[]): void {
     const { stage } = this;
-    const known = this.reviewSilences(service);
-    let suspects = this.links.filter((link) => !known.some((silence) => isSameLink(silence, link)));
+    stage.wait(aftermathUs);
+    const quietUs = stage.nowUs;
+    const talks = (link: RegularLink): boolean => this.talksAlone(link, quietUs);
+    const proceed = (): boolean => {
+      stage.wait(pollUs);
+      stage.findings.silences = stage.findings.silences!.filter((one) => !doubtful.includes(one) || !talks(one));
+      return true;
+    };
+    this.awaitTraffic(row, links, talks, proceed);
+    const isDue = (one: Silence): boolean => doubtful.includes(one) && stage.nowUs - quietUs <= minGaps * allowedGapOf(one);
+    while (stage.findings.silences!.some(isDue)) proceed();
+  }
+
+  /** Calls `proceed` until all links talk, and records those that do not in time. */
+  private awaitTraffic(
+    { label, recoveredUs }: RecoveredRow,
+    links: readonly RegularLink[],
+    talks: (link: RegularLink) => boolean,
+    proceed: () => boolean,
+  ): void {
+    const { stage } = this;
+    // A worker may learn only from keep-alive that a host has vanished.
+    const timeoutsEndUs = stage.timeoutsEndUs?.() ?? 0;
+    const lastUs = Math.max(recoveredUs, timeoutsEndUs) + maxWatchUs;
+    let suspects = links;
     let sinceUs = stage.nowUs;
     for (;;) {
-      suspects = suspects.filter((link) => !this.talks(link, recoveredUs) && !this.hasMoved(link));
+      suspects = suspects.filter((link) => !talks(link) && !this.hasMoved(link));
       if (suspects.length === 0) return;
-      if (suspects.some((link) => this.awaitsContainer(link))) sinceUs = stage.nowUs;
+      if (stage.nowUs < timeoutsEndUs || suspects.some((link) => this.awaitsContainer(link))) sinceUs = stage.nowUs;
       if (stage.nowUs - sinceUs >= slowRecoveryUs) break;
-      if (stage.nowUs - recoveredUs > maxWatchUs || !proceed()) return;
+      if (stage.nowUs > lastUs || !proceed()) return;
     }
     const found = suspects.map((link) => ({ ...link, after: label, sinceUs, forUs: stage.nowUs - sinceUs }));
-    stage.findings.silences = [...known, ...found];
+    stage.findings.silences = [...stage.findings.silences!, ...found];
   }
 
   /** Drops the silences that have ended by themselves, as after a long back-off, and returns the others. */
@@ -57,8 +102,20 @@ export class SilenceWatch {
     const { findings } = this.stage;
     const { silences = [] } = findings;
     for (const silence of silences) if (silence.from === disrupted) this.cured.add(silence);
-    findings.silences = silences.filter((one) => this.cured.has(one) || this.lastUsOf(one) < one.sinceUs);
+    findings.silences = silences.filter((one) => this.cured.has(one) || one.isShared || this.lastUsOf(one) < one.sinceUs);
     return findings.silences;
+  }
+
+  /**
+   * Returns whether the link has had a new connection or regular data since the requests stopped, at `quietUs`.
+   * A single message is not enough, since a pool may say goodbye on its idle connections.
+   */
+  private talksAlone(link: RegularLink, quietUs: number): boolean {
+    const { nowUs } = this.stage;
+    const limitUs = Math.max(maxGapUs, allowedGapOf(link));
+    const recent = { fromUs: Math.max(quietUs, nowUs - minGaps * limitUs), toUs: nowUs };
+    const messages = within(this.log.messagesOf(link), recent);
+    return messages.some(({ opens }) => opens) || regularGapIn(messages, recent, limitUs) !== undefined;
   }
 
   private lastUsOf(link: Link): number {

@@ -39,6 +39,21 @@ function formerAddressSentences({ activity, trace }: TracedRun): string[] {
   return sentences.slice(0, max.addresses);
 }
 
+/** A connection that is just being closed looks the same, so only those to a host that has lost power count. */
+function halfOpenSentences({ activity, trace }: TracedRun): string[] {
+  const lost = new Set(trace.flatMap((record) => (record.kind === "crash" && record.how === "power-cut" ? record.node : [])));
+  const connections = (activity?.halfOpenConnections ?? []).filter(({ peer }) => lost.has(peer));
+  const groups = [...groupBy(connections, ({ node, peer }) => `${node} ${peer}`).values()];
+  return groups.slice(0, max.addresses).map((same) => {
+    const { node, peer } = same[0]!;
+    const leftUs = Math.min(...same.map(({ leftUs = Number.POSITIVE_INFINITY }) => leftUs));
+    const kernel = Number.isFinite(leftUs)
+      ? `which TCP notices only in ${Math.ceil(leftUs / 60_000_000)} min`
+      : "without TCP keep-alive";
+    return `${node} still has ${count(same.length, "connection")} to the lost host of ${peer}, ${kernel}; check its read timeouts.`;
+  });
+}
+
 /** Returns the lines since `fromUs` of each pattern that is new since the first fault, the most telling first. */
 function rankNewLines(run: TracedRun, fromUs: number, healUs: number): Line[][] {
   const all = serverLines(run).filter(({ level }) => level !== "debug");
@@ -150,7 +165,7 @@ export function serviceCause(run: TracedRun, general: Cause): Cause {
   return {
     ...general,
     inspection: inspection && { ...inspection, stop },
-    headline: [asSentence(sentence), ...addresses, threads.sentence].filter(Boolean).join(" "),
+    headline: [asSentence(sentence), ...addresses, ...halfOpenSentences(run), threads.sentence].filter(Boolean).join(" "),
     steps: [...events, failureStep(run, failures[0]!)].sort((a, b) => a.atUs - b.atUs),
     sections: sections.filter(({ lines }) => lines.length > 0),
   };

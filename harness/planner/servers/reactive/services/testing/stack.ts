@@ -28,6 +28,10 @@ export class ModelStack {
     return this.nowUs / 1_000;
   }
 
+  isReady(): boolean {
+    return true;
+  }
+
   after(ms: number, act: () => void): void {
     this.events.push({ atUs: this.nowUs + ms * 1_000, act });
     this.events.sort((a, b) => a.atUs - b.atUs);
