@@ -56,6 +56,8 @@ export async function readHistory(file: string, reading: Reading, ms = 2 ** 31):
     throw new HistoryFileError(`${name}: expected a readable history, found ${found}`, "history-format");
   } finally {
     clearTimeout(timer);
+    // After an error the file is not read to its end, and would stay open.
+    if (file !== "-") source.destroy();
   }
 }
 

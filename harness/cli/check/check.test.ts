@@ -1,12 +1,13 @@
 /** Histories as Maelstrom and other recorders write them, and output that cannot be written. On the built dist/. */
 
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, openSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdtempSync, openSync, readdirSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { command, type } from "../../dev/testing/command.ts";
 import { writeFiles } from "../../hosts/nodejs/testing/project.ts";
+import { orElse } from "../../text/or-else.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-check-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -102,6 +103,13 @@ it.each([
     status: 2,
     err: expect.stringMatching(/^history:2: .*at most 500 deep/),
   });
+});
+
+it.runIf(process.platform === "linux")("a refused history is closed (only Linux lists the open files)", async () => {
+  expect(await statusOf(`${event(deep)}\n`, "register")).toBe(2);
+  const openFiles = (): string[] =>
+    readdirSync("/proc/self/fd").map((fd) => orElse(() => readlinkSync(`/proc/self/fd/${fd}`), ""));
+  await expect.poll(() => openFiles().filter((path) => path.includes(basename(folder)))).toEqual([]);
 });
 
 it("brackets in a string are no nesting", async () => {
