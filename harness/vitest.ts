@@ -18,6 +18,7 @@ import { BaselineGate } from "./cli/run/baseline.ts";
 import { setting } from "./cli/setting.ts";
 import { catalogueFor, findScenarioFiles, inOrder, LoadError, readAny } from "./project/load.ts";
 import { failureLines, noPaint, reportedFailures } from "./report/index.ts";
+import { argument } from "./report/words/names.ts";
 import { baselineLines, gateReason } from "./report/words/sentences.ts";
 import { writeRun } from "./report/write.ts";
 import type { Catalogue } from "./scenario/index.ts";
@@ -91,7 +92,7 @@ function gateOf({ baseline }: ScenarioTests): BaselineGate {
   if (baseline === undefined) return new BaselineGate({});
   const file = pathOf(baseline);
   if (existsSync(file)) return new BaselineGate({ baseline: file });
-  const command = `seedquake run --baseline ${file} --update-baseline`;
+  const command = `seedquake run --baseline ${argument(file)} --update-baseline`;
   throw new LoadError(`${file}: expected a baseline, found no such file; \`${command}\` creates it`, "baseline-file");
 }
 

@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { globSync } from "tinyglobby";
 import { catalogueFor, findScenarioFiles, LoadError, readScenario, textIfReadable } from "../project/load.ts";
 import { withoutSupportingFiles } from "../project/supporting-files.ts";
-import { argument } from "../report/words/names.ts";
+import { argument, shellQuote } from "../report/words/names.ts";
 import { type Catalogue, isCase, type Scenario } from "../scenario/index.ts";
 import { closest } from "../text/suggest.ts";
 import type { ScenarioHead } from "../worlds/scenario.ts";
@@ -176,7 +176,7 @@ function suggestMatches(word: string): string | undefined {
   const files = withoutSupportingFiles(candidates, textIfReadable).sort();
   if (files.length < 2) return files[0] && `did you mean ${argument(files[0])}?`;
   files.sort((a, b) => depthOf(a) - depthOf(b));
-  return `did you mean one of ${nameSome(files)}? \`seedquake run --grep ${word}\` runs them all`;
+  return `did you mean one of ${nameSome(files)}? \`seedquake run --grep ${shellQuote(word)}\` runs them all`;
 }
 
 function nameSome(files: readonly string[]): string {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
-import { argument } from "../../report/words/names.ts";
+import { argument, posixQuote } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
 import { orElse } from "../../text/or-else.ts";
 import type { Add } from "../command.ts";
@@ -126,7 +126,7 @@ async function setUpBy({ app, command, trial, package: from, time }: Flags, fold
   const written = await initCommand(command, folder, trial, complain, limits.deadlineMs);
   const next = written.isRunnable
     ? `next: npx seedquake run ${argument(join(folder, written.scenario))}`
-    : `next, after what is still needed: npx seedquake init ${folder === "." ? "" : `${argument(folder)} `}--command ${argument(command)}${written.needsTime === true ? " --time 10m" : ""}`;
+    : `next, after what is still needed: npx seedquake init ${folder === "." ? "" : `${argument(folder)} `}--command ${posixQuote(command)}${written.needsTime === true ? " --time 10m" : ""}`;
   return {
     lines: [...written.files.map((file) => `wrote ${join(folder, file)}`), ...written.lines],
     next: [next],
@@ -180,7 +180,7 @@ async function setUpNamed(entries: readonly string[], folder: string, limits: Ti
     next: [
       ...(missing.length === 0 ? [] : [`first: npm install --save-dev --save-exact ${missing.join(" ")}`]),
       isRunnable
-        ? `next: npx seedquake run ${scenario}${isLive === true ? " --live" : ""}`
+        ? `next: npx seedquake run ${argument(scenario)}${isLive === true ? " --live" : ""}`
         : written.needsTime === true
           ? `next: npx seedquake init --app ${argument(entry)} --time 10m`
           : `next, after what is still needed: npx seedquake init --app ${argument(entry)}`,

@@ -1,7 +1,7 @@
 /** Formats the summary of `init`: what it found, what works, and what is still needed. */
 
 import { stripVTControlCharacters } from "node:util";
-import { argument } from "../../report/words/names.ts";
+import { posixQuote } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
 import { wrapped } from "../../report/words/wrap.ts";
 import type { TracedRun } from "../../run/run.ts";
@@ -195,7 +195,7 @@ export function advice({ project, name, base, survey }: Server, start: Start): (
     hasFailed &&
       config.live === undefined &&
       !/npm install|prisma generate/.test(outcome) &&
-      `if the server starts outside the simulation and cannot be made to start inside, test it on real processes: npx seedquake init --command ${argument(startCommand(base, config))}`,
+      `if the server starts outside the simulation and cannot be made to start inside, test it on real processes: npx seedquake init --command ${posixQuote(startCommand(base, config))}`,
   ];
 }
 

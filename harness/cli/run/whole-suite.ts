@@ -2,6 +2,7 @@
 
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { argument } from "../../report/words/names.ts";
 import { packageFolder } from "../package.ts";
 
 /** Returns no lines for any other folder. */
@@ -11,6 +12,6 @@ export function describeWholeSuite(paths: readonly string[]): string[] {
   if (folder === undefined) return [];
   return [
     "This is seedquake's whole suite. It takes 40 minutes or more on two cores; Ctrl-C keeps the results so far.",
-    `To run a part, name a file, a folder or a glob: npx seedquake run '${folder}/raft-*.yaml'`,
+    `To run a part, name a file, a folder or a glob: npx seedquake run ${argument(`${folder}/raft-*.yaml`)}`,
   ];
 }

@@ -15,6 +15,7 @@ import {
 } from "../../project/load.ts";
 import { titlesOfUserProtocols } from "../../project/user-imports.ts";
 import type { Mutant, Protocol } from "../../protocol.ts";
+import { argument } from "../../report/words/names.ts";
 import { type Catalogue, fullName, protocolOf, readSuite, type Scenario } from "../../scenario/index.ts";
 import { closest } from "../../text/suggest.ts";
 import { registry } from "../command.ts";
@@ -161,7 +162,7 @@ function neededBy({ name }: Mutant, path: string, file: string, { scenarios }: A
 }
 
 function noMutants(what: string, protocol: string, scenario: string): string {
-  return `${what}: expected a protocol with \`mutants\`, found none in ${protocol}; write some, or use \`seedquake mutate ${scenario}\`, which plants bugs in any protocol`;
+  return `${what}: expected a protocol with \`mutants\`, found none in ${protocol}; write some, or use \`seedquake mutate ${argument(scenario)}\`, which plants bugs in any protocol`;
 }
 
 /** A unique name for the mutants of each protocol: its own name, else its path, else the name of the scenario. */

@@ -15,6 +15,7 @@ import {
   triedLines,
   valueText,
 } from "../../report/studies/threshold.ts";
+import { argument } from "../../report/words/names.ts";
 import { writePage, writeReports } from "../../report/write.ts";
 import {
   type Amount,
@@ -119,7 +120,9 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
     writeReports(reports, { campaigns: [again], baseSeed: flags.seed, interrupted: false }, how);
     const [failure] = again.failures;
     const replay =
-      failure === undefined ? `npx seedquake run ${written}` : replayOf(reportedFailures([again]).get(failure)!, how.out);
+      failure === undefined
+        ? `npx seedquake run ${argument(written)}`
+        : replayOf(reportedFailures([again]).get(failure)!, how.out);
     return finish({ ...report, replay });
   });
 

@@ -48,8 +48,14 @@ describe("the replay command", () => {
       '"C:\\my files\\a.yaml"',
       '"a&b"',
     ]);
-    for (const word of ["a $b", "a`b", 'a"b', "a!b", "a %b%", "a\nb", "a\\", "\\\\a", "a\u201db"])
+    for (const word of ["$b", "a$(b)", "a`b", 'a"b', "a!b", "a\nb", "a\\", "\\\\a", "a\u201db"])
       expect(shellQuote(word)).toBe(`'${word}'`);
+  });
+
+  // dev/testing/platforms/shells.slow.test.ts gives such words to the shells themselves.
+  it("hides a variable from every shell", () => {
+    expect(["a $b", "a%PATH%", "50%", "a,b", "@a"].map(shellQuote)).toEqual(['a" $"b', 'a"%"PATH"%"', '"50%"', '"a,b"', '"@a"']);
+    expect(replayCommand("$id.yaml")).toBe('npx seedquake replay ./"$"id.yaml');
   });
 
   it("names the counterexample of a failure, and the scenario with its seed as it was found", () => {

@@ -19,22 +19,34 @@ export function folderName(scenario: NameParts, seed: number | string): string {
   return `${safe.slice(-longest) || "scenario"}-${seed}`;
 }
 
-const isPlain = (word: string): boolean => /^[\w./:@%+=,-]+$/.test(word);
-
 /** Quotes a word for sh if it contains shell metacharacters. */
-export const posixQuote = (word: string): string => (isPlain(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
+export const posixQuote = (word: string): string => (/^[\w./:@%+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
 
+/** What every shell takes as it is. PowerShell interprets a comma and a leading @, and zsh a leading equals sign. */
+const plainWord = /^(?![@=])[\w./:@+=-]+$/;
 /** What sh, cmd or PowerShell interprets even between double quotes. PowerShell also ends a string at a typographic quote. */
-const activeInQuotes = /["$`!%\p{Cc}\u201c-\u201e]|\\(?:\\|$)/u;
+const activeInQuotes = /["`!\p{Cc}\u201c-\u201e]|\\(?:\\|$)/u;
+const variable = /\$|%\w+%/;
 
-/** Quotes a word so that sh, cmd and PowerShell read it alike, since a command from CI may be pasted anywhere. If none does, it is for sh. */
-export function shellQuote(word: string): string {
-  return isPlain(word) || activeInQuotes.test(word) ? posixQuote(word) : `"${word}"`;
+/**
+ * A closing quote after $ or % keeps each shell from seeing a variable: a"$"b. Undefined where that does not work: PowerShell ends a word
+ * that begins with a quote at the closing one, and a backslash would escape a quote.
+ */
+function quoteInParts(word: string): string | undefined {
+  const works = /^[\w./]/.test(word) && !/\\|\$[^\w./ -]/.test(word);
+  return works ? word.replace(/[^\w./-]+/g, '"$&"') : undefined;
 }
 
-/** A path as the argument of a command: never read as an option. */
+/** Quotes a word so that sh, cmd and PowerShell read it alike, since a command from CI may be pasted anywhere. If no spelling does, it is for sh. */
+export function shellQuote(word: string): string {
+  if (plainWord.test(word)) return word;
+  if (activeInQuotes.test(word)) return posixQuote(word);
+  return variable.test(word) ? (quoteInParts(word) ?? posixQuote(word)) : `"${word}"`;
+}
+
+/** A path as the argument of a command: never read as an option or a variable. */
 export function argument(path: string): string {
-  return shellQuote(path.startsWith("-") ? `./${path}` : path);
+  return shellQuote(/^[-$%]/.test(path) ? `./${path}` : path);
 }
 
 /** The command that repeats a run. An explicit scenario needs no seed, because it contains one. `own` is the case. */
