@@ -3,10 +3,13 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
 import { afterAll, expect, it } from "vitest";
-import { type } from "../dev/testing/command.ts";
+import { environment, processOf, type } from "../dev/testing/command.ts";
+import { writeFiles } from "../hosts/nodejs/testing/project.ts";
 import { platformHint, thisPlatform } from "./platform.ts";
 import { sourceLines } from "./source-lines.ts";
+import { measuredOn } from "./studies/measured.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-platform-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -42,4 +45,39 @@ check: [linearizable]
 it("shows the lines of a file with CRLF without their ends", () => {
   writeFileSync(join(folder, "crlf.ts"), "a\r\nb\r\n");
   expect(sourceLines(`${join(folder, "crlf.ts")}:1`)?.lines).toEqual(["a", "b", ""]);
+});
+
+it("keeps the computer out of a workload, an invariant and a handler", () => {
+  writeFiles(folder, {
+    "local.yaml": "protocol: ./local.js\nworkload: { ./local.js: { operations: 3, within: 1s } }\n",
+    "local.js": `import { styleText } from "node:util";
+      import { simpleWorkload } from "seedquake";
+      const hour = () => new Date(0).getHours();
+      export const workload = simpleWorkload({ name: "ask", doc: "Asks.", operations: { ask: () => ({ f: "ask", value: hour() }) } });
+      const monitor = (_cluster, fail) => ({ facts: { asked: () => void (hour() === 0 || fail("It is not midnight.")) } });
+      export const protocol = {
+        name: "local", description: "Responds.", paper: "none", transport: "datagram", workloads: ["ask"], mutants: [],
+        roles: [{ name: "server", default: 1, min: 1 }], client: { target: "any", tryMs: 300, timeoutMs: 1000, retry: false },
+        tolerates: () => ({ wiped: 0 }), invariants: [{ name: "midnight", states: "It is midnight.", monitor }],
+        create: (ctx) => ({ onMessage() {}, onRequest(request) { ctx.fact("asked", {}); ctx.reply(request, styleText("red", "a")); } }),
+      };`,
+  });
+  const printedWith = (env: object): string[] =>
+    [["replay"], ["show", "--explicit"]].map((command) =>
+      stripVTControlCharacters(processOf(folder, [...command, "local.yaml", "--seed", "1"], "", { ...environment, ...env }).out),
+    );
+  const usual = printedWith({ TZ: "UTC" });
+  expect(usual).toEqual([expect.stringMatching(/nothing was violated.*digest/), expect.stringContaining("ask")]);
+  expect(printedWith({ TZ: "Asia/Kolkata", NO_COLOR: undefined, FORCE_COLOR: "1" })).toEqual(usual);
+});
+
+it("takes a scenario with CRLF as formatted and as measured, and keeps those line ends", async () => {
+  const file = join(folder, "ends.yaml");
+  writeFileSync(file, "protocol:   raft\r\nworkload: { key-value: { operations: 9, within: 2s } }\r\n");
+  await type(folder, "fmt", file);
+  const [text, measured] = [readFileSync(file, "utf8"), await measuredOn([file])];
+  expect(text).toMatch(/^protocol: raft\r\n(?:.*\r\n)+$/);
+  expect((await type(folder, "fmt", file, "--check")).status).toBe(0);
+  writeFileSync(file, text.replaceAll("\r", ""));
+  expect(await measuredOn([file])).toEqual(measured);
 });

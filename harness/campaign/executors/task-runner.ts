@@ -26,6 +26,7 @@ import { historyOf, type RunWatcher, runOnce, runTraced, watchingRuns } from "..
 import { abandonable, stoppable } from "../../run/stoppable.ts";
 import { type Searched, searchUntil } from "../../run/timed-search.ts";
 import type { Catalogue } from "../../scenario/index.ts";
+import { fixLocale } from "../../sim/contract/locale.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import type { Reason } from "../../text/run-reasons.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
@@ -229,6 +230,8 @@ export class TaskRunner {
     const found = (run: Run): void => outside.found?.(withoutSecrets(run, secrets));
     const measured: TaskObserver["measured"] = (run) => outside.measured?.(withoutSecrets(run, secrets));
     const suspects = (suspicion: Suspicion): void => outside.suspects?.(withoutSecrets(suspicion, secrets));
+    // The user's workloads and checks also run before and after the simulation.
+    const releaseLocale = fixLocale();
     try {
       const watcher = { ...outside.watcher, ...this.firstRuns.watcher, shared: "shared" in task ? task.shared : undefined };
       const result = watchingRuns(watcher, () => this.resultOf(task, { ...outside, found, measured, suspects }));
@@ -242,6 +245,8 @@ export class TaskRunner {
       if (error instanceof Error && !secrets.isEmpty)
         for (const key of ["message", "stack"]) Reflect.set(error, key, secrets.mask(String(Reflect.get(error, key))));
       throw error;
+    } finally {
+      releaseLocale();
     }
   }
 

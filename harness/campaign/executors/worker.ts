@@ -87,6 +87,8 @@ function keepWarning(text: string): void {
 async function load({ registry, own, reportsWarnings, shared }: WorkerSetting): Promise<ThisThread> {
   for (const [key, value] of shared) threadData.set(key, value);
   if (reportsWarnings === true) printing.onWarning = keepWarning;
+  // Node.js would colour the message of a failed assertion, which enters digests and signatures. A worker has its own copy of the variables.
+  delete process.env["FORCE_COLOR"];
   // The host of apps keeps the real clock and timers, so it comes before the traps.
   if (own !== undefined) await import("../../hosts/apps/host.ts");
   // Before any protocol is loaded: a protocol that saves Math.random or Date.now for later then saves the trap.

@@ -3,6 +3,7 @@
 import { readText, writeText } from "../../project/load.ts";
 import { argument } from "../../report/words/names.ts";
 import { formatScenario } from "../../scenario/index.ts";
+import { withLf } from "../../text/line-ends.ts";
 import type { Add } from "../command.ts";
 import { openScenarios } from "../open-scenario.ts";
 import { exit, out } from "../terminal.ts";
@@ -20,7 +21,8 @@ export const add: Add = (cli, end) => {
 function fmt(paths: string[], flags: { check?: boolean }): number {
   const changed = openScenarios(paths).files.filter((file) => {
     const text = readText(file);
-    const tidy = formatScenario(text, file);
+    // A file keeps the line ends that git has given it.
+    const tidy = formatScenario(withLf(text), file).replaceAll("\n", text.includes("\r\n") ? "\r\n" : "\n");
     if (tidy !== text && flags.check !== true) writeText(file, tidy);
     return tidy !== text;
   });

@@ -8,6 +8,7 @@ import { inputsOf, isFile } from "../../project/inputs.ts";
 import { readReport } from "../../project/load.ts";
 import type { Detection, MeasuredOn, Scored } from "../../report/reporters/confidence.ts";
 import { writePage } from "../../report/write.ts";
+import { withLf } from "../../text/line-ends.ts";
 import { ourPackage } from "../package.ts";
 
 const name = "mutants.json";
@@ -36,7 +37,7 @@ export async function measuredOn(files: readonly string[]): Promise<MeasuredOn> 
   const paths = new Set(code.flatMap(({ path }) => (isFile(path) ? path : codeIn(path))));
   // In the package the built-in protocols are in the bundle, and the version stands for their code.
   const hash = createHash("sha256").update(ourPackage.version);
-  for (const path of [...paths].sort()) hash.update(readFileSync(path)).update("\0");
+  for (const path of [...paths].sort()) hash.update(withLf(readFileSync(path, "latin1")), "latin1").update("\0");
   return { files: own, code: hash.digest("hex") };
 }
 

@@ -119,10 +119,8 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
     const how = setting(catalogue, reports, [again]);
     writeReports(reports, { campaigns: [again], baseSeed: flags.seed, interrupted: false }, how);
     const [failure] = again.failures;
-    const replay =
-      failure === undefined
-        ? `npx seedquake run ${argument(written)}`
-        : replayOf(reportedFailures([again]).get(failure)!, how.out);
+    const reported = failure && reportedFailures([again]).get(failure);
+    const replay = reported === undefined ? `npx seedquake run ${argument(written)}` : replayOf(reported, how.out);
     return finish({ ...report, replay });
   });
 

@@ -1,8 +1,9 @@
+import dns from "node:dns";
 import fs from "node:fs";
 import os from "node:os";
 import { getSystemErrorMap } from "node:util";
 import { expect, it } from "vitest";
-import { dlopen, errno, fileConstants, signals, systemErrorName, systemErrors } from "./linux-numbers.ts";
+import { dlopen, errno, fileConstants, lookupHints, signals, systemErrorName, systemErrors } from "./linux-numbers.ts";
 
 const isReference = process.platform === "linux" && process.arch === "x64";
 
@@ -13,6 +14,7 @@ it.runIf(isReference)("has the numbers of Node.js itself (only on Linux with x86
     dlopen: os.constants.dlopen,
   });
   expect(fs.constants).toMatchObject(fileConstants);
+  expect(dns).toMatchObject(lookupHints);
   expect(systemErrors).toEqual(getSystemErrorMap());
 });
 

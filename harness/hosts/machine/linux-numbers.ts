@@ -33,6 +33,9 @@ export const signals =
 /** As `os.constants.dlopen`. */
 export const dlopen = table("RTLD_LAZY=1 RTLD_NOW=2 RTLD_GLOBAL=256 RTLD_LOCAL=0 RTLD_DEEPBIND=8");
 
+/** The flags of `dns.lookup`. */
+export const lookupHints = table("V4MAPPED=8 ALL=16 ADDRCONFIG=32");
+
 /** As `fs.constants`. */
 export const fileConstants =
   table(`UV_FS_SYMLINK_DIR=1 UV_FS_SYMLINK_JUNCTION=2 O_RDONLY=0 O_WRONLY=1 O_RDWR=2 UV_DIRENT_UNKNOWN=0 UV_DIRENT_FILE=1

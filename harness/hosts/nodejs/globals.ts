@@ -6,7 +6,7 @@
 import crypto from "node:crypto";
 import process from "node:process";
 import zlib from "node:zlib";
-import { localMethods } from "../../sim/contract/locale.ts";
+import { fixLocale } from "../../sim/contract/locale.ts";
 import { type AppProcess, currentProcess } from "./app-process.ts";
 import { closeParsers } from "./builtins/parsers.ts";
 import { compileHere, webAssembly } from "./builtins/webassembly.ts";
@@ -49,12 +49,14 @@ let restore: () => void = () => {};
  * leaked state. `hasUserCode`: whether any JavaScript of the user runs.
  */
 export function leadGlobals({ warns = true, hasUserCode = true } = {}): () => void {
+  const releaseLocale = fixLocale();
   if (depth++ === 0) restore = installRedirects(warns, hasUserCode);
   let isReleased = false;
   return () => {
     if (isReleased) return;
     isReleased = true;
     if (--depth === 0) restore();
+    releaseLocale();
   };
 }
 
@@ -110,7 +112,6 @@ function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
 
   for (const [name, call] of Object.entries(compileHere(() => currentProcess() !== undefined))) put(webAssembly, name, call);
 
-  for (const [holder, name, method] of localMethods) put(holder, name, method);
   const RealDate = globalThis.Date;
   const now = (): number => ((currentProcess()?.globals["Date"] as DateConstructor | undefined) ?? RealDate).now();
   put(

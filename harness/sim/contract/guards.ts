@@ -1,11 +1,11 @@
 /**
  * Guards against sources of nondeterminism such as Math.random and Date. Inside a handler they throw an error that names the replacement.
- * While a user's modules are imported they return the same values in every process. Both get a fixed time zone and locale.
+ * While a user's modules are imported they return the same values in every process. The time zone and the locale are fixed throughout.
  */
 
 import { engineTraps } from "./engine-jobs.ts";
 import { createReplacements, type GlobalReplacements } from "./importing.ts";
-import { localFormatters, localMethods, parseInUtc, timeInUtc } from "./locale.ts";
+import { fixLocale } from "./locale.ts";
 
 /** Thrown when protocol code uses a source of nondeterminism. */
 export class AmbientError extends Error {
@@ -46,6 +46,15 @@ const instead: Readonly<Record<string, string>> = {
 };
 const compare = "< and >, or say which locale is meant";
 
+/** Methods that depend on the machine's language when no locale is given. */
+const byLocale: readonly (readonly [string, readonly string[]])[] = [
+  ["String", ["localeCompare", "toLocaleLowerCase", "toLocaleUpperCase"]],
+  ["Number", ["toLocaleString"]],
+  ["BigInt", ["toLocaleString"]],
+  ["Array", ["toLocaleString"]],
+  ["Date", ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"]],
+];
+
 function refuse(name: string, use = instead[name]!): never {
   throw new AmbientError(name, use);
 }
@@ -61,28 +70,16 @@ interface Trap {
 }
 
 const isInside = (): boolean => inside;
-const isUserCode = (): boolean => inside || fixed !== undefined;
-
-type Call = (this: unknown, ...args: unknown[]) => unknown;
 
 /** A handler must name the locale of a method that takes one. */
-function trapOfMethod(holder: object, key: string, local: Call): Call {
-  const real = Reflect.get(holder, key) as Call;
-  const name = `${holder.constructor.name}.${key} without a locale`;
+function trapOfMethod(real: unknown, type: string, method: string): unknown {
   // The first argument of localeCompare is the other text; that of the other methods is the locale.
-  const at = key === "localeCompare" ? 1 : key.startsWith("toLocale") ? 0 : undefined;
-  return function (...args) {
-    if (inside && at !== undefined && args[at] === undefined) refuse(name, compare);
-    return (isUserCode() ? local : real).apply(this, args);
+  const at = method === "localeCompare" ? 1 : 0;
+  return function (this: unknown, ...args: unknown[]): unknown {
+    if (isInside() && args[at] === undefined) refuse(`${type}.${method} without a locale`, compare);
+    return Reflect.apply(real as () => unknown, this, args);
   };
 }
-
-const localeTraps = [
-  ...[...localMethods, [Array.prototype, "toLocaleString", Array.prototype.toLocaleString] as const].map(
-    ([holder, key, local]) => [holder, key, trapOfMethod(holder, key, local as Call)],
-  ),
-  ...Object.entries(localFormatters(() => Date.now(), isUserCode)).map(([key, type]) => [Intl, key, type]),
-] as [holder: Holder, key: string, trap: unknown][];
 
 const jobTraps = engineTraps(isInside);
 
@@ -115,17 +112,16 @@ function traps(): Trap[] {
   };
   const RealDate = world["Date"] as DateConstructor;
   const now = wrapWithTrap(RealDate.now, "Date", "now");
-  const parse = (text: string): number => (isUserCode() ? parseInUtc(text) : RealDate.parse(text));
   const TrapDate = new Proxy(RealDate, {
     apply: (target, self, args) => (isInside() ? refuse("Date") : Reflect.apply(target as unknown as () => string, self, args)),
     construct: (target, args, self) => {
       // A date made of one given number is plain arithmetic. Without arguments it reads the clock, with several the time zone.
       if (isInside() && args.length !== 1) refuse(args.length === 0 ? "Date" : "new Date(year, month, ...)");
       if (args.length === 0 && fixed !== undefined) return Reflect.construct(target, [fixed["now"]!()], self) as object;
-      return Reflect.construct(target, isUserCode() ? [timeInUtc(args)] : args, self) as object;
+      return Reflect.construct(target, args, self) as object;
     },
     // The guarded function: code that stores `Date.now` before the run must not keep the real one.
-    get: (target, key, self) => (key === "now" ? now : key === "parse" ? parse : (Reflect.get(target, key, self) as unknown)),
+    get: (target, key, self) => (key === "now" ? now : (Reflect.get(target, key, self) as unknown)),
   });
   put(world, "Date", TrapDate);
   add(Math, "random", "Math.random");
@@ -135,7 +131,11 @@ function traps(): Trap[] {
   add(world["crypto"], "getRandomValues", "crypto.getRandomValues");
   add(world["process"], "nextTick", "process.nextTick");
   add(world["process"], "hrtime", "process.hrtime");
-  for (const [holder, key, trap] of [...localeTraps, ...jobTraps]) put(holder, key, trap);
+  for (const [holder, key, trap] of jobTraps) put(holder, key, trap);
+  for (const [type, methods] of byLocale) {
+    const { prototype } = world[type] as { readonly prototype: Holder };
+    for (const method of methods) put(prototype, method, trapOfMethod(prototype[method], type, method));
+  }
   return found;
 }
 
@@ -155,6 +155,7 @@ export function leaveHandler(): void {
 
 /** Sets the guards for one run, and returns a function that removes them. Outside of handlers the guarded functions work as usual. */
 export function setGuards(): () => void {
+  const releaseLocale = fixLocale();
   if (depth++ === 0) {
     set = traps();
     for (const { holder, key, trap, before } of set) {
@@ -171,11 +172,11 @@ export function setGuards(): () => void {
     if (released) return;
     released = true;
     inside = false;
-    if (--depth > 0) return;
-    for (const { holder, key, before } of set) {
+    for (const { holder, key, before } of --depth > 0 ? [] : set) {
       if (before === undefined) Reflect.deleteProperty(holder, key);
       else Object.defineProperty(holder, key, before);
     }
+    releaseLocale();
   };
 }
 

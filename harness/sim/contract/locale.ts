@@ -7,19 +7,31 @@ type Call = (this: unknown, ...args: unknown[]) => unknown;
 type Constructor = new (...args: unknown[]) => object;
 
 /** A property, and what replaces it during a run. */
-export type Replacement = readonly [holder: object, name: string, value: unknown];
+type Replacement = readonly [holder: object, name: string, value: unknown];
+
+const isoDate = /^(?:\d{4}|[+-]\d{6})(?:-(?:0[1-9]|1[0-2])(?:-\d\d)?)?$/;
+/** The name of a zone after a number, or an offset after a time. */
+const zone = /\d.*(?<![a-z])(?:Z|GMT|UTC?|[ECMP][SD]T)(?![a-z])|:.*(?:\+|\s-)\d|:[\d.]+(?:\s*[ap]m)?-\d/is;
 
 /** As `Date.parse` in UTC. Text without a time zone is local time, unless it is an ISO date alone. */
 export function parseInUtc(given: unknown): number {
-  const text = String(given).trim();
-  if (/^[+-]?\d{4,6}(?:-\d\d){0,2}$|\dZ|\b(?:Z|GMT|UTC?|[ECMP][SD]T)\b|:[\d.]+\s*[+-]\d/i.test(text)) return RealDate.parse(text);
-  return RealDate.parse(/\dT\d/i.test(text) ? `${text}Z` : `${text} UTC`);
+  const text = String(given);
+  const real = RealDate.parse(text);
+  // V8 ignores what stands in parentheses.
+  const bare = text.replace(/\([^)]*\)?/g, " ");
+  if (Number.isNaN(real) || isoDate.test(text) || zone.test(bare)) return real;
+  return RealDate.parse(/\dT\d/i.test(bare) ? `${bare}Z` : `${bare} UTC`);
 }
 
 /** The single argument that gives the date which `new Date(...args)` is in UTC. */
 export function timeInUtc(args: readonly unknown[]): unknown {
   if (args.length > 1) return RealDate.UTC(...(args as [number]));
-  return typeof args[0] === "string" ? parseInUtc(args[0]) : args[0];
+  const [given] = args;
+  if (typeof given === "string") return parseInUtc(given);
+  if (typeof given !== "object" || given instanceof RealDate) return given;
+  // The sum converts an object as the constructor does: to a number, or to a text, which then ends in "0".
+  const sum: unknown = (given as unknown as number) + 0;
+  return typeof sum === "string" ? parseInUtc(sum.slice(0, -1)) : sum;
 }
 
 const { DateTimeFormat, getCanonicalLocales } = Intl;
@@ -47,7 +59,13 @@ function timeText(date: Date): string {
 function dateMethods(): Replacement[] {
   const { prototype } = RealDate;
   const methods: Record<string, (this: Date, ...args: unknown[]) => unknown> = {
-    getTimezoneOffset: () => 0,
+    getTimezoneOffset() {
+      return Number.isNaN(this.getTime()) ? Number.NaN : 0;
+    },
+    setYear(given) {
+      const year = Math.trunc(Number(given));
+      return this.setUTCFullYear(year >= 0 && year <= 99 ? 1900 + year : year);
+    },
     getYear() {
       return this.getUTCFullYear() - 1900;
     },
@@ -83,7 +101,7 @@ function inLocale(holder: object, name: string, at = 0): Replacement {
 }
 
 /** The methods that read the real time zone or locale. That of arrays calls these. */
-export const localMethods: readonly Replacement[] = [
+const localMethods: readonly Replacement[] = [
   ...dateMethods(),
   inLocale(Number.prototype, "toLocaleString"),
   inLocale(BigInt.prototype, "toLocaleString"),
@@ -106,16 +124,48 @@ function withClock(formatter: object, now: () => number): object {
   return formatter;
 }
 
-/** The classes of Intl, by name. `now` returns the time in ms. They behave as usual unless `applies`. */
-export function localFormatters(now: () => number, applies = (): boolean => true): Record<string, unknown> {
+/** The classes of Intl, by name. `now` returns the time in ms. */
+export function localFormatters(now: () => number): Record<string, unknown> {
   const entries = formatters.map(([name, type]) => {
-    const construct = (_type: unknown, args: unknown[], subclass: object = type): object => {
-      const make = (...given: unknown[]): object => Reflect.construct(type, given, subclass as Constructor);
-      if (!applies()) return make(...args);
-      const [locales, options] = [withFallback(args[0]), args[1]];
-      return name === "DateTimeFormat" ? withClock(make(locales, inUtc(options)), now) : make(locales, options);
+    const construct = (_type: unknown, [locales, options]: unknown[], subclass: object = type): object => {
+      const make = (settings: unknown): object =>
+        Reflect.construct(type, [withFallback(locales), settings], subclass as Constructor);
+      return name === "DateTimeFormat" ? withClock(make(inUtc(options)), now) : make(options);
     };
     return [name, new Proxy(type, { construct, apply: (_type, _self, args) => construct(type, args) })];
   });
   return Object.fromEntries(entries);
+}
+
+const localClasses = Object.entries(localFormatters(() => Date.now())).map(([name, type]): Replacement => [Intl, name, type]);
+
+/** Code reaches the class by its name, and through any date. */
+function localDate(): Replacement[] {
+  const type = new Proxy(Date, {
+    construct: (real, args, subclass) => Reflect.construct(real, args.length === 0 ? [] : [timeInUtc(args)], subclass) as object,
+    get: (real, key) => (key === "parse" ? parseInUtc : (Reflect.get(real, key) as unknown)),
+  });
+  return [
+    [globalThis, "Date", type],
+    [RealDate.prototype, "constructor", type],
+  ];
+}
+
+function replaceAll(replacements: readonly Replacement[]): () => void {
+  const before = replacements.map(([holder, name]) => Object.getOwnPropertyDescriptor(holder, name)!);
+  for (const [holder, name, value] of replacements) Object.defineProperty(holder, name, { value });
+  return () => {
+    for (const [i, [holder, name]] of replacements.entries()) Object.defineProperty(holder, name, before[i]!);
+  };
+}
+
+let holders = 0;
+let restore = (): void => {};
+
+/** Gives all code of this thread UTC and en-US, until the returned function is called, once. Calls may be nested. */
+export function fixLocale(): () => void {
+  if (holders++ === 0) restore = replaceAll([...localMethods, ...localClasses, ...localDate()]);
+  return () => {
+    if (--holders === 0) restore();
+  };
 }

@@ -18,19 +18,23 @@ const folder = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-platforms-")))
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const seesLinux = `import constants from "node:constants";
+import dns from "node:dns";
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { getSystemErrorName } from "node:util";
+import zlib from "node:zlib";
 const file = path.join("/data", "a b");
 fs.closeSync(fs.openSync(pathToFileURL(file), fs.constants.O_CREAT | fs.constants.O_WRONLY));
 const { errno } = await fs.promises.readFile(path.resolve("absent")).catch((error) => error);
 const { sum } = await import(new URL("./sum.cjs", import.meta.url).href);
 console.log("paths", fs.readdirSync("/data").join(), path.resolve("x"), path.delimiter, fileURLToPath(import.meta.url));
 console.log("URLs", pathToFileURL("/").href, pathToFileURL("/data/").href, pathToFileURL("a\\\\b").href);
-console.log("numbers", errno, getSystemErrorName(-111), os.constants.errno.ECONNRESET, constants.O_DIRECTORY, constants.SIGUSR1);
+console.log("numbers", errno, getSystemErrorName(-111), os.constants.errno.ECONNRESET, constants.O_DIRECTORY, constants.SIGUSR1, dns.ALL);
 console.log("ends", JSON.stringify([os.EOL, os.devNull, String(sum)]));
+const streamed = Buffer.concat(await zlib.createGzip().end("a").toArray());
+console.log("gzip", zlib.gzipSync("a")[9], streamed[9], zlib.gunzipSync(streamed).toString());
 setInterval(() => {}, 1000);
 `;
 
@@ -125,7 +129,8 @@ describe.each([
     for (const line of [
       "paths a b /app/x : /app/scenarios/linux.mjs",
       "URLs file:/// file:///data/ file:///app/a%5Cb",
-      "numbers -2 ECONNREFUSED 104 65536 10",
+      "numbers -2 ECONNREFUSED 104 65536 10 16",
+      "gzip 3 3 a",
       String.raw`ends ["\n","/dev/null","() => {\n}"]`,
     ])
       expect(trace).toContain(JSON.stringify(line));

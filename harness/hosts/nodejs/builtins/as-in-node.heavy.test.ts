@@ -5,6 +5,7 @@ import type * as files from "node:fs";
 import type * as web from "node:http";
 import type * as sockets from "node:net";
 import { Writable } from "node:stream";
+import type * as compression from "node:zlib";
 import { it } from "vitest";
 import { codeOf, expectAsInNode } from "../testing/twin.ts";
 
@@ -124,3 +125,15 @@ it.each(["refused", "destroyed"])("writes that wait for a connection fail when i
     await ended;
     return events;
   }));
+
+it.runIf(process.platform === "linux")("gzip writes the bytes that it writes on Linux, also in pieces and after a reset", () =>
+  expectAsInNode(async ({ require }) => {
+    const zlib = require<typeof compression>("node:zlib");
+    const stream = zlib.createGzip({ chunkSize: 64, level: 0 });
+    const pieces = stream.toArray();
+    await new Promise((done) => stream.write("a".repeat(200), done));
+    Object(stream).reset();
+    stream.end("b".repeat(200));
+    return [Buffer.concat(await pieces), zlib.gzipSync("a"), zlib.gzipSync("a", { info: true }).buffer];
+  }),
+);

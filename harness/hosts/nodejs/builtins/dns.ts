@@ -2,6 +2,7 @@
 
 import dns from "node:dns";
 import { callbackify, promisify } from "node:util";
+import { lookupHints } from "../../machine/linux-numbers.ts";
 import { checkServer, observeConnection } from "../add-ons/servers.ts";
 import type { AppProcess } from "../app-process.ts";
 import { like } from "./like.ts";
@@ -86,5 +87,5 @@ export function makeDns(proc: AppProcess): {
   Object.defineProperty(lookup, promisify.custom, { value: promises["lookup"] });
   const resolve = callbackify(resolve4);
   const resolving = withResolver({ ...refused(dns), resolve, resolve4: resolve, resolve6: callbackify(resolve6) });
-  return { module: like(dns, { ...resolving, lookup, promises }), promises };
+  return { module: like(dns, { ...resolving, ...lookupHints, lookup, promises }), promises };
 }

@@ -9,6 +9,7 @@ interface Handle {
   init(...args: unknown[]): unknown;
   write(...args: unknown[]): void;
   writeSync(...args: unknown[]): void;
+  reset(): void;
 }
 
 const streams = [
@@ -54,6 +55,33 @@ function prototypeOf(name: string, make: () => unknown): Handle {
 
 const real = zlib as unknown as Record<string, ((...args: unknown[]) => unknown) | undefined>;
 
+/** The tenth byte of a gzip header names the operating system, and 3 means Unix. */
+function markAsUnix(output: Uint8Array, offset = 0): void {
+  output[offset + 9] = 3;
+}
+
+/** zlib writes the header with the first piece, and again after a reset. */
+function writeUnixHeaders(handle: Handle): void {
+  const { writeSync, reset } = handle;
+  let isFirst = true;
+  handle.writeSync = (...piece) => {
+    writeSync.apply(handle, piece);
+    if (isFirst) markAsUnix(piece[4] as Uint8Array, piece[5] as number);
+    isFirst = false;
+  };
+  handle.reset = () => {
+    reset.call(handle);
+    isFirst = true;
+  };
+}
+
+/** With the option `info`, the result is an object that has the bytes. */
+function gzipOnUnix(...args: unknown[]): unknown {
+  const result = real["gzipSync"]!(...args);
+  markAsUnix(Buffer.isBuffer(result) ? result : Object(result).buffer);
+  return result;
+}
+
 function inThisThread(name: string, make: (...args: unknown[]) => unknown): (...args: unknown[]) => unknown {
   return (...args: unknown[]) => {
     const prototype = prototypeOf(name, make);
@@ -69,6 +97,7 @@ function inThisThread(name: string, make: (...args: unknown[]) => unknown): (...
     } finally {
       prototype.init = init;
     }
+    if (name === "createGzip") writeUnixHeaders(stream._handle);
     stream._handle.write = function (this: Handle, ...piece: unknown[]) {
       this.writeSync(...piece);
       process.nextTick(() => done!.call(this));
@@ -94,7 +123,7 @@ export function makeZlib(proc: AppProcess): Record<string, unknown> {
     });
   }
   for (const name of whole) {
-    const work = real[`${name}Sync`];
+    const work = name === "gzip" ? gzipOnUnix : real[`${name}Sync`];
     if (work === undefined) continue;
     replaced[`${name}Sync`] = (...args: unknown[]) => permit(() => work(...args));
     replaced[name] = (data: unknown, options: unknown, done: unknown = options) => {
