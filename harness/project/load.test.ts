@@ -2,7 +2,7 @@
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { findScenarioFiles } from "./load.ts";
 
@@ -13,8 +13,11 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
+/** Found paths have forward slashes on Windows too. */
+const pathIn = (parent: string, name: string): string => join(parent, name).replaceAll(sep, "/");
+
 it("finds the scenarios of a folder that also holds code", () => {
-  expect(findScenarioFiles([folder])).toEqual([join(folder, "counter.yaml")]);
+  expect(findScenarioFiles([folder])).toEqual([pathIn(folder, "counter.yaml")]);
 });
 
 it("skips the OpenAPI document that init writes, but not a scenario with a misplaced key", () => {
@@ -22,7 +25,7 @@ it("skips the OpenAPI document that init writes, but not a scenario with a mispl
   onTestFinished(() => rmSync(own, { recursive: true }));
   writeFileSync(join(own, "shop.openapi.yaml"), "# The requests.\n\nopenapi: 3.1.0\npaths: {}\n");
   writeFileSync(join(own, "shop.yaml"), "workload: { api: {} }\nopenapi: ./shop.openapi.yaml\n");
-  expect(findScenarioFiles([own])).toEqual([join(own, "shop.yaml")]);
+  expect(findScenarioFiles([own])).toEqual([pathIn(own, "shop.yaml")]);
 });
 
 it("skips a chart's own files and the values that a scenario names, but not a scenario inside the chart", () => {
@@ -40,7 +43,7 @@ it("skips a chart's own files and the values that a scenario names, but not a sc
     "other.yaml": "replicas: 2",
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(own, name), text);
-  expect(findScenarioFiles([own])).toEqual([join(own, "db/ci/test.yaml"), join(own, "other.yaml")]);
+  expect(findScenarioFiles([own])).toEqual([pathIn(own, "db/ci/test.yaml"), pathIn(own, "other.yaml")]);
 });
 
 it("sends whoever names an app's file to the scenario that uses it", () => {

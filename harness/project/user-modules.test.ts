@@ -15,7 +15,12 @@ const folder = mkdtempSync(join(tmpdir(), "seedquake-own-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 const scenario = join(folder, "mine.yaml");
 writeFileSync(scenario, "protocol: ./mine.ts\n");
-const name = relative(process.cwd(), join(folder, "mine.ts")).replaceAll("\\", "/");
+/** On Windows, the temporary folder may be on another drive. */
+function nameOf(file: string): string {
+  const path = relative(process.cwd(), join(folder, file)).replaceAll("\\", "/");
+  return path.startsWith("../") ? path : `./${path}`;
+}
+const name = nameOf("mine.ts");
 
 const protocol = `export const protocol = {
   name: "mine", description: "", paper: "", transport: "datagram", roles: [], workloads: ["queue"], client: {},
@@ -43,7 +48,7 @@ describe("a user module", () => {
   it("is searched relative to the scenario and the working directory, and the error names both", async () => {
     const lost = join(folder, "lost.yaml");
     writeFileSync(lost, "protocol: ./nowhere.ts\n");
-    const near = relative(process.cwd(), join(folder, "nowhere.ts")).replaceAll("\\", "/");
+    const near = nameOf("nowhere.ts");
     await expect(bundleUserModules([lost], workloads)).rejects.toThrow(
       `lost.yaml:1: there is no file ./nowhere.ts; looked for it at ${near} and at ./nowhere.ts. Correct the path`,
     );

@@ -56,7 +56,7 @@ it("advises on a connection error only if the set-up command has failed", () => 
   expect(sentenceOf({ error })).toBe(error);
 });
 
-it("says that isolation hides a file only if the file exists", () => {
+it.skipIf(process.platform === "win32")("says that isolation hides a file only if the file exists (Windows has none)", () => {
   const missing = (path: string) =>
     sentenceOf({ error: `the set-up command exited with code 1 (psql: error: ${path}: No such file or directory)` });
   expect(missing("/dev/null")).toContain("isolation hides /dev/null,");
