@@ -4,7 +4,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from "vitest";
-import { type Block, blocksOf, expectShown } from "./dev/testing/transcripts.ts";
+import { type Block, blocksOf, expectShown, startOfStory } from "./dev/testing/transcripts.ts";
 import { runCommand } from "./dev/testing/tutorials.ts";
 import { installedFiles, shellFiles, writeArchive } from "./hosts/images/testing/build.ts";
 
@@ -32,7 +32,7 @@ function tableIn(output: string): string {
 
 /** The story after shrinking, up to its remedy. */
 function storyIn(output: string): string {
-  const story = output.slice(output.lastIndexOf("    converges is violated (seed"));
+  const story = output.slice(startOfStory(output, "converges"));
   return /^.*? {4}remedy .*?(?=\n\n)/s.exec(story)![0].replace(/^ {4}/gm, "");
 }
 
@@ -73,7 +73,7 @@ beforeEach(() => {
 it("finds the bug in Raft, replays it by its seed, and finds it from vitest", () => {
   const [run, replay] = follow(blocksFrom("README.md", "scenarios/raft.yaml", 5));
   const found = runCommand(project, `${run} --workers 1 # exits with 1`);
-  const verdict = /^ {4}linearizable is violated \(seed.*?(?=\n\n)/ms.exec(found)![0];
+  const verdict = found.slice(startOfStory(found, "linearizable")).split("\n\n")[0];
   const size = /^ {4}size .*/m.exec(found)![0];
   expectShown("README.md", "raft", `${verdict}\n...\n${size}`.replace(/^ {4}/gm, ""));
   expect(runSeedquake(replay!, 1)).toContain("the digest matches");

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { blocksOf, expectShown } from "./dev/testing/transcripts.ts";
+import { blocksOf, expectShown, startOfStory } from "./dev/testing/transcripts.ts";
 import { applyDiff, runCommand } from "./dev/testing/tutorials.ts";
 
 const tutorial = "docs/server-tutorial.md";
@@ -31,7 +31,7 @@ it("leads from an empty folder to a lost write, a regression, the fix and a pass
   }
 
   const found = outputs.find((output) => output.includes("is violated"))!;
-  const story = found.slice(found.lastIndexOf("    linearizable is violated (seed"));
+  const story = found.slice(startOfStory(found, "linearizable"));
   const shown = /^[\s\S]*? ms +linearizable is violated$/m.exec(story)![0];
   expect(shown).toMatch(/loses power[\s\S]*renamed \/data\/state\.tmp to\s+state\.json/);
   expectShown(tutorial, "transcript", shown.replace(/^ {4}/gm, ""));

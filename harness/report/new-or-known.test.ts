@@ -23,17 +23,25 @@ const expected: Readonly<Record<string, readonly [RegExp, RegExp]>> = {
   console: [/one leader is violated \(new\)/, /linearizable is violated \(known\)/],
   dots: [/one leader is violated \(new\)/, /linearizable is violated \(known\)/],
   markdown: [/\| Two nodes lead\. \|\n.*one leader is violated \(new\)/s, /\(new\).*linearizable is violated \(known\)/s],
-  junit: [/<failure type="one leader".*\(new\)\nseed 409/, /\(known\)\nseed 408/],
-  "gitlab-junit": [/<failure type="one leader".*\(new\)\nseed 409/, /\(known\)\nseed 408/],
+  junit: [/<failure type="one leader".*\n.*\(new\)\nseed 409/, /\(known\)\nseed 408/],
+  "gitlab-junit": [/<failure type="one leader".*\n.*\(new\)\nseed 409/, /\(known\)\nseed 408/],
   tap: [/message: "Two nodes lead\.".*baseline: new\n +seed: 409/s, /baseline: known\n +seed: 408/],
-  github: [/^::error .*one leader is violated::Two nodes lead\. \(new\)/, /told so\. \(known\)/],
-  gitlab: [/lead\. \(new\)",[^}]*"critical"/, /told so\. \(known\)",[^}]*"info"/],
+  github: [/^::error .*::Two nodes lead; one leader is violated \(new\)/, /told so; linearizable is violated \(known\)/],
+  gitlab: [/lead; one leader is violated \(new\)",[^}]*"critical"/, /told so; linearizable is violated \(known\)",[^}]*"info"/],
   json: [/"seed": 409,(?:(?!"seed").)*"baseline": "new"/s, /"seed": 408,(?:(?!"seed").)*"baseline": "known"/s],
 };
 
 it.each(reporters.filter(({ name }) => name !== "html"))("the reporter $name marks both failures", ({ name, render }) => {
   for (const pattern of expected[name]!) expect(render(suite, setting)).toMatch(pattern);
   expect(render(suite, plain)).not.toMatch(/\((?:new|known)\)|baseline"?: /);
+});
+
+it.each(
+  reporters.filter(({ name }) => name !== "html" && name !== "json"),
+)("the reporter $name says what happened before it names the check", ({ render }) => {
+  const text = render({ ...suite, campaigns: [{ ...violated, reason: "", failures: [added] }] }, plain);
+  expect(text).toMatch(/Two nodes lead[.;]\s+\**one leader is violated/);
+  expect(text.indexOf("Two nodes lead")).toBeLessThan(text.indexOf("is violated"));
 });
 
 it("the index marks both failures", () => {
@@ -48,7 +56,7 @@ it.each([
   const reported = reportedFailures([campaign]).get(failure)!;
   const textOf = (file: string): string => runFiles.find(({ name }) => name === file)!.render(reported, setting)!;
   expect(runPage(reported, setting).headline).toBe(`${failure.violation.check} is violated (${status})`);
-  expect(textOf("story.txt").split("\n")[0]).toContain(`(${status})`);
+  expect(textOf("story.txt").split("\n\n")[1]).toContain(`(${status})`);
   expect(JSON.parse(textOf("failure.json"))).toMatchObject({ baseline: status });
 });
 

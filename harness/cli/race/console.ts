@@ -67,7 +67,9 @@ function findingLines([first, ...others]: readonly ReportedFinding[], report: Ra
       `    ${describeEffects(other.finding, report)}`,
     ]),
   ];
-  const title = paint("red", `\u2717 ${visible(fromTest!.routes)}: ${visible(violation.check)} is violated`);
+  const pattern = violation.data?.["pattern"];
+  const what = `${typeof pattern === "string" ? `${pattern}; ` : ""}${violation.check} is violated`;
+  const title = paint("red", visible(`\u2717 ${fromTest!.routes}: ${what}`));
   return [title, "", ...lines.map((line) => line && indent + line), ""];
 }
 

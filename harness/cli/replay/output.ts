@@ -27,15 +27,15 @@ export function exceedsLimit({ origin, run }: ReportedRun): boolean {
   );
 }
 
-/** The check, the headline and the story. `violation` is passed separately, because a nondeterministic run may lack it when it is traced. */
+/** The headline, the check and the story. `violation` is passed separately, because a nondeterministic run may lack it when it is traced. */
 export function violationLines(reported: ReportedRun, violation: Violation, setting: Setting, digest?: string): string[] {
   const { width = usualWidth } = setting;
   const title = paint("red", `${visible(violation.check)} is violated`);
   const isTraced = reported.run.violation?.check === violation.check;
   const headline = (isTraced ? causeFor(reported, setting)?.headline : undefined) ?? visible(violation.sentence);
   return [
-    digest === undefined ? title : `${title} (seed ${reported.run.seed}, digest ${digest})`,
     ...wrapped(headline, "", "", width).map((line) => paint("bold", line)),
+    digest === undefined ? title : `${title} (seed ${reported.run.seed}, digest ${digest})`,
     ...(isTraced ? storyLines(reported, setting, width, setting.paint) : []),
     ...(isTraced ? inspectionHint(reported, setting).flatMap((hint) => ["", `inside    ${hint}`]) : []),
   ];

@@ -33,8 +33,8 @@ describe("the replay of a failing seed", () => {
   it("prints the violation, its story and the report on one screen", () => {
     const lines = replay.out.trimEnd().split("\n");
     expect(replay.status).toBe(1);
-    expect(lines[0]).toMatch(/^linearizable is violated \(seed 1, digest [0-9a-f]{16}\)$/);
-    expect(lines[1]).toMatch(/^c\d's read \w returned /);
+    expect(lines[0]).toMatch(/^c\d's read \w returned /);
+    expect(lines[lines.indexOf("") - 1]).toMatch(/^linearizable is violated \(seed 1, digest [0-9a-f]{16}\)$/);
     expect(lines.at(-1)).toBe("report    reports/stale-1.replay/report.html");
     expect(lines.length).toBeLessThanOrEqual(40);
   });

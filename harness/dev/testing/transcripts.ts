@@ -34,3 +34,8 @@ export function expectGenerated(page: string, name: string, text: string): void 
 export function expectShown(page: string, name: string, output: string): void {
   expectGenerated(page, name, `\`\`\`console\n${output}\n\`\`\`\n`);
 }
+
+/** The index in a console's output at which the last story of this check begins, with its headline. */
+export function startOfStory(output: string, check: string): number {
+  return output.lastIndexOf("\n\n", output.lastIndexOf(`    ${check} is violated (seed`)) + 2;
+}

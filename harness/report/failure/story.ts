@@ -81,9 +81,9 @@ export const storyFile: RunFile = {
     // The only line that the steps of a server mark is its write to a socket.
     const excerpts = source === undefined || hasServers ? [] : excerptsOf(cause, source);
     const story = [
-      title,
-      "",
       ...wrapped(cause.headline, "", "", fileWidth),
+      "",
+      title,
       ...storyLines(reported, setting),
       "",
       ...excerpts.flatMap((excerpt) => [...excerptLines(excerpt), ""]),

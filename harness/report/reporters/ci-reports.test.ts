@@ -15,19 +15,19 @@ import { tap } from "./tap.ts";
 
 const suiteOf = (...campaigns: Campaign[]): Suite => ({ campaigns, baseSeed: 1, interrupted: false });
 const evil = "50%: a,b\r\n::set-output name=x::y\u001b[31m <img src=x> | `a` # ```";
-const campaignSaying = (sentence: string): Campaign => ({
-  ...violated,
-  reason: sentence,
-  failures: [{ ...failure, violation: { ...failure.violation, sentence } }],
-});
+const campaignSaying = (sentence: string): Campaign => {
+  const violation = { ...failure.violation, sentence };
+  return { ...violated, reason: sentence, failures: [{ ...failure, violation, run: { ...failure.run, violation } }] };
+};
 
 describe("GitHub's annotations", () => {
   it("take one line each, and a protocol's text cannot inject a command or a property", () => {
-    const text = github(suiteOf({ ...campaignSaying(evil), scenario: { ...scenario, name: "a:b,c" } }), setting);
-    expect(text.split("\n")).toHaveLength(2);
-    expect(text).toContain(
-      "::error file=scenarios/mutants/raft-local-reads.yaml,line=2,title=a%3Ab%2Cc%3A linearizable is violated::50%25: a,b%0D%0A\\u003a:set-output name=x::y\\u001b[31m",
-    );
+    const campaign = { ...campaignSaying(evil), scenario: { ...scenario, name: "a:b,c" } };
+    const lines = github(suiteOf(campaign, { ...campaign, failures: [] }), setting).split("\n");
+    const start = "::error file=scenarios/mutants/raft-local-reads.yaml,line=2,title=a%3Ab%2Cc%3A violation::50%25: a,b";
+    expect(lines).toHaveLength(3);
+    expect(lines[0]).toContain(`${start}\\u000d\\u000a::set-output name=x::y\\u001b[31m`);
+    expect(lines[1]).toContain(`${start}%0D%0A\\u003a:set-output name=x::y\\u001b[31m`);
   });
 
   it("name files from the root of the repository", () => {

@@ -21,9 +21,9 @@ describe("the console", () => {
       ✗ violation     mutants/raft-local-reads    500 runs, 3 invalid  3.2 s
         at least 1 distinct failure in 3 failing seeds
 
-          linearizable is violated (seed 408, run 8 of 500)
           c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been
           told so.
+          linearizable is violated (seed 408, run 8 of 500)
 
            12.000 ms  n1     acts on its election timer; writes term; sends Heartbeat
                              to n3, which is duplicated; sends Heartbeat to n2
@@ -52,7 +52,7 @@ describe("the console", () => {
 
       2 scenarios: 1 as expected, 1 violation; 1000 runs; base seed 401; 4.2 s; reports in reports/
 
-      ✗ mutants/raft-local-reads: c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been told so.
+      ✗ mutants/raft-local-reads: c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been told so; linearizable is violated
         report  reports/mutants-raft-local-reads-408/report.html
         replay  npx seedquake replay reports/mutants-raft-local-reads-408/counterexample.yaml
       "

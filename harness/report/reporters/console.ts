@@ -28,11 +28,11 @@ import { operationShare } from "../words/figures.ts";
 import { inFolder } from "../words/names.ts";
 import {
   baselineLines,
-  baselineMark,
   beyondLine,
   bugsLine,
   discoveriesLine,
   effective,
+  failureSentence,
   found,
   fruitlessLine,
   isExpectedFind,
@@ -42,6 +42,7 @@ import {
   runsUntil,
   type Standing,
   standing,
+  violatedPhrase,
 } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
 import { skippedCounts, skippedLine } from "../words/skipped.ts";
@@ -191,8 +192,8 @@ function violationLines(campaign: Campaign, failure: Failure, reported: Reported
   const style = isExpectedFind(campaign) ? "bold" : "red";
   const inner = width - indent;
   return [
-    `${paint(style, `${visible(failure.violation.check)} is violated${baselineMark(failure, setting)}`)} (${nth})`,
     ...wrapped(headlineFor(reported, setting), "", "", inner).map((line) => paint("bold", line)),
+    `${paint(style, violatedPhrase(failure, setting))} (${nth})`,
     ...storyLines(reported, setting, inner, paint),
   ];
 }
@@ -202,9 +203,13 @@ export function previewLines(origin: Scenario, failure: Failure, setting: Settin
   const { seed, violation } = failure;
   const reported = reportedFailure(origin, failure);
   const inner = (setting.width ?? usualWidth) - indent;
-  const story = [...wrapped(headlineFor(reported, setting), "", "", inner), ...storyLines(reported, setting, inner)];
+  const story = [
+    ...wrapped(headlineFor(reported, setting), "", "", inner),
+    `${visible(violation.check)} is violated`,
+    ...storyLines(reported, setting, inner),
+  ];
   return [
-    `${visible(fullName(origin))}: ${visible(violation.check)} is violated at seed ${seed}. Before shrinking, its story is:`,
+    `${visible(fullName(origin))}: seed ${seed} has failed. Before shrinking, its story is:`,
     ...story.map((line) => (line === "" ? "" : `${" ".repeat(indent)}${line}`)),
     "shrinking may take a few minutes; Ctrl-C keeps the smallest run so far",
   ];
@@ -264,8 +269,8 @@ export function campaignLines(
     );
   // The reason already describes the first failure.
   if (status === "known" && short)
-    for (const { violation } of campaign.failures.slice(1))
-      lines.push(`  ${visible(violation.check)} is violated: ${visible(violation.sentence)}`);
+    for (const failure of campaign.failures.slice(1))
+      lines.push(`  ${failureSentence(headlineFor(reported.get(failure)!, setting), failure, setting)}`);
   if ((expected || status === "known") && short) {
     if (verbose) for (const failure of campaign.failures) lines.push(paint("dim", `  ${replayOf(reported.get(failure)!, out)}`));
     return lines;
@@ -305,14 +310,10 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
     return newFirst(campaign, setting).map((failure) => {
       const own = reported.get(failure)!;
       const { disruption } = failure.run;
-      const damage = disruption === undefined ? "" : `: ${visible(describeDamage(disruption))}`;
+      // The only failure has its whole headline a few lines above.
+      const isBrief = isAlone && campaign.failures.length === 1 && disruption !== undefined && failure.unconfirmed !== true;
       return [
-        // The only failure has its headline a few lines above.
-        ...named(
-          isAlone && campaign.failures.length === 1
-            ? `${visible(failure.violation.check)} is violated${failure.unconfirmed === true ? " (not replayed)" : baselineMark(failure, setting)}${damage}`
-            : headlineFor(own, setting) + baselineMark(failure, setting),
-        ),
+        ...named(failureSentence(isBrief ? visible(describeDamage(disruption)) : headlineFor(own, setting), failure, setting)),
         `  report  ${inFolder(out, own.folder, "report.html")}`,
         `  replay  ${paint("cyan", replayOf(own, out))}`,
         ...inspectionHint(own, setting).map((hint) => `  inside  ${hint}`),

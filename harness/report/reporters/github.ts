@@ -4,10 +4,11 @@ import type { Campaign, Failure, SkippedScenario, Suite } from "../../campaign/c
 import { visible, withoutCommands } from "../../text/data.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import { describeBaselineEntry } from "../baseline.ts";
-import { replayOf, reportedFailures } from "../reported-run.ts";
+import { headlineFor } from "../cause/index.ts";
+import { type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { shellQuote } from "../words/names.ts";
-import { baselineMark, figuresReason, isGood, newFirst, type Standing, standing, whyNotRun } from "../words/sentences.ts";
+import { failureSentence, figuresReason, isGood, newFirst, type Standing, standing, whyNotRun } from "../words/sentences.ts";
 import { describeSkipped } from "../words/skipped.ts";
 import { testedLines } from "../words/tested.ts";
 import { count } from "../words/text.ts";
@@ -40,9 +41,9 @@ export function fromRoot(file: string, { prefix = "" }: Pick<Setting, "prefix">)
   return file.startsWith("/") ? file : `${prefix}${file.replace(/^\.\//, "")}`;
 }
 
-function describeFailure(failure: Failure, setting: Setting): string {
-  const { violation, fromTest } = failure;
-  return violation.sentence + baselineMark(failure, setting) + (fromTest === undefined ? "" : `\ntest: ${fromTest.test}`);
+function describeFailure(failure: Failure, reported: ReportedRun, setting: Setting): string {
+  const sentence = failureSentence(headlineFor(reported, setting), failure, setting);
+  return failure.fromTest === undefined ? sentence : `${sentence}\ntest: ${failure.fromTest.test}`;
 }
 
 /** An error for each scenario that had to run. GitHub shows only ten warnings, so the others share one for each reason. */
@@ -67,18 +68,15 @@ export function github(suite: Suite, setting: Setting): string {
     const { scenario, reason } = campaign;
     const failures = newFirst(campaign, setting);
     const status = standing(campaign, setting);
-    const [first] = failures;
-    const what =
-      first === undefined ? status : `${first.violation.check} is violated${first.unconfirmed === true ? " (not replayed)" : ""}`;
     const figures = figuresReason(campaign, setting);
     const message = [
       // For an unexpected violation, the shrunk failure's sentence says the same as the reason, and is shorter.
       ...(figures !== undefined || failures.length === 0 || scenario.expect.kind === "violation" ? [figures ?? reason] : []),
-      ...failures.map((failure) => describeFailure(failure, setting)),
+      ...failures.map((failure) => describeFailure(failure, reported.get(failure)!, setting)),
       ...failures.map((failure) => `replay: ${replayOf(reported.get(failure)!, setting.out)}`),
       ...testedLines(campaign).slice(0, 1),
     ];
-    const title = `${fullName(scenario)}: ${status === "known" ? `known, ` : ""}${what}`;
+    const title = `${fullName(scenario)}: ${status}`;
     return formatCommand(
       commandOf(status),
       { file: fromRoot(scenario.file, setting), line: scenario.line, title },

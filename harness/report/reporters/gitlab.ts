@@ -2,11 +2,13 @@
 
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
-import type { Campaign, SkippedScenario, Suite } from "../../campaign/campaign.ts";
+import type { Campaign, Failure, SkippedScenario, Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import { type BaselineEntry, describeBaselineEntry, failuresOf, signatureField } from "../baseline.ts";
+import { headlineFor } from "../cause/index.ts";
+import { type ReportedRun, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { baselineMark, baselineStatusOf, standing } from "../words/sentences.ts";
+import { baselineStatusOf, failureSentence, standing } from "../words/sentences.ts";
 import { describeSkipped } from "../words/skipped.ts";
 import { json } from "../words/text.ts";
 import { fromRoot } from "./github.ts";
@@ -31,7 +33,7 @@ function fingerprint({ scenario, verdict, check = "", signature = "", cause = []
 }
 
 /** Several failures of one check and no signature are one finding. */
-function findings(campaign: Campaign, setting: Setting): object[] {
+function findings(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, setting: Setting): object[] {
   const { scenario, reason, failures } = campaign;
   const known = standing(campaign, setting) === "known";
   const changes = setting.baseline?.newFigures?.get(campaign) ?? [];
@@ -44,10 +46,13 @@ function findings(campaign: Campaign, setting: Setting): object[] {
     const isLimit = own === undefined && found.verdict === "violation";
     const change = changes.find(({ check }) => check === found.check);
     const usual = isLimit && failures.length > 0 ? "the limit is exceeded" : reason;
-    const sentence = own?.violation.sentence ?? change?.sentence ?? usual;
+    const description =
+      own === undefined
+        ? `${describeBaselineEntry({ ...found, signature: undefined })}: ${change?.sentence ?? usual}`
+        : `${fullName(scenario)}: ${failureSentence(headlineFor(reported.get(own)!, setting), own, setting)}`;
     const isKnownLimit = isLimit && setting.baseline !== undefined && change === undefined;
     return {
-      description: `${describeBaselineEntry({ ...found, signature: undefined })}: ${sentence}${baselineMark(own, setting)}`,
+      description,
       check_name: `seedquake/${found.check ?? found.verdict}`,
       fingerprint: print,
       severity: known || isKnownLimit || baselineStatusOf(own, setting) === "known" ? "info" : severities[found.verdict],
@@ -68,8 +73,9 @@ function skipFinding(skipped: SkippedScenario, setting: Setting): object {
 }
 
 export function codeQuality({ campaigns, skipped = [] }: Suite, setting: Setting): string {
+  const reported = reportedFailures(campaigns);
   const all = [
-    ...campaigns.flatMap((campaign) => findings(campaign, setting)),
+    ...campaigns.flatMap((campaign) => findings(campaign, reported, setting)),
     ...skipped.map((one) => skipFinding(one, setting)),
   ];
   return `${json(all, 2)}\n`;

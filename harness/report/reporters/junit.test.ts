@@ -42,6 +42,7 @@ describe("junit.xml", () => {
           </properties>
           <testcase name="mutants/raft-local-reads" classname="seedquake.raft" time="5000.000">
             <failure type="linearizable" message="c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been told so.">c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been told so.
+      linearizable is violated
       seed 408; 5 nodes -&gt; 3, 47 operations -&gt; 4, 9 faults -&gt; 2, in 212 runs
 
        12.000 ms  n1     acts on its election timer; writes term; sends Heartbeat to n3, which is duplicated; sends Heartbeat

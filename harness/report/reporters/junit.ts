@@ -7,7 +7,7 @@ import { storyLines } from "../failure/story.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { inFolder } from "../words/names.ts";
-import { baselineMark, beyondLine, figuresReason, found, isExpectedFind, newFirst, standing } from "../words/sentences.ts";
+import { beyondLine, figuresReason, found, isExpectedFind, newFirst, standing, violatedPhrase } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
 import { withoutCampaign } from "../words/skipped.ts";
 import { testedLines, testedSentence } from "../words/tested.ts";
@@ -44,7 +44,8 @@ function failureText(failure: Failure, reported: ReportedRun, setting: Setting):
   const { out } = setting;
   const smaller = smallerOf(reported, out);
   return [
-    headlineFor(reported, setting) + baselineMark(failure, setting),
+    headlineFor(reported, setting),
+    violatedPhrase(failure, setting),
     failure.fromTest === undefined ? `seed ${failure.seed}; ${sizes(failure)}` : `test: ${failure.fromTest.test}`,
     ...storyLines(reported, setting),
     "",

@@ -167,9 +167,11 @@ function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRu
   const story = storyLines(reported, setting).slice(1);
   const smaller = smallerOf(reported, out);
   return [
-    `### ${escapeMarkdown(fullName(campaign.scenario))}: ${escapeMarkdown(failure.violation.check)} is violated${baselineMark(failure, setting)}`,
+    `### ${escapeMarkdown(fullName(campaign.scenario))}`,
     "",
     escapeMarkdown(headlineFor(reported, setting)),
+    "",
+    `**${escapeMarkdown(failure.violation.check)} is violated${baselineMark(failure, setting)}**`,
     "",
     failure.fromTest === undefined
       ? `Seed ${failure.seed}; ${sizes(failure)}.`

@@ -5,9 +5,10 @@
 
 import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../worlds/scenario.ts";
+import { headlineFor } from "../cause/index.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { baselineStatusOf, gateReason, isExpectedFind, runsUntil, standing } from "../words/sentences.ts";
+import { baselineStatusOf, failureSentence, gateReason, isExpectedFind, runsUntil, standing } from "../words/sentences.ts";
 import { withoutCampaign } from "../words/skipped.ts";
 import { testedLines } from "../words/tested.ts";
 import { visible } from "../words/text.ts";
@@ -28,7 +29,8 @@ function diagnostics(
   const { out } = setting;
   const { scenario, verdict, failures, baseSeed, runs, digest } = campaign;
   const found = failures.flatMap((failure) => [
-    `  - check: ${quoteYaml(failure.violation.check)}`,
+    `  - headline: ${quoteYaml(failureSentence(headlineFor(reported.get(failure)!, setting), failure, setting))}`,
+    `    check: ${quoteYaml(failure.violation.check)}`,
     `    sentence: ${quoteYaml(failure.violation.sentence)}`,
     ...(baselineStatusOf(failure, setting) === undefined ? [] : [`    baseline: ${baselineStatusOf(failure, setting)}`]),
     ...(failure.unconfirmed === true ? ["    unconfirmed: true"] : []),

@@ -34,6 +34,16 @@ export function baselineMark(failure: Failure | undefined, setting: Pick<Setting
   return status === undefined ? "" : ` (${status})`;
 }
 
+/** "linearizable is violated (known)". Scripts look for this phrase, so every report has it after the headline. */
+export function violatedPhrase(failure: Failure, setting: Pick<Setting, "baseline">): string {
+  return `${visible(failure.violation.check)} is violated${baselineMark(failure, setting)}`;
+}
+
+/** A failure in one line: what happened, and then the violated check. */
+export function failureSentence(headline: string, failure: Failure, setting: Pick<Setting, "baseline">): string {
+  return `${headline.replace(/(?<!\.)\.$/, "")}; ${violatedPhrase(failure, setting)}`;
+}
+
 /** The failures of a campaign, with the new ones first and the known ones last. */
 export function newFirst({ failures }: Campaign, setting: Pick<Setting, "baseline">): Failure[] {
   const rank = (failure: Failure): number =>

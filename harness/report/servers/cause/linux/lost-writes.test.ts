@@ -22,7 +22,7 @@ it.each([
   [[0, 27], [0, 40], undefined],
 ])("counts the lost writes %j, and %j before shrinking", (own, found, expected) => {
   const [writes, writesAsFound] = [own, found].map((pair) => pair && { lost: pair[0], acknowledged: pair[1] });
-  const headline = storyText(operation("o1", "put"), [], { writes, writesAsFound }).split("\n\n")[1]!.replace(/\s+/g, " ");
+  const headline = storyText(operation("o1", "put"), [], { writes, writesAsFound }).split("\n\n")[0]!.replace(/\s+/g, " ");
   expect(headline.split("80 keys. ")[1]).toBe(expected);
 });
 
