@@ -18,7 +18,7 @@ it("names the node, the seed and the last lines, goes on, and replays", () => {
   const { status, out } = processOf(folder, ["run", "eats.yaml", "fine.yaml", "--workers", "1"]);
   expect([status, out]).toEqual([
     1,
-    expect.stringMatching(/out-of-memory is violated \(seed 1.*api did not.*loading all.*as expected +fine/s),
+    expect.stringMatching(/api did not.*out-of-memory is violated \(seed 1.*loading all.*as expected +fine/s),
   ]);
   const again = processOf(folder, ["replay", "reports/eats-1/counterexample.yaml"]);
   expect(again).toMatchObject({ status: 1, codes: ["out-of-memory"], out: expect.stringContaining("loading all") });

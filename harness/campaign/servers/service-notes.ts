@@ -31,7 +31,8 @@ function describeUnreached(names: readonly string[], rows: readonly Disruption[]
 export function serviceGaps({ services, faults, roundTrip }: Scenario, search: SearchFigures | undefined): string[] {
   if (services === undefined) return [];
   const { disruptions = [], sparedServices = [] } = search ?? {};
-  const notes = roundTrip === undefined ? [notTested("lost work, because the scenario has no `write` and `read`")] : [];
+  const notes =
+    roundTrip === undefined ? [notTested("lost writes and background work, because the scenario has no `write` and `read`")] : [];
   if (sparedServices.length > 0)
     notes.push(notTested(`disruptions of ${sparedServices.join(" or ")}, because faults spare each service that is unharmed`));
   if (disruptions.length > 0) return notes;

@@ -32,7 +32,8 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
   };
   return {
     name: "liveness",
-    demands: "After all faults have ended, every client gets a response within the settle time.",
+    demands:
+      "After all faults have ended, every client is served again within the settle time: its requests neither hang nor keep failing.",
     judge(recording) {
       const { history, settled, exceeded, endUs, faultsEndUs } = recording;
       if (settled === undefined || settled.unanswered.length === 0) return valid;

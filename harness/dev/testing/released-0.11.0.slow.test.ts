@@ -13,7 +13,7 @@ it("a baseline still knows both failures", async () => {
 });
 
 it.each(["counterexample.yaml", "scenarios/regressions/rejection.yaml"])("%s still violates its check", async (file) => {
-  const said = expect.stringMatching(/async is violated.* the backup has failed \(.*toy\.js:12\)/);
+  const said = expect.stringMatching(/ the backup has failed \(.*toy\.js:12\).* async is violated/);
   expect(await start("replay", file).ended).toEqual({ status: 1, said });
 });
 

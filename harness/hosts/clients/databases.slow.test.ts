@@ -23,7 +23,7 @@ async function expectPass(result: ReturnType<typeof run>, reported: RegExp): Pro
 async function expectLoss(result: ReturnType<typeof run>, reported: RegExp): Promise<void> {
   const { status, said } = await result;
   expect(status, said).toBe(1);
-  expect(said).toMatch(/records-kept is violated.*was acknowledged, but .* lacks it/);
+  expect(said).toMatch(/was acknowledged, but .* lacks it.*records-kept is violated/);
   expect(said).toContain("check: [replicas-agree]");
   expect(said).toMatch(reported);
 }

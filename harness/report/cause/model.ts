@@ -29,6 +29,8 @@ export interface Cause extends Advice {
   /** Set if `remedy` is the advice of the servers on their settings. */
   readonly isRemedyASetting?: true;
   readonly steps: readonly CauseStep[];
+  /** Set if the story spans minutes, and gives its times in seconds. */
+  readonly timeUnit?: "s";
   /** For a stall: the goroutines that wait, what each node was left with, and the exchanges that never end. */
   readonly sections?: readonly Section[];
   /** Where a mutant's run departs from that of the correct code. */

@@ -47,6 +47,8 @@ export interface RunPage {
   readonly necessity?: readonly Necessity[];
   readonly noReturn?: NoReturnCurve;
   readonly endUs: number;
+  /** The unit of the times in `cause`, which the whole page then uses. The default is milliseconds. */
+  readonly timeUnit?: "s";
   readonly faults: readonly FaultBand[];
   readonly diagram?: Diagram;
   /** For Linux servers: what all nodes logged, in order. */
@@ -244,6 +246,8 @@ export interface Lane {
 }
 
 export interface Diagram {
+  /** When the last fault ended, in µs, if the violation counts from then. The heal may be much later. */
+  readonly faultsEndUs?: number;
   readonly lanes: readonly Lane[];
   readonly trace: PackedTrace;
   readonly states: readonly PackedState[];

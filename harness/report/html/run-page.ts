@@ -79,6 +79,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
       ? {}
       : { noReturn: { sentence: noReturnSentence(why.noReturn, run, true) ?? "", ...curve(why.noReturn) } }),
     endUs: trace.at(-1)?.atUs ?? run.virtualUs,
+    ...(cause?.timeUnit && { timeUnit: cause.timeUnit }),
     faults: faultBands(run),
     diagram: diagram(reported, numberViolation(trace, cause?.headline), cause && causePart(cause).steps),
     ...(run.story === "servers" && part("logs", () => logsPart(run))),
@@ -212,7 +213,9 @@ function diagram({ scenario, run }: ReportedRun, trace: readonly TraceRecord[], 
     .filter(({ n }) => n <= lastN)
     .map((state) => packState(state.n < firstN ? { ...state, n: firstN - 1 } : state, values));
   const violation = drawn.find(({ kind }) => kind === "violation");
+  const faultsEndUs = run.violation?.data?.["faultsEndUs"];
   return {
+    ...(typeof faultsEndUs === "number" && { faultsEndUs }),
     lanes: lanesOf(scenario, trace),
     trace: packed,
     states,

@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Diagram, FaultBand, StoryStep } from "../html/model.ts";
-import { cut, ms } from "../words/text.ts";
+import { cut } from "../words/text.ts";
 import { AxisButtons, Board, ZoomButtons } from "./board.tsx";
 import { contentOf, recordOf } from "./causes.ts";
 import { describeRecord, type Operations, rows } from "./describe.ts";
@@ -14,6 +14,7 @@ import type { Theme } from "./draw/theme.ts";
 import { type Filter, groupNames, nothingHidden, shows, toggleItem } from "./filter.ts";
 import type { FoldedStretch } from "./folds.ts";
 import { Keys } from "./ui/keys.tsx";
+import { moment, period } from "./ui/time.ts";
 import type { Span, View } from "./view.ts";
 
 interface Props {
@@ -46,8 +47,8 @@ function Omitted({ left, complete }: Props["omitted"]): JSX.Element | null {
   if (complete === undefined) return null;
   return (
     <p>
-      The diagram is complete from {ms(complete.fromUs)} to {ms(complete.toUs)} ms. {left} events outside that period are not
-      drawn; trace.jsonl has them all.
+      The diagram is complete from {period(complete.fromUs, complete.toUs)}. {left} events outside that period are not drawn;
+      trace.jsonl has them all.
     </p>
   );
 }
@@ -273,7 +274,7 @@ function Tip({
 }): JSX.Element {
   return (
     <>
-      <strong>{record.atUs / 1000} ms</strong> {describeRecord(record, view, operations)}
+      <strong>{moment(record.atUs)}</strong> {describeRecord(record, view, operations)}
       <Contents content={contentOf(record)} most={8} />
     </>
   );

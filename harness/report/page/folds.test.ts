@@ -45,6 +45,19 @@ describe("folds", () => {
     expect([1_901, 2_000, 2_001, 2_100].map((ms) => foldAt(folds, ms * 1000) !== undefined)).toEqual([true, false, false, true]);
   });
 
+  it("cover the requests to a service, except where their outcome changes", () => {
+    const { add, view } = recording();
+    for (let i = 0; i < 60; i++) {
+      const invoke = add(i * 100, "n1", { kind: "invoke", op: `o${i}`, process: 0, input: {} });
+      add(i * 100 + 1, "n1", { kind: "return", op: `o${i}`, process: 0, outcome: i < 20 ? "ok" : "fail" }, invoke);
+    }
+    expect(foldsOf(view(), [])).toEqual([]);
+    expect(foldsOf(view(), [], true).map(({ text }) => text)).toEqual([
+      "18 more requests like the last",
+      "39 more requests like the last",
+    ]);
+  });
+
   it("leave out a lost message, and a fact that changes back", () => {
     const folds = foldsOf(heartbeats({ lost: 10, alive: (round) => round < 20 || round >= 30 }).view, []);
     expect(folds).toHaveLength(4);

@@ -1,6 +1,7 @@
 /** Finds the stretches of a run in which nodes only repeat earlier exchanges, such as heartbeats. The diagram folds them. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { count } from "../words/text.ts";
 import { recordOf } from "./causes.ts";
 import { prominenceOf, type View } from "./view.ts";
 
@@ -21,16 +22,20 @@ const firstRepetition = 3;
 /** How many causes of a notable event stay visible: a timer, and a round trip of two sends and two deliveries. */
 const keptCauses = 5;
 
-/** `steps`: the records of the story's steps, which are never folded. The stretches are in order of time. */
-export function foldsOf(view: View, steps: readonly number[]): FoldedStretch[] {
+/**
+ * `steps`: the records of the story's steps, which are never folded. `isOfService`: the clients repeat the same requests, so only a change
+ * of its outcome is notable. The stretches are in order of time.
+ */
+export function foldsOf(view: View, steps: readonly number[], isOfService = false): FoldedStretch[] {
   const occurrences = new Map<string, number>();
   const factData = new Map<string | undefined, string>();
   const unfoldedUs = new Set<number>();
   const notable = [...steps];
   for (const record of view.records) {
-    const kind = kindOf(record, view);
+    const isRequest = isOfService && (record.kind === "invoke" || record.kind === "return");
+    const kind = isRequest ? `${record.kind} ${record.node}` : kindOf(record, view);
     // A fact with other data than the node's last one of that name is a change, even if it is a change back.
-    const data = record.kind === "fact" ? JSON.stringify(record.data) : undefined;
+    const data = record.kind === "fact" ? JSON.stringify(record.data) : record.kind === "return" ? record.outcome : undefined;
     const isChange = data !== factData.get(kind);
     if (data !== undefined) factData.set(kind, data);
     const nth = kind === undefined || isChange ? 1 : (occurrences.get(kind) ?? 0) + 1;
@@ -97,6 +102,8 @@ function kindOf(record: TraceRecord, { messageOf }: View): string | undefined {
 }
 
 function describeStretch(records: readonly TraceRecord[], { messageOf }: View): string {
+  const requests = records.filter(({ kind }) => kind === "return").length;
+  if (requests > 0) return `${count(requests, "more request")} like the last`;
   const names = records.flatMap(({ kind, n }) => (kind === "send" ? (messageOf.get(n)?.name ?? []) : []));
   return names.length === 0 ? `${records.length} repeated events` : `${names.length} repeated: ${[...new Set(names)].join(", ")}`;
 }

@@ -7,6 +7,7 @@ import type { Theme } from "./draw/theme.ts";
 import { RunView } from "./run.tsx";
 import { SuiteView } from "./suite/suite.tsx";
 import { show } from "./ui/fold.tsx";
+import { setTimeUnit } from "./ui/time.ts";
 
 const sections = [
   ["story", "story"],
@@ -71,5 +72,6 @@ function App({ page }: { readonly page: Page }): JSX.Element {
 
 const page = JSON.parse(document.getElementById("data")!.textContent!) as Page;
 const root = document.getElementById("page")!;
+if (page.page === "run") setTimeUnit(page.timeUnit ?? "ms");
 if (page.format === pageFormat) render(<App page={page} />, root);
 else root.textContent = `expected a page of format ${pageFormat}, found ${page.format}`;

@@ -10,6 +10,7 @@ import { Contents } from "./diagram.tsx";
 import { isDisputedRecord } from "./disputed.ts";
 import { Source } from "./source.tsx";
 import { nodesAt } from "./states.ts";
+import { moment } from "./ui/time.ts";
 import type { View } from "./view.ts";
 
 interface Props {
@@ -48,7 +49,7 @@ export function EventPanel({
     return (
       <li key={n} class={isDisputedRecord(view, operations, n) ? "disputed" : undefined}>
         <button type="button" onClick={() => onCursor(n, pinned)}>
-          <span class="time">{other.atUs / 1000} ms</span> {describeRecord(other, view, operations)}
+          <span class="time">{moment(other.atUs)}</span> {describeRecord(other, view, operations)}
         </button>
       </li>
     );
@@ -56,7 +57,8 @@ export function EventPanel({
   return (
     <section class="panel" id="event" aria-labelledby="event-title">
       <h3 id="event-title">
-        {record.atUs / 1000} ms{pinned ? ", pinned" : ""}
+        {moment(record.atUs)}
+        {pinned ? ", pinned" : ""}
       </h3>
       <p aria-live="polite" class="said">
         {describeRecord(record, view, operations)}
@@ -65,8 +67,12 @@ export function EventPanel({
       {record.site !== undefined && (
         <Source sources={sources} site={record.site} {...(record.kind === "crash" ? { note: "prevented by the crash" } : {})} />
       )}
-      <h4>what led to it</h4>
-      {causes.length === 0 ? <p class="faint">no event of the trace led to it</p> : <ol class="links">{causes.map(item)}</ol>}
+      {causes.length > 0 && (
+        <>
+          <h4>causes of this event</h4>
+          <ol class="links">{causes.map(item)}</ol>
+        </>
+      )}
       <h4>what followed {effects.length > max ? `(the first ${max} of ${effects.length})` : ""}</h4>
       {effects.length === 0 ? (
         <p class="faint">no event followed from it</p>
@@ -88,7 +94,7 @@ export function StatesPanel({
   const record = recordOf(view, cursor);
   return (
     <section class={names.length === 0 ? "panel" : "panel filled"} id="states" aria-labelledby="states-title">
-      <h3 id="states-title">The nodes at {(record?.atUs ?? 0) / 1000} ms</h3>
+      <h3 id="states-title">The nodes at {moment(record?.atUs ?? 0)}</h3>
       <div class="scroll">
         <table class="states">
           <thead>

@@ -2,9 +2,9 @@
 
 import type { JSX } from "preact";
 import type { RunPage, StoryStep } from "../html/model.ts";
-import { ms } from "../words/text.ts";
 import { CodeComparison } from "./beside.tsx";
 import { chooseStep, moveAmongSteps } from "./ui/keys.tsx";
+import { moment } from "./ui/time.ts";
 
 interface Props {
   readonly page: RunPage;
@@ -94,7 +94,7 @@ function Step({
         onKeyDown={moveAmongSteps}
       >
         <span class="number">{nth}</span>
-        <span class="time">{step.time ?? `${ms(atUs)} ms`}</span>
+        <span class="time">{step.time ?? moment(atUs)}</span>
         <span class="who">{weight === "violation" ? "" : who}</span>
         <span class="text">
           <span class="hidden">{words[weight]}: </span>

@@ -19,6 +19,12 @@ const sent = (to: string, fate: "sent" | "lost" = "sent") =>
   ({ kind: "send", channel: "message", to, message: ping, fate }) as const;
 const got = (from: string) => ({ kind: "deliver", channel: "message", from, message: ping }) as const;
 
+it("marks the end of the faults where the violation counts from, and otherwise at the heal", () => {
+  const healed = pack([{ n: 1, atUs: 60_000_000, node: "", cause: 0, kind: "heal" }]);
+  expect(viewOf({ lanes, trace: healed }).moments).toMatchObject([{ atUs: 60_000_000 }]);
+  expect(viewOf({ lanes, trace: healed, faultsEndUs: 13_200_000 }).moments).toMatchObject([{ atUs: 13_200_000 }]);
+});
+
 describe("a message", () => {
   it("is drawn according to its fate", () => {
     const looks = new Map(view.messages.map(({ send, look }) => [send.n, look]));

@@ -50,7 +50,7 @@ export interface View {
   /** Names of messages, most frequent first. */
   readonly names: readonly { readonly name: string; readonly count: number }[];
   readonly spans: readonly Span[];
-  /** Events of the whole cluster: the heal and the violation. */
+  /** Events of the whole cluster: the end of the faults, and the violation. */
   readonly moments: readonly Extract<TraceRecord, { kind: "heal" | "violation" }>[];
   readonly endUs: number;
 }
@@ -59,7 +59,10 @@ export interface View {
 const lateFactor = 4;
 
 /** `down`: when Linux servers were down. It overrides their records, which lack the restart of a container. */
-export function viewOf({ lanes, trace }: Pick<Diagram, "lanes" | "trace">, down?: readonly NodePeriod[]): View {
+export function viewOf(
+  { lanes, trace, faultsEndUs }: Pick<Diagram, "lanes" | "trace" | "faultsEndUs">,
+  down?: readonly NodePeriod[],
+): View {
   const records = unpack(trace);
   const laneOf = new Map(lanes.map(({ id }, lane) => [id, lane]));
   const placeOf = new Map(records.map(({ n }, place) => [n, place]));
@@ -81,7 +84,9 @@ export function viewOf({ lanes, trace }: Pick<Diagram, "lanes" | "trace">, down?
   const names = [...counts]
     .map(([name, count]) => ({ name, count }))
     .sort((a, b) => b.count - a.count || (a.name < b.name ? -1 : 1));
-  const moments = records.filter((record) => record.kind === "heal" || record.kind === "violation");
+  const moments = records
+    .filter((record) => record.kind === "heal" || record.kind === "violation")
+    .map((record) => (record.kind === "heal" ? { ...record, atUs: faultsEndUs ?? record.atUs } : record));
   const isOverridden = ({ what, lane }: Span): boolean => down !== undefined && what === "down" && lanes[lane]!.kind !== "client";
   const spans = spansOf(records, laneOf, endUs).filter((span) => !isOverridden(span));
   for (const { node, fromUs, toUs, label } of down ?? [])

@@ -11,6 +11,7 @@ import type { Scenario } from "../../worlds/scenario.ts";
 import { markdown } from "../reporters/markdown.ts";
 import { summaryReporter } from "../reporters/summary.ts";
 import { readSummary } from "../reporters/summary-schema.ts";
+import { pageDisruptions } from "../servers/html/disruptions-part.ts";
 import { comparisonLines, disruptionLines } from "../servers/reporters/console-disruptions.ts";
 import { disruptionTable } from "../servers/words/disruptions.ts";
 import { setting, valid } from "../testing/sample.ts";
@@ -152,4 +153,10 @@ it.each([
   const row = { ...kill, label: `db: ${predicate}` };
   const sentence = describeDamage({ row, damage: "outage", fromUs: 0, toUs: 1, faults: [] });
   expect(sentence).toBe(`requests kept failing after ${occasion}`);
+});
+
+it("the page calls a row the worst only if something is wrong in it", () => {
+  const ranks = (...rows: Disruption[]) => pageDisruptions(valid.scenario, rows)!.rows.map(({ rank }) => rank);
+  expect(ranks(rollout, cutOff)).toEqual([undefined, "longest outage"]);
+  expect(ranks(rollout, kill)).toEqual([undefined, "worst"]);
 });

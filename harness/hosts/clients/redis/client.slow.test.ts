@@ -21,7 +21,7 @@ describe("one server behind a proxy", () => {
   it("loses writes that it has not synced, in a counterexample that replays without holding the password", async () => {
     setUp(services("everysec"), { connect, workload, faults, disk: "strict", runs: 4 });
     const found = await seedquake();
-    expect(found.said).toMatch(/had only the primary's acknowledgement.*converges is violated.*lost.*Set appendfsync always/);
+    expect(found.said).toMatch(/had only the primary's acknowledgement.*lost.*converges is violated.*Set appendfsync always/);
     const counterexample = /reports\/\S+counterexample.yaml/.exec(found.said)![0];
     expect(read(counterexample)).toContain("redis://:{{secret:./s.yaml}}@proxy:7000");
     const replayed = await seedquake(`replay ${counterexample}`);

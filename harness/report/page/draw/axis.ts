@@ -1,5 +1,7 @@
 /** The time axis: linear, or stretched around events and compressed where nothing happens. */
 
+import { isInSeconds } from "../ui/time.ts";
+
 /** Monotone and piecewise linear, both ways. */
 export interface Axis {
   readonly total: number;
@@ -187,9 +189,9 @@ function roundestTime(low: number, high: number): number {
   return Math.round(low);
 }
 
-/** The labels of an axis, all in one unit and with the same number of decimals: seconds if two decimals are enough, and milliseconds otherwise. */
+/** The labels of an axis, all in one unit and with the same number of decimals: seconds if the page uses them or two decimals are enough, and milliseconds otherwise. */
 export function timeLabels(timesUs: readonly number[]): string[] {
-  const inSeconds = timesUs.some((us) => us >= 1_000_000) && timesUs.every((us) => us % 10_000 === 0);
+  const inSeconds = isInSeconds() || (timesUs.some((us) => us >= 1_000_000) && timesUs.every((us) => us % 10_000 === 0));
   const [unitUs, unit] = inSeconds ? [1_000_000, "s"] : [1_000, "ms"];
   const decimals = [0, 1, 2].find((digits) => timesUs.every((us) => us % (unitUs / 10 ** digits) === 0)) ?? 3;
   return timesUs.map((us) => `${(us / unitUs).toFixed(decimals)} ${unit}`);

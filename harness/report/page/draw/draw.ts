@@ -1,7 +1,7 @@
 /** Draws the space-time diagram: lanes, faults behind them, messages between them, and a sign for everything that happens at a node. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import type { FaultBand } from "../../html/model.ts";
+import type { FaultBand, PageOperation } from "../../html/model.ts";
 import { cut } from "../../words/text.ts";
 import type { Pick, Surface } from "../board.tsx";
 import { label, type Operations } from "../describe.ts";
@@ -80,7 +80,7 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   drawBands({ ...surface, gutter }, strips, x);
   drawFolds(closed, surface, sheet);
   drawLanes([...scene.roles, ...view.spans], surface, sheet);
-  drawOperations(scene, surface, sheet, false);
+  drawOperations(scene, surface, sheet, ({ isDisputed, fromUs }) => isDisputed !== true && foldAt(closed, fromUs) === undefined);
   // Too many events to draw individually, so draw their density.
   const isDense = lit === undefined && shown.length > (width - gutter) * maxRecordsPerPixel;
   const segments = isDense ? [] : drawMessages(scene, surface, sheet, isFolded);
@@ -89,7 +89,7 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   drawStepNumbers(view, scene.steps, surface, sheet, scene.story);
   drawMoments(scene, surface, sheet);
   // Last, so that nothing covers them.
-  drawOperations(scene, surface, sheet, true);
+  drawOperations(scene, surface, sheet, ({ isDisputed }) => isDisputed === true);
   const current = view.records[view.placeOf.get(cursor) ?? -1];
   if (current !== undefined) {
     const at = x(current.atUs);
@@ -292,14 +292,19 @@ function lastUs({ send, arrivals, look }: Message): number {
   return look === "flying" ? Number.POSITIVE_INFINITY : (arrivals.at(-1)?.atUs ?? send.atUs);
 }
 
-/** Draws either the disputed operations or the others. */
-function drawOperations({ view, operations }: Scene, surface: Surface, sheet: Sheet, disputed: boolean): void {
+function drawOperations(
+  { view, operations }: Scene,
+  surface: Surface,
+  sheet: Sheet,
+  isDrawn: (operation: PageOperation) => boolean,
+): void {
   const { x, y, rowOf, labels, gutter } = sheet;
   for (const operation of operations.values()) {
     const lane = view.laneOf.get(operation.client ?? "");
-    if (lane === undefined || !rowOf.has(lane) || (operation.isDisputed === true) !== disputed) continue;
+    if (lane === undefined || !rowOf.has(lane) || !isDrawn(operation)) continue;
     const from = x(operation.fromUs);
-    const to = operation.toUs === null ? surface.width : Math.max(from + (disputed ? 6 : 3), x(operation.toUs));
+    const to =
+      operation.toUs === null ? surface.width : Math.max(from + (operation.isDisputed === true ? 6 : 3), x(operation.toUs));
     if (to < gutter || from > surface.width) continue;
     const room = Math.min(to, surface.width) - Math.max(from, gutter);
     // The numbers of the story's steps are above the lane.

@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import type { FaultBand } from "../../html/model.ts";
+import { moment } from "../ui/time.ts";
 import { AsTable, Bands, figure, Times } from "./chart-marks.tsx";
 
 export interface Series {
@@ -108,7 +109,7 @@ export function Chart({ title, unit, series, faults, endUs, slotUs }: ChartProps
             .slice(0, 200)
             .map((atUs) => (
               <tr key={atUs}>
-                <th scope="row">{figure(atUs / 1000)} ms</th>
+                <th scope="row">{moment(atUs)}</th>
                 {series.map(({ name, points }) => (
                   <td key={name}>{figure(points.find((point) => point.atUs === atUs)?.value)}</td>
                 ))}

@@ -2,10 +2,10 @@
 
 import type { JSX } from "preact";
 import type { RunPage } from "../../html/model.ts";
-import { ms } from "../../words/text.ts";
 import { NoReturnFigure } from "../lost.tsx";
 import { Copyable } from "./copy.tsx";
 import { Fold } from "./fold.tsx";
+import { moment, period } from "./time.ts";
 
 interface Props {
   readonly page: RunPage;
@@ -104,10 +104,7 @@ function Faults({ faults }: Pick<RunPage, "faults">): JSX.Element {
                 {means !== undefined && <p class="faint">{means}</p>}
               </td>
               <td>{where}</td>
-              <td>
-                {ms(fromUs)}
-                {toUs > fromUs && ` to ${ms(toUs)}`} ms
-              </td>
+              <td>{toUs > fromUs ? period(fromUs, toUs) : moment(fromUs)}</td>
               <td>{effects}</td>
             </tr>
           ))}

@@ -17,7 +17,9 @@ export function pageDisruptions(
   const [worst, longest] = [worstOf(disruptions), longestOf(disruptions)];
   const rows = disruptions.map((row, i): PageDisruption => {
     const { name, strip } = row;
-    const rank = row === worst ? "worst" : longest.includes(row) ? "longest outage" : undefined;
+    // An outage that ends within the limits is no damage, however long it is.
+    const isDamaged = table.rows[i]!.result === "bad" || failed.includes(name);
+    const rank = row === worst && isDamaged ? "worst" : longest.includes(row) ? "longest outage" : undefined;
     return {
       ...table.rows[i]!,
       name,

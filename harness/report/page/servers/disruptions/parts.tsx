@@ -109,7 +109,7 @@ export function Summary({ table, scenario }: TableProps & { readonly scenario: S
         </div>
       ))}
       {hasPassed && table.isOfService && table.head.writes === undefined && (
-        <p class="ranked">Lost work was not checked, because the scenario has no round trip.</p>
+        <p class="ranked">Not tested: lost writes and background work, such as jobs. The scenario has no round trip.</p>
       )}
       {rows.map(({ name, excess }) => excess && <ExcessNote key={name} excess={excess} />)}
       {ranked.map((row) => (

@@ -8,7 +8,7 @@ import type { Cause, Stop } from "../../../cause/model.ts";
 import { type Section, stallOf } from "../../../cause/stall/index.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import { hasFlood } from "../../../words/floods.ts";
-import { count, cut, ms, visible } from "../../../words/text.ts";
+import { count, cut, seconds, visible } from "../../../words/text.ts";
 import { addressChangesIn } from "../../words/addresses.ts";
 import { printerOf } from "../../words/containers.ts";
 import { errorLines } from "../../words/service-cells.ts";
@@ -86,8 +86,8 @@ function logSection(run: TracedRun, ranked: readonly Line[][]): Section {
   const lines = shown.map((same) => {
     const { record, text } = same.at(-1)!;
     const total = `${hasFlood(run.trace) ? "at least " : ""}${same.length}`;
-    const repeats = same.length === 1 ? "" : ` (the last of ${total} such lines since ${ms(same[0]!.record.atUs)} ms)`;
-    return `${ms(record.atUs)} ms, ${printerOf(record)}: ${cut(visible(text), max.length)}${repeats}`;
+    const repeats = same.length === 1 ? "" : ` (the last of ${total} such lines since ${seconds(same[0]!.record.atUs)} s)`;
+    return `${seconds(record.atUs)} s, ${printerOf(record)}: ${cut(visible(text), max.length)}${repeats}`;
   });
   if (ranked.length > shown.length) lines.push(`and ${ranked.length - shown.length} more, which run.log has`);
   return { title: "Unusual log lines", lines };
@@ -98,7 +98,7 @@ function requestSection({ history, violation }: TracedRun, healUs: number): Sect
   const ended = history.filter((one) => one.invokedAtUs >= fromUs && Number.isFinite(endOf(one)));
   const failed = ended.filter(hasFailed).length;
   return {
-    title: `Since the last fault ended at ${ms(fromUs)} ms, ${failed} of ${count(ended.length, "request")} failed`,
+    title: `Since the last fault ended at ${seconds(fromUs)} s, ${failed} of ${count(ended.length, "request")} failed`,
     lines: errorLines({ failed, errors: errorsOf(ended).slice(0, max.errors) }),
   };
 }
@@ -166,7 +166,10 @@ export function serviceCause(run: TracedRun, general: Cause): Cause {
     ...general,
     inspection: inspection && { ...inspection, stop },
     headline: [asSentence(sentence), ...addresses, ...halfOpenSentences(run), threads.sentence].filter(Boolean).join(" "),
-    steps: [...events, failureStep(run, failures[0]!)].sort((a, b) => a.atUs - b.atUs),
+    steps: [...events, failureStep(run, failures[0]!)]
+      .sort((a, b) => a.atUs - b.atUs)
+      .map((step) => ({ ...step, time: `${seconds(step.atUs)} s` })),
+    timeUnit: "s",
     sections: sections.filter(({ lines }) => lines.length > 0),
   };
 }
