@@ -20,5 +20,5 @@ it("warns of a pass without a table, unless the scenario lists its own faults", 
     serviceGaps({ services: [], faults: [{ isOptional }] } as unknown as Scenario, { disruptions } as unknown as SearchFigures);
   expect(gapsOf(true, [])[1]).toContain("warning: no run has tested the disruptions");
   expect(gapsOf(false, [])[1]).toContain("not tested: the disruptions");
-  expect(gapsOf(true, [failing("db")])).toEqual([expect.stringContaining("not tested: lost work")]);
+  expect(gapsOf(true, [failing("db")])).toEqual([expect.stringContaining("not tested: lost writes and background work")]);
 });

@@ -54,7 +54,7 @@ describe("folds", () => {
     expect(foldsOf(view(), [])).toEqual([]);
     expect(foldsOf(view(), [], true).map(({ text }) => text)).toEqual([
       "18 more requests like the last",
-      "39 more requests like the last",
+      "38 more requests like the last",
     ]);
   });
 

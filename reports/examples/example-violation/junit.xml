@@ -13,6 +13,7 @@
       <system-out>linearizable violated at seed 30, after 30 runs
 
 c1's read y returned null, although 10 ms earlier c2's write y = 14 had been acknowledged.
+linearizable is violated
 seed 30; 5 nodes -&gt; 3, 40 operations -&gt; 2, 1 fault -&gt; 1, in 205 runs
 
 415.953 ms  n1     acts on its election timer; records term {term: 1} [role follower -&gt; candidate; votedFor null -&gt; n1]
