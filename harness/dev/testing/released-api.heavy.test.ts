@@ -33,8 +33,9 @@ describe.each([
   ["0.6.0", "names-0.6.0.json"],
   ["0.7.0", "names-0.7.0.json"],
   ["0.8.0", "names-0.8.0.json"],
-  // The file has only what 0.9.0 added. 0.10.0 added no export and no flag.
+  // These files have only what their release added. 0.10.0 added no export and no flag.
   ["0.9.0 and 0.10.0", "names-0.9.0.json"],
+  ["0.11.0", "names-0.11.0.json"],
 ])("release %s:", (_version, file) => {
   const released = JSON.parse(readFileSync(join(import.meta.dirname, "released", file), "utf8")) as Names;
 
