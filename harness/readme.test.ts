@@ -1,13 +1,18 @@
 /** The README is short and agrees with the manual, and the pages with figures state the present. readme.slow.test.ts runs its commands. */
 
 import { expect, it } from "vitest";
-import { readPage } from "./dev/testing/transcripts.ts";
+import { blocksOf, readPage } from "./dev/testing/transcripts.ts";
 
 const readme = readPage("README.md");
 const section = (title: string): string => readme.split(/^## /m).find((text) => text.startsWith(title))!;
 
 it("has at most 1,300 words", () => {
   expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(1_300);
+});
+
+it("quotes its async protocol from the guide, whose example is run by the tests of the package", () => {
+  const { code } = blocksOf("README.md").find((block) => block.code.startsWith("async "))!;
+  expect(blocksOf("docs/guides/protocols.md")[0]!.code).toContain(code.replace(/^(?=.)/gm, "  "));
 });
 
 const releases: readonly string[] = readPage("CHANGELOG.md").match(/(?<=^## )\d+\.\d+\.\d+$/gm)!;
