@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { z } from "zod";
-import { type Legacy, latestFormat, legacyOf } from "../../compat/formats.ts";
+import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { BuiltInClient, Target } from "../../hosts/clients/client.ts";
 import { builtInClients } from "../../hosts/clients/index.ts";
 import { kindRemedies } from "../../hosts/containers/kubernetes/manifests/objects.ts";
@@ -94,21 +94,16 @@ export function kubernetesTables(): string {
   ].join("\n");
 }
 
-/** The text of each row is the comment on its switch. @throws Error if a switch has none */
+/** Lists what the latest format has changed. The text of each item is the comment on its switch. @throws Error if a switch has none */
 export function formatsTable(): string {
   const source = readFileSync(new URL("../../compat/formats.ts", import.meta.url), "utf8");
   const documented = source.matchAll(/\/\*\*((?:(?!\*\/).)*)\*\/\s*(\w+): \d+,/gs);
   const comments = new Map([...documented].map(([, text, name]) => [name, text!.replace(/\s*\n\s*\*?\s*/g, " ").trim()]));
-  const rows: string[][] = [];
-  for (let format = latestFormat - 1; format >= 1; format--) {
-    const [own, next] = [legacyOf(format), legacyOf(format + 1)];
-    for (const name of Object.keys(own) as (keyof Legacy)[]) {
-      if (!own[name] || next[name]) continue;
-      const comment = comments.get(name);
-      if (comment === undefined) throw new Error(`compat/formats.ts: expected a comment on ${name}, found none`);
-      rows.push([String(format), comment]);
-    }
-  }
-  const intro = `New counterexamples of apps and programs have \`format: ${latestFormat}\`. A row applies to its format and to all earlier ones.`;
-  return `${intro}\n\n${table(["up to format", "behaviour"], rows)}`;
+  const undocumented = Object.keys(legacyOf(1)).find((name) => !comments.has(name));
+  if (undocumented !== undefined) throw new Error(`compat/formats.ts: expected a comment on ${undocumented}, found none`);
+  const changed = Object.entries(legacyOf(latestFormat - 1)).flatMap(([name, isSet]) =>
+    isSet ? `- ${comments.get(name)}\n` : [],
+  );
+  const intro = `New counterexamples of apps and programs have \`format: ${latestFormat}\`. Format ${latestFormat - 1} and all earlier ones differ in these ways:`;
+  return `${intro}\n\n${changed.join("")}`;
 }

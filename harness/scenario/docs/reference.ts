@@ -4,7 +4,6 @@ import { z } from "zod";
 import { linksDoc } from "../../faults/links.ts";
 import { targetDoc } from "../../faults/target.ts";
 import { describeNeeds, type ProfileEntry, profiles } from "../../planner/servers/profiles/index.ts";
-import { moves } from "../../planner/servers/reactive/moves.ts";
 import { flow } from "../../text/flow.ts";
 import type { Catalogue } from "../catalogue.ts";
 import { envelope } from "../schema.ts";
@@ -202,13 +201,7 @@ A strategy decides which of the schedules that a scenario allows are tried. Choo
 Faults with a fixed time or moment keep it, faults with \`every\` keep their targets and durations but are left out of some runs, and delays stay within the network's range.
 In some runs, \`mixture\` puts the drift of clocks at the ends of its range.
 
-What goes beyond the faults is asked for by a key, and the general scenarios (\`*-harsh.yaml\`) ask for it:
-
-| key | what some runs get | finds |
-|---|---|---|
-| \`longest-outage: 30s\` | one outage that outlasts the servers' timers, or one of nearly this length during which no other fault begins | what is forgotten or given up after a time |
-| \`clients: { impatient: 5% }\` | clients that give up, and begin their next operation while the first is still under way | requests that overtake each other |
-| \`nodes: 3..5\` | a size of their own; faults and zones may name only the nodes of the smallest | quorums that are wrong for even sizes |
+The keys \`longest-outage\`, \`impatient\` and a range of \`nodes\` widen the search. With such a range, faults and zones may name only the nodes of the smallest cluster.
 
 \`mixture\` also tries what a protocol declares to be safe: other values of its options, orders of an operator, a minority that stays down, and wall clocks that jump.
 The first three can leave requests without a response, as a long outage can. So \`require: { answered }\` is also met if the runs without them have enough responses, provided that there are at least ten.
@@ -252,13 +245,8 @@ A cluster repairs most of what one fault has done, so \`reactive\` begins each f
 - **A run lasts** for about 4 to 16 failovers, fewer for costly servers, and ignores the workload's \`within\`.
 - **Requests are aimed.** The leader is the server that [reports that role](recovery.md#roles-of-servers), or else the one that sends most during a write. A server that is cut off gets writes at once, and a read just after the others have acknowledged one. An aimed operation gets that server as \`server\`; an app that chooses its servers itself keeps doing so.
 - **An outage** is a partition, a hold, a pause or a crash of a minority. It ends when the others serve again, or at one of the first messages of their reaction.
+- **Other faults** come during a recovery: restarts, late messages, stalled syncs, maintenance, membership changes and new containers.
 - **A failure is saved as an ordinary plan**, which repeats the run exactly and is shrunk like any other. Its story says after which message or response a fault came.
-
-| move | what happens |
-|---|---|
-${Object.entries(moves)
-  .map(([name, { description }]) => `| \`${name}\` | ${description} |`)
-  .join("\n")}
 
 With \`supports: [failover]\`, two runs in three end with [one server gone for good](disruptions.md#a-server-that-stays-down).
 

@@ -10,7 +10,6 @@ import type { Depth, Scene } from "./scene.ts";
 import { isPod, longestStopOf, orderlyStopOf, podAloneUs, startCutUs, stopWordOf } from "./stops.ts";
 
 export interface Move {
-  readonly description: string;
   readonly weight: number;
   /** It only prepares the next move, and counts towards the length of a run only if it lasts longer than an ordinary move. */
   readonly isPrelude?: true;
@@ -35,78 +34,77 @@ const roundsAfterRecreation = 4;
 const exitPollUs = 50_000;
 
 export const moves = {
+  /** An outage that lasts until the others serve again. */
   failover: {
-    description: "an outage that lasts until the others serve again",
     weight: 10,
     play: (scene, pick) => outage(scene, pick, undefined),
   },
+  /** An outage that ends at a message of the election or recovery that follows; its sender is often the next to be out. */
   interrupt: {
-    description:
-      "an outage that ends at a message of the election or recovery that follows; its sender is often the next to be out",
     weight: 10,
     play: (scene, pick) => outage(scene, pick, depthOf(scene)),
   },
+  /** Two recoveries in a row are interrupted, the second at a later message, and a third completes. */
   cascade: {
-    description: "two recoveries in a row are interrupted, the second at a later message, and a third completes",
     weight: 10,
     isOnlyRepeated: true,
     play: cascade,
   },
+  /** A crash with an immediate restart, mostly of the server that has just sent something. */
   restart: {
-    description: "a crash with an immediate restart, mostly of the server that has just sent something",
     weight: 14,
     isPrelude: true,
     applies: (scene) => crashesOf(scene, scene.members[0]!).length > 0,
     play: restart,
   },
+  /** No server hears another for a while, so that several compete. */
   compete: {
-    description: "no server hears another for a while, so that several compete",
     weight: 2,
     isPrelude: true,
     applies: (scene) => scene.allows("hold"),
     play: compete,
   },
+  /** The messages on one link arrive only after the next few moves. */
   stale: {
-    description: "the messages on one link arrive only after the next few moves",
     weight: 2,
     isPrelude: true,
     applies: (scene) => scene.allows("hold"),
     play: holdOneLink,
   },
+  /** Any other tolerated fault of networks or clocks is in effect during the next move. */
   other: {
-    description: "any other tolerated fault of networks or clocks is in effect during the next move",
     weight: 5,
     isPrelude: true,
     applies: ({ plan }) => plan.others.length > 0,
     play: otherFault,
   },
+  /** A server misses many writes, and is stopped, terminated or cut off again while it catches up. */
   "catch-up": {
-    description: "a server misses many writes, and is stopped, terminated or cut off again while it catches up",
     weight: 2,
     play: catchUp,
   },
-  overlap: { description: "a second outage begins during the first", weight: 2, play: overlap },
+  /** A second outage begins during the first. */
+  overlap: { weight: 2, play: overlap },
+  /** Maintenance goes to a server that was just cut off, or to the new leader. */
   maintain: {
-    description: "maintenance goes to a server that was just cut off, or to the new leader",
     weight: 2,
     applies: ({ requests }) => requests.has("maintenance"),
     play: maintain,
   },
+  /** A membership change is requested just before or after an outage begins. */
   reconfigure: {
-    description: "a membership change is requested just before or after an outage begins",
     weight: 10,
     applies: mayReconfigure,
     play: reconfigure,
   },
+  /** The syncs of a server stall for longer than a failover and then resume; it may exit on purpose meanwhile, as after a disk error. */
   stall: {
-    description:
-      "the syncs of a server stall for longer than a failover and then resume; it may exit on purpose meanwhile, as after a disk error",
     weight: 1,
     applies: (scene) => scene.allows("slow-sync"),
     play: stall,
   },
+  /** A container is recreated, and mostly cut off for the first seconds of its start; it then gets requests. */
   recreate: {
-    description: "a container is recreated, and mostly cut off for the first seconds of its start; it then gets requests",
     weight: 10,
     needs: "recreate",
     play: recreate,
