@@ -74,10 +74,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
     [view],
   );
   const numbered = useMemo(() => new Set(((cause ?? story)?.steps ?? []).flatMap(({ n, also = [] }) => [n, ...also])), [page]);
-  const folds = useMemo(
-    () => (view === undefined ? [] : foldsOf(view, [...numbered], page.cluster?.source === "service")),
-    [view],
-  );
+  const folds = useMemo(() => (view ? foldsOf(view, [...numbered], page.cluster?.source === "service") : []), [view]);
   const axes = useMemo(() => {
     if (view === undefined) return undefined;
     const moments = view.records.map((record) => ({
