@@ -14,7 +14,7 @@ import type { Theme } from "./draw/theme.ts";
 import { type Filter, groupNames, nothingHidden, shows, toggleItem } from "./filter.ts";
 import type { FoldedStretch } from "./folds.ts";
 import { Keys } from "./ui/keys.tsx";
-import { moment, period } from "./ui/time.ts";
+import { formatMoment, formatPeriod } from "./ui/time.ts";
 import type { Span, View } from "./view.ts";
 
 interface Props {
@@ -47,8 +47,8 @@ function Omitted({ left, complete }: Props["omitted"]): JSX.Element | null {
   if (complete === undefined) return null;
   return (
     <p>
-      The diagram is complete from {period(complete.fromUs, complete.toUs)}. {left} events outside that period are not drawn;
-      trace.jsonl has them all.
+      The diagram is complete from {formatPeriod(complete.fromUs, complete.toUs)}. {left} events outside that period are not
+      drawn; trace.jsonl has them all.
     </p>
   );
 }
@@ -274,7 +274,7 @@ function Tip({
 }): JSX.Element {
   return (
     <>
-      <strong>{moment(record.atUs)}</strong> {describeRecord(record, view, operations)}
+      <strong>{formatMoment(record.atUs)}</strong> {describeRecord(record, view, operations)}
       <Contents content={contentOf(record)} most={8} />
     </>
   );

@@ -5,7 +5,7 @@ import { cut } from "../words/text.ts";
 import { type OperationTrail, recordOf } from "./causes.ts";
 import { describeRecord, type Operations } from "./describe.ts";
 import { isDisputedRecord, type MarkedOperation } from "./disputed.ts";
-import { moment, period } from "./ui/time.ts";
+import { formatMoment, formatPeriod } from "./ui/time.ts";
 import type { View } from "./view.ts";
 
 interface Props {
@@ -30,7 +30,7 @@ export function FollowSection({ view, list, operations, found, cursor, onFollow,
           <option value="">none</option>
           {list.map(({ id, client, text, fromUs, isDisputed }) => (
             <option key={id} value={id} class={isDisputed && "disputed"}>
-              {moment(fromUs)} {client}: {cut(text, 70)}
+              {formatMoment(fromUs)} {client}: {cut(text, 70)}
               {isDisputed && " ✗"}
             </option>
           ))}
@@ -40,7 +40,7 @@ export function FollowSection({ view, list, operations, found, cursor, onFollow,
         <>
           <p>
             {found.messages} messages, {found.writes} disk writes, {found.records.length} events at {found.nodes.join(", ")}, from{" "}
-            {period(found.fromUs, found.toUs)}. The diagram now shows only these.
+            {formatPeriod(found.fromUs, found.toUs)}. The diagram now shows only these.
           </p>
           <ol class="links followed">
             {found.records.slice(0, max).map((n) => {
@@ -48,7 +48,7 @@ export function FollowSection({ view, list, operations, found, cursor, onFollow,
               return (
                 <li key={n} class={isDisputedRecord(view, operations, n) ? "disputed" : undefined}>
                   <button type="button" aria-current={n === cursor ? "true" : undefined} onClick={() => onCursor(n)}>
-                    <span class="time">{moment(record.atUs)}</span> {describeRecord(record, view, operations)}
+                    <span class="time">{formatMoment(record.atUs)}</span> {describeRecord(record, view, operations)}
                   </button>
                 </li>
               );

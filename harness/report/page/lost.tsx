@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import type { FaultBand, NoReturnCurve } from "../html/model.ts";
 import { Bands, Times } from "./measures/chart-marks.tsx";
-import { moment } from "./ui/time.ts";
+import { formatMoment } from "./ui/time.ts";
 
 interface Props {
   readonly lost: NoReturnCurve;
@@ -38,13 +38,13 @@ export function NoReturnFigure({ lost, faults, endUs, onStep }: Props): JSX.Elem
         <path class="steps bad" d={path} />
         {shares.map(({ atUs, failed, of, share }, i) => (
           <circle key={i} class="bad" cx={x(atUs)} cy={y(share)} r={3}>
-            <title>{`${failed} of ${of} runs fail when continued from ${moment(atUs)}`}</title>
+            <title>{`${failed} of ${of} runs fail when continued from ${formatMoment(atUs)}`}</title>
           </circle>
         ))}
       </svg>
       {jump !== undefined && (
         <button type="button" onClick={() => onStep(jump.n)}>
-          show the event at {moment(jump.atUs)}
+          show the event at {formatMoment(jump.atUs)}
         </button>
       )}
     </figure>

@@ -10,7 +10,7 @@ import { Contents } from "./diagram.tsx";
 import { isDisputedRecord } from "./disputed.ts";
 import { Source } from "./source.tsx";
 import { nodesAt } from "./states.ts";
-import { moment } from "./ui/time.ts";
+import { formatMoment } from "./ui/time.ts";
 import type { View } from "./view.ts";
 
 interface Props {
@@ -49,7 +49,7 @@ export function EventPanel({
     return (
       <li key={n} class={isDisputedRecord(view, operations, n) ? "disputed" : undefined}>
         <button type="button" onClick={() => onCursor(n, pinned)}>
-          <span class="time">{moment(other.atUs)}</span> {describeRecord(other, view, operations)}
+          <span class="time">{formatMoment(other.atUs)}</span> {describeRecord(other, view, operations)}
         </button>
       </li>
     );
@@ -57,7 +57,7 @@ export function EventPanel({
   return (
     <section class="panel" id="event" aria-labelledby="event-title">
       <h3 id="event-title">
-        {moment(record.atUs)}
+        {formatMoment(record.atUs)}
         {pinned ? ", pinned" : ""}
       </h3>
       <p aria-live="polite" class="said">
@@ -94,7 +94,7 @@ export function StatesPanel({
   const record = recordOf(view, cursor);
   return (
     <section class={names.length === 0 ? "panel" : "panel filled"} id="states" aria-labelledby="states-title">
-      <h3 id="states-title">The nodes at {moment(record?.atUs ?? 0)}</h3>
+      <h3 id="states-title">The nodes at {formatMoment(record?.atUs ?? 0)}</h3>
       <div class="scroll">
         <table class="states">
           <thead>

@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import type { RunPage, StoryStep } from "../html/model.ts";
 import { CodeComparison } from "./beside.tsx";
 import { chooseStep, moveAmongSteps } from "./ui/keys.tsx";
-import { moment } from "./ui/time.ts";
+import { formatMoment } from "./ui/time.ts";
 
 interface Props {
   readonly page: RunPage;
@@ -94,7 +94,7 @@ function Step({
         onKeyDown={moveAmongSteps}
       >
         <span class="number">{nth}</span>
-        <span class="time">{step.time ?? moment(atUs)}</span>
+        <span class="time">{step.time ?? formatMoment(atUs)}</span>
         <span class="who">{weight === "violation" ? "" : who}</span>
         <span class="text">
           <span class="hidden">{words[weight]}: </span>

@@ -1,10 +1,11 @@
 /** Draws the space-time diagram: lanes, faults behind them, messages between them, and a sign for everything that happens at a node. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import type { FaultBand, PageOperation } from "../../html/model.ts";
+import type { FaultBand } from "../../html/model.ts";
 import { cut } from "../../words/text.ts";
 import type { Pick, Surface } from "../board.tsx";
 import { label, type Operations } from "../describe.ts";
+import type { MarkedOperation } from "../disputed.ts";
 import { type Filter, shows, showsMessage } from "../filter.ts";
 import { type FoldedStretch, foldAt } from "../folds.ts";
 import { shortNames } from "../short-names.ts";
@@ -296,7 +297,7 @@ function drawOperations(
   { view, operations }: Scene,
   surface: Surface,
   sheet: Sheet,
-  isDrawn: (operation: PageOperation) => boolean,
+  isDrawn: (operation: MarkedOperation) => boolean,
 ): void {
   const { x, y, rowOf, labels, gutter } = sheet;
   for (const operation of operations.values()) {

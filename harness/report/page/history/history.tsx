@@ -8,7 +8,7 @@ import type { MarkedHistory } from "../disputed.ts";
 import { type Axes, convertWindow, scrollIntoWindow, type Window } from "../draw/axis.ts";
 import { drawHistory, historyHeight } from "../draw/history.ts";
 import type { Theme } from "../draw/theme.ts";
-import { moment } from "../ui/time.ts";
+import { formatMoment } from "../ui/time.ts";
 import { AnomalyList } from "./anomalies.tsx";
 import { historyRows, orderPoints, partsOf } from "./rows.ts";
 import { disputedPart, disputedWindow, historyAxes, lossWindow } from "./window.ts";
@@ -204,7 +204,7 @@ function verdictText({ verdict, reason, model, anomalies }: PageJudgement): stri
 function OperationDetails({ history, place }: { readonly history: MarkedHistory; readonly place: number }): JSX.Element {
   const { client, process, text, fromUs, toUs, id, isDisputed, isLost } = history.operations[place]!;
   const point = history.judged?.order.findIndex(({ operation }) => operation === place) ?? -1;
-  const time = (us: number): string => (history.timed ? moment(Math.round(us)) : `event ${us}`);
+  const time = (us: number): string => (history.timed ? formatMoment(Math.round(us)) : `event ${us}`);
   return (
     <span>
       <strong class={isDisputed && "disputed"}>{text}</strong>{" "}

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import type { FaultBand } from "../../html/model.ts";
-import { moment } from "../ui/time.ts";
+import { formatMoment } from "../ui/time.ts";
 import { AsTable, Bands, figure, Times } from "./chart-marks.tsx";
 
 export interface Series {
@@ -109,7 +109,7 @@ export function Chart({ title, unit, series, faults, endUs, slotUs }: ChartProps
             .slice(0, 200)
             .map((atUs) => (
               <tr key={atUs}>
-                <th scope="row">{moment(atUs)}</th>
+                <th scope="row">{formatMoment(atUs)}</th>
                 {series.map(({ name, points }) => (
                   <td key={name}>{figure(points.find((point) => point.atUs === atUs)?.value)}</td>
                 ))}

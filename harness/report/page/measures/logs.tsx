@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { PageLogs } from "../../html/model.ts";
-import { moment } from "../ui/time.ts";
+import { formatMoment } from "../ui/time.ts";
 
 interface Props {
   readonly logs: PageLogs;
@@ -81,7 +81,7 @@ export function LogsSection({ logs, cursor, isDrawn, onCursor }: Props): JSX.Ele
               aria-current={first + i === current ? "true" : undefined}
               onClick={() => onCursor(n)}
             >
-              <span class="faint">{moment(atUs)}</span>
+              <span class="faint">{formatMoment(atUs)}</span>
               <span>{who}</span>
               <span class="level">{level}</span>
               <span>{text}</span>

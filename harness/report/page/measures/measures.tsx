@@ -5,7 +5,7 @@ import { useMemo } from "preact/hooks";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { PageOperation, RunPage } from "../../html/model.ts";
 import { Holders } from "../holders.tsx";
-import { period } from "../ui/time.ts";
+import { formatPeriod } from "../ui/time.ts";
 import { Chart, type Series } from "./chart.tsx";
 import { figure } from "./chart-marks.tsx";
 import { findOutages, outageThresholdUs, type Slot, slotsOf } from "./measures.ts";
@@ -183,7 +183,7 @@ export function MeasuresSection({
       {silent.length > 0 && (
         <p>
           Outages (operations were open, but none got a response):{" "}
-          {silent.map(({ fromUs, toUs }) => period(fromUs, toUs)).join("; ")}.
+          {silent.map(({ fromUs, toUs }) => formatPeriod(fromUs, toUs)).join("; ")}.
         </p>
       )}
       {rates.length > 0 && (

@@ -5,7 +5,7 @@ import type { FaultBand, NodePeriod, PageCluster, PageOperation } from "../../ht
 import { cut } from "../../words/text.ts";
 import { AsTable, Bands, Times } from "../measures/chart-marks.tsx";
 import { Fold } from "../ui/fold.tsx";
-import { moment, period } from "../ui/time.ts";
+import { formatMoment, formatPeriod } from "../ui/time.ts";
 
 /** In units of the drawing. */
 const size = { width: 1_100, requests: 44, row: 40, bar: 17, character: 7, margin: 8, times: 18 } as const;
@@ -34,7 +34,7 @@ function Period({ period, look, x, top }: Scale & { readonly period: NodePeriod;
   return (
     <g>
       <rect class={look} x={x(fromUs)} y={top(node)} width={width} height={size.bar}>
-        <title>{`${node}: ${label}, from ${period(fromUs, toUs)}`}</title>
+        <title>{`${node}: ${label}, from ${formatPeriod(fromUs, toUs)}`}</title>
       </rect>
       <text class={`inside ${look}`} x={x(fromUs) + 4} y={top(node) + 12.5}>
         {look !== "unready" && shown}
@@ -60,7 +60,7 @@ function Responses({ responses, x, top }: Scale & Pick<PageCluster, "responses">
     <>
       {[...responses.filter(({ isNamed }) => isNamed !== true), ...named].map(({ node, atUs, label, isNamed }) => (
         <circle key={`${atUs} ${label}`} class={isNamed === true ? "bad" : "one"} cx={x(atUs)} cy={y(node)} r={isNamed ? 5 : 2.5}>
-          <title>{`${label}, from ${node} at ${moment(atUs)}`}</title>
+          <title>{`${label}, from ${node} at ${formatMoment(atUs)}`}</title>
         </circle>
       ))}
       {labels.map(({ node, text, left, isBefore, width }) => (
@@ -184,7 +184,7 @@ function ClusterChart(props: Props): JSX.Element {
             .sort((a, b) => a.fromUs - b.fromUs)
             .map(({ node, fromUs, toUs, label }) => (
               <tr key={`${node} ${fromUs} ${label}`}>
-                <td>{period(fromUs, toUs)}</td>
+                <td>{formatPeriod(fromUs, toUs)}</td>
                 <th scope="row">{node}</th>
                 <td>{label}</td>
               </tr>

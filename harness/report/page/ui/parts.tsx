@@ -5,7 +5,7 @@ import type { RunPage } from "../../html/model.ts";
 import { NoReturnFigure } from "../lost.tsx";
 import { Copyable } from "./copy.tsx";
 import { Fold } from "./fold.tsx";
-import { moment, period } from "./time.ts";
+import { formatMoment, formatPeriod } from "./time.ts";
 
 interface Props {
   readonly page: RunPage;
@@ -104,7 +104,7 @@ function Faults({ faults }: Pick<RunPage, "faults">): JSX.Element {
                 {means !== undefined && <p class="faint">{means}</p>}
               </td>
               <td>{where}</td>
-              <td>{toUs > fromUs ? period(fromUs, toUs) : moment(fromUs)}</td>
+              <td>{toUs > fromUs ? formatPeriod(fromUs, toUs) : formatMoment(fromUs)}</td>
               <td>{effects}</td>
             </tr>
           ))}

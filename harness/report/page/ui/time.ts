@@ -16,11 +16,11 @@ export function isInSeconds(): boolean {
 const figureOf = (us: number): string => (unit === "s" && Number.isFinite(us) ? seconds(us) : ms(us));
 
 /** "812.345 ms" or "0.812 s" */
-export function moment(us: number): string {
+export function formatMoment(us: number): string {
   return `${figureOf(us)} ${unit}`;
 }
 
 /** "0.812 to 141.502 s" */
-export function period(fromUs: number, toUs: number): string {
-  return `${figureOf(fromUs)} to ${moment(toUs)}`;
+export function formatPeriod(fromUs: number, toUs: number): string {
+  return `${figureOf(fromUs)} to ${formatMoment(toUs)}`;
 }
