@@ -27,6 +27,7 @@ function commit(changes: string[]): void {
       if (f === "read") return ctx.disk.read(key) ?? null;
       writes++;
       if (${has("often throws")} && luck[0] < 75) throw new Error("out of space");
+      if (${has("sometimes throws")} && luck[0] < 20) throw new Error("out of space");
       if (${has("rarely throws")} && luck[3] < 2) throw new Error("bad checksum");
       if (${has("loses")} && (luck[1] < 30 || ${has("always")}) && writes === 2) return null;
       if (${has("loses another")} && luck[2] < 15 && writes === 3) return null;
@@ -101,4 +102,27 @@ it("an update reports a lost write that hides behind a known violation of its ch
   expect(await record(["loses", "crashes", "rarely syncs"])).toMatch(
     /one of the baseline's further seeds[\s\S]*crashes[^\n]*los/,
   );
+});
+
+it("an update at other seeds keeps a bug that only the recorded ones show", async () => {
+  await record(["loses", "rarely throws"]);
+  const { text } = await gate("--update-baseline --seed 1001 --runs 2");
+  expect(text).not.toContain("- store: contract");
+  expect(repository.read("known.json")).toContain("bad checksum");
+});
+
+it("an update records no run of --last-failed", async () => {
+  commit(["loses"]);
+  expect((await gate()).status).toBe(1);
+  expect((await gate("--last-failed --update-baseline")).status).toBe(0);
+  expect(repository.read("known.json")).not.toContain("last-failed");
+});
+
+it("the regression of a fixed bug passes although a known error ends some of its variations", async () => {
+  await record(["sometimes throws"]);
+  commit(["sometimes throws", "loses"]);
+  expect((await gate("--save")).status).toBe(1);
+  commit(["sometimes throws"]);
+  const { status, text } = await repository.seedquake("run scenarios/regressions.yaml --workers 1 --baseline known.json");
+  expect([status, text]).toEqual([0, expect.stringContaining("were not judged, because they ended at")]);
 });

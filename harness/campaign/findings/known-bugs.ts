@@ -23,7 +23,7 @@ import type { Example, KnownBug } from "./evidence.ts";
 import { FurtherFailures } from "./further-failures.ts";
 import { sampleToCompare, sampleToRecord } from "./further-seeds.ts";
 import { seedsOf } from "./known-figures.ts";
-import { passedAt } from "./recorded-seeds.ts";
+import { failedElsewhere } from "./recorded-seeds.ts";
 import { recordFindings } from "./recording.ts";
 
 export type { KnownBug };
@@ -65,7 +65,7 @@ export function patternsOf(entries: readonly KnownBug[]): FindingId[] {
   });
 }
 
-/** Adds `stillFailing`. The scenario's own seeds cannot show the fix of a bug that only further seeds have shown, so its counterexample runs. */
+/** Adds `stillFailing`. Seeds that have never shown a known bug cannot show its fix, so its counterexample decides. */
 export async function withRareBugs(
   executor: Executor,
   catalogue: Catalogue,
@@ -74,9 +74,12 @@ export async function withRareBugs(
 ): Promise<Campaign> {
   const comparer = new Comparer(executor, catalogue, campaign, known);
   const stillFailing = new Set<Example>();
-  for (const entry of campaign.findings === undefined ? known : [])
-    if (entry.seeds !== undefined && passedAt(entry.seeds, seedsOf(campaign)) && (await comparer.recurs([entry])))
-      stillFailing.add(entry.example!);
+  for (const entry of known) {
+    const { seeds, example } = entry;
+    if (seeds === undefined || example === undefined || !failedElsewhere(seeds, seedsOf(campaign))) continue;
+    const isRecordedAgain = [...(campaign.evidence?.values() ?? [])].some(({ matches }) => matches.has(example));
+    if (!isRecordedAgain && (await comparer.recurs([entry]))) stillFailing.add(example);
+  }
   return stillFailing.size === 0 ? campaign : { ...campaign, stillFailing };
 }
 

@@ -66,12 +66,14 @@ it("sees a symptom that has got worse while the whole check has not", () => {
   });
 });
 
-it("ignores the seeds whose recorded runs ended early", () => {
-  const now = finding(seeds(1, 40), retimed);
-  const endedAt = (us: number) => ({ endedUs: new Map(seeds(21, 20).map((seed) => [seed, us])) });
-  expect(new SeedComparison(now, [recorded], range).worseSeeds()).toBeDefined();
-  expect(new SeedComparison(now, [recorded], range, endedAt(500)).worseSeeds()).toBeUndefined();
-  expect(new SeedComparison(now, [recorded], range, endedAt(2_000)).worseSeeds()).toBeDefined();
+it("compares the seeds whose recorded runs ended early by their rate", () => {
+  const doubtOf = (failing: number, ended: number, atUs: number) => {
+    const endedUs = new Map(seeds(21, ended).map((seed) => [seed, atUs]));
+    return new SeedComparison(finding(seeds(1, 20 + failing), retimed), [recorded], range, { endedUs }).worseSeeds()?.why;
+  };
+  expect(doubtOf(20, 140, 500)).toBeUndefined();
+  expect(doubtOf(20, 140, 2_000)).toContain("worse in 20 seeds");
+  expect(doubtOf(20, 20, 500)).toContain("20 of the 20 seeds that used to end early, and did in 20 of the 280 others");
 });
 
 it("compares only the seeds that both campaigns have run", () => {
@@ -96,10 +98,11 @@ it("names a seed that used to pass, if one has the other symptom", () => {
 });
 
 it("lists a limited number of seeds, and finds nothing in the campaign that it has recorded", () => {
-  const all = finding(seeds(1, 280), undefined, (seed) => (seed === 270 ? "read" : "read after read"));
-  const record = recordedSeedsSchema.parse(recordSeeds(all, ["read", "read after read"], range));
-  expect([record.last, occurrencesIn([record]).size]).toEqual([200, 200]);
-  const comparison = new SeedComparison(all, [record], range);
+  const large = { baseSeed: 1, runs: 6_000 };
+  const all = finding(seeds(1, 5_080), undefined, (seed) => (seed === 5_070 ? "read" : "read after read"));
+  const record = recordedSeedsSchema.parse(recordSeeds(all, ["read", "read after read"], large));
+  expect([record.last, occurrencesIn([record]).size]).toEqual([5_000, 5_000]);
+  const comparison = new SeedComparison(all, [record], large);
   expect([comparison.worseSeeds(), comparison.otherSymptoms()]).toEqual([undefined, []]);
 });
 

@@ -8,8 +8,8 @@ import { countOf } from "../../text/count.ts";
 import { fisherPValue } from "../failure-rates.ts";
 import type { Finding, Occurrence, RecordedSeeds, SeedRange } from "./evidence.ts";
 
-/** A longer list would make the baseline hard to read. */
-const maxListed = 200;
+/** So many failing seeds of a finding are listed, which takes about 70 kB. */
+const maxListed = 5_000;
 /** Chance explains a difference unless its probability is below this. It is low because a scenario has many comparisons. */
 const significance = 0.002;
 /** Further seeds may confirm a difference whose probability is below this. */
@@ -46,11 +46,15 @@ export function occurrencesIn(records: readonly RecordedSeeds[]): Map<number, Oc
   return new Map(entries);
 }
 
-/** Whether all seeds of this range were recorded, and none of them failed. They then cannot show a fix. */
-export function passedAt(record: RecordedSeeds, { baseSeed, runs }: SeedRange): boolean {
+/** Whether a record has failing seeds, but none in this range. */
+export function failedElsewhere(record: RecordedSeeds, { baseSeed, runs }: SeedRange): boolean {
   const failing = [...occurrencesIn([record]).keys()];
-  const isRecorded = failing.length > 0 && baseSeed >= record.first && baseSeed + runs - 1 <= record.last;
-  return isRecorded && failing.every((seed) => seed < baseSeed || seed >= baseSeed + runs);
+  return failing.length > 0 && failing.every((seed) => seed < baseSeed || seed >= baseSeed + runs);
+}
+
+/** Whether all seeds of this range were recorded, and none of them failed. They then cannot show a fix. */
+export function passedAt(record: RecordedSeeds, range: SeedRange): boolean {
+  return range.baseSeed >= record.first && range.baseSeed + range.runs - 1 <= record.last && failedElsewhere(record, range);
 }
 
 /** The error that the check has reported. It is empty for checks whose symptoms only name operations, which vary from run to run. */
@@ -81,7 +85,7 @@ interface Worsening {
 interface Context {
   /** See `timingOf`. */
   readonly timing?: Timing;
-  /** For the seeds whose recorded runs ended early: the time of that in µs. Later violations are not compared. */
+  /** For the seeds whose recorded runs ended early: the time of that in µs. A later violation has no recorded run to be paired with. */
   readonly endedUs?: ReadonlyMap<number, number>;
 }
 
@@ -101,6 +105,8 @@ export class SeedComparison {
   private readonly records: readonly RecordedSeeds[];
   private readonly range: SeedRange;
   private readonly timing: Timing;
+  /** The seeds of both campaigns whose recorded runs ended early. */
+  private readonly ended: readonly number[];
   /** These have only the seeds that both campaigns have run. */
   private readonly before: Occurrences;
   private readonly now: Occurrences;
@@ -117,6 +123,7 @@ export class SeedComparison {
     this.records = records;
     this.range = range;
     this.before = new Map([...occurrencesIn(records)].filter(([seed]) => this.isInBoth(seed)));
+    this.ended = [...(endedUs?.keys() ?? [])].filter((seed) => this.isInBoth(seed));
     const wasReached = (seed: number, atUs = Number.POSITIVE_INFINITY): boolean => atUs <= (endedUs?.get(seed) ?? atUs);
     this.now = new Map(
       [...finding.seeds].filter(([seed, { atUs }]) => this.before.has(seed) || (this.isInBoth(seed) && wasReached(seed, atUs))),
@@ -214,7 +221,22 @@ export class SeedComparison {
         return part === "" ? [] : worseningOf(subject, withPart(this.before), withPart(this.now));
       }),
     );
-    return [...worseningOf("it", this.before, this.now), ...parts];
+    return [...worseningOf("it", this.before, this.now), ...parts, ...this.uncovered()];
+  }
+
+  /** The seeds whose recorded runs ended early should now fail about as often as the others did. */
+  private uncovered(): Worsening[] {
+    const { ended, before, finding, range } = this;
+    const failing = ended.filter((seed) => finding.seeds.has(seed));
+    const seed = failing.find((one) => !before.has(one));
+    const others = Array.from({ length: range.runs }, (_, i) => range.baseSeed + i).filter(
+      (one) => this.isInBoth(one) && !ended.includes(one),
+    );
+    if (seed === undefined || others.length === 0) return [];
+    const then = { failed: others.filter((one) => before.has(one)).length, runs: others.length };
+    const why = `it occurs in ${failing.length} of the ${countOf(ended.length, "seed")} that used to end early, and did in ${then.failed} of the ${then.runs} others`;
+    const pValue = fisherPValue(then, { failed: failing.length, runs: ended.length });
+    return [{ pValue, doubt: { seed, why, novelty: 1, mayBeChance: false } }];
   }
 
   private isInBoth(seed: number): boolean {

@@ -23,6 +23,7 @@ import {
   updateBaseline,
 } from "../../report/baseline.ts";
 import { causesOf } from "../../run/failure/violation-shape.ts";
+import type { Run } from "../../run/run.ts";
 import { secretsOf } from "../../run/servers/secrets.ts";
 import { type Catalogue, fullName } from "../../scenario/index.ts";
 import { findingIdOf, isAmong } from "../../sim/model/finding-id.ts";
@@ -124,9 +125,23 @@ export class BaselineGate {
     if (met === undefined) return campaign;
     const knownFindings = [...(scenario.knownFindings ?? []), ...others];
     const options = { baseSeed, interrupted, analyses: false, shrink: met.shrinkRuns > 0 ? "first" : "none" } as const;
-    const again = await runCampaign(executor, { ...scenario, knownFindings }, catalogue, options);
-    const note = `its runs go on after "${met.violation.check}", which ${this.file} lists for ${origin}`;
-    return { ...again, notes: [note, ...(again.notes ?? [])] };
+    let endedEarly = 0;
+    const onRun = ({ verdict, known }: Run): void => {
+      if (verdict === "unknown" && known !== undefined) endedEarly++;
+    };
+    const again = await runCampaign(executor, { ...scenario, knownFindings }, catalogue, { ...options, onRun });
+    const listed = `"${met.violation.check}", which ${this.file} lists for ${origin}`;
+    // An error in a handler ends a run. The other variations are enough if they are the majority.
+    if (again.code !== "not-judged" || endedEarly < again.unknown || again.valid <= endedEarly)
+      return { ...again, notes: [`its runs go on after ${listed}, as far as they can`, ...(again.notes ?? [])] };
+    const { code: _code, moreCodes: _moreCodes, ...judged } = again;
+    const note = `${endedEarly} of its ${again.runs} runs were not judged, because they ended at ${listed}`;
+    return {
+      ...judged,
+      verdict: "as expected",
+      reason: `no violation in ${again.valid} judged runs`,
+      notes: [note, ...(again.notes ?? [])],
+    };
   }
 
   /** Masks the passwords that older entries quote, as they are masked in this campaign's failures. */
@@ -152,6 +167,11 @@ export class BaselineGate {
   /** The failures of a campaign that are known or inconclusive, however often they occur. An update makes all known, and lists none. */
   maybeKnownIn(campaign: Campaign): Failure[] {
     return this.updates ? [] : maybeKnownFailures(campaign, this.entries);
+  }
+
+  /** Whether this command updates the baseline. */
+  get isUpdate(): boolean {
+    return this.updates;
   }
 
   /** Whether the campaign is as expected, or its failures are in the baseline. */

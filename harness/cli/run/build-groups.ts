@@ -48,6 +48,7 @@ interface BuildGroupFlags extends Choice {
   readonly runs?: number;
   readonly live?: boolean;
   readonly failOnSkip?: boolean;
+  readonly updateBaseline?: boolean;
   readonly suggest?: boolean;
   readonly strategy?: StrategyName;
 }
@@ -163,9 +164,10 @@ export class BuildGroups {
   /** With --last-failed: the records of its failures, and the scenario with their seeds, unless the user has chosen others. */
   private withLastFailures(scenario: Scenario, catalogue: Catalogue): Scenario[] {
     const { lastFailed } = this;
-    const { seed = usualSeed, runs, baseline } = this.flags;
+    const { seed = usualSeed, runs, baseline, updateBaseline } = this.flags;
     if (lastFailed === undefined) return [scenario];
-    const regressions = lastFailed.regressionsOf(scenario, catalogue, baseline !== undefined, this.note);
+    // A baseline would keep the entries of a repeated run for ever, since it is no scenario of the project.
+    const regressions = updateBaseline ? [] : lastFailed.regressionsOf(scenario, catalogue, baseline !== undefined, this.note);
     return [...regressions, seed === usualSeed ? lastFailed.withFailedSeeds(scenario, seed, runs) : scenario];
   }
 

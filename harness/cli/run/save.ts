@@ -39,7 +39,7 @@ interface FoundBug {
   readonly record?: FailureRecord | undefined;
 }
 
-/** Saves the unexpected failures that are new, since the regression of a known bug would fail the next run. Returns one line for each. */
+/** Saves the unexpected failures that are new, or all during an update: the regression of a known bug fails the next run. Returns one line for each. */
 export function saveFailures(campaigns: readonly Campaign[], gate: BaselineGate, catalogue: Catalogue): readonly string[] {
   return campaigns.flatMap((campaign) => {
     const { scenario, failures } = campaign;
@@ -55,7 +55,8 @@ export function saveFailures(campaigns: readonly Campaign[], gate: BaselineGate,
         const name = folderName(scenario, idOf(failure));
         if (existsSync(regressionFile(name))) return `${regressionFile(name)} already exists`;
         const { file } = saveRegression(name, explicit, { origin: scenario, violation, run, was }, catalogue);
-        return `saved as ${file}; \`seedquake run\` runs it first from now on (${suite})`;
+        const advice = gate.isUpdate ? ", and fails until the bug is fixed or --update-baseline records the regression too" : "";
+        return `saved as ${file}; \`seedquake run\` runs it first from now on (${suite})${advice}`;
       });
   });
 }
