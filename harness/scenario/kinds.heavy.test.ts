@@ -520,7 +520,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, known-assertions, known-findings, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, login, write, read, headers, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, known-assertions, known-findings, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.
