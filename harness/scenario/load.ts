@@ -49,7 +49,7 @@ import { checkHostFailure } from "./servers/host-failure.ts";
 import { withPlatformApp } from "./servers/platform-app.ts";
 import { compileArguments, readProgramKeys } from "./servers/program.ts";
 import { checkRecreation, untestedAddresses } from "./servers/recreation.ts";
-import { compileRoundTrip, compileServices, withServiceChecks } from "./servers/services.ts";
+import { compileRoundTrip, compileServices, limitsOf, withServiceChecks } from "./servers/services.ts";
 import { readYaml, type Yaml } from "./text/yaml.ts";
 import { readTolerated, toleratedWord } from "./tolerated.ts";
 import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
@@ -390,7 +390,7 @@ function compile(
     },
     ...compileGoals(file, protocol, report),
     ...knownOf(file),
-    limits: compileLimits(file.limits, check, report, file.old !== undefined && runs === "app" && !world.isLive),
+    limits: compileLimits(limitsOf(file, workload), check, report, file.old !== undefined && runs === "app" && !world.isLive),
     // The rollout follows the requests, so dry runs and delayed messages would add only cost.
     ...(old && workload.script && !explicit && { strategy: "random" as const }),
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),

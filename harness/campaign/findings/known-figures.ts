@@ -58,6 +58,7 @@ const margins: Partial<Record<FigureName, number>> = {
   "lost-writes": 5,
   "writes-resume": 2_000_000,
   "failed-requests": 5,
+  "repeated-writes": 5,
   "requests-resume": 2_000_000,
 };
 

@@ -4,6 +4,7 @@ import type { Finding, Violation } from "../../check/checkers/checker.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { atLeastOnce } from "../../workloads/servers/back-ends/jobs.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
 import type { Recorded } from "../kind.ts";
 import type { Figures } from "../metrics/figures.ts";
@@ -24,7 +25,7 @@ export function extendRun(run: Run, recorded: Recorded<Prepared>, finding: Findi
   const { prepared, plan, recording } = recorded;
   const { brokenSetUp, delayCoverage } = recording;
   const counted = searchAndWritesOf(recorded, finding);
-  const remarks = [...(run.remarks ?? []), ...migrationRemarks(recording), ...repetitionRemarks(prepared, counted)];
+  const remarks = [...(run.remarks ?? []), ...migrationRemarks(recording), ...roundTripRemarks(recorded, counted)];
   return {
     ...run,
     ...pickPresent(recording, ["traffic", "activity", "serverRequests", "roles", "inputs", "postponedUs"]),
@@ -93,7 +94,11 @@ function searchAndWritesOf(recorded: Recorded<Prepared>, finding: Finding): Pick
 }
 
 /** Many queues deliver at least once, so a repetition fails only a scenario that forbids it. */
-function repetitionRemarks({ scenario }: Prepared, { writes }: Pick<Run, "writes">): Remark[] {
+function roundTripRemarks({ prepared: { scenario }, recording }: Recorded<Prepared>, { writes }: Pick<Run, "writes">): Remark[] {
+  const { missingValues } = recording.withoutFaults ?? {};
+  // The check gives this reason itself.
+  if (missingValues !== undefined && !scenario.check.includes(atLeastOnce.name))
+    return [{ kind: "warning", text: missingValues }];
   if (!writes?.repeated || scenario.limits.some(({ figure }) => figure === "repeated-writes")) return [];
   const text =
     "acknowledged writes came back more often than without faults, so their work was done again; `limits: { repeated-writes: 0 }` forbids that";

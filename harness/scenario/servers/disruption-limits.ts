@@ -36,7 +36,7 @@ function whyNoColumn(figure: string, hasServices: boolean, { roundTrip }: Worklo
     return roundTrip === undefined
       ? 'it needs a round trip through an HTTP service; add "write" and "read", or remove it'
       : undefined;
-  if (isOfServices(figure) === hasServices) return undefined;
+  if (isOfServices(figure) === hasServices || roundTrip !== undefined) return undefined;
   if (hasServices) return "it is for a store, and this scenario tests a service; limit requests-resume or failed-requests";
   return "it is for an HTTP service, which needs a URL in `connect` and the workload requests; for a store, limit writes-resume or lost-writes";
 }

@@ -25,7 +25,8 @@ const requestFields = {
   headers: doc(headers, "Further headers of this request.").optional(),
   page: doc(path, "A page that is fetched first, for its hidden fields and its CSRF token.").optional(),
 };
-const contains = (description: string) => doc(z.string().min(1), description).optional();
+const contains = (description: string) =>
+  doc(z.string().regex(/\S/, { error: "expected a text such as sent" }), description).optional();
 
 const login = z.strictObject({
   ...requestFields,

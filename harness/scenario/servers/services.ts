@@ -5,6 +5,7 @@ import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { NodeId } from "../../protocol.ts";
 import { requests } from "../../workloads/requests.ts";
 import { atLeastOnce, jobs } from "../../workloads/servers/back-ends/jobs.ts";
+import type { Workload } from "../../workloads/workload.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { System } from "../../worlds/world.ts";
 import { worldOf } from "../catalogue.ts";
@@ -18,10 +19,16 @@ function isStateless({ supports = [], format = latestFormat }: ScenarioFile, sys
   return containers.length > 0 && !containers.some(({ hasVolume }) => hasVolume);
 }
 
-/** A scenario that fails over, or that limits the table of a store, tests the queue itself. */
-function asksForStore({ supports = [], limits = {}, format = latestFormat }: ScenarioFile): boolean {
-  const hasStoreClaim = supports.includes("failover") || supports.includes("maintenance");
-  return hasStoreClaim || "writes-resume" in limits || legacyOf(format).jobsOfStores;
+/** A scenario with failovers or maintenance tests the queue itself. */
+function asksForStore({ supports = [], format = latestFormat }: ScenarioFile): boolean {
+  return supports.includes("failover") || supports.includes("maintenance") || legacyOf(format).jobsOfStores;
+}
+
+/** Scenarios with the workload jobs were released with `writes-resume`, which a round trip therefore takes for `requests-resume`. */
+export function limitsOf({ limits }: ScenarioFile, { roundTrip }: Workload): ScenarioFile["limits"] {
+  if (roundTrip === undefined || limits?.["writes-resume"] === undefined) return limits;
+  const { "writes-resume": time, ...others } = limits;
+  return { "requests-resume": time, ...others };
 }
 
 export function compileRoundTrip(file: ScenarioFile, system: System): Pick<Scenario, "roundTrip"> {

@@ -78,6 +78,29 @@ it("counts a loss in its row, and replays it without the password in any report"
   expect([replayed.status, replayed.said]).toEqual([1, expect.stringContaining("done-at-least-once is violated")]);
 });
 
+it("raises no alarm in the search", async () => {
+  const { status, said } = await runWith({ MODE: "login" }, { login, runs: 14, supports: ["persistence", "recreation"] });
+  expect(status, said).toBe(0);
+  expect(said).not.toMatch(/warning|unknown/);
+});
+
+it("shrinks a loss", async () => {
+  const { status, said } = await runWith({ MODE: "forgets" }, { read: "/" }, "--bail");
+  expect([status, said]).toEqual([1, expect.stringMatching(/In the shrunk run, the value sq.* operations -> 1, 2 faults -> 1,/)]);
+});
+
+it.each([
+  [{ read: undefined }, /write: this needs "read"/],
+  [{ write: { post: "/", json: {} } }, /write: expected \$value in the path or the body/],
+  [{ write: { path: "/" } }, /unknown key/],
+  [{ read: "http://web/" }, /expected a path/],
+  [{ connect: "redis://web" }, /needs the URL of an HTTP service/],
+  [{ headers: { Authorization: "Bearer $NO_SUCH_TOKEN" } }, /in "headers", .*variable/],
+  [{ write: undefined, read: undefined, limits: { "lost-writes": 0 } }, /needs a round trip/],
+])("refuses %j", async (keys, message) => {
+  expect(await runWith({ MODE: "" }, keys)).toEqual({ status: 2, said: expect.stringMatching(message) });
+});
+
 it("lets a limit allow losses", async () => {
   const { status, said } = await runWith({ MODE: "forgets" }, { read: "/", limits: { "lost-writes": 20 } });
   expect(status, said).toBe(0);

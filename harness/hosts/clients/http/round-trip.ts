@@ -17,6 +17,13 @@ export interface Trial {
 
 const placeholder = valueOfJob(0);
 
+/** Encoders of JSON and templates differ in their spaces. */
+const withoutSpaces = (text: string): string => text.replace(/\s+/g, "");
+
+function hasText({ contains = "" }: Step, { body }: Response): boolean {
+  return withoutSpaces(body).includes(withoutSpaces(contains));
+}
+
 export function withJob(step: Step, job: number): Step {
   return JSON.parse(JSON.stringify(step).replaceAll(placeholder, valueOfJob(job)));
 }
@@ -27,14 +34,18 @@ export function writeOf({ write }: Steps, job: number): Step {
 
 /** Returns a job for each place at which the body shows one. A text without a value stands for the `job` of the request. */
 function jobsIn({ contains = placeholder }: Step, { body }: Response, job: number | undefined): number[] {
-  const parts = contains.split(placeholder).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\s+/g, "\\s*"));
+  const parts = withoutSpaces(contains)
+    .split(placeholder)
+    .map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
   // A service may change the case of what it stores.
-  const found = [...body.matchAll(new RegExp(parts.join(valuePattern), "gi"))].map(([, digits]) => Number(digits ?? job));
+  const found = [...withoutSpaces(body).matchAll(new RegExp(parts.join(valuePattern), "gi"))].map(([, digits]) =>
+    Number(digits ?? job),
+  );
   return found.filter((one) => (job === undefined ? one < firstJobs.trial : one === job));
 }
 
 export function isAcknowledgement(write: Step, response: Response, { redirect }: Trial): boolean {
-  if (write.contains !== undefined && !response.body.includes(write.contains)) return false;
+  if (!hasText(write, response)) return false;
   if (redirect === undefined) return classOf(response.status) === 2;
   const location = locationOf(response, write);
   const segments = location?.split("/");
@@ -75,7 +86,7 @@ async function tryWrite(steps: Steps, client: TrialClient): Promise<string[] | u
       response,
       "check its path and body; if it needs a CSRF token, name a page that has one as `page`",
     );
-  if (step.contains !== undefined && !response.body.includes(step.contains))
+  if (!hasText(step, response))
     throw new PermanentError(
       `expected the text of \`contains\` in the response to \`write\`, found ${describeResponse(response, startLength)}`,
     );

@@ -66,7 +66,7 @@ it("counts a value only beyond the echo of its query, and by how often one copy 
 it("lists only the values with the text of `contains`, and not those of its own trial", async () => {
   const read = { get: "/items", contains: '"$value": "sent"' };
   const { operate } = await start({ ...roundTrip, read }, (_, response) =>
-    response.end('{"sq0000001x":"sent","sq0000002x":"queued","sq9000000x":"sent"}'),
+    response.end('{"sq0000001x" :"sent","sq0000002x":"queued","sq9000000x":"sent"}'),
   );
   expect(await operate({ f: "done" })).toEqual([1]);
 });
