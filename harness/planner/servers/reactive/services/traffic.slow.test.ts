@@ -41,7 +41,7 @@ describe("the pass of a service", () => {
     expect(said).toContain("caused no traffic to db that differed from the background traffic");
     expect(said).toMatch(/worker stopped talking to db.*seed 1: no data in .* after "db: /);
     expect(said).toContain(", but worker stopped talking to db");
-    expect(said).toContain("not tested: lost writes, disruptions of mail,");
+    expect(said).toContain("not tested: lost writes and background work, disruptions of mail,");
     expect([...new Set(rows.map(({ service }) => service))]).toEqual(["db", "worker", "web"]);
     expect(rows[0]!.unreached).toMatchObject({ hasOtherTraffic: true });
     expect(notes).toContain("`supports: [failover]`, because each disrupted server");
