@@ -28,8 +28,10 @@ export function estimateTable({ runs, startMs = 0 }: Table, finishedRuns: number
   if (finishedRuns >= runs) return undefined;
   const byStartsMs = (runs + otherRuns + restarts) * startMs;
   const byProgressMs = (elapsedMs * (runs + otherRuns)) / (finishedRuns + 1);
-  const minutes = Math.ceil(Math.max(byStartsMs, byProgressMs) / 60_000);
-  const start = startMs > 0 ? `one start took ${Math.ceil(startMs / 1_000)} s, and ` : "";
+  // The trial has also unpacked the images and set up the databases, so the starts give only the upper end.
+  const [min, max] = [byProgressMs, Math.max(byStartsMs, byProgressMs)].map((ms) => Math.ceil(ms / 60_000));
+  const time = `${min === max ? "" : `${min} to `}${countOf(max!, "minute")}`;
+  const start = startMs > 0 ? `the first start took ${Math.ceil(startMs / 1_000)} s, and ` : "";
   const basis = `${start}${finishedRuns} of its ${countOf(runs, "run")} ended in ${Math.ceil(elapsedMs / 1_000)} s`;
-  return `the whole table would take roughly ${countOf(minutes, "minute")} here: ${basis}`;
+  return `the whole table would take roughly ${time} here: ${basis}`;
 }
