@@ -129,7 +129,7 @@ suite:
 
 Each entry is replayed. The runs of \`around\` then vary its times, durations, crash points and seed, and the last of them is the saved run again. Faults keep their targets and amounts.
 With \`scenario\`, the saved run is combined with that scenario as it is now; if that is gone, the run has its own copy.
-An entry is stale if these runs miss one of its goals, its check observes nothing, a fault waits for a message or fact that never comes, or no fault has an effect. The exit status is 3 then. \`defaults\` sets \`around\`, \`stale\` and \`expect\` for all entries.`;
+An entry is [stale](errors.md#stale) if these runs no longer reach the bug. \`defaults\` sets \`around\`, \`stale\` and \`expect\` for all entries.`;
 
 const regressions = (
   z.toJSONSchema(suiteSchema.shape.suite.shape.regressions.element, { io: "input", target: "draft-7" }) as Part

@@ -150,7 +150,9 @@ describe("a start that keeps failing", () => {
       expect(said).toMatch(verdict);
       return {
         exits: said.match(/ web +\w+ +locked/g)!.length,
-        endMs: Number([...said.matchAll(/(\d+)\.\d+ ms/g)].map(([, ms]) => Number(ms)).sort((a, b) => b - a)[0]),
+        endMs: Math.max(
+          ...[...said.matchAll(/(\d+\.\d{3}) (m?s)\b/g)].map(([, n, unit]) => Number(n) * (unit === "s" ? 1_000 : 1)),
+        ),
       };
     };
     const saved = read("reports/s-2/counterexample.yaml");
