@@ -53,6 +53,8 @@ export interface World extends ServerWorld {
   readonly repeats: boolean;
   /** What an upgrade from `old` involves under this workload, or why it cannot be tested. Absent if the world cannot run two versions. */
   compareVersions?(old: System, workload: string, context: VersionContext): VersionComparison | string;
+  /** Returns the roles of `old` that this version has under another name. */
+  renamedRoles?(old: System): readonly string[];
   /** The moments that its faults can wait for; default: all. */
   readonly moments?: readonly MomentWord[];
   /** Why the nodes of this role cannot get the fault of this word, and what to write instead; undefined when they can. */

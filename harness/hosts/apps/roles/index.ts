@@ -74,11 +74,13 @@ export class Roles implements Release {
     env: Options,
     version: Version = "new",
     toleratesRecreation = false,
-    installed?: Release["platform"],
+    otherVersion?: Release["platform"],
   ): RoleRelease | undefined {
+    const renamed = version === "old" && this.platform ? otherVersion?.renamedRoles?.(this.platform) : undefined;
+    const [role = ctx.role] = [...(renamed ?? [])].find(([, next]) => next === ctx.role) ?? [];
     return this.hosts
-      .get(ctx.role)
-      ?.releaseOn?.(ctx as MachineContext, env as Environment, version, toleratesRecreation, installed);
+      .get(role)
+      ?.releaseOn?.(ctx as MachineContext, env as Environment, version, toleratesRecreation, otherVersion);
   }
 
   jobOf(ctx: Context, env: Options, installed: Platform): RoleRelease {

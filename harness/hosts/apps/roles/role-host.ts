@@ -15,7 +15,7 @@ export interface RoleHost {
     env: Environment,
     version: Version,
     toleratesRecreation: boolean,
-    installed?: Platform,
+    otherVersion?: Platform,
   ): RoleRelease;
   /** The server that seedquake provides. */
   readonly server?: Server;

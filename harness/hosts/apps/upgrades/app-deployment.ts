@@ -89,7 +89,7 @@ export class AppDeployment implements Deployment {
       machineOptions: (run) =>
         withNode(ctx.id, { ...current.machineOptions(run), ...run, env: () => ({}), program: { file: "", start() {} } }),
     };
-    const old = releases.old.roleOf(ctx, scenario.old!.options, "old", scenario.toleratesRecreation);
+    const old = releases.old.roleOf(ctx, scenario.old!.options, "old", scenario.toleratesRecreation, releases.new.platform);
     const roles = { new: current, old: old ?? absent };
     if ((roles.old.image.stored === undefined) !== (current.image.stored === undefined))
       throw new CannotHostError(`the role ${ctx.role} is a container in only one of the two versions; give it an image in both`);

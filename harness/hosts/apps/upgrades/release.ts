@@ -51,13 +51,13 @@ export interface Release {
   /** Reads the app's file. It must be called before a run, outside of any process. */
   define(): void;
   serverOf(role: string): Server | undefined;
-  /** Undefined if this version lacks the role. `env`: what the scenario adds. `installed`: what this version upgrades. */
+  /** Undefined if this version lacks the role. `env`: what the scenario adds. `otherVersion`: what it upgrades, or what follows it. */
   roleOf(
     ctx: Context,
     env: Options,
     version?: Version,
     toleratesRecreation?: boolean,
-    installed?: Platform,
+    otherVersion?: Platform,
   ): RoleRelease | undefined;
   /** For a node among the `jobs` of the upgrade from `installed`. */
   jobOf(ctx: Context, env: Options, installed: Platform): RoleRelease;
@@ -75,6 +75,12 @@ export function pendingMigrations(old: Release, current: Release): Map<string, P
       return before && after ? [[role, pendingMigration(before, after)] as const] : [];
     }),
   );
+}
+
+/** See `World`. */
+export function renamedRolesOf(system: System, { platform }: Release): string[] {
+  const old = releaseOf(system).platform;
+  return [...((old && platform?.renamedRoles?.(old).keys()) ?? [])];
 }
 
 export function compareReleases(system: System, current: Release, context: VersionContext): VersionComparison | string {

@@ -10,6 +10,7 @@ import type { ListedImage } from "../../images/archive.ts";
 import { ImageError } from "../../images/error.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
 import type { Platform, RunView } from "../common/platform.ts";
+import { alignmentOf, notesOnAlignment } from "./alignment.ts";
 import { ControlPlane } from "./control-plane.ts";
 import type { Manifests, PodSpec, Probe, Service, Workload } from "./manifests/model.ts";
 import type { Reading } from "./manifests/objects.ts";
@@ -99,6 +100,8 @@ export class PodPlatform implements Platform {
   private readonly upgrades = new WeakMap<PodPlatform, Upgrade>();
   private readonly jobs = new WeakMap<PodPlatform, UpgradeJobs>();
   private plain: PodPlatform | undefined;
+  /** By the version that follows. */
+  private readonly aligned = new WeakMap<PodPlatform, PodPlatform>();
 
   /** `images`: by name. @throws ImageError */
   constructor(settings: KubernetesSettings & Reading, images: Readonly<Record<string, ListedImage>>) {
@@ -134,6 +137,18 @@ export class PodPlatform implements Platform {
     return this.plain;
   }
 
+  /** Returns the same manifests on the nodes of the version that follows. @throws ImageError */
+  alignedWith(next: PodPlatform): PodPlatform {
+    const alignment = alignmentOf(this.manifests, next.manifests);
+    if (alignment.jobNames.size + alignment.replicas.size === 0) return this;
+    if (!this.aligned.has(next)) this.aligned.set(next, new PodPlatform({ ...this.settings, alignment }, this.listedImages));
+    return this.aligned.get(next)!;
+  }
+
+  renamedRoles(old: Platform): ReadonlyMap<string, string> {
+    return old instanceof PodPlatform ? alignmentOf(old.manifests, this.manifests).jobNames : new Map();
+  }
+
   createRun(view: RunView): ControlPlane {
     const { manifests, addressing } = this.inFormat(view.legacy);
     return new ControlPlane(manifests, addressing, view);
@@ -144,19 +159,20 @@ export class PodPlatform implements Platform {
   }
 
   private changesFrom(old: PodPlatform, { legacy, hasOtherEnv }: VersionContext): VersionComparison | string {
-    const incompatibility = whyIncompatible(old.manifests, this.manifests);
-    if (incompatibility !== undefined) return incompatibility;
-    if (legacy.reinstalledPods) return { notes: skippedJobsOf(this).notes };
     const { mask } = new Secrets([...old.secrets, ...this.secrets]);
     try {
-      const changes = changesOf(old, this.upgradeFrom(old, true), hasOtherEnv);
+      const aligned = old.alignedWith(this);
+      const incompatibility = whyIncompatible(aligned.manifests, this.manifests);
+      if (incompatibility !== undefined) return incompatibility;
+      if (legacy.reinstalledPods) return { notes: skippedJobsOf(this).notes };
+      const changes = changesOf(aligned, this.upgradeFrom(old, true), hasOtherEnv);
       if (typeof changes === "string") return changes;
       const jobs = this.jobsFrom(old);
       return {
         ...changes,
         unchanged: [...changes.unchanged!, ...this.relays],
         ...(jobs.workloads.length > 0 && { jobs: scheduleOf(jobs) }),
-        notes: [...jobs.notes.map(mask), ...changes.notes!],
+        notes: [...notesOnAlignment(alignmentOf(old.manifests, this.manifests)), ...jobs.notes.map(mask), ...changes.notes!],
       };
     } catch (error) {
       if (!(error instanceof ImageError)) throw error;

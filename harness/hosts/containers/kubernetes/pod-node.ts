@@ -188,9 +188,11 @@ export function upgradeJobRelease(app: BundledApp, ctx: MachineContext, env: Env
 
 export function loadPodRole(app: BundledApp, latest: PodPlatform): RoleHost {
   return {
-    releaseOn(ctx, env, version, _toleratesRecreation, installed) {
-      const platform = latest.inFormat(ctx.legacy);
-      const old = installed instanceof PodPlatform && !ctx.legacy.reinstalledPods ? installed.inFormat(ctx.legacy) : undefined;
+    releaseOn(ctx, env, version, _toleratesRecreation, otherVersion) {
+      const other = otherVersion instanceof PodPlatform ? otherVersion.inFormat(ctx.legacy) : undefined;
+      const written = latest.inFormat(ctx.legacy);
+      const platform = version === "old" && other !== undefined ? written.alignedWith(other) : written;
+      const old = version === "new" && !ctx.legacy.reinstalledPods ? other : undefined;
       const own = old === undefined ? platform : platform.upgradeFrom(old);
       const ofUpgrade = old && { leftOut: platform.jobsFrom(old).leftOut };
       const spec = own.manifests.workloads.flatMap(({ pods }) => pods).find(({ node }) => node === ctx.id);

@@ -58,6 +58,34 @@ it.each([
   expect(status, said).toBe(0);
 });
 
+/** Each version waits for the migration of its own Job, and has an autoscaler with another minimum. */
+function namedVersion(number: number): object {
+  const migration = `until echo v${number} | nc db 80; do sleep 1; done`;
+  const db = shell("touch /tmp/rows; nc -ll -p 80 -e sh -c 'head -1 >> /tmp/rows; cat /tmp/rows'");
+  const wait = `until echo | nc db 80 | grep -q v${number}; do sleep 5; done`;
+  const web = {
+    ...shell(`${wait}; trap exit TERM; touch /tmp/index.html; httpd -f -h /tmp & wait`),
+    readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 2 },
+  };
+  const spec = { scaleTargetRef: { kind: "Deployment", name: "web" }, minReplicas: number };
+  const items = [
+    controller("Deployment", "db", {}, podSpec(db)),
+    controller("Deployment", "web", {}, podSpec(web)),
+    controller("Job", `migrate-${number}`, {}, podSpec(shell(migration), { restartPolicy: "Never" })),
+    object("HorizontalPodAutoscaler", "web", { apiVersion: "autoscaling/v2", spec }),
+  ];
+  return { kind: "List", items: [...items, service("db"), service("web")] };
+}
+
+it("runs a Job that is named after its version, although the autoscaler changes too", async () => {
+  write("old.json", JSON.stringify(namedVersion(1)));
+  write("new.json", JSON.stringify(namedVersion(2)));
+  const faults = [{ upgrade: "all", at: "1s", rollback: true }];
+  const { status, said } = await run("test", "", [], { kubernetes: "./new.json", old: { kubernetes: "./old.json" }, faults });
+  expect(said).toContain("not tested: the change of the autoscaler of web");
+  expect(status, said).toBe(0);
+});
+
 it("runs a hook again after a rollback, and has no verdict if it fails", async () => {
   const faults = [{ upgrade: "web", at: "1s", rollback: true, again: true }];
   const { status, said } = await run("pre-upgrade", `if echo | nc db 80 | grep -q migrated; then exit 7; fi; ${migrate}`, [], {

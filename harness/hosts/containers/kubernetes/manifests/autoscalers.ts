@@ -1,21 +1,38 @@
 /** A HorizontalPodAutoscaler scales its target up to `minReplicas` at once, even without metrics. Nothing else of it is simulated. */
 
 import { z } from "zod";
+import { warning } from "../../../../text/notes.ts";
 import type { Written } from "./documents.ts";
-import { errorOf, valueAt } from "./problems.ts";
+import { errorOf, titleOf, valueAt } from "./problems.ts";
 import { maxReplicas } from "./schema.ts";
 
 const autoscaler = z.object({
   spec: z.object({
     scaleTargetRef: z.object({ kind: z.string(), name: z.string() }),
-    minReplicas: z.int().min(0).max(maxReplicas, `at most ${maxReplicas} pods`).default(1),
+    minReplicas: z.int().min(0).default(1),
   }),
 });
 
-/** Raises `replicas` of the targets among `objects`. Returns how many pods each has gained. @throws ImageError */
-export function scaleUp(autoscalers: readonly Written[], objects: readonly Written[], namespace: string): Map<Written, number> {
+export interface Scaling {
+  /** Each target has gained so many pods. */
+  readonly gains: ReadonlyMap<Written, number>;
+  /** They name the targets that keep their `replicas`. */
+  readonly warnings: readonly string[];
+}
+
+/** Returns why the simulation cannot have so many pods of the target, if it cannot. */
+function whyUnscalable({ data }: Written, pods: number): string | undefined {
+  if (pods > maxReplicas) return `at most ${maxReplicas} are simulated`;
+  const volumes = [valueAt(data, ["spec", "template", "spec", "volumes"])].flat();
+  const hasClaim = volumes.some((volume) => valueAt(volume, ["persistentVolumeClaim"]));
+  return hasClaim ? "they would share a claim, and the simulation has no shared disks" : undefined;
+}
+
+/** Raises `replicas` of the targets among `objects`. @throws ImageError */
+export function scaleUp(autoscalers: readonly Written[], objects: readonly Written[], namespace: string): Scaling {
   const namespaceOf = ({ data }: Written): unknown => valueAt(data, ["metadata", "namespace"]) || namespace;
   const gains = new Map<Written, number>();
+  const warnings: string[] = [];
   for (const written of autoscalers) {
     const { data: fields, error } = autoscaler.safeParse(written.data);
     if (fields === undefined) throw errorOf(written, error.issues[0]!);
@@ -28,8 +45,15 @@ export function scaleUp(autoscalers: readonly Written[], objects: readonly Writt
     const replicas: unknown = spec.replicas ?? 1;
     // Without any replica, autoscaling is off.
     if (typeof replicas !== "number" || replicas <= 0 || replicas >= minReplicas) continue;
+    const obstacle = whyUnscalable(target, minReplicas);
+    if (obstacle !== undefined) {
+      warnings.push(
+        warning(`${titleOf(target)} has ${replicas} of the ${minReplicas} pods of its autoscaler, because ${obstacle}`),
+      );
+      continue;
+    }
     spec.replicas = minReplicas;
     gains.set(target, (gains.get(target) ?? 0) + minReplicas - replicas);
   }
-  return gains;
+  return { gains, warnings };
 }

@@ -213,6 +213,12 @@ export interface StandIn {
   readonly mayLackKeys: boolean;
 }
 
+/** It puts the workloads of an old version on the nodes of the new one. The keys are their own names. */
+export interface Alignment {
+  readonly jobNames: ReadonlyMap<string, string>;
+  readonly replicas: ReadonlyMap<string, number>;
+}
+
 /** An object that a cluster would have, and the simulation does not. */
 export interface LeftOut {
   /** "Job/migrate". */

@@ -4,10 +4,10 @@ import type { KubernetesSettings } from "../../../../scenario/servers/kubernetes
 import { notTested, warning } from "../../../../text/notes.ts";
 import { ImageError } from "../../../images/error.ts";
 import { endsWith, isUnset } from "../../../images/unread-keys.ts";
-import { scaleUp } from "./autoscalers.ts";
+import { type Scaling, scaleUp } from "./autoscalers.ts";
 import type { Written } from "./documents.ts";
 import { forEachField, IgnoreList } from "./ignore.ts";
-import type { LeftOut } from "./model.ts";
+import type { Alignment, LeftOut } from "./model.ts";
 import { errorOf, fieldRemedies, Place, problemOf, type Refusal, refusalOf, titleOf, valueAt } from "./problems.ts";
 import {
   apiVersionOf,
@@ -30,6 +30,7 @@ export interface Reading extends Pick<KubernetesSettings, "namespace" | "ignore"
   readonly isPlain?: boolean;
   /** Whether the Jobs and Pods among the hooks are those of an upgrade. */
   readonly hasUpgradeHooks?: boolean;
+  readonly alignment?: Alignment;
 }
 
 export type ObjectOf<K extends Kind> = {
@@ -106,7 +107,7 @@ export class Objects {
   private readonly hasUpgradeHooks: boolean;
   private readonly ignored: LeftOut[] = [];
   private readonly autoscalers: Written[] = [];
-  private readonly addedPods: ReadonlyMap<Written, number>;
+  private readonly scaling: Scaling;
   /** The fields that a feature gate turns off. */
   private readonly gated = new Set<string>();
   private readonly upgradeHooks = new Set<string>();
@@ -136,7 +137,7 @@ export class Objects {
     this.refusals.push(...supported.flatMap(unsupportedIn));
     if (this.refusals.length > 0) throw refusalOf(this.refusals);
     for (const { data } of this.autoscalers) this.ignore.removeSupported(data);
-    this.addedPods = scaleUp(isPlain ? [] : this.autoscalers, supported, this.namespace);
+    this.scaling = scaleUp(isPlain ? [] : this.autoscalers, supported, this.namespace);
     for (const one of supported) this.add(one);
   }
 
@@ -177,6 +178,7 @@ export class Objects {
     const scaled = this.all("Deployment", "StatefulSet").filter(({ addedPods }) => addedPods > 0);
     return [
       ...scaled.map(({ name, fields }) => `${name} has ${fields.spec.replicas} pods, the minReplicas of its autoscaler`),
+      ...this.scaling.warnings,
       ...[...this.gated].map((field) =>
         warning(
           `${field} has no effect, because Kubernetes ${kubernetesVersion} drops it unless the feature gate ${featureGates.get(field)} is on`,
@@ -261,7 +263,7 @@ export class Objects {
     if (fields === undefined) throw errorOf(written, error.issues[0]!);
     this.noteFields(kind, written);
     const { name, namespace = this.namespace } = fields.metadata;
-    const [phase, addedPods] = [phaseOf(written, this.hasUpgradeHooks)!, this.addedPods.get(written) ?? 0];
+    const [phase, addedPods] = [phaseOf(written, this.hasUpgradeHooks)!, this.scaling.gains.get(written) ?? 0];
     const object = { kind, name, namespace, fields, phase, place: new Place(written), addedPods } as ObjectOf<Kind>;
     if (kind === "Pod" && object.phase === "install") this.barePods.push(name);
     const earlier = this.find(kind, namespace, name);

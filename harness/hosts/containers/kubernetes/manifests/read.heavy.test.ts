@@ -136,6 +136,18 @@ describe("workloads", () => {
     expect(podsOf(read(objects, { isPlain: true }))).toHaveLength((replicas ?? 1) + 1);
   });
 
+  it("keep their replicas, with a warning, if the pods of an autoscaler would share a claim", () => {
+    const spec = { scaleTargetRef: { kind: "Deployment", name: "web" }, minReplicas: 2 };
+    const volumes = [{ name: "d", persistentVolumeClaim: { claimName: "d" } }];
+    const manifests = read([
+      object("HorizontalPodAutoscaler", "h", { apiVersion: "autoscaling/v2", spec }),
+      object("PersistentVolumeClaim", "d", { spec: {} }),
+      controller("Deployment", "web", {}, podSpec({ volumeMounts: [{ name: "d", mountPath: "/d" }] }, { volumes })),
+    ]);
+    expect(podsOf(manifests)).toHaveLength(1);
+    expect(manifests.notes.join()).toContain("warning: Deployment/web has 1 of the 2 pods of its autoscaler");
+  });
+
   it("lose a field whose feature gate is off, except in earlier formats", () => {
     const objects = [controller("Deployment", "web", {}, podSpec({ lifecycle: { stopSignal: "SIGQUIT" } }))];
     expect(podsOf(read(objects))[0]!.containers[0]!.stopSignal).toBeUndefined();

@@ -88,7 +88,7 @@ export function manifestsIn(
     installed,
   );
   const objects = new Objects(written, reading);
-  const workloads = workloadsOf(objects);
+  const workloads = workloadsOf(objects, reading.alignment);
   const drafts = workloads.flatMap(({ pods }) => pods);
   if (drafts.length === 0)
     throw new ImageError(

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import type { NodeId } from "../../../../protocol.ts";
 import type { DraftContainer, PodDraft } from "./draft.ts";
 import { fingerprintOf, isLasting } from "./immutable.ts";
-import type { Strategy, Workload } from "./model.ts";
+import type { Alignment, Strategy, Workload } from "./model.ts";
 import type { ObjectOf, Objects } from "./objects.ts";
 import type { Place } from "./problems.ts";
 import { type Template, workloadKinds } from "./schema.ts";
@@ -91,6 +91,19 @@ function namesOf(owners: readonly Owner[], namespace: string): Map<Owner, string
   return names;
 }
 
+/** Returns the owners in their order, each with its name. */
+function aligned(owners: readonly Owner[], namespace: string, alignment: Alignment | undefined): Map<Owner, string> {
+  const names = namesOf(owners, namespace);
+  return new Map(
+    owners.map((owner) => {
+      const name = names.get(owner)!;
+      const replicas = alignment?.replicas.get(name);
+      const fields = replicas === undefined ? owner.fields : { ...owner.fields, spec: { ...owner.fields.spec, replicas } };
+      return [{ ...owner, fields } as Owner, alignment?.jobNames.get(name) ?? name];
+    }),
+  );
+}
+
 /** What a controller adds to its template. */
 interface Additions {
   readonly podName?: string;
@@ -169,13 +182,14 @@ function isBefore(a: Owner, b: Owner): boolean {
 }
 
 /** Leaves out those without pods, and those whose containers are all ignored. @throws ImageError */
-export function workloadsOf(objects: Objects): WorkloadDraft[] {
+export function workloadsOf(objects: Objects, alignment?: Alignment): WorkloadDraft[] {
   const all = objects.all(...workloadKinds);
   for (const owner of all) check(owner);
   const hasContainers = (owner: Owner): boolean =>
     templateOf(owner).spec.containers.some(({ name }) => !objects.ignore.hasContainer(name));
-  const owners = all.filter((owner) => ordinalsOf(owner).length > 0 && hasContainers(owner));
-  const names = namesOf(owners, objects.namespace);
+  const present = all.filter((owner) => ordinalsOf(owner).length > 0 && hasContainers(owner));
+  const names = aligned(present, objects.namespace, alignment);
+  const owners = [...names.keys()];
   return owners.map((owner) => {
     const { kind, fields } = owner;
     const name = names.get(owner)!;
