@@ -4,7 +4,7 @@ import { causeFor, causeLines, excerptLines, excerptsOf } from "../cause/index.t
 import { heading, type ReportedRun, replayOf } from "../reported-run.ts";
 import { noPaint, type Paint, type RunFile, type Setting, wordsOf } from "../reporter.ts";
 import { inspectionLines } from "../servers/failure/inspection.ts";
-import { lastLinesOf } from "../servers/failure/last-lines.ts";
+import { lastLinesOf, skippedStartsOf } from "../servers/failure/last-lines.ts";
 import { correlationLines } from "../telemetry/index.ts";
 import { adviceLines, adviceOf } from "../words/findings.ts";
 import { baselineMark } from "../words/sentences.ts";
@@ -41,6 +41,7 @@ export function storyLines(reported: ReportedRun, setting: Setting, width = file
     ...(cause === undefined ? adviceLines(adviceOf(violation), width) : ["", ...causeLines(cause, width, paint)]),
     ...ignore,
     ...(cause?.output ?? lastLinesOf(reported.run)),
+    ...skippedStartsOf(reported.run),
   ];
 }
 

@@ -160,6 +160,7 @@ export interface ContainerOutput {
 /**
  * "pending": a pod waits for its controller. A container is "stopped" in order, "killed" by a fault, or "overdue" at the end of its grace
  * period. "hook": one has succeeded. A container is stopped after "probe-failed", whereas nothing acts on "unhealthy".
+ * A start is "skipped" if it seems to repeat those before it.
  */
 export type PlatformChange =
   | "recreated"
@@ -172,6 +173,7 @@ export type PlatformChange =
   | "overdue"
   | "renamed"
   | "back-off"
+  | "skipped"
   | "hook"
   | "hook-failed"
   | "unhealthy"

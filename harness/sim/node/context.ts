@@ -262,7 +262,7 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   }
 
   noteDiskUse(use: DiskUse): void {
-    this.deps.steps.onDiskUse?.(this.node.id, use);
+    this.deps.steps.noteUse(this.node.id, use);
   }
 
   whenApplied(action: () => void): void {

@@ -42,6 +42,8 @@ export class StepWatches {
   readonly fired = new Set<FaultId>();
   /** It must not act on the cluster, except by `finish`. */
   onDiskUse: ((node: NodeId, use: DiskUse) => void) | undefined;
+  /** By kind of use and node: the time of the latest, in µs. */
+  readonly usedAtUs: Record<DiskUse, Map<NodeId, number>> = { sync: new Map(), change: new Map(), volume: new Map() };
   private readonly loop: EventLoop;
   private readonly random: CurrentRoots;
   /** With the number of passes that each has counted. */
@@ -59,6 +61,11 @@ export class StepWatches {
 
   get coverage(): StepCoverage | undefined {
     return this.ran.size === 0 ? undefined : { ran: [...this.ran], crashed: [...this.crashed] };
+  }
+
+  noteUse(node: NodeId, use: DiskUse): void {
+    this.usedAtUs[use].set(node, this.loop.nowUs);
+    this.onDiskUse?.(node, use);
   }
 
   add(watch: StepWatch): void {

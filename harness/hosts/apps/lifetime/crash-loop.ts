@@ -41,7 +41,7 @@ export class CrashLoop {
     this.awaitsProof = false;
   }
 
-  /** A process has responded, has lasted, or has ended in another way. */
+  /** A process has responded, has lasted, has stored something, or has ended in another way. */
   onChange(): void {
     this.failures = [];
     this.hasChangedAfterSkip ||= this.hasSkipped;

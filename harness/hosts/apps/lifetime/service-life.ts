@@ -66,7 +66,8 @@ export class ServiceLife extends ServerLife {
     this.skippedUs = run.cluster.nowUs;
     const waitMs = exit.uptimeMs + delayMs;
     this.restartsAtUs = run.cluster.nowUs + 1_000 * waitMs;
-    this.machine.log("skips a start, because its last ones have failed with the same error");
+    const event = { kind: "platform", change: "skipped" } as const;
+    this.machine.ctx.logEvent("skips a start, because its last ones have failed with the same error", event);
     return waitMs;
   }
 
@@ -116,7 +117,7 @@ export class ServiceLife extends ServerLife {
     const { restartDelayMs } = this;
     if (restartDelayMs !== undefined && !mayBeJob) this.restartsAtUs = this.run.cluster.nowUs + 1_000 * restartDelayMs;
     this.quitting = isFinished ? stayingDown(this.policy, ended, this.lastLine) : undefined;
-    if (this.sequel === undefined || ended.code === 0 || this.hasStarted) this.crashLoop.onChange();
+    if (this.sequel === undefined || ended.code === 0 || this.hasStarted || this.mayHaveStored) this.crashLoop.onChange();
     else this.crashLoop.onFailedStart(explained, this.startedUs);
     const usual = super.onExit(this.sequel === undefined ? ended : explained);
     return next ?? usual;
@@ -174,6 +175,13 @@ export class ServiceLife extends ServerLife {
   /** An open port is not enough, since the master of a server may open it before its workers load the application. */
   private get hasStarted(): boolean {
     return this.machine.tcp.responses > this.atStart.responses || this.run.cluster.nowUs - this.startedUs >= longestFailedStartUs;
+  }
+
+  /** A start that has changed a volume, or during which a peer has written, may have prepared the success of a later one. */
+  private get mayHaveStored(): boolean {
+    const { volume, change, sync } = this.run.cluster.steps.usedAtUs;
+    const times = [volume.get(this.id), ...this.run.peersOf(this).flatMap(({ id }) => [change.get(id), sync.get(id)])];
+    return times.some((atUs) => atUs !== undefined && atUs >= this.startedUs);
   }
 
   private isDisturbedSince(sinceUs: number): boolean {

@@ -2,10 +2,11 @@
 
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { countOf } from "../../../text/count.ts";
 import { repeatsMessage } from "../../cause/repeated-logs.ts";
 import { cut, visible } from "../../words/text.ts";
 import { withNodeNames } from "../words/addresses.ts";
-import { containerOf, isOfPlatform, withContainer } from "../words/containers.ts";
+import { containerOf, isOfPlatform, platformEventOf, withContainer } from "../words/containers.ts";
 import { stackTracesOf } from "./stack-traces.ts";
 import { connectionStates, isStuck } from "./stuck.ts";
 import { unusualLines } from "./unusual-lines.ts";
@@ -50,6 +51,14 @@ export function lastLinesOf(run: TracedRun): string[] {
       ]),
     ...(omitted.length === 0 ? [] : ["", `not shown: ${omitted.join(", ")}; see run.log`]),
   ];
+}
+
+/** The verdict assumes that they would have failed, so the reader must know of them. */
+export function skippedStartsOf({ trace }: TracedRun): string[] {
+  const nodes = trace.flatMap((record) => (platformEventOf(record)?.change === "skipped" ? record.node : []));
+  if (nodes.length === 0) return [];
+  const starts = `${countOf(nodes.length, "start")} of ${[...new Set(nodes)].join(", ")}`;
+  return ["", `seedquake skipped ${starts}; to make all, remove \`skip-starts\` from the counterexample`];
 }
 
 /** Of a pod, the output of the container that has exited since the last fault, or else of those that printed last. */

@@ -121,6 +121,13 @@ describe("an interrupted start", () => {
     expect(row("web:interrupted-start").resumption.kind).not.toBe("untested");
   });
 
+  it("reaches a worker that sleeps before it migrates", async () => {
+    const worker = program(`sleep 10; ${migration("L", 'die "locked\\n"')} ask("q"), nap(1) while 1`);
+    const { status, said } = await compose(web(""), 2, {}, { worker });
+    expect(said).toMatch(/worker cannot be restarted.*locked/);
+    expect(status, said).toBe(1);
+  });
+
   it("does not apply to a start that writes only inside its container", async () => {
     const { row } = await compose(web('open(F, ">/pid")'), 2);
     expect(row("web:interrupted-start").omission).toBe("inapplicable");
@@ -144,6 +151,8 @@ describe("a start that keeps failing", () => {
   ])("%s is skipped until the deadline, with the same verdict", async (_name, server, verdict) => {
     const { status, said } = await compose(server, 2);
     expect(status, said).toBe(1);
+    expect(said).toMatch(/seedquake skipped \d+ starts of web/);
+    expect(said).not.toContain("skips a start");
     const replay = async (text: string) => {
       write("reports/s-2/edited.yaml", text);
       const { said } = await seedquake("replay reports/s-2/edited.yaml --out edited --log-level debug");
@@ -159,6 +168,17 @@ describe("a start that keeps failing", () => {
     const [skipping, whole] = [await replay(saved), await replay(saved.replace("skip-starts: true\n", ""))];
     expect(skipping.exits).toBeLessThan(whole.exits - 5);
     expect(skipping.endMs).toBeGreaterThanOrEqual(whole.endMs - 1_000);
+  });
+
+  it.each([
+    ["its volume", "/data", ""],
+    ["its database", "", 'ask("W");'],
+  ])("is not skipped if each attempt changes %s", async (_name, folder, query) => {
+    const repair = `$f = "${folder}/dirty"; $SIG{TERM} = sub { unlink $f; exit };
+      if (-e $f && (-s $f) < 6) { open(F, ">>$f"); syswrite(F, "x"); ${query} die "one more segment is repaired\\n" } open(F, ">$f")`;
+    const { status, said } = await compose({ ...web(repair), volumes: ["data:/data"] }, 2, { supports: ["persistence"] });
+    expect(said).toMatch(/one more segment is repaired\) \(6 times/);
+    expect(status, said).toBe(0);
   });
 
   it.each([

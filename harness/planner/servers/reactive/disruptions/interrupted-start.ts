@@ -11,6 +11,8 @@ import { restart } from "./restarts.ts";
 
 /** A server may open its port before it loads the application, and a worker opens none. Their starts last this much longer, in µs. */
 const lateStartUs = { listener: 1_000_000, worker: 5_000_000 } as const;
+/** A worker may first sleep for this long, in µs, to let its dependencies start. */
+const workerDelayUs = 30_000_000;
 const pollUs = 100_000;
 
 /** One undisturbed start shows the moments. Each further one is killed at one of them, and the last runs to its end. */
@@ -103,6 +105,7 @@ class Starts {
     const untilUs = stage.nowUs + list.recoveryUs;
     while (this.isStarting && stage.nowUs < untilUs) stage.wait(pollUs);
     if (this.isStarting) return false;
+    if (!this.isListener) stage.wait(workerDelayUs, () => Object.values(this.log!.counts).some((count) => count > 0));
     stage.wait(lateStartUs[this.isListener ? "listener" : "worker"]);
     return true;
   }

@@ -64,9 +64,13 @@ export function perlStack() {
     const rows = (): Row[] => JSON.parse(own.read("reports/summary.json")).campaigns[0].metrics.search.disruptions;
     return { ...result, row: (name: string) => rows().find((one) => one.name === name)! };
   }
-  function compose(server: object, seed: number, more: object = {}) {
+  function compose(server: object, seed: number, more: object = {}, others: Readonly<Record<string, object>> = {}) {
     const restart = "always";
-    const services = { db: { ...db, restart }, web: { restart, ...server, depends_on: ["db"] } };
+    const users = Object.entries({ web: server, ...others }).map(([name, one]) => [
+      name,
+      { restart, ...one, depends_on: ["db"] },
+    ]);
+    const services = { db: { ...db, restart }, ...Object.fromEntries(users) };
     own.describe({ services, volumes: { data: {} } }, { ...scenario, ...more });
     return run(seed);
   }
