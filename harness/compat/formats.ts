@@ -190,7 +190,7 @@ const lastFormatWith = {
   simultaneousStarts: 9,
   /** A compose file's `restart_policy` without a `condition` restarts after any exit. */
   defaultRestartCondition: 9,
-  /** Under the workload `jobs`, containers and HTTP services are judged as a store. */
+  /** Under the workload `jobs`, an HTTP service is judged as a store. */
   jobsOfStores: 9,
   /** An autoscaler adds no pod, `lifecycle.stopSignal` applies, and an upgrade has revision 1 and runs no Job. */
   plainManifests: 9,

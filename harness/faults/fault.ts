@@ -67,6 +67,8 @@ export interface Cluster {
   readonly containers?: ReadonlyMap<NodeId, ContainerTraits> | undefined;
   /** Whether the scenario has `services`. Containers without a volume are then recreated too. */
   readonly hasServices?: boolean;
+  /** Whether an app file submits jobs to those services. Their storage is then tested too. */
+  readonly hasOwnJobs?: boolean;
   /** Whether a stop without `grace` ignores the grace period of a container, as in earlier formats. */
   readonly hasFixedGrace?: boolean;
   /** Whether the scenario is explicit. Its faults then do only what they state. */

@@ -98,6 +98,7 @@ export function clusterOf(
     hasSignals: hasMachines,
     containers,
     ...(scenario.services && { hasServices: true }),
+    ...(scenario.roundTrip === "own" && { hasOwnJobs: true }),
     ...(relays.length > 0 && { relays }),
     hasFixedGrace: legacyOf(scenario.format ?? latestFormat).fixedGrace,
     isExplicit: scenario.format !== undefined,

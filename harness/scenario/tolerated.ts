@@ -95,7 +95,7 @@ export function readTolerated(
     const fault = catalogue.faults.find(({ word }) => word === wordOf(item))!;
     return fault.check(fault.schema.parse(own), cluster).length === 0;
   };
-  const sparesStorage = system.isHttpService === true && cluster.hasServices === true;
+  const sparesStorage = system.isHttpService === true && cluster.hasServices === true && cluster.hasOwnJobs !== true;
   const applies = (item: Item): boolean => isOffered(item) && !(sparesStorage && testsStorage(item));
   const kinds = faultKinds(system, file, cluster, withinUs).map((kind) => ({ ...kind, items: kind.items.filter(applies) }));
   const items = kinds

@@ -110,3 +110,10 @@ it("masks a password in the escapes of HTML, and a key that is the user of a URL
   for (const text of spellings) expect(mask(`<p>${text}</p>`)).toBe("<p>$DB_PASSWORD</p>");
   expect(mask("sentry_key=0f3a9c41d7e25b86, user postgres")).toBe("sentry_key=$DSN, user postgres");
 });
+
+it("masks a token that a service has issued", () => {
+  const { mask } = new Secrets([{ TOKEN: "Zq7mKx2Lw9" }]);
+  expect(mask("Authorization: Bearer Zq7mKx2Lw9")).toBe("Authorization: Bearer $TOKEN");
+  expect(mask('{"authorization":"Bearer 17|Lw9vRt4pQ"}')).toBe('{"authorization":"Bearer ***"}');
+  expect(mask("bad token eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOjF9.c2ln-_x, sorry")).toBe("bad token ***, sorry");
+});

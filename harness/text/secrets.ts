@@ -80,6 +80,9 @@ function escapedPattern(secret: string): RegExp | undefined {
   return new RegExp(source, "g");
 }
 
+/** A service may sign a token with its real key during a run. This matches one in its header, and a JSON Web Token anywhere. */
+const issuedToken = /(?<=[Aa]uthorization"?: ?"?Bearer )[\w.~+/=|-]{8,}|\beyJ[\w-]{8,}\.eyJ[\w.-]*/g;
+
 const reference = /\{\{secret:([^{}]+)\}\}/g;
 
 /** One way in which a secret can be written. `id` is unique, and begins with `name`. */
@@ -150,7 +153,7 @@ export class Secrets {
     if (masked.length < shortestBeforeEllipsis) return masked;
     for (const secret of this.ordered)
       if (!isShortNumber(secret)) masked = withoutParts(masked, secret, `$${this.spellings.get(secret)!.name}`);
-    return masked;
+    return masked.replace(issuedToken, "***");
   };
 
   /** Writes `{{secret:NAME}}` in place of each secret. Unlike `mask`, this can be undone. */

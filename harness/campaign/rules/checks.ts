@@ -93,6 +93,7 @@ function whyUnmeasured({ metrics }: CampaignTotals): string {
     return `no run had a standard disruption; use the default strategy. They also need ${describeNeeds("disruptions")}`;
   if (rows.every(({ resumption }) => resumption.kind === "untested"))
     return "no standard disruption could be tested; remove the cause that their table gives, or the limit";
+  if (rows[0]!.service !== undefined) return "no lost writes could be counted; correct `read`, or remove the limit";
   return "no lost writes could be counted; use a workload that reads all its writes at the end, such as `records`, or remove the limit";
 }
 

@@ -28,7 +28,15 @@ export type DisruptionName = (typeof disruptionNames)[number];
 const hostFailureNames = ["host-loss", "interrupted-start"] as const;
 
 /** Where a scenario tests an HTTP service, each service of its stack gets these instead, in this order. */
-export const serviceDisruptionNames = ["restart", "kill", "recreate", "cut-off", "outage", ...hostFailureNames] as const;
+export const serviceDisruptionNames = [
+  "restart",
+  "kill",
+  "recreate",
+  "cut-off",
+  "outage",
+  "power-cut",
+  ...hostFailureNames,
+] as const;
 export type ServiceDisruptionName = (typeof serviceDisruptionNames)[number];
 
 /** The name of a row: "power-cut", or "db:kill" for the service db. */

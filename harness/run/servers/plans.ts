@@ -69,7 +69,7 @@ export class ServerPlans extends Plans {
       ...super.createContext(reruns),
       usesTcp: hasConnections,
       hasProcesses,
-      isHttpService: system.isHttpService === true && scenario.services !== undefined,
+      isHttpService: system.isHttpService === true && scenario.services !== undefined && scenario.roundTrip !== "own",
       builtInMaintenance: system.builtInMaintenance,
       containers: world.containers,
       hasThreads: () => hasGoroutines || this.singleDryRun().hasThreads,

@@ -35,8 +35,8 @@ export function compileRoundTrip(file: ScenarioFile, system: System): Pick<Scena
   if (!Object.hasOwn(file.workload, jobs.name)) return {};
   const { builtInClient, isHttpService } = system;
   if (builtInClient !== undefined) return builtInClient.roundTrip === undefined ? {} : { roundTrip: builtInClient.roundTrip };
-  const { policy, containers, isLive } = worldOf(system);
-  const isService = policy.kind === "servers" && isLive !== true && (isHttpService === true || (containers?.size ?? 0) > 0);
+  const { policy, isLive } = worldOf(system);
+  const isService = policy.kind === "servers" && isLive !== true && isHttpService === true;
   return isService && !asksForStore(file) ? { roundTrip: "own" } : {};
 }
 

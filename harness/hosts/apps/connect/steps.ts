@@ -17,6 +17,11 @@ import type { Step, Steps } from "../../clients/target.ts";
 /** The client puts the value of each write in its place. */
 const placeholder = valueOfJob(0);
 
+/** These fields have a secret, beside those that are named like a secret parameter. */
+const secretField = /(?:^cookie|[-_]key|pass(?:wor[dt]|code|phrase).*|(?<![a-z])(?:pw|pin|otp)\]?)$/i;
+/** A variable in any other field of a log-in may be its password. */
+const userField = /user|name|mail|login|account|^(?:get|post|put|patch|page)$/i;
+
 /** The names of the fields that lead to a text. */
 export type Place = readonly string[];
 
@@ -31,7 +36,7 @@ export function mapLeaves<Data>(data: Data, change: (leaf: string | number, plac
 /** Returns the secrets in a text of the requests. The name of its field or of a parameter marks one. */
 export function secretsAt(place: Place, text: string): string[] {
   const name = place.at(-1)!;
-  if (!isSecretName(name) && !/(?:^cookie|[-_]key|password.+)$/i.test(name)) {
+  if (!isSecretName(name) && !secretField.test(name)) {
     const inJson = [...text.matchAll(/"([^"]+)"\s*:\s*"([^"]+)"/g)].flatMap(([, key, value]) =>
       isSecretName(key!) ? value! : [],
     );
@@ -93,11 +98,12 @@ function secretsOf(requests: HttpRequests, variables: Variables): Variables[] {
   mapLeaves(requests, (leaf, place) => {
     const text = fill(String(leaf), variables);
     const found = secretsAt(place, text).filter((secret) => secret !== "" && !secret.includes(placeholder));
-    if (found.length === 0) plain.add(text);
-    for (const [, name = ""] of String(leaf).matchAll(/\$\{?(\w+)/g)) {
-      const isSecret = found.length > 0 || isSecretName(name) || /_key$/i.test(name);
-      if (isSecret && name !== "value" && variables[name]) secrets.push({ [name]: variables[name] });
-    }
+    const isSecretPlace = found.length > 0 || (place[0] === "login" && !userField.test(place.at(-1)!));
+    const names = [...String(leaf).matchAll(/\$\{?(\w+)/g)]
+      .map(([, name]) => name!)
+      .filter((name) => name !== "value" && variables[name] && (isSecretPlace || isSecretName(name) || /_key$/i.test(name)));
+    if (found.length + names.length === 0) plain.add(text);
+    secrets.push(...names.map((name) => ({ [name]: variables[name]! })));
     secrets.push(...found.map((secret) => ({ [place[0] === "login" ? "PASSWORD" : "REQUEST_SECRET"]: secret })));
   });
   // Masking a password that equals the name of its user would give it away.

@@ -29,6 +29,8 @@ export class Browser {
   private readonly jar = new CookieJar();
   /** These paths have turned out to have no page. */
   private readonly pageless = new Set<string>();
+  /** These paths have had a page. */
+  private readonly pages = new Set<string>();
 
   constructor(target: Target) {
     this.target = target;
@@ -41,14 +43,24 @@ export class Browser {
    */
   async perform(send: Send, step: Step, fallbacks: readonly string[] = []): Promise<Exchange> {
     const guesses = step.form === undefined ? [] : [withoutQuery(step.path), ...fallbacks];
+    let failure: PageError | undefined;
+    let found: { page: string; extras: Extras } | undefined;
     for (const page of step.page === undefined ? guesses.filter((one) => !this.pageless.has(one)) : [step.page]) {
       const exchange = await this.send(send, getOf(page));
       const { status, body } = exchange;
-      if (classOf(status) === 2) return this.send(send, step, extrasIn(body, page, step.path), page);
-      if (classOf(status) === 5 || step.page !== undefined) throw new PageError(page, exchange);
+      if (classOf(status) === 2) {
+        this.pages.add(page);
+        found = { page, extras: extrasIn(body, page, step.path) };
+        break;
+      }
+      if (step.page !== undefined || (classOf(status) === 5 && this.pages.has(page))) throw new PageError(page, exchange);
+      // A handler for all exceptions turns the 405 of a path without a page into 500.
+      if (classOf(status) === 5) failure ??= new PageError(page, exchange);
       if (status === 404 || status === 405) this.pageless.add(page);
     }
-    return this.send(send, step);
+    const response = await this.send(send, step, found?.extras, found?.page);
+    if (failure !== undefined && classOf(response.status) === 4) throw failure;
+    return response;
   }
 
   private async send(send: Send, step: Step, extras = noExtras, page?: string): Promise<Exchange> {
@@ -75,7 +87,7 @@ export class Browser {
   }
 }
 
-/** The page of a form could not be fetched, so the form was not sent. */
+/** The page of a form could not be fetched, so the form was not sent, or was refused without its token. */
 export class PageError extends Error {
   readonly response: Exchange;
 

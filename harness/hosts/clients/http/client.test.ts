@@ -94,15 +94,13 @@ it("sends an app's own requests, and a POST always on a new connection", async (
   await expect(connection.request({ headers: { a: "b\nc" } })).rejects.toThrow("line break");
 });
 
-it("gives an app each cookie, and refuses a redirect where it got 2xx before", async () => {
+it("gives an app each cookie, and a redirect even where it got 2xx before", async () => {
   const cookies = ["a=1; Expires=Thu, 01 Jan 2099 00:00:00 GMT", "b=2"];
   const { connection } = await serve((response, n) =>
     response.writeHead(n === 1 ? 200 : 302, { "set-cookie": cookies, location: "/login" }).end(),
   );
   expect((await connection.request({ path: "/items/1" })).setCookies).toEqual(cookies);
-  await expect(connection.request({ path: "/items/2" })).rejects.toThrow("HTTP 302 to /login");
-  for (const options of [{ path: "/items/2", mayRedirect: true }, { path: "/other" }])
-    expect((await connection.request(options)).status).toBe(302);
+  expect((await connection.request({ path: "/items/2" })).status).toBe(302);
 });
 
 it("limits the bytes of a response", async () => {

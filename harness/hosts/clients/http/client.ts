@@ -10,7 +10,7 @@ import { type Habits, Visitor } from "./visitor.ts";
 
 /** An app's own `operate` gets this as `connection`. */
 interface HttpConnection {
-  /** @throws unless a whole response with 2xx or 3xx arrives, and for a redirect where the first such request got 2xx */
+  /** @throws unless a whole response with 2xx or 3xx arrives */
   request(options?: RequestOptions): Promise<Response>;
 }
 
@@ -23,25 +23,10 @@ function redirectWarning({ status, headers }: Response): string {
 const unguardedWarning =
   "no request needs the log-in to succeed, so the end of a session would not be noticed; write a URL in `connect` that refuses or redirects an anonymous client";
 
-/** Returns the function that judges the responses to an app's own requests. Those that differ only in their ids are alike. */
-function ownResponseCheck(target: Target): (options: RequestOptions, response: Response) => void {
-  const firstClasses = new Map<string, number>();
-  return ({ method = "GET", path = target.requestTarget!, mayRedirect }, response) => {
-    const found = describeResponse(response, shownLength);
-    const own = classOf(response.status);
-    if (own > 3) throw new Error(found);
-    const kind = `${method.toUpperCase()} ${path.replace(/[\w-]*\d[\w-]*/g, "#")}`;
-    if (!firstClasses.has(kind)) firstClasses.set(kind, own);
-    if (own === 3 && "location" in response.headers && firstClasses.get(kind) === 2 && mayRedirect !== true)
-      throw new Error(`${found}, where such a request got 2xx before; \`mayRedirect: true\` accepts that`);
-  };
-}
-
 function create(_drivers: unknown, target: Target): ClientFunctions<HttpConnection> {
   const agent = new Agent(target);
   const visitor = target.steps && new Visitor(agent, target);
   const start = new Start(agent, target, visitor);
-  const checkOwn = ownResponseCheck(target);
   let hasStarted = false;
   return {
     async ready(asked) {
@@ -63,7 +48,7 @@ function create(_drivers: unknown, target: Target): ClientFunctions<HttpConnecti
     connect: async (server, { servers, signal }) => ({
       async request(options = {}) {
         const response = await agent.send(server, servers, signal, requestOf(target, options));
-        checkOwn(options, response);
+        if (classOf(response.status) > 3) throw new Error(describeResponse(response, shownLength));
         return response;
       },
     }),

@@ -9,8 +9,6 @@ export interface RequestOptions {
   readonly path?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** With this, a redirect is a success even where such a request has got 2xx before. */
-  readonly mayRedirect?: boolean;
 }
 
 export interface Request {

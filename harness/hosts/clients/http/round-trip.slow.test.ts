@@ -115,6 +115,25 @@ it("warns of a repetition, which a limit can forbid", async () => {
   expect([status, said]).toEqual([1, expect.stringContaining("repeated-writes was")]);
 });
 
+it("gives the jobs of an app file a power cut, and accepts a baseline with the rows of a store", async () => {
+  write(
+    "app.js",
+    `import { defineApp } from "seedquake/app";
+    export default defineApp({ compose: "./compose.yaml", images: ["./images.tar"], connect: "http://web:8000/",
+      async operate(op, { connection }) {
+        if (op.f === "done") return (await connection.request({})).body.split(" ").filter(Boolean).map(Number);
+        await connection.request({ method: "POST", body: String(op.job) });
+      } });`,
+  );
+  const removed = { compose: undefined, images: undefined, connect: undefined, write: undefined, read: undefined };
+  const keys = { ...removed, app: "./app.js", workload: { jobs: { operations: 20, within: "5s" } }, check: "done-at-least-once" };
+  const recorded = await runWith({ MODE: "" }, keys, "--shrink none --baseline known.json --update-baseline");
+  expect(recorded.said).toMatch(/writes were lost after web lost power/);
+  write("known.json", read("known.json").replaceAll(/"web:(kill|power-cut)"/g, '"$1"'));
+  const { status, said } = await runWith({ MODE: "" }, keys, "--shrink none --baseline known.json");
+  expect([status, said]).toEqual([0, expect.stringContaining("the rows were not compared")]);
+});
+
 it.each([10, 32])("has no verdict for a list with pages of %d", async (PAGE) => {
   const { status, said } = await runWith({ MODE: "", PAGE }, { read: "/", limits: { "lost-writes": 0 } });
   expect([status, said]).toEqual([3, expect.stringMatching(/even without any fault.*read each value by itself/s)]);

@@ -3,14 +3,14 @@
 import { firstJobs, valueOfJob, valuePattern } from "../../../check/servers/requests.ts";
 import { PermanentError } from "../errors.ts";
 import type { Step, Steps } from "../target.ts";
-import { withoutQuery } from "./cookies.ts";
+import { fitsPattern, patternOf, type RedirectPattern, redirectPartsOf } from "./redirects.ts";
 import { classOf, describeResponse, type Response, startLength } from "./response.ts";
-import { locationOf, startError } from "./session.ts";
+import { startError } from "./session.ts";
 
 /** How the service responds without faults. It is plain data. */
 export interface Trial {
-  /** If a write redirects, these are the segments of its target. Those that differ between writes are null. */
-  readonly redirect: readonly (string | null)[] | undefined;
+  /** It is given if a write redirects. */
+  readonly redirect: RedirectPattern | undefined;
   /** The read of a value that was not written has this status. It repeats the value so often, as a page of search results does. */
   readonly absent: { readonly status: number; readonly echoes: number };
 }
@@ -47,12 +47,7 @@ function jobsIn({ contains = placeholder }: Step, { body }: Response, job: numbe
 export function isAcknowledgement(write: Step, response: Response, { redirect }: Trial): boolean {
   if (!hasText(write, response)) return false;
   if (redirect === undefined) return classOf(response.status) === 2;
-  const location = locationOf(response, write);
-  const segments = location?.split("/");
-  if (segments?.length !== redirect.length) return false;
-  // "/items/new" is no item.
-  if (redirect.includes(null) && write.page !== undefined && location === withoutQuery(write.page)) return false;
-  return redirect.every((segment, i) => segment === null || segment === segments[i]);
+  return fitsPattern(redirectPartsOf(response, write), redirect);
 }
 
 export function isReadResult({ status }: Response, { absent }: Trial): boolean {
@@ -90,7 +85,7 @@ async function tryWrite(steps: Steps, client: TrialClient): Promise<string[] | u
     throw new PermanentError(
       `expected the text of \`contains\` in the response to \`write\`, found ${describeResponse(response, startLength)}`,
     );
-  return locationOf(response, step)?.split("/");
+  return redirectPartsOf(response, step);
 }
 
 /** @throws if the service refuses a request */
@@ -104,5 +99,5 @@ export async function makeTrial(steps: Steps, client: TrialClient): Promise<Tria
   if (client.isRefusal(response, read) || (classOf(status) !== 2 && !meansAbsent))
     throw startError("`read`", response, "it must respond with 2xx, or with 404 for a value that is missing");
   const echoes = classOf(status) === 2 && read.namesValue ? jobsIn(steps.read!, response, firstJobs.unwritten).length : 0;
-  return { redirect: first?.map((segment, i) => (segment === second?.[i] ? segment : null)), absent: { status, echoes } };
+  return { redirect: first && second && patternOf(first, second), absent: { status, echoes } };
 }

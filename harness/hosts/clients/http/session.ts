@@ -20,7 +20,7 @@ export interface Guard {
 const confirmations = 3;
 
 /** Returns the path to which a response redirects. */
-export function locationOf({ status, headers: { location } }: Response, { path }: Step): string | undefined {
+function locationOf({ status, headers: { location } }: Response, { path }: Step): string | undefined {
   return classOf(status) === 3 && location !== undefined ? pathOf(location, path) : undefined;
 }
 

@@ -110,6 +110,35 @@ it("takes only the usual redirect for an acknowledgement", async () => {
     expect(await operate({ f: "submit", job: 2 })).toMatch(/^error: HTTP /);
 });
 
+it.each([
+  [["/", "/"], "/", "/?error"],
+  [["/?saved=1", "/?saved=1"], "/?saved=1", "/?saved=0"],
+  [["/items/8", "/items/9"], "/items/10", "/items/new"],
+  [["/items/65ab01c1", "/items/65ab01c2"], "/items/fedcbafe", "/items/error"],
+  [["/?id=1", "/?id=2"], "/?id=30", "/?error=3"],
+  [["/?t=1700000000", "/?t=1700000000"], "/?t=1700000009", "/"],
+])("tells the redirect of a failed write from those like %j", async (trial, success, failure) => {
+  const targets = [...trial, success, failure];
+  const { operate } = await start(roundTrip, ({ method }, response) =>
+    method === "GET" ? response.end() : response.writeHead(303, { location: targets.shift() }).end(),
+  );
+  expect(await operate({ f: "submit", job: 1 })).toBe("HTTP 303");
+  expect(await operate({ f: "submit", job: 2 })).toBe(`error: HTTP 303 to ${failure}`);
+});
+
+it("sends a form whose path responds to GET with 500, unless that had a page before", async () => {
+  let pageStatus = 500;
+  const write = { post: "/add", form: { name: "$value" } };
+  const { operate } = await start({ ...roundTrip, write }, ({ method, path }, response) =>
+    response.writeHead(method === "GET" && path === "/add" ? pageStatus : 200).end(),
+  );
+  expect(await operate({ f: "submit", job: 1 })).toBe("HTTP 200");
+  pageStatus = 200;
+  expect(await operate({ f: "submit", job: 2 })).toBe("HTTP 200");
+  pageStatus = 500;
+  expect(await operate({ f: "submit", job: 3 })).toBe("error: the page /add gave HTTP 500");
+});
+
 /** It has a form with a CSRF token for its log-in, and another for its items. */
 function site() {
   const state = { sessions: new Set<string>(), isStoreDown: false, count: 0 };
@@ -192,4 +221,13 @@ it("finds the secrets of the requests", () => {
   };
   const { secrets } = readSteps(requests, { BOT: "fromVariable", KIND: "text/html" });
   expect(new Set(secrets.flatMap(Object.values))).toEqual(new Set(["inQuery", "literal", "fromVariable", "crumb"]));
+});
+
+it("finds a secret by the name of its variable, and among the variables of a log-in", () => {
+  const requests = {
+    login: { post: "/login", form: { email: "$WHO", senha: "$SENHA", pw: "literal", remember: "yes" } },
+    headers: { "X-Shop": "$SHOP_TOKEN" },
+  };
+  const { secrets } = readSteps(requests, { WHO: "anna@example.com", SENHA: "Zq7mKx2Lw9", SHOP_TOKEN: "Lw9vRt4p" });
+  expect(new Set(secrets.flatMap(Object.values))).toEqual(new Set(["Zq7mKx2Lw9", "literal", "Lw9vRt4p"]));
 });

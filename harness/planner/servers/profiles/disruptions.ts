@@ -41,7 +41,8 @@ export function disruptionRuns(context: PlanContext, app: AppFacts): RowName[][]
   const containers = Object.fromEntries(context.containers ?? []);
   const { fronts = [], listeners = [] } = app.replication ?? {};
   const hostFailure = context.scenario.toleratesHostFailure && { listeners };
-  return serviceRuns({ services, containers, items: app.targets, fronts, hostFailure });
+  const hasOwnJobs = context.scenario.roundTrip === "own";
+  return serviceRuns({ services, containers, items: app.targets, fronts, hostFailure, hasOwnJobs });
 }
 
 /** It leaves out jobs, and the services that faults must spare. */

@@ -11,7 +11,7 @@ import { type Action, inapplicable, isExcluded, type RowDefinition, type Unteste
 import type { DisruptionRun } from "./disruption-run.ts";
 import { loseHost } from "./host-loss.ts";
 import { interruptStarts } from "./interrupted-start.ts";
-import { restart, restartByHand, restartDependents, restartInTurn, restartTogether } from "./restarts.ts";
+import { restart, restartByHand, restartDependents, restartInTurn, restartTogether, stopAll } from "./restarts.ts";
 
 /** The table of a service takes at most so many runs. */
 export const maxRuns = 5;
@@ -28,6 +28,8 @@ export interface Stack extends PlanFacts {
   readonly services: readonly Service[];
   /** Clients send their requests to these servers, directly or through a Service. */
   readonly fronts: readonly NodeId[];
+  /** Whether an app file submits jobs, which must also survive a power cut. */
+  readonly hasOwnJobs?: boolean;
   /** It is given with `supports: [host-failure]`. The `listeners` have had an open port in the dry run. */
   readonly hostFailure?: { readonly listeners: readonly NodeId[] } | undefined;
 }
@@ -95,6 +97,11 @@ const serviceDisruptions: Readonly<Record<ServiceDisruptionName, ServiceDisrupti
     isListed: (service, stack) => "kill" in stack.items && !isFront(service, stack),
     predicate: (_service, { longestOutageUs = outageUs }) => `is down for ${formatUs(Math.min(outageUs, longestOutageUs))}`,
     play: keepDown,
+  },
+  "power-cut": {
+    isListed: (_service, { hasOwnJobs, items }) => hasOwnJobs === true && "power-cut" in items,
+    predicate: () => "loses power",
+    play: (run, { nodes }) => stopAll(run, "power-cut", nodes),
   },
   "host-loss": {
     // Nobody waits for the response of a worker.
