@@ -16,6 +16,8 @@ import { type OwnModules, withOwn } from "./user-modules.ts";
 import { whenWords } from "./words.ts";
 
 const composeKey = (connect?: string): string => JSON.stringify(platformKeysOf({ compose: "./c.yaml", connect }));
+const requests = { login: { post: "/in" }, write: { post: "/$value" }, read: "/", headers: { Accept: "a" } };
+const service = { compose: "./c.yaml", connect: "http://web/", ...requests };
 const [paxos] = small.protocols;
 const all: Protocol = { ...paxos!, name: "all", survivesWithout: () => ({ server: 1 }) };
 /** As paxos, on streams. */
@@ -39,6 +41,7 @@ const catalogue: Catalogue = {
       "x.yaml": {
         [composeKey()]: "hosted",
         [composeKey("redis://cache")]: "hosted",
+        [JSON.stringify(platformKeysOf(service))]: "hosted",
         [JSON.stringify(platformKeysOf({ kubernetes: "./k.yaml" }))]: "hosted",
       },
     },
@@ -54,6 +57,17 @@ const withOld = (fault: string): string => of("all", "old: { protocol: all }", `
 const ofGo = (fault: string): string => `program: talking\n${work}\nfaults: [{ ${fault} }]\n`;
 const ofApp = (line: string): string => `app: hosted\n${work}\n${line}\n`;
 const composed = (line = ""): string => `compose: ./c.yaml\n${work}\n${line}\n`;
+/** A scenario of an HTTP service, in which these keys replace the valid ones. */
+const ofService = (keys: object = {}): string =>
+  [work, ...Object.entries({ ...service, ...keys }).flatMap(([key, one]) => (one ? `${key}: ${JSON.stringify(one)}` : []))].join(
+    "\n",
+  );
+const requestKind = (key: string, a: unknown, b: unknown, c: unknown): Kind => [
+  ofService(),
+  ofService({ [key]: a }),
+  ofService({ [key]: b }),
+  ofService({ [key]: c }),
+];
 const ofProgram = (line: string): string => `program: talking\n${work}\n${line}\n`;
 
 function complaints(text: string, given = catalogue): string {
@@ -119,6 +133,10 @@ const keys: Readonly<Record<string, Kind>> = {
     composed("connect: [cache]"),
     composed("conect: redis://cache"),
   ],
+  login: requestKind("login", "/in", { form: { user: "a" } }, { post: "/$value" }),
+  write: requestKind("write", undefined, { post: "/" }, { post: "/$value", json: {}, body: "a" }),
+  read: requestKind("read", undefined, "items", { get: "/", contains: "sent" }),
+  headers: requestKind("headers", ["a"], { "Content-Length": 1 }, { "A b": "c" }),
   program: [`program: talking\n${work}\n`, lines("program: talking"), `program: hosted\n${work}\n`, ofApp("program: talking")],
   "program-hash": [
     ofProgram("program-hash: sha256:0123"),
@@ -368,6 +386,22 @@ test("every key of a file", () => {
       3:1: connect: this needs "compose" or "kubernetes" in the scenario; an app has "connect" in its own file.
       3:10: connect: expected a connection string, such as redis://cache:6379, found a list.
       3:1: conect: unknown key; did you mean "connect"?
+    login
+      4:8: login: expected a map such as { post: "/login", form: { user: test, password: "$PASSWORD" } }, found the text "/in".
+      4:1: login: expected one of get, post, put, patch with a path, as in { post: /items }, found none.
+      4:1: login: only "write" and "read" have $value; write "$$" for a dollar sign.
+    write
+      5:1: read: this needs "write", which sends the values to read.
+      5:1: write: expected $value in the path or the body, as in json: { name: $value }, so that each write is unique.
+      5:1: write: expected one body, found json and body; remove one of them.
+    read
+      5:1: write: this needs "read", a request that shows each value, such as /items?name=$value.
+      6:7: read: expected a path that begins with "/", since all requests go to the host of \`connect\`, found the text "items".
+      6:1: read: expected $value in the request or in \`contains\`, so that a response shows which write is done.
+    headers
+      7:10: headers: expected a map of headers, such as { Accept: application/json }, found a list.
+      7:11: headers.Content-Length: the client decides this header itself; remove it.
+      7:11: headers.A b: expected the name of a header, such as X-Api-Key.
     program
       3:1: program: a scenario has either a protocol or a program, found both; remove one of the two.
       1:1: program: hosted is an app; write app: hosted.
@@ -520,7 +554,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, login, write, read, headers, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, known-assertions, known-findings, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, headers, login, write, read, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, known-assertions, known-findings, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.
