@@ -70,6 +70,7 @@ export function clusterOf(
     | "toleratesDamage"
     | "toleratesFailover"
     | "services"
+    | "roundTrip"
     | "format"
     | "hasReliableLinks"
   >,
