@@ -79,7 +79,7 @@ describe("a run that the user's code keeps from ending", () => {
 
   it("blames a rejected promise on its seed", async () => {
     expect((await campaign(scenario("rejects"))).reason).toMatch(
-      /^seed 1 violates contract: n1 threw in request: Error: late .*rejects\.js:6/,
+      /^seed 1 violates async: n1 threw in request: Error: late .*rejects\.js:6/,
     );
   });
 });

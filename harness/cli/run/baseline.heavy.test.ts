@@ -130,9 +130,9 @@ it("notes a finding that the release of the baseline could not see", async () =>
 });
 
 it("calls nothing new at other seeds while the recorded runs are unchanged", async () => {
-  const code = { complains: true, drops: 4 } as const;
-  const passing = await Promise.all([1, 2, 3, 4, 5, 6].map((baseSeed) => record(code, { baseSeed, runs: 1 })));
-  const entries = passing.find((one) => one.length === 2 && one.some(({ check }) => check === "invariant/quiet"))!;
+  const code = { complains: true, dropsIf: 0 } as const;
+  const passing = await Promise.all([1, 11, 16, 21, 26, 31, 36, 41, 46, 51].map((baseSeed) => record(code, { baseSeed, runs: 1 })));
+  const entries = passing.findLast((one) => one.length === 2 && one.some(({ check }) => check === "invariant/quiet"))!;
   expect(await gate(code, entries, { baseSeed: 101 })).toMatchObject({
     status: "inconclusive",
     said: expect.stringContaining("the recorded seeds run exactly as before"),
