@@ -458,7 +458,8 @@ export function updateBaseline(entries: readonly BaselineEntry[], campaigns: rea
       const note = entries.find((entry) => isSame(entry) && entry.note !== undefined)?.note;
       const { example, seeds, failed } = evidence ?? {};
       const rate = rateOf(campaign, own);
-      const counted = rate && seeds && failed !== undefined ? { failed: Math.max(1, failed), runs: seeds.runs } : rate;
+      const counted =
+        rate && seeds && failed !== undefined ? { failed: Math.min(Math.max(1, failed), seeds.runs), runs: seeds.runs } : rate;
       return { ...own, ...counted, ...(note !== undefined && { note }), ...(seeds && { seeds }), ...(example && { example }) };
     }),
   );
