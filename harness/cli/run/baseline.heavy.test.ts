@@ -131,7 +131,9 @@ it("notes a finding that the release of the baseline could not see", async () =>
 
 it("calls nothing new at other seeds while the recorded runs are unchanged", async () => {
   const code = { complains: true, dropsIf: 0 } as const;
-  const passing = await Promise.all([1, 11, 16, 21, 26, 31, 36, 41, 46, 51].map((baseSeed) => record(code, { baseSeed, runs: 1 })));
+  const passing = await Promise.all(
+    [1, 11, 16, 21, 26, 31, 36, 41, 46, 51].map((baseSeed) => record(code, { baseSeed, runs: 1 })),
+  );
   const entries = passing.findLast((one) => one.length === 2 && one.some(({ check }) => check === "invariant/quiet"))!;
   expect(await gate(code, entries, { baseSeed: 101 })).toMatchObject({
     status: "inconclusive",

@@ -9,7 +9,7 @@ import type { PodVersion } from "./upgrade.ts";
 
 export interface UpgradeJobs extends PodVersion {
   readonly workloads: readonly Workload[];
-  /** What a new pod may wait for in vain. */
+  /** What a new pod may wait for, although the simulation never provides it. */
   readonly leftOut: readonly LeftOut[];
   readonly notes: readonly string[];
 }
