@@ -101,7 +101,7 @@ export interface Monitor {
   onState?(state: unknown, source: FactSource): void;
   /** Virtual time is about to advance. Use it for a state that changes without an event, such as a lease that expires. */
   onInterval?(interval: Interval): void;
-  /** What the monitor has waited for in vain, or nothing if it was exercised. Default: its facts and messages, if none of them came. */
+  /** What the monitor needed but never saw, or nothing if it was exercised. Default: its facts and messages, if none of them came. */
   unexercised?(): readonly string[];
   onStart?(node: NodeId): void;
   onCrash?(node: NodeId): void;

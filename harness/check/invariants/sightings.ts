@@ -69,7 +69,7 @@ export class Reader {
     this.last.delete(node);
   }
 
-  /** What it has waited for in vain. */
+  /** What it needed but never saw. */
   missing(): readonly string[] {
     const { fact, field, lacked } = this;
     if (this.hasSeen) return [];
