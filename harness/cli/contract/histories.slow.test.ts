@@ -151,6 +151,7 @@ it.each<[string, Command[]]>([
   ["a known bug that another one hid", [add("epoch"), add("stale"), updateBaseline, fix("epoch"), gate("all", true)]],
   ["a failure at other seeds", [add("rare"), gate("other seeds", false), gate("last failed", false)]],
   ["a regression whose fact is renamed", [add("epoch"), save, edit("renamed"), gate("regressions", false)]],
+  ["a regression that meets a bug of the same update", [add("unsynced"), save, add("epoch"), updateBaseline, gate("all", true)]],
 ])("%s", (_, history) => play(history));
 
 it("random histories", { timeout: 1_200_000 }, async () => {

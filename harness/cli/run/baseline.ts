@@ -3,9 +3,9 @@
 import { existsSync } from "node:fs";
 import type { Campaign, Failure } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
-import { patternsOf, withEvidence, withRareBugs, withSearches } from "../../campaign/findings/known-bugs.ts";
+import { withEvidence, withRareBugs, withSearches } from "../../campaign/findings/known-bugs.ts";
 import { isUnjudged } from "../../campaign/findings/known-figures.ts";
-import { runCampaign } from "../../campaign/run-campaign.ts";
+import { runPastOtherBugs } from "../../campaign/findings/past-other-bugs.ts";
 import { withRecordedRuns, withRemeasured } from "../../campaign/servers/findings/remeasure.ts";
 import { currentCause } from "../../compat/unmasked-causes.ts";
 import { readText, writeText } from "../../project/load.ts";
@@ -23,10 +23,8 @@ import {
   updateBaseline,
 } from "../../report/baseline.ts";
 import { causesOf } from "../../run/failure/violation-shape.ts";
-import type { Run } from "../../run/run.ts";
 import { secretsOf } from "../../run/servers/secrets.ts";
 import { type Catalogue, fullName } from "../../scenario/index.ts";
-import { findingIdOf, isAmong } from "../../sim/model/finding-id.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { UsageError } from "../usage.ts";
 
@@ -91,10 +89,18 @@ export class BaselineGate {
   /** The campaign with the evidence on whether its failures are the known ones. That takes a few further runs. */
   async examine(ran: Campaign, executor: Executor, catalogue: Catalogue, interrupted: () => boolean): Promise<Campaign> {
     if (this.file === undefined) return ran;
-    const campaign = await this.pastOtherBugs(ran, executor, catalogue, interrupted);
-    this.maskEntries(campaign, catalogue);
-    const known = [...this.entriesOf(fullName(campaign.scenario)), ...this.inheritedBy(campaign)];
-    return examineCampaign(executor, catalogue, campaign, known, { updates: this.updates, interrupted });
+    const examine = (campaign: Campaign): Promise<Campaign> => {
+      this.maskEntries(campaign, catalogue);
+      const known = [...this.entriesOf(fullName(campaign.scenario)), ...this.inheritedBy(campaign)];
+      return examineCampaign(executor, catalogue, campaign, known, { updates: this.updates, interrupted });
+    };
+    const examined = await examine(ran);
+    const origin = ran.scenario.recorded?.scenario;
+    // An update records a regression as it runs, because the entries of its scenario are about to change.
+    if (origin === undefined || this.updates || this.lets(examined)) return examined;
+    const others = { file: this.file, entries: this.entriesOf(origin) };
+    const again = await runPastOtherBugs(executor, catalogue, ran, others, interrupted);
+    return again === undefined ? examined : examine(again);
   }
 
   /** A run that --last-failed repeats has the known bugs of its scenario. Their symptoms apply to it, but not their seeds or rates. */
@@ -108,40 +114,6 @@ export class BaselineGate {
         scenario: fullName(scenario),
         ...(seeds && { seeds: { ...seeds, first: 1, last: 0, runs: 1 } }),
       }));
-  }
-
-  /** A regression may run into a known bug of its scenario that violates another check. It then runs again, and goes on after that. */
-  private async pastOtherBugs(
-    campaign: Campaign,
-    executor: Executor,
-    catalogue: Catalogue,
-    interrupted: () => boolean,
-  ): Promise<Campaign> {
-    const { scenario, baseSeed, failures } = campaign;
-    const { scenario: origin, check: own } = scenario.recorded ?? {};
-    if (origin === undefined || own === undefined) return campaign;
-    const others = patternsOf(this.entriesOf(origin)).filter(({ check }) => check !== own);
-    const met = failures.find((one) => isAmong(others, findingIdOf(one.violation, one.scenario.servers)));
-    if (met === undefined) return campaign;
-    const knownFindings = [...(scenario.knownFindings ?? []), ...others];
-    const options = { baseSeed, interrupted, analyses: false, shrink: met.shrinkRuns > 0 ? "first" : "none" } as const;
-    let endedEarly = 0;
-    const onRun = ({ verdict, known }: Run): void => {
-      if (verdict === "unknown" && known !== undefined) endedEarly++;
-    };
-    const again = await runCampaign(executor, { ...scenario, knownFindings }, catalogue, { ...options, onRun });
-    const listed = `"${met.violation.check}", which ${this.file} lists for ${origin}`;
-    // An error in a handler ends a run. The other variations are enough if they are the majority.
-    if (again.code !== "not-judged" || endedEarly < again.unknown || again.valid <= endedEarly)
-      return { ...again, notes: [`its runs go on after ${listed}, as far as they can`, ...(again.notes ?? [])] };
-    const { code: _code, moreCodes: _moreCodes, ...judged } = again;
-    const note = `${endedEarly} of its ${again.runs} runs were not judged, because they ended at ${listed}`;
-    return {
-      ...judged,
-      verdict: "as expected",
-      reason: `no violation in ${again.valid} judged runs`,
-      notes: [note, ...(again.notes ?? [])],
-    };
   }
 
   /** Masks the passwords that older entries quote, as they are masked in this campaign's failures. */
