@@ -36,8 +36,8 @@ export class QuorumError<Response = unknown> extends StacklessError {
 }
 
 /** Whether the error only says that responses are missing: an RpcTimeoutError, a QuorumError, or what Promise.any makes of these. */
-export function isUnanswered(error: unknown): error is Error {
-  if (error instanceof AggregateError) return error.errors.length > 0 && error.errors.every(isUnanswered);
+export function isNoResponseError(error: unknown): error is Error {
+  if (error instanceof AggregateError) return error.errors.length > 0 && error.errors.every(isNoResponseError);
   return error instanceof RpcTimeoutError || error instanceof QuorumError;
 }
 
@@ -72,7 +72,7 @@ export function quorum<Response>(
       isOpen = false;
     };
     const onError = (error: unknown): void => {
-      if (isUnanswered(error)) {
+      if (isNoResponseError(error)) {
         timeouts++;
         if (isOpen) decide();
       } else if (isOpen) {

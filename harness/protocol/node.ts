@@ -26,7 +26,7 @@
  * Any handler may be `async`, and await ctx.rpc, ctx.sleep, ctx.disk.flush and promises that the node creates. **Other handlers of the node
  * run while it waits.** The code after an `await` is part of the event that settled the promise, and its effects are applied as above. A
  * crash discards the waiting code, without running `catch` or `finally`. An uncaught RpcTimeoutError or QuorumError ends the handler, and
- * leaves its request unanswered. Any other unhandled rejection is a violation, and so is waiting for something outside the simulation.
+ * leaves its request without a response. Any other unhandled rejection is a violation, and so is waiting for something outside the simulation.
  *
  * ## Data
  * Messages, disk records, facts, timer data and results are plain data: null, booleans, finite numbers, strings, bigints, arrays and

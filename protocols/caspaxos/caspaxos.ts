@@ -1,6 +1,14 @@
 /** A server of CASPaxos, with async handlers. It is a proposer for its clients, and an acceptor for all proposers. */
 
-import { type Context, isUnanswered, type Node, type NodeId, QuorumError, quorum, type Request } from "../../harness/protocol.ts";
+import {
+  type Context,
+  isNoResponseError,
+  type Node,
+  type NodeId,
+  QuorumError,
+  quorum,
+  type Request,
+} from "../../harness/protocol.ts";
 import type { RegisterOp } from "../../harness/workloads/read-write-cas.ts";
 import {
   emptySlot,
@@ -39,7 +47,7 @@ export class CasPaxos implements Node<Message, RegisterOp> {
 
   // The proposer
 
-  /** After the last round the request stays unanswered, as a later proposer may still complete its change. */
+  /** After the last round the request gets no response, as a later proposer may still complete its change. */
   async onRequest(request: Request<RegisterOp>): Promise<void> {
     for (let round = 1; round <= maxRounds; round++) {
       try {
@@ -47,7 +55,7 @@ export class CasPaxos implements Node<Message, RegisterOp> {
         if (result !== undefined) this.ctx.reply(request, result);
         return;
       } catch (error) {
-        if (!isUnanswered(error)) throw error;
+        if (!isNoResponseError(error)) throw error;
         const refusals: readonly Refused[] = error instanceof QuorumError ? error.refused : [];
         this.highest = Math.max(this.highest, ...refusals.map(({ promised }) => promised));
         if (refusals.length > 0) this.ctx.sometimes("proposers competed");

@@ -5,7 +5,7 @@
  */
 
 import { promiseHooks } from "node:v8";
-import { isUnanswered } from "../../protocol.ts";
+import { isNoResponseError } from "../../protocol.ts";
 import { effectKind, logKind } from "../contract/effects.ts";
 import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import { handlerKind, handlerLabel } from "../contract/handler-kinds.ts";
@@ -184,7 +184,7 @@ export class Promises {
     }
     handler.task = task;
     const site = this.trace?.lastSiteOf(task);
-    if (!isUnanswered(error)) {
+    if (!isNoResponseError(error)) {
       handler.threw(node, error, site, unawaited === undefined ? undefined : asyncCheck);
       return;
     }

@@ -6,7 +6,7 @@
  */
 
 import { createInterface } from "node:readline";
-import { isUnanswered, RpcTimeoutError } from "../../../protocol/calls.ts";
+import { isNoResponseError, RpcTimeoutError } from "../../../protocol/calls.ts";
 import type { MembershipChange, Ms, NodeId, Request } from "../../../protocol.ts";
 
 export * from "../../../protocol/calls.ts";
@@ -221,7 +221,7 @@ class Connection {
     try {
       await work();
     } catch (error) {
-      if (!isUnanswered(error)) throw error;
+      if (!isNoResponseError(error)) throw error;
       this.ctx.log(`a handler has ended with ${error}`);
     }
   }

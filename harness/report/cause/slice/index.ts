@@ -68,14 +68,14 @@ export function sliceSteps(run: TracedRun, words: OperationWords, options: Slice
 function findResponders(events: Events, chosen: readonly Event[]): Event[] {
   const shown = new Set<Event | undefined>(chosen);
   const senders = chosen.flatMap(({ record }) =>
-    record.task?.response === "expected" || isAnswer(record) ? (events.of(record.cause) ?? []) : [],
+    record.task?.response === "expected" || isResponse(record) ? (events.of(record.cause) ?? []) : [],
   );
   return [...new Set(senders)].filter(
     (sender) => !shown.has(sender) && sender.record.task?.continues?.some(({ n }) => shown.has(events.of(n))),
   );
 }
 
-const isAnswer = (record: TraceRecord): boolean => record.kind === "deliver" && record.channel === "answer";
+const isResponse = (record: TraceRecord): boolean => record.kind === "deliver" && record.channel === "answer";
 
 const hasFacts = ({ effects }: Event): boolean => effects.some(({ kind }) => kind === "fact");
 

@@ -27,12 +27,12 @@ const requestIdOf = (record: TraceRecord): unknown =>
 
 /** Those that have waited longest come first, as the others may only be waiting for them. */
 function findWaiting({ records, calmUs, endUs }: Activity): Waiting[] {
-  const answered = new Set(
+  const responded = new Set(
     records.flatMap((one) => (one.kind === "send" && one.channel === "answer" ? Object(one.message).request : [])),
   );
   const waits = records.flatMap((record) => (record.task?.unfinished === undefined ? [] : { record, ...record.task.unfinished }));
   const groups = groupBy(
-    waits.filter(({ record }) => !answered.has(requestIdOf(record))).sort((a, b) => a.sinceUs - b.sinceUs),
+    waits.filter(({ record }) => !responded.has(requestIdOf(record))).sort((a, b) => a.sinceUs - b.sinceUs),
     ({ record, sites }) => `${record.node} ${sites.join()}`,
   );
   return [...groups.values()].flatMap((all) => {

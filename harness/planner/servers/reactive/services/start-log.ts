@@ -59,10 +59,10 @@ export class StartLog {
       const requests = this.open.get(to) ?? new Map<number, Kind>();
       this.open.set(to, requests.set(c, requests.get(c) ?? "response"));
     }
-    const answered = to === this.node ? this.open.get(from)?.get(-c) : undefined;
-    if (answered === undefined) return;
+    const awaited = to === this.node ? this.open.get(from)?.get(-c) : undefined;
+    if (awaited === undefined) return;
     this.open.get(from)!.delete(-c);
-    this.counts[answered]++;
+    this.counts[awaited]++;
   }
 
   /** No fault can fall between the calls of one microsecond. A sync may belong to a file of the volume that is still open. */
