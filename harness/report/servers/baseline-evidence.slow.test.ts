@@ -145,13 +145,15 @@ it("replays the counterexample even if nothing is shrunk", async () => {
 });
 
 it("accepts by an older entry, and says what it compared", async () => {
-  const [{ example: _example, ...older }] = staleRead as [BaselineEntry];
+  const [{ example: _example, seeds, ...older }] = staleRead as [BaselineEntry];
   const { failed: _failed, runs: _runs, ...uncounted } = older;
   expect(await gate(dropsWrites, [uncounted])).toMatchObject({
     passes: true,
     said: expect.stringMatching(/only the check and the signature could be compared.*known\.json has no counterexample/),
   });
   expect((await gate(dropsWrites, [older], { shrink: "none" })).said).toContain("only the check could be compared");
+  // An update with --shrink none records seeds too, and these show the other bug.
+  expect((await gate(dropsWrites, [{ ...older, seeds }], { shrink: "none" })).passes).toBe(false);
 });
 
 it("fails with the error of a counterexample that cannot be loaded, and does not call its bug fixed", async () => {
