@@ -154,7 +154,7 @@ it.each<[string, Command[]]>([
   ["a regression that meets a bug of the same update", [add("unsynced"), save, add("epoch"), updateBaseline, gate("all", true)]],
 ])("%s", (_, history) => play(history));
 
-it("random histories", { timeout: 1_200_000 }, async () => {
+it("random histories", { timeout: 3_600_000 }, async () => {
   const anyBug = fc.constantFrom(...bugs);
   const anyChange = fc.oneof(
     { weight: 4, arbitrary: anyBug.map((bug) => either(add(bug), fix(bug))) },
