@@ -1,4 +1,4 @@
-/** Decides which starts of a container are not worth simulating, because the last ones have failed with the same error. */
+/** Decides which starts of a container are not worth simulating, because the last ones have failed alike and left nothing behind. */
 
 import { causeOf } from "../../machine/crash.ts";
 import type { EndedProcess } from "../../machine/supervisor.ts";
@@ -41,7 +41,7 @@ export class CrashLoop {
     this.awaitsProof = false;
   }
 
-  /** A process has responded, has lasted, has stored something, or has ended in another way. */
+  /** A process has responded, has lasted, may have stored something, or has ended in another way. */
   onChange(): void {
     this.failures = [];
     this.hasChangedAfterSkip ||= this.hasSkipped;

@@ -33,6 +33,8 @@ export class ServiceLife extends ServerLife {
   private sequel: Sequel | undefined;
   /** By this time, in µs, it and all other services had got through their starts. */
   private settledUs: number | undefined;
+  /** When it last tried to reach another server, in µs. */
+  private contactedUs: number | undefined;
   private atStart = { responses: 0, hadHealed: false };
   private crashedChild: { readonly exit: Exit; readonly atUs: number } | undefined;
 
@@ -82,6 +84,11 @@ export class ServiceLife extends ServerLife {
     this.atStart = { responses: this.machine.tcp.responses, hadHealed: this.run.cluster.healed };
     this.restartsAtUs &&= Math.min(this.restartsAtUs, this.startedUs);
     this.noteStart();
+  }
+
+  override onPeerContact(): void {
+    super.onPeerContact();
+    this.contactedUs = this.run.cluster.nowUs;
   }
 
   override onIdle(): void {
@@ -177,11 +184,12 @@ export class ServiceLife extends ServerLife {
     return this.machine.tcp.responses > this.atStart.responses || this.run.cluster.nowUs - this.startedUs >= longestFailedStartUs;
   }
 
-  /** A start that has changed a volume, or during which a peer has written, may have prepared the success of a later one. */
+  /** A start may prepare the success of a later one in any file, or in another server, whose memory cannot be compared. */
   private get mayHaveStored(): boolean {
-    const { volume, change, sync } = this.run.cluster.steps.usedAtUs;
-    const times = [volume.get(this.id), ...this.run.peersOf(this).flatMap(({ id }) => [change.get(id), sync.get(id)])];
-    return times.some((atUs) => atUs !== undefined && atUs >= this.startedUs);
+    const { volume, change } = this.run.cluster.steps.usedAtUs;
+    return [volume.get(this.id), change.get(this.id), this.contactedUs].some(
+      (atUs) => atUs !== undefined && atUs >= this.startedUs,
+    );
   }
 
   private isDisturbedSince(sinceUs: number): boolean {

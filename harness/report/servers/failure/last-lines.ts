@@ -53,7 +53,7 @@ export function lastLinesOf(run: TracedRun): string[] {
   ];
 }
 
-/** The verdict assumes that they would have failed, so the reader must know of them. */
+/** Only the time and chance could have let them succeed, but the reader must know of them. */
 export function skippedStartsOf({ trace }: TracedRun): string[] {
   const nodes = trace.flatMap((record) => (platformEventOf(record)?.change === "skipped" ? record.node : []));
   if (nodes.length === 0) return [];

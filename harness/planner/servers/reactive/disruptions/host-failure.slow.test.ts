@@ -141,15 +141,20 @@ it("a store cannot claim host-failure", async () => {
 });
 
 describe("a start that keeps failing", () => {
-  const failing = (lock: string) => web(migration(lock, 'die "locked\\n"'));
+  /** A kill leaves the file, which counts for so many seconds. */
+  const guarded = (seconds: number, whileLocked = "") => `$SIG{TERM} = sub { unlink "/pid"; exit };
+    if (-e "/pid" && time - (stat "/pid")[9] < ${seconds}) { ${whileLocked}; die "locked\\n" }
+    open(F, ">/pid")`;
+  const failing = (seconds: number) => web(guarded(seconds));
   /** As gunicorn does, it opens its port first, and gives up after a while. */
-  const listening = (lock: string) => web(`${listen} ${migration(lock, 'nap(11); die "locked\\n"')} close L`);
+  const listening = (seconds: number) => web(`${listen} ${guarded(seconds, "nap(11)")}; close L`);
+  const withKills = { supports: ["persistence"] };
 
   it.each([
-    ["before it listens", failing("L"), /web cannot be restarted/],
-    ["after it listens", listening("L"), /32 of the last 32 requests failed/],
+    ["before it listens", failing(9999), /web cannot be restarted/],
+    ["after it listens", listening(9999), /32 of the last 32 requests failed/],
   ])("%s is skipped until the deadline, with the same verdict", async (_name, server, verdict) => {
-    const { status, said } = await compose(server, 2);
+    const { status, said } = await compose(server, 2, withKills);
     expect(status, said).toBe(1);
     expect(said).toMatch(/seedquake skipped \d+ starts of web/);
     expect(said).not.toContain("skips a start");
@@ -171,24 +176,31 @@ describe("a start that keeps failing", () => {
   });
 
   it.each([
-    ["its volume", "/data", ""],
-    ["its database", "", 'ask("W");'],
-  ])("is not skipped if each attempt changes %s", async (_name, folder, query) => {
+    ["its volume", "/data"],
+    ["a file of its container", ""],
+  ])("is not skipped if each attempt changes %s", async (_name, folder) => {
     const repair = `$f = "${folder}/dirty"; $SIG{TERM} = sub { unlink $f; exit };
-      if (-e $f && (-s $f) < 6) { open(F, ">>$f"); syswrite(F, "x"); ${query} die "one more segment is repaired\\n" } open(F, ">$f")`;
-    const { status, said } = await compose({ ...web(repair), volumes: ["data:/data"] }, 2, { supports: ["persistence"] });
+      if (-e $f && (-s $f) < 6) { open(F, ">>$f"); syswrite(F, "x"); die "one more segment is repaired\\n" } open(F, ">$f")`;
+    const { status, said } = await compose({ ...web(repair), volumes: ["data:/data"] }, 2, withKills);
     expect(said).toMatch(/one more segment is repaired\) \(6 times/);
     expect(status, said).toBe(0);
   });
 
-  it.each([
-    ["before it listens", failing("T")],
-    ["after it listens", listening("T")],
-  ])("%s gets the figures of a run without skipping if its lock expires", async (_name, server) => {
-    const { status, said, row } = await compose(server, 2);
+  it("is not skipped if each attempt changes the memory of its database", async () => {
+    const repair = `$SIG{TERM} = sub { ask("R"); exit }; nap(0.2) until ask("q"); ask("D") eq "y" or die "one more step is done\\n"`;
+    const { status, said } = await compose(web(repair), 2, withKills);
+    expect(said).toMatch(/one more step is done\) \(\d+ times/);
     expect(status, said).toBe(0);
-    // The lock lasts for 100 s, and the deadline is over a minute later.
-    expect(row("web:interrupted-start").afterFaultUs).toBeGreaterThan(70e6);
-    expect(row("web:interrupted-start").afterFaultUs).toBeLessThan(115e6);
+  });
+
+  it.each([
+    ["before it listens", failing(100)],
+    ["after it listens", listening(100)],
+  ])("%s gets the figures of a run without skipping if its lock expires", async (_name, server) => {
+    const { status, said, row } = await compose(server, 2, withKills);
+    expect(status, said).toBe(0);
+    // The file counts for 100 s, and the deadline is over a minute later.
+    expect(row("web:kill").afterFaultUs).toBeGreaterThan(70e6);
+    expect(row("web:kill").afterFaultUs).toBeLessThan(115e6);
   });
 });

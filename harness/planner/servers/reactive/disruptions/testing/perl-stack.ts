@@ -17,8 +17,12 @@ export function program(lines: string, options = ""): { image: string; command: 
   return { image: "perl", command: ["perl", "-e", text.replaceAll("$", () => "$$")] };
 }
 
-/** L takes a lock that is stored, T one that expires after 100 s, and S one that ends with its connection. U releases them. W is any other commit. */
+/**
+ * L takes a lock that is stored, T one that expires after 100 s, and S one that ends with its connection. U releases them. W is any other commit.
+ * R lets the next six D fail, which it counts only in memory.
+ */
 const db = program(`${listen}
+  pipe(OUT, IN); fcntl(OUT, 4, 2048);
   while (accept(C, L)) {
     next if fork;
     while (sysread(C, $x, 1)) {
@@ -27,6 +31,8 @@ const db = program(`${listen}
       if ($x =~ /[LT]/) { if (-e "/lock") { $y = "n" } else { open(F, ">/lock"); syscall(74, fileno F) } }
       if ($x eq "S") { open(F, ">/session"); $y = "n" unless flock(F, 6) }
       syscall(74, fileno F) if $x =~ /[UW]/ && open(F, ">/other");
+      syswrite(IN, "x" x 6) if $x eq "R";
+      $y = "n" if $x eq "D" && sysread(OUT, $x, 1);
       close F if $x eq "U";
       syswrite(C, $y);
     }
@@ -59,12 +65,12 @@ const scenario = {
 /** Seed 1 disrupts db, and seed 2 disrupts web. */
 export function perlStack() {
   const own = composeProject(() => [{ name: "perl", layers: [shellFiles(), installedFiles(["perl"])] }]);
-  async function run(seed: number) {
-    const result = await own.seedquake(`run s.yaml --workers 1 --shrink none --seed ${seed}`);
+  async function run(seed: number, options = "") {
+    const result = await own.seedquake(`run s.yaml --workers 1 --shrink none --seed ${seed} ${options}`.trim());
     const rows = (): Row[] => JSON.parse(own.read("reports/summary.json")).campaigns[0].metrics.search.disruptions;
     return { ...result, row: (name: string) => rows().find((one) => one.name === name)! };
   }
-  function compose(server: object, seed: number, more: object = {}, others: Readonly<Record<string, object>> = {}) {
+  function compose(server: object, seed: number, more: object = {}, others: Readonly<Record<string, object>> = {}, options = "") {
     const restart = "always";
     const users = Object.entries({ web: server, ...others }).map(([name, one]) => [
       name,
@@ -72,7 +78,7 @@ export function perlStack() {
     ]);
     const services = { db: { ...db, restart }, ...Object.fromEntries(users) };
     own.describe({ services, volumes: { data: {} } }, { ...scenario, ...more });
-    return run(seed);
+    return run(seed, options);
   }
   function pods(server: object, seed: number, spec: object = {}) {
     const objects = Object.entries({ db, web: server }).flatMap(([name, container]) => [
