@@ -1,7 +1,5 @@
-/** Every accepted key of a compose file or a manifest is simulated, is listed as unable to change a result, or is named in the result. */
+/** A key of a compose file or a manifest that is not read is listed as unable to change a result, or is named in it. See also read-keys.heavy.test.ts. */
 
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { harmlessKeys, limitsOf, parseProject, project, settingsWithoutEffect } from "../../images/compose/model.ts";
@@ -47,18 +45,6 @@ function withKey(base: object, { steps }: Key, required: Required): object {
   return copy;
 }
 
-/** The code that gets the parsed files, without its comments. */
-function codeIn(...folders: string[]): string {
-  const isConsumer = (file: string): boolean =>
-    /(?<!\.test|schema|compose\/model)\.ts$/.test(file) && !file.includes("/testing/");
-  const files = folders.flatMap((folder) => {
-    const root = join(import.meta.dirname, "../..", folder);
-    return readdirSync(root, { recursive: true, encoding: "utf8" }).map((file) => join(root, file).replaceAll("\\", "/"));
-  });
-  const texts = files.filter(isConsumer).map((file) => readFileSync(file, "utf8"));
-  return texts.join("\n").replace(/\/\*\*.*?\*\/|^ *\/\/.*?$/gms, "");
-}
-
 function composeNotes(key: Key): string[] {
   const mount = { type: "volume", target: "/data" };
   const hook = { command: ["true"] };
@@ -92,20 +78,14 @@ describe.each([
     keys: keysOf(project, []),
     harmless: harmlessKeys,
     notesWith: composeNotes,
-    folders: ["images/compose", "containers/compose"],
-    // These are parsed only to check them, and model.test.ts shows that they are named.
-    checked: ["dns", "ipc", "pid", "resources", "volumes.driver", "volumes.bind"],
   },
   {
     platform: "a manifest",
     keys: Object.entries(schemas).flatMap(([kind, schema]) => keysOf(schema, [kind])),
     harmless: harmlessFields,
     notesWith: manifestNotes,
-    folders: ["containers/kubernetes/manifests"],
-    // Only the values that the simulation has are accepted.
-    checked: ["volumeMode", "ephemeral.volumeClaimTemplate", "internalTrafficPolicy"],
   },
-])("in $platform", ({ keys, harmless, notesWith, folders, checked }) => {
+])("in $platform", ({ keys, harmless, notesWith }) => {
   const unread = keys.filter(({ isRead }) => !isRead);
   const names = (some: readonly Key[]): string[] => some.map(({ path }) => path.join("."));
 
@@ -114,12 +94,6 @@ describe.each([
     expect(others.length).toBeGreaterThan(30);
     const isNamed = (key: Key): boolean => notesWith(key).some((note) => note.split(/\W+/).includes(key.path.at(-1)!));
     expect(names(others.filter((key) => !isNamed(key)))).toEqual([]);
-  });
-
-  it("each other key occurs in the code that simulates it", () => {
-    const words = new Set(codeIn(...folders).split(/\W+/));
-    const simulated = keys.filter(({ path, isRead }) => isRead && !checked.some((end) => endsWith(path, end)));
-    expect(names(simulated.filter(({ path }) => !words.has(path.at(-1)!)))).toEqual([]);
   });
 
   it("each entry of the list means a key that is not read", () => {

@@ -68,9 +68,9 @@ export class Composition implements Platform {
   private readonly rolling: readonly string[];
 
   /** `images`: by service. @throws ImageError */
-  constructor(settings: ComposeSettings, images: Readonly<Record<string, ListedImage>>) {
+  constructor(settings: ComposeSettings, images: Readonly<Record<string, ListedImage>>, file = composeFileOf(settings)) {
     const path = resolve(settings.file[0]!);
-    this.file = composeFileOf(settings);
+    this.file = file;
     this.rolling = settings.rolling ?? [];
     this.secrets = [...this.file.secrets];
     this.publicNames = publicNamesOf(this.file.project.services);

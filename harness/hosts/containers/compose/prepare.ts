@@ -27,7 +27,7 @@ function checkServices(where: string, names: readonly string[], { services }: Pr
     throw new ImageError(`${where} has "${unknown}", which is no service; ${didYouMean(unknown, Object.keys(services))}`);
 }
 
-function wantedImagesOf(project: Project): WantedImage[] {
+export function wantedImagesOf(project: Project): WantedImage[] {
   const alternative =
     "If the test does not need that service, list those that it needs: `compose: { file: ..., services: [...] }`";
   const hasSeveral = Object.keys(project.services).length > 1;
@@ -59,7 +59,7 @@ function rolesOf(project: Project, declared: App["roles"], unharmed: readonly st
   return groups.map(([name, names]) => ({ ...containerRole, name, names, nodes: names.length }));
 }
 
-function notesOf({ project, unset }: ComposeFile, { ignore = [] }: ComposeSettings): string[] {
+export function notesOf({ project, unset }: ComposeFile, { ignore = [] }: ComposeSettings): string[] {
   const services = Object.values(project.services);
   const limits = [...new Set(services.flatMap(limitsOf))];
   const inert = settingsWithoutEffect(project);
