@@ -136,6 +136,8 @@ export interface OldVersion {
   /** The pods that their controller does not replace, even if it is not. */
   readonly kept?: readonly NodeId[];
   readonly jobs?: readonly UpgradeJob[];
+  /** The pods of the Jobs that only the old version installs. */
+  readonly removedJobs?: readonly NodeId[];
   readonly notes: readonly string[];
   /** In a run that is made for comparison: every node has this version throughout, and an upgrade only restarts it. */
   readonly only?: "old" | "new";

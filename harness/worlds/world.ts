@@ -14,7 +14,9 @@ import type { Findings, Format, OldVersion, Plan, Scenario } from "./scenario.ts
 import type { ServerOptions, ServerSetup, ServerSystem, ServerWorld } from "./servers/world.ts";
 
 /** See `OldVersion`. */
-export type VersionComparison = Partial<Pick<OldVersion, "services" | "migrated" | "notes" | "unchanged" | "kept" | "jobs">>;
+export type VersionComparison = Partial<
+  Pick<OldVersion, "services" | "migrated" | "notes" | "unchanged" | "kept" | "jobs" | "removedJobs">
+>;
 
 /** What a scenario adds to the comparison of two versions. */
 export interface VersionContext {
@@ -53,8 +55,8 @@ export interface World extends ServerWorld {
   readonly repeats: boolean;
   /** What an upgrade from `old` involves under this workload, or why it cannot be tested. Absent if the world cannot run two versions. */
   compareVersions?(old: System, workload: string, context: VersionContext): VersionComparison | string;
-  /** Returns the roles of `old` that this version has under another name. */
-  renamedRoles?(old: System): readonly string[];
+  /** These roles only run to their end when the system is installed, so a later version may lack them. */
+  readonly jobRoles?: readonly string[];
   /** The moments that its faults can wait for; default: all. */
   readonly moments?: readonly MomentWord[];
   /** Why the nodes of this role cannot get the fault of this word, and what to write instead; undefined when they can. */

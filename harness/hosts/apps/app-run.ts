@@ -37,7 +37,7 @@ import { executableOptions } from "./startup/executables.ts";
 import { isAwaited, Readiness } from "./startup/readiness.ts";
 import { StatusRun } from "./status/status-run.ts";
 import { AppDeployment } from "./upgrades/app-deployment.ts";
-import type { RunOptions } from "./upgrades/release.ts";
+import { type RunOptions, releaseOf } from "./upgrades/release.ts";
 
 export interface AppRunOptions {
   readonly setup: Setup;
@@ -75,7 +75,8 @@ export class AppRun {
     this.info = runInfoOf(setup, cluster);
     this.ends = new ProgramEnds(setup, cluster);
     const view = runViewOf(app, options, (node) => this.readiness.machines.get(node));
-    this.containers = app.platform?.createRun(view) ?? new ComposeRun(view);
+    const installed = setup.old && scenario.old!.only !== "new" ? releaseOf(setup.old).platform : undefined;
+    this.containers = app.platform?.createRun(view, installed) ?? new ComposeRun(view);
     cluster.orchestrator = this.containers;
     this.machineOptions = { ...app.machineOptions, ...(app.hasContainers && { addressing: this.containers.addressing }) };
     this.readiness = new Readiness(scenario.clients, app.hasContainers ? this.containers : undefined, app.platform?.relays);

@@ -17,7 +17,7 @@ import type { HostedApp } from "./hosted-app.ts";
 import type { Hosting } from "./hosting.ts";
 import { nativeCapabilities } from "./native/capabilities.ts";
 import { Roles } from "./roles/index.ts";
-import { compareReleases, renamedRolesOf } from "./upgrades/release.ts";
+import { compareReleases } from "./upgrades/release.ts";
 import { worldOfApp } from "./world.ts";
 
 const misplaced =
@@ -69,7 +69,7 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
     secrets: app.secrets,
     publicNames: app.platform?.publicNames,
     compareVersions: (old, _workload, context) => compareReleases(old, roles, context),
-    renamedRoles: (old) => renamedRolesOf(old, roles),
+    jobRoles: app.hosted.roles.flatMap((role) => ("isJob" in role ? role.name : [])),
   };
 }
 

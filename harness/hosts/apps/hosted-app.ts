@@ -86,6 +86,8 @@ export interface HostedNativeRole extends HostedNative, Pick<HostedRole, "name" 
   readonly isContainer?: true;
   readonly image?: ListedImage;
   readonly names?: readonly string[];
+  /** It is set if the platform runs those nodes once, to their end. */
+  readonly isJob?: true;
 }
 
 export interface HostedService {

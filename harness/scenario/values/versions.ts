@@ -111,9 +111,8 @@ function whyIncompatible(old: System, current: System): string | undefined {
   if (before.isLive !== after.isLive) return "only one of the two versions runs on real processes; run both with --live";
   if (old.transport !== current.transport)
     return `the old version uses the transport ${old.transport}, and the new one ${current.transport}; both need the same`;
-  const renamed = after.renamedRoles?.(old) ?? [];
   const lacking = (one: System, other: System) =>
-    one.roles.find(({ name }) => !renamed.includes(name) && !other.roles.some((role) => role.name === name));
+    one.roles.find(({ name }) => !before.jobRoles?.includes(name) && !other.roles.some((role) => role.name === name));
   // A hosted app may gain a role, whose nodes stay idle until they are upgraded.
   const role = lacking(old, current) ?? (after.runs === "app" && !after.isLive ? undefined : lacking(current, old));
   return role && `only one of the two versions has the role ${role.name}; give both the same roles`;

@@ -4,7 +4,7 @@ import type { Context, Options } from "../../../protocol.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
 import type { MachineContext } from "../../../sim/servers/machine.ts";
 import type { Platform } from "../../containers/common/platform.ts";
-import { upgradeJobRelease } from "../../containers/kubernetes/pod-node.ts";
+import { removedJobRelease, upgradeJobRelease } from "../../containers/kubernetes/pod-node.ts";
 import type { StartFiles } from "../../machine/disk/image.ts";
 import type { Server } from "../../simulated-databases/service.ts";
 import type { BundledApp, Environment } from "../bundled-app.ts";
@@ -76,15 +76,17 @@ export class Roles implements Release {
     toleratesRecreation = false,
     otherVersion?: Release["platform"],
   ): RoleRelease | undefined {
-    const renamed = version === "old" && this.platform ? otherVersion?.renamedRoles?.(this.platform) : undefined;
-    const [role = ctx.role] = [...(renamed ?? [])].find(([, next]) => next === ctx.role) ?? [];
     return this.hosts
-      .get(role)
+      .get(ctx.role)
       ?.releaseOn?.(ctx as MachineContext, env as Environment, version, toleratesRecreation, otherVersion);
   }
 
   jobOf(ctx: Context, env: Options, installed: Platform): RoleRelease {
     return upgradeJobRelease(this.app, ctx as MachineContext, env as Environment, installed);
+  }
+
+  removedJobOf(ctx: Context, env: Options, next: Platform): RoleRelease {
+    return removedJobRelease(this.app, ctx as MachineContext, env as Environment, next);
   }
 
   databaseOf(role: string): DatabaseRelease | undefined {

@@ -16,7 +16,7 @@ export interface RoleHost {
     version: Version,
     toleratesRecreation: boolean,
     otherVersion?: Platform,
-  ): RoleRelease;
+  ): RoleRelease | undefined;
   /** The server that seedquake provides. */
   readonly server?: Server;
 }

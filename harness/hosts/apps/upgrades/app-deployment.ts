@@ -9,7 +9,7 @@ import type { Statement } from "../../../sim/model/trace.ts";
 import type { Deployment, MigrationOutcome } from "../../../worlds/upgrades/rollouts.ts";
 import type { Setup } from "../../../worlds/world.ts";
 import { overlayOf } from "../../machine/disk/overlay.ts";
-import type { Machine } from "../../machine/machine.ts";
+import { Machine } from "../../machine/machine.ts";
 import type { MachineOptions } from "../../machine/options.ts";
 import { withNode } from "../../nodejs/node-process.ts";
 import type { Server } from "../../simulated-databases/service.ts";
@@ -20,14 +20,16 @@ import { Migrator } from "./migrator.ts";
 import { pendingMigrations, type Release, type RoleRelease, type RunOptions, releaseOf } from "./release.ts";
 import { VersionedMachine } from "./versioned-machine.ts";
 
-/** Adds a node for each database that has a migration, and for each pod of an upgrade's Job. It is a spare without a role, so the app does not see it among its nodes. */
+/** Adds a node for each database that has a migration, and for each pod of a Job that the new version does not install. It is a spare without a role, so the app does not see it among its nodes. */
 export function withMigrators(scenario: Setup["scenario"]): Setup["scenario"] {
-  const { migrated = [], jobs = [] } = scenario.old ?? {};
-  const migrators = [...migrated.map(migratorOf), ...jobs.map(({ node }) => node)].map((id) => ({
-    id,
-    role: "",
-    spare: true as const,
-  }));
+  const { migrated = [], jobs = [], removedJobs = [], only } = scenario.old ?? {};
+  const migrators = [...migrated.map(migratorOf), ...jobs.map(({ node }) => node), ...(only === "new" ? [] : removedJobs)].map(
+    (id) => ({
+      id,
+      role: "",
+      spare: true as const,
+    }),
+  );
   return migrators.length === 0 ? scenario : { ...scenario, servers: [...scenario.servers, ...migrators] };
 }
 
@@ -80,6 +82,10 @@ export class AppDeployment implements Deployment {
     if (scenario.old!.jobs?.some(({ node }) => node === ctx.id)) {
       const job = releases.new.jobOf(ctx, scenario.options, releases.old.platform!);
       return new JobMachine(ctx, { ...job.machineOptions(shared), image: job.firstDisk(shared) });
+    }
+    if (scenario.old!.removedJobs?.includes(ctx.id)) {
+      const job = releases.old.removedJobOf(ctx, scenario.old!.options, releases.new.platform!);
+      return new Machine(ctx, { ...job.machineOptions(shared), image: job.firstDisk(shared) });
     }
     const installed = first === "old" ? releases.old.platform : undefined;
     const current = releases.new.roleOf(ctx, scenario.options, "new", scenario.toleratesRecreation, installed)!;

@@ -61,6 +61,8 @@ export interface Release {
   ): RoleRelease | undefined;
   /** For a node among the `jobs` of the upgrade from `installed`. */
   jobOf(ctx: Context, env: Options, installed: Platform): RoleRelease;
+  /** For a node among the `removedJobs` of the upgrade to `next`. */
+  removedJobOf(ctx: Context, env: Options, next: Platform): RoleRelease;
   /** Undefined for a service without migrations. */
   databaseOf(role: string): DatabaseRelease | undefined;
 }
@@ -75,12 +77,6 @@ export function pendingMigrations(old: Release, current: Release): Map<string, P
       return before && after ? [[role, pendingMigration(before, after)] as const] : [];
     }),
   );
-}
-
-/** See `World`. */
-export function renamedRolesOf(system: System, { platform }: Release): string[] {
-  const old = releaseOf(system).platform;
-  return [...((old && platform?.renamedRoles?.(old).keys()) ?? [])];
 }
 
 export function compareReleases(system: System, current: Release, context: VersionContext): VersionComparison | string {

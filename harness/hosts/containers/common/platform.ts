@@ -96,11 +96,10 @@ export interface Platform {
   readonly traits: ReadonlyMap<NodeId, ContainerTraits>;
   /** What an upgrade from `old` changes and leaves untested, or else why it cannot be simulated. */
   compareWith?(old: Platform, context: VersionContext): VersionComparison | string;
-  /** Returns the roles of `old` that have another name in this version, each with that name. */
-  renamedRoles?(old: Platform): ReadonlyMap<string, string>;
   /** The files with which the containers of each node first start. @throws ImageError */
   initialFiles(): ReadonlyMap<NodeId, readonly InitialFiles[]>;
-  createRun(view: RunView): ContainerRun;
+  /** `installed`: the older version with which the run begins. */
+  createRun(view: RunView, installed?: Platform): ContainerRun;
 }
 
 /** What the hosts and variables of a connection string can refer to. It needs no image. */

@@ -5,6 +5,7 @@ import type { JobState } from "../../../sim/servers/orchestrator.ts";
 import { remark } from "../../machine/activity.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
 import type { ContainerRun, RunView } from "../common/platform.ts";
+import { jobPodsOnlyIn } from "./alignment.ts";
 import { WorkloadControllers } from "./controllers/controllers.ts";
 import type { Manifests, Probe, Workload } from "./manifests/model.ts";
 import { ClusterNetwork } from "./network/cluster-network.ts";
@@ -37,6 +38,8 @@ export class ControlPlane implements ContainerRun {
   private readonly slots = new Map<NodeId, PodSlot>();
   /** The pods of an upgrade's Jobs, which are no part of the start. */
   private readonly upgradeJobs = new Map<NodeId, PodSlot>();
+  /** By workload: the Jobs that it waits for, if the installed version has other Jobs. */
+  private awaitedJobs: ReadonlyMap<string, readonly string[]> | undefined;
   /** The pods that have been ready, have completed, or are standbys. */
   private readonly started = new Set<NodeId>();
   private readonly standbys = new Set<NodeId>();
@@ -51,6 +54,19 @@ export class ControlPlane implements ContainerRun {
     this.longestStartMs = usualStartMs + Math.max(0, ...manifests.workloads.map(probeDelayOf));
     for (const workload of manifests.workloads)
       for (const { node } of workload.pods) this.slots.set(node, new PodSlot(node, workload, this.addressing, view));
+  }
+
+  /** The run begins with the Jobs of `old`, in their order. Those that only `current` has are left to the upgrade. */
+  install(old: Manifests, current: Manifests): void {
+    const [removed, added] = [jobPodsOnlyIn(old, current), jobPodsOnlyIn(current, old)];
+    if (removed.length + added.length === 0) return;
+    this.awaitedJobs = new Map(old.workloads.map(({ name, after }) => [name, after]));
+    for (const node of added) this.slotOf(node).hasCompleted = true;
+    for (const [i, node] of removed.entries()) {
+      const workload = old.workloads.find(({ pods }) => pods.some((pod) => pod.node === node))!;
+      this.addressing.addresses.set(node, `10.242.${i}.2`);
+      this.slots.set(node, new PodSlot(node, workload, this.addressing, this.view));
+    }
   }
 
   slotOf(node: NodeId): PodSlot {
@@ -89,7 +105,8 @@ export class ControlPlane implements ContainerRun {
   }
 
   isWaiting(node: NodeId): boolean {
-    return this.slots.get(node)?.hasBegun === false;
+    const slot = this.slots.get(node);
+    return slot?.hasBegun === false && !slot.hasCompleted;
   }
 
   pending(): [NodeId, string][] {
@@ -104,7 +121,8 @@ export class ControlPlane implements ContainerRun {
   /** Why the pod's controller does not create it now. The kubelet starts one that exists again without asking. */
   obstacleOf({ node, workload, hasPod }: PodSlot): string | undefined {
     if (hasPod) return undefined;
-    const job = [...this.slots.values()].find((other) => workload.after.includes(other.workload.name) && !other.hasCompleted);
+    const after = (this.slots.has(node) && this.awaitedJobs?.get(workload.name)) || workload.after;
+    const job = [...this.slots.values()].find((other) => after.includes(other.workload.name) && !other.hasCompleted);
     if (job !== undefined) return `Helm waits for the Job ${job.workload.name}`;
     if (!workload.isOrdered) return undefined;
     const lower = workload.pods.slice(

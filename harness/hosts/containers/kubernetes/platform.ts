@@ -10,7 +10,7 @@ import type { ListedImage } from "../../images/archive.ts";
 import { ImageError } from "../../images/error.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
 import type { Platform, RunView } from "../common/platform.ts";
-import { alignmentOf, notesOnAlignment } from "./alignment.ts";
+import { alignmentOf, jobPodsOnlyIn, notesOnAlignment } from "./alignment.ts";
 import { ControlPlane } from "./control-plane.ts";
 import type { Manifests, PodSpec, Probe, Service, Workload } from "./manifests/model.ts";
 import type { Reading } from "./manifests/objects.ts";
@@ -140,18 +140,16 @@ export class PodPlatform implements Platform {
   /** Returns the same manifests on the nodes of the version that follows. @throws ImageError */
   alignedWith(next: PodPlatform): PodPlatform {
     const alignment = alignmentOf(this.manifests, next.manifests);
-    if (alignment.jobNames.size + alignment.replicas.size === 0) return this;
+    if (alignment.replicas.size === 0) return this;
     if (!this.aligned.has(next)) this.aligned.set(next, new PodPlatform({ ...this.settings, alignment }, this.listedImages));
     return this.aligned.get(next)!;
   }
 
-  renamedRoles(old: Platform): ReadonlyMap<string, string> {
-    return old instanceof PodPlatform ? alignmentOf(old.manifests, this.manifests).jobNames : new Map();
-  }
-
-  createRun(view: RunView): ControlPlane {
+  createRun(view: RunView, installed?: Platform): ControlPlane {
     const { manifests, addressing } = this.inFormat(view.legacy);
-    return new ControlPlane(manifests, addressing, view);
+    const plane = new ControlPlane(manifests, addressing, view);
+    if (installed instanceof PodPlatform) plane.install(installed.inFormat(view.legacy).manifests, manifests);
+    return plane;
   }
 
   compareWith(old: Platform, context: VersionContext): VersionComparison | string {
@@ -164,7 +162,9 @@ export class PodPlatform implements Platform {
       const aligned = old.alignedWith(this);
       const incompatibility = whyIncompatible(aligned.manifests, this.manifests);
       if (incompatibility !== undefined) return incompatibility;
-      if (legacy.reinstalledPods) return { notes: skippedJobsOf(this).notes };
+      const removedJobs = jobPodsOnlyIn(old.manifests, this.manifests);
+      const ofOld = removedJobs.length > 0 && { removedJobs };
+      if (legacy.reinstalledPods) return { ...ofOld, notes: skippedJobsOf(this).notes };
       const changes = changesOf(aligned, this.upgradeFrom(old, true), hasOtherEnv);
       if (typeof changes === "string") return changes;
       const jobs = this.jobsFrom(old);
@@ -172,6 +172,7 @@ export class PodPlatform implements Platform {
         ...changes,
         unchanged: [...changes.unchanged!, ...this.relays],
         ...(jobs.workloads.length > 0 && { jobs: scheduleOf(jobs) }),
+        ...ofOld,
         notes: [...notesOnAlignment(alignmentOf(old.manifests, this.manifests)), ...jobs.notes.map(mask), ...changes.notes!],
       };
     } catch (error) {

@@ -16,6 +16,7 @@ import type { MachineOptions } from "../../machine/options.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import { describeResult } from "../common/commands.ts";
 import type { Platform } from "../common/platform.ts";
+import { jobPodsOnlyIn } from "./alignment.ts";
 import type { ControlPlane } from "./control-plane.ts";
 import { containerHost, podHost } from "./kubelet/container-host.ts";
 import { Pod, type PodSite } from "./kubelet/pod.ts";
@@ -186,6 +187,11 @@ export function upgradeJobRelease(app: BundledApp, ctx: MachineContext, env: Env
   return podRelease(app, ctx, { platform: jobs, spec, env, version: "new", leftOut: jobs.leftOut, job });
 }
 
+/** For a node among the `removedJobs` of the upgrade to `next`. */
+export function removedJobRelease(app: BundledApp, ctx: MachineContext, env: Environment, next: Platform): RoleRelease {
+  return loadPodRole(app, app.platform as PodPlatform).releaseOn!(ctx, env, "old", false, next)!;
+}
+
 export function loadPodRole(app: BundledApp, latest: PodPlatform): RoleHost {
   return {
     releaseOn(ctx, env, version, _toleratesRecreation, otherVersion) {
@@ -197,6 +203,7 @@ export function loadPodRole(app: BundledApp, latest: PodPlatform): RoleHost {
       const ofUpgrade = old && { leftOut: platform.jobsFrom(old).leftOut };
       const spec = own.manifests.workloads.flatMap(({ pods }) => pods).find(({ node }) => node === ctx.id);
       if (spec !== undefined) return podRelease(app, ctx, { platform: own, spec, env, version, ...ofUpgrade });
+      if (other !== undefined && jobPodsOnlyIn(other.manifests, own.manifests).includes(ctx.id)) return undefined;
       const service = platform.serviceOf(ctx.id);
       if (service !== undefined) return serviceRelease(app, service);
       throw new CannotHostError(`${app.hosted.name} has no pod ${ctx.id}; give both versions the same number of replicas`);

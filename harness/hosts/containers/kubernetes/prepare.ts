@@ -44,7 +44,13 @@ function rolesOf({ workloads }: Manifests, settings: KubernetesSettings, { roles
   const rankOf = (one: Workload): number => (isSpared(one, settings) ? 0 : one.pods.length - one.addedPods);
   return present
     .toSorted((a, b) => rankOf(b) - rankOf(a))
-    .map(({ name, pods }) => ({ ...containerRole, name, names: pods.map(({ node }) => node), nodes: pods.length }));
+    .map(({ name, kind, pods }) => ({
+      ...containerRole,
+      name,
+      names: pods.map(({ node }) => node),
+      nodes: pods.length,
+      ...(kind === "Job" && { isJob: true as const }),
+    }));
 }
 
 /** A container without a command is an error before the first run. @throws ImageError */

@@ -86,6 +86,40 @@ it("runs a Job that is named after its version, although the autoscaler changes 
   expect(status, said).toBe(0);
 });
 
+/** The web server exits unless the database has exactly these lines, each from a Job of its own. */
+function withJobs(expected: string, jobs: Readonly<Record<string, object>>): object {
+  const db = shell("touch /tmp/rows; nc -ll -p 80 -e sh -c 'head -1 >> /tmp/rows; cat /tmp/rows'");
+  const web = {
+    ...shell(`until test "$(echo $(echo | nc db 80))" = "$(echo ${expected})"; do sleep 5; done
+      trap exit TERM; touch /tmp/index.html; httpd -f -h /tmp & wait`),
+    readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 2 },
+  };
+  const own = Object.entries(jobs).map(([name, annotations]) => {
+    const spec = podSpec(shell(`until echo ${name} | nc db 80; do sleep 1; done`), { restartPolicy: "Never" });
+    return controller("Job", name, {}, spec, { annotations });
+  });
+  const early = { annotations: { "helm.sh/hook": "pre-install", "helm.sh/hook-weight": "-1" } };
+  const items = [controller("Deployment", "db", {}, podSpec(db), early), controller("Deployment", "web", {}, podSpec(web))];
+  return { kind: "List", items: [...items, service("db"), service("web"), ...own] };
+}
+
+const before = { "helm.sh/hook": "pre-install,pre-upgrade" };
+
+it.each([
+  ["adds a Job", withJobs("", {}), withJobs("fill", { fill: {} })],
+  ["adds a hook", withJobs("", {}), withJobs("fill", { fill: before })],
+  ["removes a hook", withJobs("seed", { seed: before }), withJobs("seed ", {})],
+])("runs an upgrade that %s", async (_name, old, current) => {
+  write("old.json", JSON.stringify(old));
+  write("new.json", JSON.stringify(current));
+  const { status, said } = await run("test", "", [], {
+    kubernetes: "./new.json",
+    old: { kubernetes: "./old.json" },
+    faults: [{ upgrade: "all", at: "1s" }],
+  });
+  expect(status, said).toBe(0);
+});
+
 it("runs a hook again after a rollback, and has no verdict if it fails", async () => {
   const faults = [{ upgrade: "web", at: "1s", rollback: true, again: true }];
   const { status, said } = await run("pre-upgrade", `if echo | nc db 80 | grep -q migrated; then exit 7; fi; ${migrate}`, [], {

@@ -41,7 +41,7 @@ function jobsIn(manifests: Manifests, old: Manifests, { manifests: installed, im
   const missingImageOf = ({ pods }: Workload): string | undefined =>
     pods[0]!.containers.find(({ image }) => !images.has(image))?.image;
   const lacking = due.filter((one) => missingImageOf(one) !== undefined);
-  const taken = installed.workloads.flatMap((one) => [one.name, ...nodesOf(one)]);
+  const taken = [...installed.workloads, ...old.workloads].flatMap((one) => [one.name, ...nodesOf(one)]);
   const renamed = (node: NodeId): NodeId => (taken.includes(`${node}-upgrade`) ? renamed(`${node}-2`) : `${node}-upgrade`);
   const isNew = ({ title, isJob }: LeftOut): boolean => isJob || !old.leftOut.some((one) => one.title === title);
   return {

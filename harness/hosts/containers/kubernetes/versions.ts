@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../../../protocol.ts";
 import { notTested } from "../../../text/notes.ts";
+import { jobPodsOnlyIn } from "./alignment.ts";
 import { placeholderOf } from "./manifests/draft.ts";
 import type { FixedFields, Manifests, PodSpec, Service, Workload } from "./manifests/model.ts";
 
@@ -21,7 +22,8 @@ function routesOf(service: Service, { workloads }: Manifests): string[] {
 /** Returns why one run cannot have both versions, if it cannot. */
 export function whyIncompatible(old: Manifests, current: Manifests): string | undefined {
   const [before, after] = [nodesOf(old), nodesOf(current)];
-  const single = [...before, ...after].find((node) => !before.includes(node) || !after.includes(node));
+  const jobs = [...jobPodsOnlyIn(old, current), ...jobPodsOnlyIn(current, old)];
+  const single = [...before, ...after].find((node) => !jobs.includes(node) && !(before.includes(node) && after.includes(node)));
   if (single !== undefined)
     return `only one version has the pod ${single}; give both the same workloads and replicas, or list that workload under \`ignore\``;
   const routes = current.services.flatMap((service) => routesOf(service, current));

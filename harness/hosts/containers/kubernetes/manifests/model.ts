@@ -215,7 +215,6 @@ export interface StandIn {
 
 /** It puts the workloads of an old version on the nodes of the new one. The keys are their own names. */
 export interface Alignment {
-  readonly jobNames: ReadonlyMap<string, string>;
   readonly replicas: ReadonlyMap<string, number>;
 }
 

@@ -99,7 +99,7 @@ function aligned(owners: readonly Owner[], namespace: string, alignment: Alignme
       const name = names.get(owner)!;
       const replicas = alignment?.replicas.get(name);
       const fields = replicas === undefined ? owner.fields : { ...owner.fields, spec: { ...owner.fields.spec, replicas } };
-      return [{ ...owner, fields } as Owner, alignment?.jobNames.get(name) ?? name];
+      return [{ ...owner, fields } as Owner, name];
     }),
   );
 }
