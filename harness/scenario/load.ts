@@ -339,7 +339,13 @@ function compile(
   const tolerated = hasTargets ? readTolerated(file, items, catalogue, targets, withinUs, report) : undefined;
   for (const checkClaim of [checkRecreation, checkHostFailure]) checkClaim(file, protocol, targets, report);
   const hasBuiltInClient = protocol.builtInClient !== undefined;
-  checkDisruptionLimits(file, world, workload, { hasBuiltInClient, hasServices: "services" in cluster }, report);
+  checkDisruptionLimits(
+    file,
+    world,
+    workload,
+    { hasBuiltInClient, services: cluster.services, isAvailable: protocol.unavailable === undefined },
+    report,
+  );
   const aimed = tolerated === undefined ? [] : [...items, ...implied, ...tolerated.items];
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
   if (observe !== undefined && !explicit) checkNamedFaults(observe, faults, report);

@@ -59,7 +59,8 @@ export type FigureName =
   | "lost-writes"
   | "requests-resume"
   | "failed-requests"
-  | "repeated-writes";
+  | "repeated-writes"
+  | "no-failures-in";
 
 /** An upper limit for one figure of a campaign. */
 export interface Limit {
@@ -68,6 +69,8 @@ export interface Limit {
   readonly quantile: "p50" | "p95" | "p99" | "max";
   /** In microseconds, or a number of messages or writes. */
   readonly most: number;
+  /** It applies only to these rows of a table. Each entry is the name of a row, or a service with all its rows. */
+  readonly rows?: readonly string[];
 }
 
 /**

@@ -5,7 +5,7 @@
 
 import { z } from "zod";
 import { type Disruption, isDisruptionName, samplesOf, worstBy } from "../../check/servers/disruptions.ts";
-import { amount, disruptionFigures, neverUs } from "../../run/metrics/figures.ts";
+import { allowsNoFailure, amount, disruptionFigures, neverUs } from "../../run/metrics/figures.ts";
 import { limitName } from "../../scenario/index.ts";
 import type { FigureName, Limit, Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
@@ -22,6 +22,7 @@ const rowSchema = z.strictObject({
   "writes-resume": z.number().min(0).optional(),
   "failed-requests": whole.optional(),
   "requests-resume": z.number().min(0).optional(),
+  "no-failures-in": whole.optional(),
 });
 
 /** The values are counts, or times in µs. */
@@ -49,7 +50,11 @@ export interface FigureChange {
 }
 
 const columns = ["lost-writes", "writes-resume", "failed-requests", "requests-resume"] as const;
-type Column = (typeof columns)[number];
+type Column = (typeof columns)[number] | "no-failures-in";
+
+function columnsOf({ scenario }: Campaign, name: string): readonly Column[] {
+  return allowsNoFailure({ name }, scenario.limits) ? [...columns, "no-failures-in"] : columns;
+}
 
 /** A value is clearly worse if it exceeds the known one times this factor, plus its margin. */
 const factor = 2;
@@ -59,6 +64,7 @@ const margins: Partial<Record<FigureName, number>> = {
   "writes-resume": 2_000_000,
   "failed-requests": 5,
   "repeated-writes": 5,
+  "no-failures-in": 5,
   "requests-resume": 2_000_000,
 };
 
@@ -167,7 +173,7 @@ export function knownFiguresOf(campaign: Campaign): KnownFigures | undefined {
   for (const row of tableOf(campaign)) {
     if (row.seed === undefined || row.resumption.kind === "untested") continue;
     const known: Row = { seed: row.seed };
-    for (const column of columns) {
+    for (const column of columnsOf(campaign, row.name)) {
       const worst = worstIn(campaign, row.name, column)!;
       const value = valueIn(worst, column);
       if (value === undefined) continue;
@@ -199,7 +205,7 @@ export function needsFigures(campaign: Campaign): boolean {
 export function seedsToRemeasure(campaign: Campaign, known: KnownFigures): number[] {
   const seeds = new Set<number>();
   for (const [name, before] of Object.entries(known.rows)) {
-    for (const column of columns) {
+    for (const column of columnsOf(campaign, name)) {
       const row = worstIn(campaign, name, column);
       const now = valueIn(row, column);
       const isMissing = now === undefined && before[column] !== undefined;
@@ -264,7 +270,9 @@ export function compareRows(campaign: Campaign, known: KnownFigures): FigureChan
     return [{ check: "disruptions", isNew: false, sentence }];
   }
   const names = new Set([...tableOf(campaign).map(({ name }) => name), ...Object.keys(known.rows)]);
-  return [...names].flatMap((name) => columns.flatMap((column) => compareCell(campaign, name, column, known.rows[name]) ?? []));
+  return [...names].flatMap((name) =>
+    columnsOf(campaign, name).flatMap((column) => compareCell(campaign, name, column, known.rows[name]) ?? []),
+  );
 }
 
 /** Compares what the runs have left untested. */

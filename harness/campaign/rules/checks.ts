@@ -5,7 +5,7 @@ import { type Disruption, isDisruptionName, samplesOf } from "../../check/server
 import { exitStatus as exitStatusChecker } from "../../check/servers/exit-status.ts";
 import { describeNeeds } from "../../planner/servers/profiles/index.ts";
 import { standardDisruptions } from "../../planner/servers/reactive/disruptions/list.ts";
-import { disruptionFigures } from "../../run/metrics/figures.ts";
+import { appliesTo, disruptionFigures } from "../../run/metrics/figures.ts";
 import { isPromised, type Prepared } from "../../run/prepared.ts";
 import { isOfDisruptions, limitName } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
@@ -47,8 +47,17 @@ export const silentChecks: Rule = (prepared, totals) => {
  */
 export const unmeasuredLimits: Rule = ({ scenario }, totals) => {
   for (const limit of scenario.limits.filter(isOfDisruptions)) {
-    const rows = totals.metrics.search?.disruptions ?? [];
+    const table = totals.metrics.search?.disruptions ?? [];
+    const rows = table.filter(({ name }) => appliesTo(limit, name));
     const prefix = `the limit ${limitName(limit)} has no value`;
+    const isTested = (entry: string): boolean =>
+      rows.some((row) => appliesTo({ rows: [entry] }, row.name) && (hasValue(row, limit) || isRequired(row, totals)));
+    const absent = table.length > 0 ? limit.rows?.find((entry) => !isTested(entry)) : undefined;
+    if (absent !== undefined)
+      return {
+        code: "nothing-checked",
+        reason: `${prefix} for ${absent}, because the table has no such row; check \`supports\` and \`unharmed\``,
+      };
     if (!rows.some((row) => hasValue(row, limit)))
       return { code: "nothing-checked", reason: `${prefix} for any row, because ${whyUnmeasured(totals)}` };
     const [first, ...others] = rows.filter((row) => !hasValue(row, limit) && isRequired(row, totals));

@@ -1,6 +1,6 @@
-/** Warns that a rolling restart has dropped requests, which violates no check. */
+/** Warns of requests that have failed although a server was ready for them, which violates no check. */
 
-import { type Disruption, judgedFailures, worstSample } from "../../check/servers/disruptions.ts";
+import { type Disruption, isRollout, judgedFailures, type RequestCounts, worstSample } from "../../check/servers/disruptions.ts";
 import { countOf } from "../../text/count.ts";
 import { cut, visible } from "../../text/data.ts";
 import { warning } from "../../text/notes.ts";
@@ -16,23 +16,37 @@ function describeCuts(row: Disruption): string[] {
   return [`the rolling restart of ${row.service} cut ${countOf(resent, "request")} on a kept connection, ${consequence}`];
 }
 
+function quoteOf({ errors: [commonest] = [] }: RequestCounts): string {
+  return commonest === undefined ? "" : ` (${commonest.count} x ${cut(visible(commonest.reason), maxErrorLength)})`;
+}
+
+function describeStaleConnections(row: Disruption): string[] {
+  const { requests } = worstSample(row, judgedFailures) ?? {};
+  if (row.name !== `${row.service}:idle-kill` || row.resumption.kind !== "resumed" || !requests?.failed) return [];
+  const advice = `a pool may hand out closed connections, which \`limits: { no-failures-in: [${row.name}] }\` forbids`;
+  return [
+    `${countOf(requests.failed, "request")} failed after ${row.service} had restarted and was ready again${quoteOf(requests)}; ${advice}`,
+  ];
+}
+
 /** Only what the manifests lack is named, since the requests do not show which pod has failed them. */
 function describeDrops(row: Disruption, containers: World["containers"]): string[] {
   // A lasting outage is a violation, and has other causes.
   if (row.resumption.kind === "never") return [];
   const { requests } = worstSample(row, judgedFailures) ?? {};
-  const shouldServe = requests !== undefined && requests.failedAfterFault === undefined;
-  if (row.name !== `${row.service}:restart` || !shouldServe) return [];
+  if (row.name !== `${row.service}:restart` || requests === undefined || !isRollout(row)) return [];
   if (requests.failed === 0) return describeCuts(row);
   const lacks = containers?.get(row.servers[0]!)?.lacksForRollout ?? [];
   const hint = lacks.length === 0 ? "" : `, perhaps because its pods have no ${lacks.join(" and no ")}`;
-  const [commonest] = requests.errors ?? [];
-  const quote = commonest === undefined ? "" : ` (${commonest.count} x ${cut(visible(commonest.reason), maxErrorLength)})`;
-  return [`the rolling restart of ${row.service} dropped ${requests.failed} of ${requests.sent} requests${quote}${hint}`];
+  return [
+    `the rolling restart of ${row.service} dropped ${requests.failed} of ${requests.sent} requests${quoteOf(requests)}${hint}`,
+  ];
 }
 
-/** Returns at most one note, for all services. */
+/** Returns at most one note for all rollouts, and one for each service that was killed while clients were idle. */
 export function droppedRequestWarnings(rows: readonly Disruption[] | undefined, containers: World["containers"]): string[] {
   const clauses = (rows ?? []).flatMap((row) => describeDrops(row, containers));
-  return clauses.length === 0 ? [] : [warning(clauses.join("; "))];
+  return [...(clauses.length === 0 ? [] : [clauses.join("; ")]), ...(rows ?? []).flatMap(describeStaleConnections)].map((text) =>
+    warning(text),
+  );
 }

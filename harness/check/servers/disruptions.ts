@@ -25,7 +25,7 @@ export const disruptionNames = [
 export type DisruptionName = (typeof disruptionNames)[number];
 
 /** These rows of a service need `supports: [host-failure]`. */
-const hostFailureNames = ["host-loss", "interrupted-start"] as const;
+const hostFailureNames = ["host-loss", "interrupted-start", "idle-kill"] as const;
 
 /** Where a scenario tests an HTTP service, each service of its stack gets these instead, in this order. */
 export const serviceDisruptionNames = [
@@ -48,6 +48,11 @@ export function isDisruptionName(name: string): name is DisruptionName {
 
 export function isHostFailure(name: RowName): boolean {
   return hostFailureNames.some((kind) => name.endsWith(`:${kind}`));
+}
+
+/** Returns whether the row stops replicas in turn and in an orderly way, so that every request should be served. */
+export function isRollout({ name, requests }: Pick<Disruption, "name" | "requests">): boolean {
+  return /:(?:restart|recreate)$/.test(name) && requests !== undefined && requests.failedAfterFault === undefined;
 }
 
 /** Returns each name once, in the order of the table. Every run lists the rows of all services in one order. */
@@ -92,11 +97,14 @@ export interface RequestCounts {
   readonly failed: number;
   /** So many of the failed ones overlapped no fault. It is absent if another replica should have served meanwhile. */
   readonly failedAfterFault?: number;
-  /** So many others were cut on a kept connection, and have succeeded on a new one. */
+  /** So many others were cut on a kept connection, and have succeeded on a new one. In a rollout, one that the server had taken has failed. */
   readonly resent?: number;
   /** These are the most frequent errors of all failed ones. */
   readonly errors?: readonly RequestError[];
 }
+
+/** This is the `reason` of the requests that have got no response in time. */
+export const timeoutReason = "timed out";
 
 /** `reason` is the client's text for the first of `count` similar errors. */
 export interface RequestError {

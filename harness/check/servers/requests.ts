@@ -4,11 +4,27 @@ import type { RecordedOperation } from "../checkers/recording.ts";
 
 /** The result ends with this if a kept connection was closed without a response, and the request was sent again. */
 export const resentMark = " on a second connection";
+/** The result ends with this instead if the server had taken the request before it closed the connection. */
+export const cutMark = " after the server had dropped it once";
+/** The result of a write ends with this if it is a redirect that a failed write may get too. */
+export const unconfirmedMark = " (only a redirect)";
 /** The reason of a failure begins with this if the service refuses the client's session, and accepts a new one. */
 export const endedSessionMark = "the session has ended";
 
-export function wasResent({ output }: Pick<RecordedOperation, "output">): boolean {
-  return typeof output === "string" && output.endsWith(resentMark);
+function hasMark({ output }: Pick<RecordedOperation, "output">, mark: string): boolean {
+  return typeof output === "string" && output.endsWith(mark);
+}
+
+export function wasCut(request: Pick<RecordedOperation, "output">): boolean {
+  return hasMark(request, cutMark);
+}
+
+export function wasResent(request: Pick<RecordedOperation, "output">): boolean {
+  return hasMark(request, resentMark) || wasCut(request);
+}
+
+export function isUnconfirmed(write: Pick<RecordedOperation, "output">): boolean {
+  return hasMark(write, unconfirmedMark);
 }
 
 export function showsEndedSession({ reason }: { readonly reason?: string | undefined }): boolean {

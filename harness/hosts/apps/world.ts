@@ -4,7 +4,7 @@ import type { Recording } from "../../check/checkers/recording.ts";
 import { defaultEpochMs } from "../../sim/index.ts";
 import { countRoundTrips } from "../../worlds/reasons.ts";
 import { appCapabilities, type Setup, type World } from "../../worlds/world.ts";
-import { masked } from "../common/env-files.ts";
+import { masked, withoutIssuedSecrets } from "../common/env-files.ts";
 import { realRoundTrips } from "../executables/stub/real-process.ts";
 import { reusingProcesses } from "../executables/tape/reuse.ts";
 import { withRemarks } from "../machine/activity.ts";
@@ -70,7 +70,8 @@ export function worldOfApp(hosting?: Hosting): World {
     return { recording: withWatch(recording, recovery), recovery, followsShortTimeout, hasSkippedWrongly };
   };
   const run: World["run"] = (setup, plan, seed, options) => {
-    const recording = confirmStall(runOnce, { ...setup, faults: withDatagramFaults(setup.faults) }, plan, seed, options);
+    const confirmed = confirmStall(runOnce, { ...setup, faults: withDatagramFaults(setup.faults) }, plan, seed, options);
+    const recording = setup.scenario.services === undefined ? confirmed : withoutIssuedSecrets(confirmed);
     if (hosting?.mask === undefined) return recording;
     const names = setup.scenario.servers.flatMap(({ id, role }) => [id, role]);
     return masked(recording, hosting.mask, names);

@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { IssuedSecrets } from "../../text/issued-secrets.ts";
 import { forReaders, type Mask, Secrets, type Variables, withNames } from "../../text/secrets.ts";
 import type { World } from "../../worlds/world.ts";
 import { decodeText, parseVariables } from "./variables.ts";
@@ -61,4 +62,15 @@ export function masked(recording: Recording, mask: Mask, names: readonly string[
     },
     ...(facts && { facts: new Set([...facts].map(mask)) }),
   };
+}
+
+/** Masks the cookies and tokens of an HTTP service in the trace, which is also where they are found. Signatures do not depend on it. */
+export function withoutIssuedSecrets(recording: Recording): Recording {
+  if (recording.trace.length === 0) return recording;
+  const issued = new IssuedSecrets();
+  masked(recording, (text) => {
+    issued.learn(text);
+    return text;
+  });
+  return issued.isEmpty ? recording : { ...recording, trace: masked(recording, issued.mask).trace };
 }

@@ -3,6 +3,7 @@
 import { type Checker, valid } from "../../check/checkers/checker.ts";
 import { type Disruption, judgedFailures, type Sample, type WriteCounts } from "../../check/servers/disruptions.ts";
 import { isBound, isCount, limitName } from "../../scenario/index.ts";
+import { countOf } from "../../text/count.ts";
 import { formatUs } from "../../text/units.ts";
 import type { FigureName, Limit } from "../../worlds/scenario.ts";
 import { Histogram, type HistogramData } from "./histogram.ts";
@@ -91,6 +92,8 @@ interface Measurement {
   readonly figure: FigureName;
   readonly value: number;
   readonly row?: string;
+  /** The name of that row, for a figure whose limit applies only to some. */
+  readonly name?: string;
   /** Set if the value counts from the fault's end, and so is less than the table shows. */
   readonly isAfterFault?: true;
 }
@@ -112,6 +115,7 @@ export function disruptionFigures(rows: readonly Disruption[], inRun?: RunWrites
     if (requests !== undefined) {
       const value = judgedFailures(disruption)!;
       measurements.push({ figure: "failed-requests", value, row, ...(value < requests.failed && { isAfterFault: true }) });
+      measurements.push({ figure: "no-failures-in", value: requests.failed, row, name: disruption.name });
     }
     if (writes === undefined || writes.acknowledged === 0) continue;
     measurements.push({ figure: "lost-writes", value: writes.lost, row });
@@ -125,10 +129,20 @@ export function disruptionFigures(rows: readonly Disruption[], inRun?: RunWrites
   return measurements;
 }
 
+/** Returns whether the limit judges the row of this name. */
+export function appliesTo({ rows }: Pick<Limit, "rows">, name = ""): boolean {
+  return rows?.some((entry) => name === entry || name.slice(0, name.lastIndexOf(":")) === entry) ?? true;
+}
+
+/** Returns whether the limit `no-failures-in` lists the row. */
+export function allowsNoFailure({ name }: { readonly name: string }, limits: readonly Limit[]): boolean {
+  return limits.some((limit) => limit.figure === "no-failures-in" && appliesTo(limit, name));
+}
+
 /** Returns whether these rows exceed a limit, whatever other runs measure. See `disruptionFigures`. */
 export function exceedsLimit(limits: readonly Limit[], rows: readonly Disruption[], inRun?: RunWrites): boolean {
-  return disruptionFigures(rows, inRun).some(({ figure, value }) =>
-    limits.some((limit) => limit.figure === figure && limit.quantile === "max" && value > limit.most),
+  return disruptionFigures(rows, inRun).some(({ figure, value, name }) =>
+    limits.some((limit) => limit.figure === figure && limit.quantile === "max" && appliesTo(limit, name) && value > limit.most),
   );
 }
 
@@ -235,8 +249,8 @@ export class FigureTotals {
 
   /** See `disruptionFigures`. */
   addDisruptions(seed: number, rows: readonly Disruption[], inRun?: RunWrites): void {
-    for (const { figure, ...measured } of disruptionFigures(rows, inRun)) {
-      if (!this.values.has(figure)) continue;
+    for (const { figure, name, ...measured } of disruptionFigures(rows, inRun)) {
+      if (!this.limits.some((limit) => limit.figure === figure && appliesTo(limit, name))) continue;
       // Of equal values the first is kept, so the worst has its row.
       this.consider(figure, { ...measured, seed });
       this.add(seed, { [figure]: [measured.value] });
@@ -285,6 +299,8 @@ export class FigureTotals {
       const within = quantile === "max" ? count : Math.ceil((count * Number(quantile.slice(1))) / 100);
       if (count - this.above[i]! >= within) return [];
       const { value, seed, row, isAfterFault } = this.worst.get(figure)!;
+      if (limit.rows !== undefined)
+        return `${countOf(value, "request")} failed in the row "${row}" (seed ${seed}), which is listed under ${figure}`;
       const peak = quantile === "max" ? `at seed ${seed}` : `the worst was ${amount(figure, value)}, at seed ${seed}`;
       let where =
         figure === "lost-writes" || figure === "repeated-writes" ? `in the run of seed ${seed}` : `(of ${count} values; ${peak})`;

@@ -4,20 +4,24 @@ import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { type Disruption, judgedFailures } from "../../check/servers/disruptions.ts";
 import type { Limit } from "../../worlds/scenario.ts";
 import type { PlayedRecording } from "../../worlds/world.ts";
-import { exceedsLimit } from "../metrics/figures.ts";
+import { allowsNoFailure, exceedsLimit } from "../metrics/figures.ts";
 import type { Prepared } from "../prepared.ts";
-import { errorsOf } from "./request-errors.ts";
+import { errorsOf, judgedRequests, withRequestErrors } from "./request-errors.ts";
 import type { RecordRun } from "./silences.ts";
 
 /** A row has no figures if a run without faults has this share of its failures. */
 const minCalmShare = 1 / 2;
 
+/** Returns the largest number of the row's failed requests that a limit may judge. */
+function mostJudged(row: Disruption, limits: readonly Limit[]): number {
+  return (allowsNoFailure(row, limits) ? row.requests?.failed : judgedFailures(row)) ?? 0;
+}
+
 /** A control run is costly, so only a row that fails the scenario or shows a rate limit gets one. */
 function isInDoubt(row: Disruption, requests: readonly RecordedOperation[], limits: readonly Limit[]): boolean {
-  if (!judgedFailures(row)) return false;
-  if (requests.some(({ reason }) => reason?.includes("HTTP 429"))) return true;
+  if (judgedFailures(row) && requests.some(({ reason }) => reason?.includes("HTTP 429"))) return true;
   const { writes: _writes, ...ofRequests } = row;
-  return exceedsLimit(limits, [ofRequests]);
+  return mostJudged(row, limits) > 0 && exceedsLimit(limits, [ofRequests]);
 }
 
 /** Repeats the requests without the faults, and marks a row as untested if they fail there too. */
@@ -33,23 +37,31 @@ export function withoutDistortedRows(
   if (services === undefined || playedPlan === undefined) return recording;
   const requestsOf = ({ name }: Disruption, all: readonly RecordedOperation[]): RecordedOperation[] =>
     all.filter(({ invokedAtUs }) => invokedAtUs >= periods[name]!.fromUs && invokedAtUs < periods[name]!.toUs);
-  const doubtful = rows.filter((row) => row.name in periods && isInDoubt(row, requestsOf(row, history), limits));
+  const counted = (row: Disruption): Disruption => withRequestErrors(row, periods[row.name], history);
+  const doubtful = rows.filter((row) => row.name in periods && isInDoubt(counted(row), requestsOf(row, history), limits));
   if (doubtful.length === 0) return recording;
 
   const atUs = Math.max(...doubtful.map(({ name }) => periods[name]!.toUs));
   const calm = record(prepared, seed, { plan: { ...playedPlan, faults: [] }, purpose: { kind: "control", atUs } });
-  const disruptions = rows.map((row) => (doubtful.includes(row) ? confirm(row, requestsOf(row, calm.history), limits) : row));
+  const disruptions = rows.map(
+    (row) => (doubtful.includes(row) && distorted(counted(row), requestsOf(row, calm.history), limits)) || row,
+  );
   return { ...recording, findings: { ...findings, disruptions } };
 }
 
-function confirm(row: Disruption, calmRequests: readonly RecordedOperation[], limits: readonly Limit[]): Disruption {
-  const errors = errorsOf(calmRequests);
+/** Returns the row without its figures, or undefined if they stand. */
+function distorted(
+  row: Disruption,
+  calmRequests: readonly RecordedOperation[],
+  limits: readonly Limit[],
+): Disruption | undefined {
+  const errors = errorsOf(judgedRequests(row, calmRequests));
   const failed = errors.reduce((sum, { count }) => sum + count, 0);
-  const judged = judgedFailures(row)!;
+  const judged = mostJudged(row, limits);
   const explainsExcess = limits.some(
     ({ figure, most }) => figure === "failed-requests" && judged > most && judged - failed <= most,
   );
-  if (failed < minCalmShare * judged && !explainsExcess) return row;
+  if (failed < minCalmShare * judged && !explainsExcess) return undefined;
   const { requests: _requests, afterFaultUs: _afterFaultUs, caveat: _caveat, ...rest } = row;
   const status = /HTTP \d{3}/.exec(errors[0]!.reason)?.[0];
   const reason = `${failed} of its requests also fail without any fault${status ? `, with ${status}` : ""}`;

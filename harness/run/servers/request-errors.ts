@@ -1,8 +1,8 @@
 /** Counts how the requests to a service have failed. */
 
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
-import type { Disruption, RequestError } from "../../check/servers/disruptions.ts";
-import { wasResent } from "../../check/servers/requests.ts";
+import { type Disruption, isRollout, type RequestError, timeoutReason } from "../../check/servers/disruptions.ts";
+import { wasCut, wasResent } from "../../check/servers/requests.ts";
 
 /** A row keeps so many kinds of error. */
 const maxErrors = 3;
@@ -17,12 +17,20 @@ function kindOf(reason: string): string {
 export function errorsOf(requests: readonly RecordedOperation[]): RequestError[] {
   const byKind = new Map<string, RequestError>();
   for (const request of requests) {
-    const reason = request.timedOut ? "timed out" : request.reason;
+    const reason = request.timedOut ? timeoutReason : request.reason;
     if (request.outcome === "ok" || reason === undefined) continue;
     const known = byKind.get(kindOf(reason)) ?? { reason, count: 0 };
     byKind.set(kindOf(reason), { ...known, count: known.count + 1 });
   }
   return [...byKind.values()].sort((a, b) => b.count - a.count);
+}
+
+const cutReason = "the server closed the connection in the middle of the request, which succeeded only when sent again";
+
+/** Returns the requests as this row judges them. A server that is told to stop can finish what it has taken, so a retry excuses nothing. */
+export function judgedRequests(row: Disruption, requests: readonly RecordedOperation[]): readonly RecordedOperation[] {
+  if (!isRollout(row)) return requests;
+  return requests.map((one) => (wasCut(one) ? { ...one, outcome: "fail", output: undefined, reason: cutReason } : one));
 }
 
 /** Adds the errors and the retries to a row of a service that was tested in this period. */
@@ -34,8 +42,10 @@ export function withRequestErrors(
   const { requests } = row;
   if (period === undefined || requests === undefined) return row;
   const { fromUs, toUs } = period;
-  const own = history.filter(({ invokedAtUs }) => invokedAtUs >= fromUs && invokedAtUs < toUs);
+  const inPeriod = history.filter(({ invokedAtUs }) => invokedAtUs >= fromUs && invokedAtUs < toUs);
+  const own = judgedRequests(row, inPeriod);
+  const failed = requests.failed + own.filter(({ reason }) => reason === cutReason).length;
   const resent = own.filter(wasResent).length;
-  const errors = requests.failed > 0 && { errors: errorsOf(own).slice(0, maxErrors) };
-  return { ...row, requests: { ...requests, ...(resent > 0 && { resent }), ...errors } };
+  const errors = failed > 0 && { errors: errorsOf(own).slice(0, maxErrors) };
+  return { ...row, requests: { ...requests, failed, ...(resent > 0 && { resent }), ...errors } };
 }

@@ -5,6 +5,7 @@ import type { Recording } from "../../check/checkers/recording.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { atLeastOnce } from "../../workloads/servers/back-ends/jobs.ts";
+import { describeDoubt, doubtfulWrites } from "../../workloads/servers/back-ends/read-values.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
 import type { Recorded } from "../kind.ts";
 import type { Figures } from "../metrics/figures.ts";
@@ -44,7 +45,7 @@ export function extendRun(run: Run, recorded: Recorded<Prepared>, finding: Findi
 export function extendTracedRun(run: TracedRun, { prepared, recording }: Recorded<Prepared>): TracedRun {
   const { repeats, inspectableRoles = [], policy } = prepared.world;
   const inspectableNodes = prepared.scenario.servers.filter(({ role }) => inspectableRoles.includes(role)).map(({ id }) => id);
-  const losses = (run.writes?.lost ?? 0) > 0 && finalLosses(prepared.workload.findLostWrites, run.history);
+  const losses = (run.writes?.lost ?? 0) > 0 && finalLosses(lossFinderOf(prepared.workload, recording), run.history);
   return {
     ...run,
     ...pickPresent(recording, ["goroutines", "maintenance", "serverStates"]),
@@ -95,10 +96,9 @@ function searchAndWritesOf(recorded: Recorded<Prepared>, finding: Finding): Pick
 
 /** Many queues deliver at least once, so a repetition fails only a scenario that forbids it. */
 function roundTripRemarks({ prepared: { scenario }, recording }: Recorded<Prepared>, { writes }: Pick<Run, "writes">): Remark[] {
-  const { missingValues } = recording.withoutFaults ?? {};
+  const doubt = recording.withoutFaults?.missingValues ?? describeDoubt(doubtfulWrites(recording));
   // The check gives this reason itself.
-  if (missingValues !== undefined && !scenario.check.includes(atLeastOnce.name))
-    return [{ kind: "warning", text: missingValues }];
+  if (doubt !== undefined && !scenario.check.includes(atLeastOnce.name)) return [{ kind: "warning", text: doubt }];
   if (!writes?.repeated || scenario.limits.some(({ figure }) => figure === "repeated-writes")) return [];
   const text =
     "acknowledged writes came back more often than without faults, so their work was done again; `limits: { repeated-writes: 0 }` forbids that";

@@ -4,6 +4,7 @@ import type { RecordedOperation, Recording } from "../../check/checkers/recordin
 import type { Disruption } from "../../check/servers/disruptions.ts";
 import { showsEndedSession } from "../../check/servers/requests.ts";
 import { endedSessionsIn } from "../../check/servers/sessions.ts";
+import { doubtfulWrites } from "../../workloads/servers/back-ends/read-values.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { describeMissingValues } from "../../worlds/servers/service-requests/values.ts";
@@ -15,9 +16,17 @@ import type { RecordRun } from "./silences.ts";
 /** Two runs may notice the same expiry at slightly different times, in µs. */
 const expiryMarginUs = 5_000_000;
 
-/** Returns undefined if values are missing without faults too, since their number then says nothing. */
-export function lossFinderOf(workload: Workload, { withoutFaults }: Recording): Workload["findLostWrites"] {
-  return withoutFaults?.missingValues === undefined ? workload.findLostWrites : undefined;
+/** It counts no write that may have failed. Returns undefined if only those are missing, or if values are missing without faults too. */
+export function lossFinderOf({ findLostWrites }: Workload, recording: Recording): Workload["findLostWrites"] {
+  if (recording.withoutFaults?.missingValues !== undefined) return undefined;
+  const doubtful = new Set(doubtfulWrites(recording).map(({ id }) => id));
+  if (doubtful.size === 0) return findLostWrites;
+  const certain = (ids: readonly string[]): string[] => ids.filter((id) => !doubtful.has(id));
+  const findCertain: Workload["findLostWrites"] = (...given) => {
+    const found = findLostWrites!(...given);
+    return found && { ...found, acknowledged: certain(found.acknowledged), lost: certain(found.lost) };
+  };
+  return findCertain(recording.history)?.lost.length ? findCertain : undefined;
 }
 
 /** It has the final requests too, so that a list gets at least as long, and its entries and the sessions as old. */

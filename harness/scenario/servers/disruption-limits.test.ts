@@ -13,7 +13,7 @@ function problemsOf(hasBuiltInClient: boolean, check?: string): string {
     file,
     world,
     keyValue as Workload,
-    { hasBuiltInClient: hasBuiltInClient, hasServices: false },
+    { hasBuiltInClient, services: undefined, isAvailable: true },
     (_path, _code, text) => void problems.push(text),
   );
   return problems.join();

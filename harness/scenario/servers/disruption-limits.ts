@@ -1,14 +1,24 @@
 /** Checks that a scenario which limits the standard disruptions also has them. */
 
+import { serviceDisruptionNames } from "../../check/servers/disruptions.ts";
+import { didYouMean } from "../../text/suggest.ts";
 import { parseShare } from "../../text/units.ts";
 import { countsLosses } from "../../workloads/markers.ts";
 import type { Workload } from "../../workloads/workload.ts";
+import type { Service } from "../../worlds/servers/services.ts";
 import type { World } from "../../worlds/world.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
 import { usualStrategy } from "../strategies.ts";
 import { toleratedWord } from "../tolerated.ts";
 import { isOfDisruptions, isOfServices } from "../values/limits.ts";
+
+interface SystemFacts {
+  readonly hasBuiltInClient: boolean;
+  readonly services: readonly Service[] | undefined;
+  /** Without its tools, a system does not know its services. */
+  readonly isAvailable: boolean;
+}
 
 /** Whether the file has limits that are about its own load and faults, which the search then must not change. */
 export function limitsOwnLoad({ limits = {} }: ScenarioFile): boolean {
@@ -20,15 +30,28 @@ export function checkDisruptionLimits(
   file: ScenarioFile,
   world: World,
   workload: Workload,
-  { hasBuiltInClient, hasServices }: { readonly hasBuiltInClient: boolean; readonly hasServices: boolean },
+  { hasBuiltInClient, services, isAvailable }: SystemFacts,
   report: Report,
 ): void {
   const figures = Object.keys(file.limits ?? {}).filter((figure) => isOfDisruptions({ figure }));
   for (const figure of figures) {
-    let problem = whyNoColumn(figure, hasServices, workload) ?? whyUnmeasurable(figure, file, world);
+    let problem = whyNoColumn(figure, services !== undefined, workload) ?? whyUnmeasurable(figure, file, world);
     if (figure === "lost-writes") problem ??= whyUncounted(file, workload, hasBuiltInClient);
+    const rows = file.limits![figure];
+    if (isAvailable && Array.isArray(rows)) problem ??= whyUnknown(rows, services);
     if (problem !== undefined) report(["limits", figure], "check-does-not-apply", problem, "key");
   }
+}
+
+function whyUnknown(entries: readonly string[], services: readonly Service[] = []): string | undefined {
+  const names = services.map(({ name }) => name);
+  for (const entry of entries) {
+    const service = entry.split(":")[0]!;
+    if (!names.includes(service)) return `there is no service "${service}"; ${didYouMean(service, names)}`;
+    const rows = serviceDisruptionNames.map((kind) => `${service}:${kind}`);
+    if (entry !== service && !rows.includes(entry)) return `there is no row "${entry}"; ${didYouMean(entry, rows)}`;
+  }
+  return undefined;
 }
 
 function whyNoColumn(figure: string, hasServices: boolean, { roundTrip }: Workload): string | undefined {

@@ -32,7 +32,10 @@ const login = z.strictObject({
   ...requestFields,
   bearer: doc(z.string().min(1), "The field of the JSON response that later requests send as a bearer token.").optional(),
 });
-const write = z.strictObject({ ...requestFields, contains: contains("A response is a success only if it has this text.") });
+const write = z.strictObject({
+  ...requestFields,
+  contains: contains("A write is acknowledged only if its response, or the page to which that redirects, has this text."),
+});
 const read = z.strictObject({
   ...requestFields,
   contains: contains("The text that shows that the work is done (default: $value)."),

@@ -208,6 +208,7 @@ function describeRequirements({ require, reach, faults, limits }: Scenario): str
 }
 
 function describeLimit(limit: Limit): string {
+  if (limit.rows !== undefined) return `${limitName(limit)} [${limit.rows.join(", ")}]`;
   return `${limitName(limit)} ${isCount(limit.figure) ? String(limit.most) : formatUs(limit.most)}`;
 }
 

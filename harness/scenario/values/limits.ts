@@ -25,14 +25,21 @@ const figureDocs: Readonly<Record<FigureName, string>> = {
     "The number of requests to an HTTP service that fail in a standard disruption, counted from the fault's end unless another replica should serve",
   "repeated-writes":
     "The number of acknowledged writes to an HTTP service whose value comes back more often than without faults, in a standard disruption or in any other run",
+  "no-failures-in":
+    "The rows of an HTTP service in which no request may fail, even during the fault. An entry is a service, such as an optional cache, or one row",
 };
 
 const quantiles = { p50: "half of the values", p95: "95% of the values", p99: "99% of the values", max: "every value" } as const;
 const many = z.number({ error: "expected a number such as 40" }).positive({ error: "expected a number above 0" });
 const whole = z.int({ error: "expected a whole number such as 0" }).nonnegative({ error: "expected 0 or more" });
 
+const rows = z
+  .array(z.string(), { error: "expected a list of services or rows, such as [cache, db:idle-kill]" })
+  .min(1, { error: "expected at least one service or row" });
+
 const shape = Object.fromEntries(
-  (Object.keys(figureDocs) as FigureName[]).flatMap((figure) => {
+  (Object.keys(figureDocs) as FigureName[]).flatMap((figure): unknown[][] => {
+    if (figure === "no-failures-in") return [[figure, doc(rows, `${figureDocs[figure]}.`).optional()]];
     const max = figure === "messages" ? many : isCount(figure) ? whole : duration;
     const one = (key: string, share: string) => [key, doc(max, `${figureDocs[figure]}: the limit for ${share}.`).optional()];
     // A few rows have no quantiles.
@@ -40,16 +47,16 @@ const shape = Object.fromEntries(
     const quantile = Object.entries(quantiles).map(([name, share]) => one(`${figure}.${name}`, share));
     return [one(figure, quantiles.max), ...quantile];
   }),
-) as Record<string, z.ZodOptional<z.ZodType<string | number>>>;
+) as Record<string, z.ZodOptional<z.ZodType<string | number | string[]>>>;
 
 export const limits = doc(
   z.strictObject(shape),
-  "Upper limits on latency, failover time, unavailability, messages and staleness, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value. For Linux servers, writes-resume and lost-writes bound each row of the table of standard disruptions, and lost-writes also every other run. For an HTTP service, requests-resume and failed-requests bound the rows, and with a round trip also lost-writes and repeated-writes.",
+  "Upper limits on latency, failover time, unavailability, messages and staleness, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value. For Linux servers, writes-resume and lost-writes bound each row of the table of standard disruptions, and lost-writes also every other run. For an HTTP service, requests-resume, failed-requests and no-failures-in bound the rows, and with a round trip also lost-writes and repeated-writes.",
   { "failover.p95": "2s", unavailable: "3s", messages: 40 },
 );
 
 export function compileLimits(
-  written: Readonly<Record<string, string | number | undefined>> | undefined,
+  written: Readonly<Record<string, string | number | string[] | undefined>> | undefined,
   check: readonly string[],
   report: Report,
   hasMigrations = false,
@@ -57,6 +64,7 @@ export function compileLimits(
   return Object.entries(written ?? {}).flatMap(([key, max]): Limit[] => {
     if (max === undefined) return [];
     const [figure, quantile] = key.split(".") as [FigureName, Limit["quantile"] | undefined];
+    if (Array.isArray(max)) return [{ figure, quantile: "max", most: 0, rows: max }];
     if (figure === "staleness" && !check.includes(boundedStaleness))
       report(["limits", key], "check-does-not-apply", `nothing measures it; add ${boundedStaleness} to "check"`, "key");
     if (figure === "blocked" && !hasMigrations)
@@ -77,12 +85,12 @@ export function isOfDisruptions({ figure }: { readonly figure: string }): boolea
 
 /** Whether it is a column of the table of an HTTP service. */
 export function isOfServices(figure: string): boolean {
-  return figure === "requests-resume" || figure === "failed-requests" || figure === "repeated-writes";
+  return ["requests-resume", "failed-requests", "repeated-writes", "no-failures-in"].includes(figure);
 }
 
 /** Whether its values are counts. Those of the other figures are durations in µs. */
 export function isCount(figure: FigureName): boolean {
-  return figure === "messages" || figure === "lost-writes" || figure === "failed-requests" || figure === "repeated-writes";
+  return ["messages", "lost-writes", "failed-requests", "repeated-writes", "no-failures-in"].includes(figure);
 }
 
 /** "failover.p95", or "messages" where no value may exceed it. */

@@ -2,12 +2,11 @@
 
 import type { Target } from "../target.ts";
 import { isUnreachable, withTls } from "../tls.ts";
-import { Connection } from "./connection.ts";
+import { ClosedError, Connection } from "./connection.ts";
 import { type Request, requestOf } from "./request.ts";
-import { describeResponse, type Response, ResponseReader } from "./response.ts";
+import { describeResponse, type Response, ResponseReader, type Retry } from "./response.ts";
 
-/** `isResent` is set if a kept connection was closed without a response, and a new one has got this. */
-export type Exchange = Response & { readonly isResent?: true };
+export type Exchange = Response & Retry;
 
 const readerFor = ({ keptBytes, method }: Request): ResponseReader => new ResponseReader(keptBytes, method === "HEAD");
 
@@ -53,8 +52,8 @@ export class Agent {
   private async sendOnKept(host: string, signal: AbortSignal, request: Request): Promise<Exchange> {
     const kept = this.idle.get(host);
     this.idle.delete(host);
-    const isReused = kept?.isReusable === true;
-    if (isReused) {
+    let retry: Retry = {};
+    if (kept?.isReusable === true) {
       const reader = readerFor(request);
       try {
         const response = await kept.send(request.text, reader, signal);
@@ -62,12 +61,13 @@ export class Agent {
         return response;
       } catch (error) {
         if (signal.aborted || reader.hasBytes) throw error;
+        retry = { firstTry: error instanceof ClosedError && error.wasTaken ? "cut" : "closed" };
       }
     }
     kept?.close();
     const [connection, response] = await this.open(host, signal, request);
     this.keep(host, connection);
-    return isReused ? { ...response, isResent: true } : response;
+    return { ...response, ...retry };
   }
 
   private keep(host: string, connection: Connection): void {

@@ -7,19 +7,35 @@ import type { Response, ResponseReader } from "./response.ts";
 
 interface Exchange {
   readonly reader: ResponseReader;
+  readonly sentMs: number;
   finish(error?: unknown): void;
+}
+
+/** A request and the end of a connection can cross for about this long, in ms and in times of the handshake. A Service adds a hop. */
+const crossing = { ms: 20, handshakes: 4 } as const;
+
+/** The server has closed the connection without a response. */
+export class ClosedError extends Error {
+  /** Whether it had read the request. A kernel resets a connection with unread data, so only the time of a crossing is left open. */
+  readonly wasTaken: boolean;
+
+  constructor(wasTaken: boolean) {
+    super("the connection was closed without a response");
+    this.wasTaken = wasTaken;
+  }
 }
 
 export class Connection {
   private readonly socket: Socket;
   private exchange: Exchange | undefined;
   private expiresAtMs = 0;
-  private hasConnected = false;
+  private handshakeMs: number | undefined;
 
   constructor(address: Address, tls: ConnectionOptions | undefined) {
+    const begunMs = performance.now();
     this.socket = tls === undefined ? connect(address) : connectTls({ ...tls, ...address });
     this.socket.on("connect", () => {
-      this.hasConnected = true;
+      this.handshakeMs = performance.now() - begunMs;
     });
     this.socket.on("data", (bytes: Buffer) => this.onData(bytes));
     this.socket.on("end", () => this.onEnd());
@@ -32,7 +48,7 @@ export class Connection {
 
   /** Whether a server may have got a request. */
   get wasOpen(): boolean {
-    return this.hasConnected;
+    return this.handshakeMs !== undefined;
   }
 
   close(): void {
@@ -51,7 +67,7 @@ export class Connection {
         if (error === undefined) resolve(reader.response);
         else reject(error);
       };
-      this.exchange = { reader, finish };
+      this.exchange = { reader, sentMs: performance.now(), finish };
       signal.addEventListener("abort", abort);
       if (signal.aborted) abort();
       else this.socket.write(request);
@@ -72,10 +88,11 @@ export class Connection {
   private onEnd(cause?: Error): void {
     this.close();
     if (this.exchange === undefined) return;
-    const { reader, finish } = this.exchange;
+    const { reader, sentMs, finish } = this.exchange;
+    const crossingMs = crossing.ms + crossing.handshakes * (this.handshakeMs ?? 0);
     const status = reader.status === 0 ? "" : `HTTP ${reader.status}, but `;
     if (cause === undefined && reader.endsAtClose) finish();
     else if (reader.hasBytes) finish(new Error(`${status}the response was cut short`, { cause }));
-    else finish(cause ?? new Error("the connection was closed without a response"));
+    else finish(cause ?? new ClosedError(performance.now() - sentMs > crossingMs));
   }
 }

@@ -23,6 +23,19 @@ export function redirectPartsOf({ status, headers: { location } }: Response, { p
   return [...pathname.split("/"), ...[...searchParams].flatMap(([name, value]) => [`?${name}`, value])];
 }
 
+/** Returns the path and the query to which a response redirects. */
+export function redirectTargetOf({ headers: { location = "" } }: Response, { path }: Step): string {
+  const base = `http://host${path}`;
+  const { pathname, search } = new URL(URL.canParse(location, base) ? location : "", base);
+  return pathname + search;
+}
+
+/** Returns whether each write has a path of its own, which a failed one cannot have. */
+export function namesNewPath(pattern: RedirectPattern): boolean {
+  const query = pattern.findIndex((part) => typeof part === "string" && part.startsWith("?"));
+  return pattern.slice(0, query < 0 ? undefined : query).some((part) => typeof part !== "string");
+}
+
 /** Returns what the redirects of two successful writes have in common. */
 export function patternOf(first: readonly string[], second: readonly string[]): RedirectPattern {
   return second.map((part, i) => {

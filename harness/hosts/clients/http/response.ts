@@ -1,6 +1,6 @@
 /** Reads one HTTP/1.x response from the bytes of a connection, as RFC 9112 frames it. */
 
-import { resentMark } from "../../../check/servers/requests.ts";
+import { cutMark, resentMark } from "../../../check/servers/requests.ts";
 
 export interface Response {
   readonly status: number;
@@ -184,7 +184,12 @@ export function describeResponse({ status, headers, body }: Omit<Response, "setC
   return text === "" ? `HTTP ${status}` : `HTTP ${status}: ${text}`;
 }
 
+export interface Retry {
+  /** It is set if a kept connection has ended without a response, and a new one has got it. "cut": the server had taken the request. */
+  readonly firstTry?: "closed" | "cut";
+}
+
 /** Returns the result of an operation that has succeeded. */
-export function describeSuccess({ status, isResent }: { readonly status: number; readonly isResent?: true }): string {
-  return `HTTP ${status}${isResent ? resentMark : ""}`;
+export function describeSuccess({ status, firstTry }: Retry & { readonly status: number }): string {
+  return `HTTP ${status}${firstTry === undefined ? "" : { closed: resentMark, cut: cutMark }[firstTry]}`;
 }

@@ -16,19 +16,24 @@ mode = os.environ["MODE"].split()
 def lines(name): return open(name).read().split() if os.path.exists(name) else []
 def add(name, line):
     with open(name, "a") as file: file.write(line + "\n")
-done = lines("done")
+done, began = lines("done"), time.time()
+add("starts", "x")
+secret = "Hn5Bc8Yd"[::-1] * 2
 due = [] if "forgets" in mode else [(0, job) for job in lines("jobs") if job not in done[: -1 if "repeats" in mode else None]]
 sessions = [] if "logs-out" in mode else lines("sessions")
 def respond(head, body):
     path = head.split()[1]
     if path == "/login":
-        sessions.append(str(time.time())); add("sessions", sessions[-1])
-        return "200 OK\r\nSet-Cookie: s=" + sessions[-1], ""
+        sessions.append(str(time.time())); add("sessions", sessions[-1]); print("issued", secret, flush=True)
+        return "200 OK\r\nSet-Cookie: s=" + sessions[-1] + "\r\nSet-Cookie: t=" + secret, ""
     valid = [one for one in sessions if "expires" not in mode or time.time() < float(one) + 40]
     if "login" in mode and not any("s=" + one in head for one in valid): return "302 Found\r\nLocation: /login", ""
     if head.startswith("POST"):
-        add("jobs", body); due.append((time.time() + 0.3, body))
-        return "202 Accepted", ""
+        fails = "refuses" in mode and len(lines("starts")) > 1 and time.time() < began + 2
+        if not fails: add("jobs", body); due.append((time.time() + 0.3, body))
+        if "form" not in mode: return "202 Accepted", ""
+        return "303 See Other\r\nLocation: /result\r\nSet-Cookie: message=" + ("Failed" if fails else "Saved"), ""
+    if path == "/result": return "200 OK", "Saved" if "message=Saved" in head else "Failed"
     if "?" in path: return "200 OK", " ".join([path] + [job + job for job in done if job in path])
     return "200 OK", " ".join(done[-int(os.environ.get("PAGE", 9999)) :])
 server = socket.create_server(("", 8000))
@@ -67,12 +72,14 @@ it("passes a service that is late, echoes its query and shows each value twice",
   expect(said).not.toMatch(/warning|lost work/);
 });
 
-it("counts a loss in its row, and replays it without the password in any report", async () => {
+it("counts a loss in its row, and replays it without the password or the cookie in any report", async () => {
   const { status, said } = await runWith({ MODE: "login forgets" }, { login });
   expect(status, said).toBe(1);
   expect(said).toMatch(/[1-9] of \d+ acknowledged writes were lost after web stopped/);
   expect(said).toMatch(/write sq\d{7}x -> HTTP 202/);
   expect(textOf("reports").includes(login.json.password)).toBe(false);
+  expect(textOf("reports").includes("dY8cB5nH")).toBe(false);
+  expect(textOf("reports").includes("issued ***")).toBe(true);
   expect(read("reports/s-1/counterexample.yaml")).toContain("{{secret:");
   const replayed = await seedquake("replay reports/s-1/counterexample.yaml");
   expect([replayed.status, replayed.said]).toEqual([1, expect.stringContaining("done-at-least-once is violated")]);
@@ -99,6 +106,19 @@ it.each([
   [{ write: undefined, read: undefined, limits: { "lost-writes": 0 } }, /needs a round trip/],
 ])("refuses %j", async (keys, message) => {
   expect(await runWith({ MODE: "" }, keys)).toEqual({ status: 2, said: expect.stringMatching(message) });
+});
+
+it("has no verdict if a missing write has got only the redirect of a failed form, unless the next page tells them apart", async () => {
+  const doubtful = await runWith({ MODE: "form refuses" });
+  expect(doubtful.said).toMatch(/acknowledged only by a redirect.*give `write` the key `contains`/);
+  expect(doubtful.status, doubtful.said).toBe(3);
+  const told = await runWith({ MODE: "form refuses" }, { write: { post: "/", body: "$value", contains: "Saved" } });
+  expect(told.status, told.said).toBe(0);
+});
+
+it("blames the loss of such a write if no fault had preceded it", async () => {
+  const { status, said } = await runWith({ MODE: "form refuses forgets" });
+  expect([status, said]).toEqual([1, expect.stringMatching(/writes were lost after web stopped/)]);
 });
 
 it("lets a limit allow losses", async () => {

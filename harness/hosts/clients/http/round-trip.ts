@@ -3,7 +3,8 @@
 import { firstJobs, valueOfJob, valuePattern } from "../../../check/servers/requests.ts";
 import { PermanentError } from "../errors.ts";
 import type { Step, Steps } from "../target.ts";
-import { fitsPattern, patternOf, type RedirectPattern, redirectPartsOf } from "./redirects.ts";
+import { getOf } from "./browser.ts";
+import { fitsPattern, namesNewPath, patternOf, type RedirectPattern, redirectPartsOf, redirectTargetOf } from "./redirects.ts";
 import { classOf, describeResponse, type Response, startLength } from "./response.ts";
 import { startError } from "./session.ts";
 
@@ -11,6 +12,8 @@ import { startError } from "./session.ts";
 export interface Trial {
   /** It is given if a write redirects. */
   readonly redirect: RedirectPattern | undefined;
+  /** It is given if the text of `contains` is on the page to which a write redirects, and is the path of one such page. */
+  readonly resultPage: string | undefined;
   /** The read of a value that was not written has this status. It repeats the value so often, as a page of search results does. */
   readonly absent: { readonly status: number; readonly echoes: number };
 }
@@ -20,7 +23,7 @@ const placeholder = valueOfJob(0);
 /** Encoders of JSON and templates differ in their spaces. */
 const withoutSpaces = (text: string): string => text.replace(/\s+/g, "");
 
-function hasText({ contains = "" }: Step, { body }: Response): boolean {
+export function hasText({ contains = "" }: Step, { body }: Response): boolean {
   return withoutSpaces(body).includes(withoutSpaces(contains));
 }
 
@@ -44,10 +47,15 @@ function jobsIn({ contains = placeholder }: Step, { body }: Response, job: numbe
   return found.filter((one) => (job === undefined ? one < firstJobs.trial : one === job));
 }
 
-export function isAcknowledgement(write: Step, response: Response, { redirect }: Trial): boolean {
-  if (!hasText(write, response)) return false;
+export function isAcknowledgement(write: Step, response: Response, { redirect, resultPage }: Trial): boolean {
+  if (resultPage === undefined && !hasText(write, response)) return false;
   if (redirect === undefined) return classOf(response.status) === 2;
   return fitsPattern(redirectPartsOf(response, write), redirect);
+}
+
+/** Many forms redirect to one page whatever the outcome, and show it there. */
+export function mayHideFailure({ contains }: Step, { redirect }: Trial): boolean {
+  return contains === undefined && redirect !== undefined && !namesNewPath(redirect);
 }
 
 export function isReadResult({ status }: Response, { absent }: Trial): boolean {
@@ -70,7 +78,7 @@ export interface TrialClient {
   nextJob(): number;
 }
 
-async function tryWrite(steps: Steps, client: TrialClient): Promise<string[] | undefined> {
+async function tryWrite(steps: Steps, client: TrialClient): Promise<{ parts?: string[] | undefined; page?: string }> {
   const step = writeOf(steps, client.nextJob());
   const response = await client.send(step);
   if (client.isRefusal(response, step))
@@ -81,17 +89,20 @@ async function tryWrite(steps: Steps, client: TrialClient): Promise<string[] | u
       response,
       "check its path and body; if it needs a CSRF token, name a page that has one as `page`",
     );
-  if (!hasText(step, response))
-    throw new PermanentError(
-      `expected the text of \`contains\` in the response to \`write\`, found ${describeResponse(response, startLength)}`,
-    );
-  return redirectPartsOf(response, step);
+  const parts = redirectPartsOf(response, step);
+  if (hasText(step, response)) return { parts };
+  const page = parts && redirectTargetOf(response, step);
+  const shown = page === undefined ? response : await client.send(getOf(page));
+  if (page !== undefined && classOf(shown.status) === 2 && hasText(step, shown)) return { parts, page };
+  const place = page === undefined ? "in the response to `write`" : "on the page to which `write` redirects";
+  const message = `expected the text of \`contains\` ${place}, found ${describeResponse(shown, startLength)}`;
+  throw classOf(shown.status) === 5 ? new Error(message) : new PermanentError(message);
 }
 
 /** @throws if the service refuses a request */
 export async function makeTrial(steps: Steps, client: TrialClient): Promise<Trial> {
-  const first = await tryWrite(steps, client);
-  const second = first && (await tryWrite(steps, client));
+  const { parts: first, page: resultPage } = await tryWrite(steps, client);
+  const second = first && (await tryWrite(steps, client)).parts;
   const read = withJob(steps.read!, firstJobs.unwritten);
   const response = await client.send(read);
   const { status } = response;
@@ -99,5 +110,5 @@ export async function makeTrial(steps: Steps, client: TrialClient): Promise<Tria
   if (client.isRefusal(response, read) || (classOf(status) !== 2 && !meansAbsent))
     throw startError("`read`", response, "it must respond with 2xx, or with 404 for a value that is missing");
   const echoes = classOf(status) === 2 && read.namesValue ? jobsIn(steps.read!, response, firstJobs.unwritten).length : 0;
-  return { redirect: first && second && patternOf(first, second), absent: { status, echoes } };
+  return { redirect: first && second && patternOf(first, second), resultPage, absent: { status, echoes } };
 }

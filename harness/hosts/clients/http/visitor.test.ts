@@ -122,8 +122,26 @@ it.each([
   const { operate } = await start(roundTrip, ({ method }, response) =>
     method === "GET" ? response.end() : response.writeHead(303, { location: targets.shift() }).end(),
   );
-  expect(await operate({ f: "submit", job: 1 })).toBe("HTTP 303");
+  const hasOwnPath = success.startsWith("/items/");
+  expect(await operate({ f: "submit", job: 1 })).toBe(hasOwnPath ? "HTTP 303" : "HTTP 303 (only a redirect)");
   expect(await operate({ f: "submit", job: 2 })).toBe(`error: HTTP 303 to ${failure}`);
+});
+
+it("seeks the text of `contains` on the page that follows a redirect, and takes no earlier message for it", async () => {
+  const state = { messages: [] as string[], outcome: "Saved", isPageDown: false };
+  const handle: Handler = ({ method }, response) => {
+    if (method === "GET") return state.isPageDown ? response.writeHead(500).end() : response.end(state.messages.splice(0).join());
+    state.messages.push(state.outcome);
+    return response.writeHead(303, { location: "http://shop.example/?page=1" }).end();
+  };
+  const keys = (contains: string) => ({ ...roundTrip, write: { ...roundTrip.write, contains } });
+  const { operate, seen } = await start(keys("Saved"), handle);
+  expect([await operate({ f: "submit", job: 1 }), seen.at(-1)!.url]).toEqual(["HTTP 303", "/?page=1"]);
+  state.isPageDown = true;
+  expect(await operate({ f: "submit", job: 2 })).toBe("error: HTTP 500");
+  Object.assign(state, { outcome: "Try again", isPageDown: false });
+  expect(await operate({ f: "submit", job: 3 })).toBe("error: HTTP 200: Try again");
+  await expect(start(keys("Saved"), handle)).rejects.toThrow(/on the page to which `write` redirects, found HTTP 200: Try again/);
 });
 
 it("sends a form whose path responds to GET with 500, unless that had a page before", async () => {
@@ -164,10 +182,13 @@ function site() {
 it("logs in through a form, and reports a session that has ended once", async () => {
   const { state, handle, keys } = site();
   const { operate, warnings } = await start(keys, handle);
-  expect([await operate({ f: "submit", job: 1 }), warnings]).toEqual(["HTTP 302", []]);
+  expect([await operate({ f: "submit", job: 1 }), warnings]).toEqual(["HTTP 302 (only a redirect)", []]);
   state.sessions.clear();
   expect(await operate({ f: "submit", job: 2 })).toMatch(/^error: the session has ended: HTTP /);
-  expect([await operate({ f: "request" }), await operate({ f: "submit", job: 3 })]).toEqual(["HTTP 200", "HTTP 302"]);
+  expect([await operate({ f: "request" }), await operate({ f: "submit", job: 3 })]).toEqual([
+    "HTTP 200",
+    "HTTP 302 (only a redirect)",
+  ]);
 });
 
 it("keeps a session that is refused only during an outage", async () => {
@@ -195,6 +216,15 @@ it("sends the token of a log-in", async () => {
       response.writeHead(path === "/token" || headers.authorization === "Bearer t1" ? 200 : 401).end('{"data":{"token":"t1"}}'),
   );
   expect([await operate({ f: "request" }), warnings]).toEqual(["HTTP 200", []]);
+});
+
+it("masks its cookie in an error page", async () => {
+  let status = 200;
+  const { operate } = await start({ headers: { Accept: "text/plain" } }, ({ headers }, response) =>
+    response.writeHead(status, { "set-cookie": "sid=Zq7mKx2Lw9vRt4p" }).end(`cannot load ${headers.cookie}`),
+  );
+  status = 500;
+  expect(await operate({ f: "request" })).toBe("error: HTTP 500: cannot load sid=***");
 });
 
 it("keeps cookies by path and lifetime", () => {

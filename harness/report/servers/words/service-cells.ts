@@ -6,10 +6,11 @@ import {
   type RequestCounts,
   type Sample,
   samplesOf,
+  timeoutReason,
   worstBy,
   worstSample,
 } from "../../../check/servers/disruptions.ts";
-import { downtimeUs } from "../../../run/metrics/figures.ts";
+import { allowsNoFailure, downtimeUs } from "../../../run/metrics/figures.ts";
 import type { FigureName, Limit } from "../../../worlds/scenario.ts";
 import { cut, visible } from "../../words/text.ts";
 import { describeLosses, describeResumption, range, seconds } from "./disruption-cells.ts";
@@ -17,6 +18,8 @@ import { describeLosses, describeResumption, range, seconds } from "./disruption
 const afterFault = "after it returned";
 const overLimitMark = " [over limit]";
 const maxErrorLength = 160;
+/** Fewer timeouts may be those of the requests that were open at the kill. */
+const minHangs = 10;
 
 interface Cell {
   readonly text: string;
@@ -41,6 +44,14 @@ function describeTimes(fastest: Sample, slowest: Sample): string {
   return slowest.afterFaultUs === undefined ? times : `${times} ${afterFault}`;
 }
 
+/** A service that is down is absent for certain, so a request need not wait for it. */
+function describeHang({ name, requests }: Disruption): string | undefined {
+  const timeouts = requests?.errors?.find(({ reason }) => reason === timeoutReason)?.count ?? 0;
+  return name.endsWith(":outage") && timeouts >= minHangs && 2 * timeouts > requests!.failed
+    ? "requests hung while it was down"
+    : undefined;
+}
+
 /** Its text is "0.5 s", "2.6 s after it returned" or "0.5 to 0.9 s in 3 runs". */
 export function resumptionCell(row: Disruption, limits: readonly Limit[]): Cell {
   if (row.resumption.kind === "untested") return { text: describeResumption(row) };
@@ -48,7 +59,8 @@ export function resumptionCell(row: Disruption, limits: readonly Limit[]): Cell 
   const fastest = worstBy(samplesOf(row), (sample) => -downtimeUs(sample))!;
   const runs = row.samples === undefined ? "" : ` in ${row.samples.count} runs`;
   const isOverLimit = downtimeUs(slowest) > limitOn("requests-resume", limits);
-  const caveat = row.caveat === undefined ? "" : `, but ${visible(row.caveat)}`;
+  const but = row.caveat ?? describeHang(row);
+  const caveat = but === undefined ? "" : `, but ${visible(but)}`;
   return cellOf(describeTimes(fastest, slowest) + runs + caveat, slowest, isOverLimit);
 }
 
@@ -63,12 +75,14 @@ export function failuresCell(row: Disruption, limits: readonly Limit[]): Cell {
   const limit = limitOn("failed-requests", limits);
   const haveAllFailed = failed > 0 && counts.every((one) => one.failed === one.sent);
   // A reader needs the number if a limit judges it.
-  if (haveAllFailed && !Number.isFinite(limit)) return { text: "all" };
+  const allowsNone = allowsNoFailure(row, limits);
+  if (haveAllFailed && !Number.isFinite(limit) && !allowsNone) return { text: "all" };
   let text = `${range(minFailed, failed)} of ${sent}`;
   const upTo = row.samples !== undefined && judged > 0 ? "up to " : "";
   if (judged < failed) text += ` (${upTo}${judged} ${afterFault})`;
   const resent = Math.max(...counts.map((one) => one.resent ?? 0));
   if (resent > 0) text += `; ${row.samples === undefined ? "" : "up to "}${resent} sent again`;
+  if (allowsNone && failed > 0) return cellOf(text, worstSample(row, ({ requests }) => requests?.failed)!, true);
   return cellOf(text, worst, judged > limit);
 }
 

@@ -12,7 +12,7 @@ import { lostFromOutput } from "../../lost-writes.ts";
 import type { Timed } from "../../timed.ts";
 import type { Op, RoundTripKind, Workload } from "../../workload.ts";
 import { inBursts } from "./bursts.ts";
-import { fatesIn, findLostValues } from "./read-values.ts";
+import { describeDoubt, doubtfulWrites, fatesIn, findLostValues } from "./read-values.ts";
 
 type History = readonly RecordedOperation[];
 type Describe = Workload["describe"];
@@ -67,11 +67,13 @@ const findLostAfterSettling: FindLosses = ({ history }, found) => {
 };
 
 function lostAtDeadline(nameOf: (job: number) => string): FindLosses {
-  return ({ history, withoutFaults, healAtUs, faultsEndUs = healAtUs }, found) => {
+  return (recording, found) => {
+    const { history, withoutFaults, healAtUs, faultsEndUs = healAtUs } = recording;
     if (withoutFaults?.missingValues !== undefined) return withoutFaults.missingValues;
     const fates = fatesIn(history).filter(({ read }) => isFinalRequest(read));
-    const lost = fates.find(({ times }) => times === 0);
-    if (lost === undefined) return fates.length === 0 ? noFinalRead : undefined;
+    const doubtful = doubtfulWrites(recording);
+    const lost = fates.find(({ write, times }) => times === 0 && !doubtful.includes(write));
+    if (lost === undefined) return fates.length === 0 ? noFinalRead : describeDoubt(doubtful);
     const { write, read } = lost;
     const job = write.input["job"] as number;
     const waited = formatUs(Math.floor((read.invokedAtUs - faultsEndUs) / 1_000_000) * 1_000_000);

@@ -1,7 +1,8 @@
 /** Finds what the reads of a service have shown of its acknowledged writes. */
 
-import type { RecordedOperation } from "../../../check/checkers/recording.ts";
+import type { RecordedOperation, Recording } from "../../../check/checkers/recording.ts";
 import { isFinalRequest } from "../../../check/final-requests.ts";
+import { isUnconfirmed, valueOfJob } from "../../../check/servers/requests.ts";
 import type { LostWrites } from "../../workload.ts";
 
 /** An acknowledged write whose value has come back `times` times. `read` has shown that, or has missed it at the deadline. */
@@ -50,4 +51,24 @@ export function findLostValues(history: readonly RecordedOperation[]): LostWrite
     lost: idsOf(fates.filter(({ times }) => times === 0)),
     repeated: idsOf(fates.filter(({ times }) => times > 1)),
   };
+}
+
+/**
+ * Returns the missing writes that may have failed instead of being lost. Their response was only a redirect, a fault had preceded it, and no
+ * read has ever shown them.
+ */
+export function doubtfulWrites({ history, firstEffectsUs }: Pick<Recording, "history" | "firstEffectsUs">): RecordedOperation[] {
+  if (!history.some(isUnconfirmed)) return [];
+  const faultUs = Math.min(...(firstEffectsUs?.values() ?? []));
+  const shown = new Set(history.flatMap((one) => (isRead(one) && Array.isArray(one.output) ? one.output : [])));
+  return fatesIn(history).flatMap(({ write }) =>
+    isUnconfirmed(write) && write.returnedAtUs > faultUs && !shown.has(write.input["job"]) ? write : [],
+  );
+}
+
+/** Returns why these writes have no verdict, or undefined if there are none. */
+export function describeDoubt([first]: readonly RecordedOperation[]): string | undefined {
+  if (first === undefined) return undefined;
+  const remedy = "give `write` the key `contains`, with a text that the next page has only after a success";
+  return `the value ${valueOfJob(first.input["job"] as number)} is missing, but its write was acknowledged only by a redirect, which a failed form may get too; ${remedy}`;
 }

@@ -112,14 +112,14 @@ describe("a row", () => {
   it("counts from the fault's end if nothing else can serve", () => {
     const { row, figures } = play("db:outage", (_server, sinceUs) => sinceUs < second);
     expect(row).toMatchObject({ label: "db: is down for 1m", resumption: { kind: "returned", afterUs: 61 * second + stepUs } });
-    expect(figures).toEqual({ "requests-resume": second + stepUs, "failed-requests": 10 });
+    expect(figures).toEqual({ "requests-resume": second + stepUs, "failed-requests": 10, "no-failures-in": 86 });
     expect(row.requests!.failed).toBeGreaterThan(50);
   });
 
   it("counts in full if another replica should serve, and kills the busiest", () => {
     const { row, figures } = play("web:kill", (_server, sinceUs) => sinceUs < second);
     expect(row).toMatchObject({ label: "web: one is killed", servers: ["web-2"] });
-    expect(figures).toEqual({ "requests-resume": 1_100_000 + stepUs, "failed-requests": 11 });
+    expect(figures).toEqual({ "requests-resume": 1_100_000 + stepUs, "failed-requests": 11, "no-failures-in": 11 });
   });
 
   it.each(fronts)("says never if only %s keeps failing", (broken) => {
@@ -141,7 +141,11 @@ describe("a row", () => {
 
   it("leaves out an interruption that ends before its fault does", () => {
     let left = 30;
-    expect(play("db:outage", () => left-- > 0).figures).toEqual({ "requests-resume": stepUs, "failed-requests": 0 });
+    expect(play("db:outage", () => left-- > 0).figures).toEqual({
+      "requests-resume": stepUs,
+      "failed-requests": 0,
+      "no-failures-in": 30,
+    });
   });
 
   it("does not say never because one of its last requests times out", () => {

@@ -10,6 +10,7 @@ import { isPod, stopWordOf } from "../stops.ts";
 import { type Action, inapplicable, isExcluded, type RowDefinition, type Untested } from "./actions.ts";
 import type { DisruptionRun } from "./disruption-run.ts";
 import { loseHost } from "./host-loss.ts";
+import { killWhileIdle } from "./idle-kill.ts";
 import { interruptStarts } from "./interrupted-start.ts";
 import { restart, restartByHand, restartDependents, restartInTurn, restartTogether, stopAll } from "./restarts.ts";
 
@@ -45,6 +46,11 @@ interface ServiceDisruption {
 const hasReplicas = ({ nodes }: Service): boolean => nodes.length > 1;
 const hasPods = ({ nodes }: Service, plan: PlanFacts): boolean => isPod(plan, nodes[0]!);
 const isFront = ({ nodes }: Service, { fronts }: Stack): boolean => nodes.some((node) => fronts.includes(node));
+
+/** Nobody waits for the response of a worker. */
+function isFailingDependency(service: Service, stack: Stack): boolean {
+  return stack.hostFailure?.listeners.includes(service.nodes[0]!) === true && !isFront(service, stack);
+}
 
 /** Whether a new or another replica serves while one stops. */
 function isRolled(service: Service, { containers }: PlanFacts): boolean {
@@ -104,8 +110,7 @@ const serviceDisruptions: Readonly<Record<ServiceDisruptionName, ServiceDisrupti
     play: (run, { nodes }) => stopAll(run, "power-cut", nodes),
   },
   "host-loss": {
-    // Nobody waits for the response of a worker.
-    isListed: (service, stack) => stack.hostFailure?.listeners.includes(service.nodes[0]!) === true && !isFront(service, stack),
+    isListed: isFailingDependency,
     predicate: () => "loses its host",
     play: loseHost,
   },
@@ -113,6 +118,11 @@ const serviceDisruptions: Readonly<Record<ServiceDisruptionName, ServiceDisrupti
     isListed: (_service, { hostFailure }) => hostFailure !== undefined,
     predicate: () => "is killed during its start",
     play: interruptStarts,
+  },
+  "idle-kill": {
+    isListed: (service, stack) => "kill" in stack.items && isFailingDependency(service, stack),
+    predicate: () => "is killed while clients are idle",
+    play: killWhileIdle,
   },
 };
 

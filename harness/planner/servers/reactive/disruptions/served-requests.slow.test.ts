@@ -1,0 +1,108 @@
+/** Bugs that fail only some requests, each with its correction and with the limit that forbids it. */
+
+import { describe, expect, it } from "vitest";
+import { controller, object } from "../../../../hosts/containers/kubernetes/manifests/testing/samples.ts";
+import { listen, perlStack, program, web } from "./testing/perl-stack.ts";
+
+const { compose, seedquake, write } = perlStack();
+
+const timeout = (us: number) => `setsockopt(D, 1, $_, pack("qq", 0, ${us})) for 20, 21`;
+
+describe("a rollout", () => {
+  /** Each connection has a process, and a response takes 0.3 s. */
+  async function rollOut(onStop: string, whenIdle = "exit") {
+    const server =
+      program(`${listen} $SIG{TERM} = sub { close L; kill "USR1", -$$; ${onStop}; exit }; setpgrp; $SIG{USR1} = sub {};
+      while (accept(C, L)) {
+        close C, next if fork;
+        close L; $SIG{USR1} = sub { $busy ? $last = 1 : ${whenIdle} };
+        while (!$last && sysread(C, $x, 9999)) {
+          $busy = 1; nap(0.1) for 1..3; syswrite(C, "HTTP/1.1 200 OK\\r\\nContent-Length: 0\\r\\n\\r\\n"); $busy = 0 }
+        exit }`);
+    const readinessProbe = { tcpSocket: { port: 80 }, periodSeconds: 1 };
+    const main = { name: "main", ...server, readinessProbe, lifecycle: { preStop: { sleep: { seconds: 5 } } } };
+    const items = [
+      controller("Deployment", "web", { replicas: 2 }, { containers: [main] }),
+      object("Service", "web", { spec: { selector: { app: "web" }, ports: [{ port: 80 }] } }),
+    ];
+    write("web.json", JSON.stringify({ kind: "List", items }));
+    const system = { kubernetes: "web.json", images: ["images.tar"], connect: "http://web/", supports: ["recreation"] };
+    const rest = { faults: ["tolerated"], limits: { "failed-requests": 0 }, strategy: "disruptions", runs: 3 };
+    write("s.yaml", JSON.stringify({ ...system, ...rest }));
+    return seedquake("run s.yaml --workers 1 --shrink none --bail");
+  }
+
+  it("fails the requests that a server drops at its stop, although they succeed when sent again", async () => {
+    const { status, said } = await rollOut("");
+    expect(said).toMatch(/web: rolling restart .*over limit.* x the server closed the connection in the middle of the request/);
+    expect(status, said).toBe(1);
+  });
+
+  it("fails none if the server finishes them", async () => {
+    const { status, said } = await rollOut("sleep 2");
+    expect(status, said).toBe(0);
+  });
+
+  it("fails none that the server has left unread", async () => {
+    const { status, said } = await rollOut("sleep 1", "sleep 9");
+    expect(said).toContain("sent again");
+    expect(status, said).toBe(0);
+  });
+});
+
+describe("a pool", () => {
+  const supports = ["persistence", "host-failure"];
+  const limits = { "no-failures-in": ["db:idle-kill"] };
+  const stale = web("", timeout(500_000));
+  const warning = /warning: 1 request failed after db had restarted and was ready again \(1 x HTTP 500\).*db:idle-kill/;
+
+  it("that hands out a closed connection gets a warning", async () => {
+    const { status, said } = await compose(stale, 1, { supports });
+    expect([status, said]).toEqual([0, expect.stringMatching(warning)]);
+  });
+
+  it("that hands out a closed connection exceeds the limit on its row", async () => {
+    const { status, said } = await compose(stale, 1, { supports, limits });
+    expect(said).toContain('1 request failed in the row "db: is killed while clients are idle"');
+    expect(status, said).toBe(1);
+  });
+
+  it("that hands out a closed connection is new to a baseline in which only other rows have failed", async () => {
+    const checked = web("", timeout(500_000), '(ask("q"), ask("q"))[1]');
+    const keys = { supports, limits: { "no-failures-in": ["db"] } };
+    await compose(checked, 1, keys, {}, "--baseline known.json --update-baseline");
+    const { status, said } = await compose(stale, 1, keys, {}, "--baseline known.json");
+    expect(said).toContain('no-failures-in was 1 in the row "db: is killed while clients are idle"');
+    expect(status, said).toBe(1);
+  });
+
+  it("that checks its connection passes", async () => {
+    const { status, said } = await compose(web("", timeout(500_000), '(ask("q"), ask("q"))[1]'), 1, { supports, limits });
+    expect(said).not.toContain("warning");
+    expect(status, said).toBe(0);
+  });
+
+  it.each([
+    [{ limits, supports: ["persistence"] }, 3, /no value for db:idle-kill, because the table has no such row/],
+    [{ limits: { "no-failures-in": ["bd"] } }, 2, /there is no service "bd"/],
+    [{ limits: { "no-failures-in": ["db:idle"] } }, 2, /there is no row "db:idle"/],
+  ])("is not judged under %j", async (keys, expected, message) => {
+    const { status, said } = await compose(stale, 1, keys);
+    expect([status, said]).toEqual([expected, expect.stringMatching(message)]);
+  });
+});
+
+describe("an optional cache", () => {
+  const keys = { supports: ["persistence"], limits: { "no-failures-in": ["db"] } };
+
+  it("for which requests wait shows in its row, and exceeds the limit on its service", async () => {
+    const { status, said } = await compose(web("", timeout(100_000), 'do { nap(0.1) until ask("q"); 1 }'), 1, keys);
+    expect(said).toMatch(/db: is down for 1m [\d.]+ s after it returned, but requests hung while it was down [^:]*over limit/);
+    expect(status, said).toBe(1);
+  });
+
+  it("that is left out after a short timeout passes", async () => {
+    const { status, said } = await compose(web("", timeout(50_000), '(ask("q"), 1)[1]'), 1, keys);
+    expect(status, said).toBe(0);
+  });
+});

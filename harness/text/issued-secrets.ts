@@ -1,0 +1,50 @@
+/** Learns the cookies and tokens that a service issues from its HTTP messages, and hides them in any text. */
+
+/** A shorter part of a value, or one without a digit that is not twice as long, may be an ordinary word. */
+const shortest = 12;
+const longWord = new RegExp(`[\\w-]{${shortest},}`, "g");
+const isGenerated = (word: string): boolean => /\d/.test(word) || word.length >= 2 * shortest;
+
+const header = /^([\w-]*(?:cookie|authorization|token)): *(.*)/gim;
+const jsonField = /"\w*token" *: *"([^"]+)"/gi;
+
+function valuesOfHeader(name: string, text: string): string[] {
+  if (!/cookie$/i.test(name)) return [text];
+  const pairs = text.split(";", /^set-/i.test(name) ? 1 : undefined);
+  return pairs.map((pair) => pair.slice(pair.indexOf("=") + 1));
+}
+
+/** A service may issue a cookie with each response, which would be too many for `Secrets`. */
+export class IssuedSecrets {
+  /** The generated words of the values, by their beginning. */
+  private readonly words = new Map<string, Set<string>>();
+
+  get isEmpty(): boolean {
+    return this.words.size === 0;
+  }
+
+  /** `message`: a request or a response, or a part of one. */
+  learn(message: string): void {
+    const values = [
+      ...[...message.matchAll(header)].flatMap(([, name, text]) => valuesOfHeader(name!, text!)),
+      ...[...message.matchAll(jsonField)].map(([, value]) => value!),
+    ];
+    // A service stores a value without the escapes of its cookie.
+    for (const word of values.flatMap((value) => value.replace(/%[\da-f]{2}/gi, " ").match(longWord) ?? [])) {
+      const start = word.slice(0, shortest);
+      if (isGenerated(word)) this.words.set(start, (this.words.get(start) ?? new Set<string>()).add(word));
+    }
+  }
+
+  /** Writes *** in place of each of those words, also if it has a prefix or has been cut. */
+  readonly mask = (text: string): string =>
+    text.replace(longWord, (found) => {
+      for (let at = 0; at + shortest <= found.length; at++) {
+        const rest = found.slice(at);
+        const candidates = [...(this.words.get(rest.slice(0, shortest)) ?? [])];
+        const word = candidates.find((one) => rest.startsWith(one) || one.startsWith(rest));
+        if (word !== undefined) return `${found.slice(0, at)}***${this.mask(rest.slice(word.length))}`;
+      }
+      return found;
+    });
+}
