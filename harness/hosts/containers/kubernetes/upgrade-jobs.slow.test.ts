@@ -90,7 +90,7 @@ it("runs a Job that is named after its version, although the autoscaler changes 
 function withJobs(expected: string, jobs: Readonly<Record<string, object>>): object {
   const db = shell("touch /tmp/rows; nc -ll -p 80 -e sh -c 'head -1 >> /tmp/rows; cat /tmp/rows'");
   const web = {
-    ...shell(`until test "$(echo $(echo | nc db 80))" = "$(echo ${expected})"; do sleep 5; done
+    ...shell(`until test "$(echo $(echo | nc db 80))" = "${expected}"; do sleep 5; done
       trap exit TERM; touch /tmp/index.html; httpd -f -h /tmp & wait`),
     readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 2 },
   };
@@ -108,7 +108,7 @@ const before = { "helm.sh/hook": "pre-install,pre-upgrade" };
 it.each([
   ["adds a Job", withJobs("", {}), withJobs("fill", { fill: {} })],
   ["adds a hook", withJobs("", {}), withJobs("fill", { fill: before })],
-  ["removes a hook", withJobs("seed", { seed: before }), withJobs("seed ", {})],
+  ["removes a hook", withJobs("seed", { seed: before }), withJobs("seed", {})],
 ])("runs an upgrade that %s", async (_name, old, current) => {
   write("old.json", JSON.stringify(old));
   write("new.json", JSON.stringify(current));
@@ -118,6 +118,15 @@ it.each([
     faults: [{ upgrade: "all", at: "1s" }],
   });
   expect(status, said).toBe(0);
+});
+
+it("blames a version that cannot start after a Job that only the old one has", async () => {
+  write("old.json", JSON.stringify(withJobs("seed", { seed: before })));
+  write("new.json", JSON.stringify(withJobs("fill", { fill: {} })));
+  const keys = { kubernetes: "./new.json", old: { kubernetes: "./old.json" }, faults: [{ upgrade: "all", at: "1s" }] };
+  const { status, said } = await run("test", "", [], keys);
+  expect(said).toMatch(/web-0 was not ready \d+ s after it started with the new version/);
+  expect(status, said).toBe(1);
 });
 
 it("runs a hook again after a rollback, and has no verdict if it fails", async () => {

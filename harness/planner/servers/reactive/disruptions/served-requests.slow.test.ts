@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { controller, object } from "../../../../hosts/containers/kubernetes/manifests/testing/samples.ts";
 import { listen, perlStack, program, web } from "./testing/perl-stack.ts";
 
-const { compose, seedquake, write } = perlStack();
+const { compose, pods, seedquake, write } = perlStack();
 
 const timeout = (us: number) => `setsockopt(D, 1, $_, pack("qq", 0, ${us})) for 20, 21`;
 
@@ -54,6 +54,7 @@ describe("a pool", () => {
   const supports = ["persistence", "host-failure"];
   const limits = { "no-failures-in": ["db:idle-kill"] };
   const stale = web("", timeout(500_000));
+  const checked = web("", timeout(500_000), '(ask("q"), ask("q"))[1]');
   const warning = /warning: 1 request failed after db had restarted and was ready again \(1 x HTTP 500\).*db:idle-kill/;
 
   it("that hands out a closed connection gets a warning", async () => {
@@ -68,7 +69,6 @@ describe("a pool", () => {
   });
 
   it("that hands out a closed connection is new to a baseline in which only other rows have failed", async () => {
-    const checked = web("", timeout(500_000), '(ask("q"), ask("q"))[1]');
     const keys = { supports, limits: { "no-failures-in": ["db"] } };
     await compose(checked, 1, keys, {}, "--baseline known.json --update-baseline");
     const { status, said } = await compose(stale, 1, keys, {}, "--baseline known.json");
@@ -76,8 +76,14 @@ describe("a pool", () => {
     expect(status, said).toBe(1);
   });
 
+  it("of a pod is judged in the same way", async () => {
+    const [failed, passed] = [await pods(stale, 1, {}, { supports, limits }), await pods(checked, 1, {}, { supports, limits })];
+    expect(failed.said).toContain('1 request failed in the row "db: is killed while clients are idle"');
+    expect([failed.status, passed.status], passed.said).toEqual([1, 0]);
+  });
+
   it("that checks its connection passes", async () => {
-    const { status, said } = await compose(web("", timeout(500_000), '(ask("q"), ask("q"))[1]'), 1, { supports, limits });
+    const { status, said } = await compose(checked, 1, { supports, limits });
     expect(said).not.toContain("warning");
     expect(status, said).toBe(0);
   });

@@ -80,7 +80,7 @@ export function perlStack() {
     own.describe({ services, volumes: { data: {} } }, { ...scenario, ...more });
     return run(seed, options);
   }
-  function pods(server: object, seed: number, spec: object = {}) {
+  function pods(server: object, seed: number, spec: object = {}, more: object = {}) {
     const objects = Object.entries({ db, web: server }).flatMap(([name, container]) => [
       object("Service", name, { spec: { clusterIP: "None", selector: { name }, ports: [{ port: 80 }] } }),
       {
@@ -89,7 +89,7 @@ export function perlStack() {
       },
     ]);
     own.write("m.yaml", objects.map((one) => JSON.stringify(one)).join("\n---\n"));
-    own.write("s.yaml", JSON.stringify({ ...scenario, kubernetes: "./m.yaml", images: ["./images.tar"], runs: 1 }));
+    own.write("s.yaml", JSON.stringify({ ...scenario, kubernetes: "./m.yaml", images: ["./images.tar"], runs: 1, ...more }));
     return run(seed);
   }
   return { ...own, compose, pods };
