@@ -194,6 +194,8 @@ const lastFormatWith = {
   jobsOfStores: 9,
   /** An autoscaler adds no pod, `lifecycle.stopSignal` applies, and an upgrade has revision 1 and runs no Job. */
   plainManifests: 9,
+  /** A file has one time. `chmod` changes that of its directory, and containers do not see the times that others have set. */
+  oneFileTime: 9,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -34,6 +34,7 @@ export function createFiles(host: DeviceHost, options: MachineOptions, model: Di
     nextRandom: legacy.wholeTransfers ? undefined : () => host.draw(),
     syncsMoves: legacy.syncingRenames,
     isCoarse: legacy.coarseDisk,
+    hasOneTime: legacy.oneFileTime,
   });
   if (!legacy.unaimedDisk && options.packetRefusal === undefined) files.onSyncBegin = () => ctx.beforeSync();
   files.onAccess = options.onFileAccess;

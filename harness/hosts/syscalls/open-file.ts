@@ -18,8 +18,10 @@ export interface Status {
   readonly size?: number;
   /** The space that it takes on the disk. Default: its size. */
   readonly allocatedBytes?: number;
-  /** Since 1970. */
+  /** See Times. The other two default to `changedMs`. */
   readonly changedMs?: number;
+  readonly accessedMs?: number;
+  readonly statusChangedMs?: number;
   /** The number of a device file. */
   readonly specialDevice?: number;
 }

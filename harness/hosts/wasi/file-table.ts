@@ -113,7 +113,7 @@ export class FileTable {
   }
 
   setChangedMs(file: number | Location, followsLink: boolean, ms: number): void {
-    this.files.setChangedMs(this.entryOf(file, followsLink), ms);
+    this.files.setTimes(this.entryOf(file, followsLink), { changedMs: ms });
   }
 
   createDirectory(location: Location): void {

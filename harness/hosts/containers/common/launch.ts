@@ -3,7 +3,7 @@
 import { dirname } from "node:path/posix";
 import { isWithin } from "../../common/paths.ts";
 import { Files } from "../../machine/disk/files.ts";
-import { makeImage } from "../../machine/disk/image.ts";
+import { type Image, makeImage } from "../../machine/disk/image.ts";
 import { memoryDisk } from "../../machine/disk/memory-disk.ts";
 import type { ProcessHost } from "../../machine/process.ts";
 import type { Container, ContainerMount, MountPoint } from "../../syscalls/container.ts";
@@ -15,9 +15,12 @@ export interface Placement extends Pick<Container, "root" | "names" | "isStopped
   readonly mounts: readonly ContainerMount[];
 }
 
+const filesInMemory = (image: Image, host: ProcessHost): Files =>
+  new Files(memoryDisk(), "/", () => host.now(), image, { hasOneTime: host.ctx.legacy.oneFileTime });
+
 /** An empty folder in memory. */
 export function tmpfsAt(target: string, host: ProcessHost): ContainerMount {
-  const files = new Files(memoryDisk(), "/", () => host.now(), makeImage([dirname(target)]));
+  const files = filesInMemory(makeImage([dirname(target)]), host);
   files.create(target, "directory", 0o1777);
   return { target, files };
 }
@@ -25,7 +28,7 @@ export function tmpfsAt(target: string, host: ProcessHost): ContainerMount {
 /** A file in memory, such as the /etc/hosts that an engine writes for one address. */
 export function fileAt(target: string, lines: readonly string[], host: ProcessHost): ContainerMount {
   const image = makeImage([], [[target, Buffer.from(`${lines.join("\n")}\n`)]]);
-  return { target, files: new Files(memoryDisk(), "/", () => host.now(), image) };
+  return { target, files: filesInMemory(image, host) };
 }
 
 /** Every engine mounts these into its containers. */

@@ -280,7 +280,8 @@ export class ComposeRun implements ContainerRun {
     if (!home.isOnDisk && !this.separate.has(diskName))
       this.separate.set(diskName, { disk: memoryDisk(), image: forOneDisk(owner.image) });
     const { disk, image } = this.separate.get(diskName) ?? owner;
-    const files = new MountedFiles({ disk, image, source: home.path, target, guest: host.id }, () => host.now());
+    const hasOneTime = host.ctx.legacy.oneFileTime;
+    const files = new MountedFiles({ disk, image, source: home.path, target, guest: host.id, hasOneTime }, () => host.now());
     let reportedPorts: number | undefined;
     files.onAccess = (id, how) => {
       if (how === "reads") owner.onRead(id);

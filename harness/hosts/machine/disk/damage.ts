@@ -28,10 +28,10 @@ export function damageFile(files: Files, { how, record = "" }: FileDamage, draw:
     const candidates = writtenFiles(files, files.must("/"), "").filter(({ path }) => path.includes(record));
     if (candidates.length === 0) return undefined;
     const file = chooseFile(candidates, draw);
-    const changedMs = files.changedMs(file.entry);
+    const times = files.timesOf(file.entry);
     const said = damage(files, file, how ?? ways[draw("how") % ways.length]!, draw);
     makeDurable(files, file.entry);
-    files.setChangedMs(file.entry, changedMs);
+    files.setTimes(file.entry, times);
     return said;
   } catch (error) {
     if (error instanceof DiskError) return undefined;

@@ -4,6 +4,7 @@ import { FileError } from "./file-error.ts";
 import { type Access, FileHandle } from "./file-handle.ts";
 import type { Files } from "./files.ts";
 import type { Entry } from "./image.ts";
+import type { Times } from "./times.ts";
 
 const maxNameBytes = 255;
 
@@ -17,7 +18,7 @@ export interface OpenOptions extends Access {
   readonly mode?: number;
 }
 
-export interface FileStatus extends Pick<Entry, "uid" | "gid"> {
+export interface FileStatus extends Pick<Entry, "uid" | "gid">, Times {
   readonly kind: Entry["kind"];
   readonly mode: number;
   readonly inode: number;
@@ -25,8 +26,6 @@ export interface FileStatus extends Pick<Entry, "uid" | "gid"> {
   readonly size: number;
   /** The bytes of its blocks. */
   readonly allocatedBytes: number;
-  /** Since 1970. */
-  readonly changedMs: number;
 }
 
 export interface DirectoryEntry extends Pick<FileStatus, "kind" | "inode"> {
@@ -73,6 +72,7 @@ export class FileSystem {
   statusOf(entry: Entry): FileStatus {
     const { files } = this;
     const size = entry.kind === "file" ? files.size(entry) : Buffer.byteLength(entry.to ?? "");
+    const { accessedMs, changedMs, statusChangedMs } = files.timesOf(entry);
     return {
       kind: entry.kind,
       mode: entry.mode,
@@ -81,7 +81,9 @@ export class FileSystem {
       links: files.linksOf(entry),
       size,
       allocatedBytes: entry.kind === "file" && !files.isCoarse ? files.allocatedSize(entry) : size,
-      changedMs: files.changedMs(entry),
+      accessedMs,
+      changedMs,
+      statusChangedMs,
     };
   }
 

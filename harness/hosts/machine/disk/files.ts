@@ -18,6 +18,7 @@ import type { Entry, Image, SparseFile } from "./image.ts";
 import { Namespace, root } from "./namespace.ts";
 import type { Overlay } from "./overlay.ts";
 import type { SlowSync } from "./syncs.ts";
+import type { Times } from "./times.ts";
 
 /** A larger write reaches the disk in pieces of this size, and a kill may fall between two. */
 const pieceBytes = 512 * 1024;
@@ -88,13 +89,32 @@ export class Files extends Namespace {
   }
 
   changedMs(file: Entry): number {
-    return (
-      this.times.get(file.id) ?? this.storedOf(file)?.ms ?? (file.kind === "file" ? this.load(file).changedMs : (file.ms ?? 0))
-    );
+    return this.times.changed.get(file.id) ?? this.writtenMs(file);
   }
 
-  setChangedMs(file: Entry, ms: number): void {
-    this.times.set(file.id, ms);
+  private writtenMs(file: Entry): number {
+    return this.storedOf(file)?.ms ?? (file.kind === "file" ? this.load(file).changedMs : (file.ms ?? 0));
+  }
+
+  /** As with the mount option `noatime`, reading a file does not change the time of access. */
+  timesOf(file: Entry): Times {
+    const { times, hasOneTime, image } = this;
+    const changedMs = this.changedMs(file);
+    if (hasOneTime) return { accessedMs: changedMs, changedMs, statusChangedMs: changedMs };
+    const firstMs = file.ms ?? (image.divergence?.copies.get(file.id) ?? this.storedOf(file))?.ms ?? 0;
+    return {
+      accessedMs: times.accessed.get(file.id) ?? firstMs,
+      changedMs,
+      statusChangedMs: times.statusChanged.get(file.id) ?? this.writtenMs(file),
+    };
+  }
+
+  /** Sets the given times. Unless it is among them, the time of the last change of status becomes the present. */
+  setTimes({ id }: Entry, given: { readonly [time in keyof Times]?: number | undefined } = {}): void {
+    const { accessedMs, changedMs, statusChangedMs = this.now() } = given;
+    if (accessedMs !== undefined) this.times.accessed.set(id, accessedMs);
+    if (changedMs !== undefined) this.times.changed.set(id, changedMs);
+    this.times.statusChanged.set(id, statusChangedMs);
   }
 
   /** All bytes. They must not be changed. */
@@ -242,10 +262,11 @@ export class Files extends Namespace {
   /** A descriptor of the file is closed. If the file was emptied, its new size goes into the journal, which orders its data before it. */
   close(file: Entry): void {
     if (!this.emptied.delete(file.id)) return;
-    const [size, ms] = [this.size(file), this.changedMs(file)];
+    const [size, { changedMs: ms, statusChangedMs }] = [this.size(file), this.timesOf(file)];
     // A truncation would free the blocks that are reserved beyond the end.
     const change: Change = this.isCoarse ? { size, ms } : { how: "allocate", at: 0, length: 0, minSize: size, ms };
     this.change(file, change, { orderedWith: [...(this.model.metadataOrder ?? []), file.id] });
+    this.setTimes(file, { statusChangedMs });
   }
 
   /** `hashed` stands for the change in the digest. */
@@ -266,7 +287,7 @@ export class Files extends Namespace {
     this.model.onChange?.(file.id, sequence, change, contents);
     this.disk.put({ kind: "append", name: file.id, index, value: change, orderedWith, stamp }, hashed);
     this.syncs.onChange(file.id);
-    this.times.delete(file.id);
+    this.times.onWrite(file.id);
     contents.apply(change);
     const { divergence } = this.image;
     if (divergence === undefined) return;

@@ -12,6 +12,7 @@ export interface MountOptions {
   readonly target: string;
   /** See FilesOptions. */
   readonly guest: string;
+  readonly hasOneTime: boolean;
 }
 
 /** Its paths are those of the mounting machine, and have no symbolic links before the last name. */
@@ -19,7 +20,7 @@ export class MountedFiles extends Files {
   private readonly mount: MountOptions;
 
   constructor(mount: MountOptions, now: () => number) {
-    super(mount.disk, "/", now, mount.image, { guest: mount.guest });
+    super(mount.disk, "/", now, mount.image, { guest: mount.guest, hasOneTime: mount.hasOneTime });
     this.mount = mount;
   }
 

@@ -18,6 +18,7 @@ import { Space } from "./space.ts";
 import type { StepNames } from "./steps.ts";
 import type { StoredFile } from "./stored.ts";
 import { Syncs } from "./syncs.ts";
+import { FileTimes } from "./times.ts";
 
 /** A change of a larger directory does not copy its names. */
 const maxCopiedNames = 32;
@@ -37,6 +38,8 @@ export interface FilesOptions {
   readonly syncsMoves?: boolean;
   /** As up to format 4: a sync covers the whole file, holes need no space, `allocate` reserves none, and the digest has every byte. */
   readonly isCoarse?: boolean;
+  /** As up to format 9: a file has one time, `chmod` changes that of its directory, and users of a disk do not share what they set. */
+  readonly hasOneTime?: boolean;
   /** For a disk that others use too: a name that keeps the ids of new files apart from theirs. */
   readonly guest?: string;
 }
@@ -50,11 +53,9 @@ export abstract class Namespace {
   protected readonly syncs: Syncs;
   /** Undefined unless the run is traced. */
   protected readonly paths: Paths | undefined;
-  /**
-   * Modification times by id: those of directories, and those that programs set. They are never synced, so a power cut
-   * loses them.
-   */
-  protected readonly times = new Map<string, number>();
+  /** They are not on the disk. A power cut loses them all, except under a container image, where it loses none. */
+  protected readonly times: FileTimes;
+  protected readonly hasOneTime: boolean;
   private readonly linked = new Set<string>();
   /** How many ids each path has used up. */
   private readonly generations = new Map<string, number>();
@@ -82,6 +83,8 @@ export abstract class Namespace {
     this.isCoarse = options.isCoarse === true;
     this.copiesOnWrite = options.copiesOnWrite === true;
     this.syncsMoves = options.syncsMoves === true;
+    this.hasOneTime = options.hasOneTime === true;
+    this.times = (this.hasOneTime ? undefined : image.divergence?.times) ?? new FileTimes();
     this.disk = "syncMs" in disk ? disk : withoutFaults(disk);
     this.directories = new Directories(this.disk, image, this.isCoarse ? Number.POSITIVE_INFINITY : maxCopiedNames);
     this.paths = this.disk.isTraced ? new Paths(root, image, (directory) => this.names(directory)) : undefined;
@@ -215,9 +218,8 @@ export abstract class Namespace {
     const also = other && this.directories.changed(...other);
     const sequence = ++this.syncs.sequence;
     const before = this.names(directory);
-    for (const [name, entry] of changes)
-      for (const one of [entry, Object.hasOwn(before, name) ? before[name] : undefined])
-        if (one?.kind === "file") this.model.onNameChange?.(one.id, sequence, false);
+    const entries = changes.flatMap(([name, entry]) => [entry ?? [], Object.hasOwn(before, name) ? before[name]! : []].flat());
+    for (const one of entries) if (one.kind === "file") this.model.onNameChange?.(one.id, sequence, false);
     const [lastName, named] = changes.at(-1)!;
     this.paths?.onChange(change, Object.hasOwn(before, lastName) ? before[lastName] : undefined, named);
     const value = record.summary ?? record.value;
@@ -230,9 +232,14 @@ export abstract class Namespace {
       { kind: "write", ...record, ...order, ...(also && { also }), stamp: { sequence, appliedUs: 0, change } },
       hashed,
     );
+    const nowMs = this.now();
+    for (const { id } of entries) this.times.statusChanged.set(id, nowMs);
     for (const one of other === undefined ? [directory] : [directory, other[0]]) {
       this.syncs.onChange(recordOf(one));
-      this.times.set(one.id, this.now());
+      // The record of a directory has the modes of its entries, but on Linux they are no part of it.
+      if (change.call === "chmod" && !this.hasOneTime) continue;
+      this.times.changed.set(one.id, nowMs);
+      this.times.statusChanged.set(one.id, nowMs);
     }
   }
 
@@ -290,6 +297,7 @@ export abstract class Namespace {
       if (named.has(id) || this.isUsed(id, kind)) continue;
       this.generations.set(path, n);
       named.add(id);
+      if (!this.hasOneTime) this.times.onCreate(id);
       return id;
     }
   }

@@ -1,6 +1,7 @@
 /** The part of a disk that a container image provides. It may be large, so nothing reads or lists more of it than programs do. */
 
 import { dirname } from "node:path/posix";
+import { FileTimes } from "./times.ts";
 
 export interface StoredFile {
   readonly size: number;
@@ -15,6 +16,7 @@ export interface StoredFile {
 export class Divergence {
   /** The files that were opened for writing, with the contents that they had then. */
   readonly copies = new Map<string, StoredFile>();
+  readonly times = new FileTimes();
   /** The directories that were changed, and those above them. */
   private readonly directories = new Set<string>();
   private readonly versions = new Map<string, number>();

@@ -450,11 +450,11 @@ export function makeFileCalls(proc: AppProcess) {
     lchown(): void {},
     utimes(path: PathLike, _read: Time, changed: Time): void {
       const name = textOf(path);
-      call("utime", name, () => files.setChangedMs(files.must(name), msOf(changed)));
+      call("utime", name, () => files.setTimes(files.must(name), { changedMs: msOf(changed) }));
     },
     futimes(fd: number, _read: Time, changed: Time): void {
       const file = descriptor(fd, "futime");
-      call("futime", undefined, () => files.setChangedMs(file.entry, msOf(changed)));
+      call("futime", undefined, () => files.setTimes(file.entry, { changedMs: msOf(changed) }));
     },
     lutimes(): void {},
   };

@@ -56,9 +56,21 @@ export const typeOfEntry = ({ kind, mode }: Pick<Entry, "kind" | "mode">): numbe
 
 export function statusOnDisk(disk: Disk, path: string, status: FileStatus): Status {
   // In Node.js 20, a spread that is followed by a new key creates a hidden class each time.
-  const { inode, uid, gid, links, size, allocatedBytes, changedMs } = status;
+  const { inode, uid, gid, links, size, allocatedBytes, accessedMs, changedMs, statusChangedMs } = status;
   const mode = typeOfEntry(status) | status.mode;
-  return { mode, device: disk.deviceAt(path), inode, uid, gid, links, size, allocatedBytes, changedMs };
+  return {
+    mode,
+    device: disk.deviceAt(path),
+    inode,
+    uid,
+    gid,
+    links,
+    size,
+    allocatedBytes,
+    accessedMs,
+    changedMs,
+    statusChangedMs,
+  };
 }
 
 export class DiskFile extends OpenFile implements Inode {
@@ -230,6 +242,8 @@ export class DiskFile extends OpenFile implements Inode {
     change();
     const after = this.handle.size;
     if (after !== before) this.mappings?.onChange(this, after, Math.max(0, before - after));
+    // Linux changes the times even if the size stays, which makes `: > file` a heartbeat.
+    else if (!this.kernel.legacy.oneFileTime) this.files.setTimes(this.entry, { changedMs: this.kernel.clock.wallMs });
   }
 
   /** Closing any descriptor of a file releases the POSIX locks that the process has on it. */

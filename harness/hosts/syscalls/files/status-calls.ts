@@ -50,10 +50,17 @@ const changeFlags = new Flags("a change of metadata", { AT_SYMLINK_NOFOLLOW, AT_
 
 const blocksOf = ({ size = 0, allocatedBytes = size }: Status): number => Math.ceil(allocatedBytes / 512);
 
+/** In the order of struct stat. */
+const timesOf = ({ changedMs = 0, accessedMs = changedMs, statusChangedMs = changedMs }: Status): number[] => [
+  accessedMs,
+  changedMs,
+  statusChangedMs,
+];
+
 /** struct stat. */
 function encodeStatus({ process }: Task, status: Status): Buffer {
   const { uid, gid } = credentialsOf(process);
-  const { mode, device = 0, inode = 0, links = 1, size = 0, changedMs = 0, specialDevice = 0 } = status;
+  const { mode, device = 0, inode = 0, links = 1, size = 0, specialDevice = 0 } = status;
   const bytes = Buffer.alloc(statLayout.bytes);
   writeWord(bytes, statLayout.device, device);
   writeWord(bytes, statLayout.inode, inode);
@@ -65,15 +72,17 @@ function encodeStatus({ process }: Task, status: Status): Buffer {
   writeWord(bytes, statLayout.size, size);
   writeWord(bytes, statLayout.blockSize, PAGE_SIZE);
   writeWord(bytes, statLayout.blocks, blocksOf(status));
-  const time = timespec(changedMs);
-  for (const at of statLayout.times) bytes.set(time, at);
+  for (const [i, ms] of timesOf(status).entries()) bytes.set(timespec(ms), statLayout.times[i]);
   return bytes;
 }
+
+/** The offsets of those times in struct statx. */
+const statxTimes = [64, 112, 96];
 
 /** struct statx. */
 function encodeExtendedStatus({ process }: Task, status: Status): Buffer {
   const { uid, gid } = credentialsOf(process);
-  const { mode, device = 0, inode = 0, links = 1, size = 0, changedMs = 0, specialDevice = 0 } = status;
+  const { mode, device = 0, inode = 0, links = 1, size = 0, specialDevice = 0 } = status;
   const at = { mask: 0, blockSize: 4, links: 16, uid: 20, gid: 24, mode: 28, inode: 32, special: 128, deviceMinor: 140 };
   const bytes = Buffer.alloc(256);
   bytes.writeUInt32LE(STATX_BASIC_STATS, at.mask);
@@ -83,7 +92,7 @@ function encodeExtendedStatus({ process }: Task, status: Status): Buffer {
   bytes.writeUInt32LE(status.gid ?? gid[1], at.gid);
   bytes.writeUInt16LE(mode, at.mode);
   bytes.set(words(inode, size, blocksOf(status)), at.inode);
-  for (const timeAt of [64, 96, 112]) bytes.set(timespec(changedMs), timeAt);
+  for (const [i, ms] of timesOf(status).entries()) bytes.set(timespec(ms), statxTimes[i]);
   bytes.writeUInt32LE(specialDevice >> 8, at.special);
   bytes.writeUInt32LE(specialDevice & 0xff, at.special + 4);
   bytes.writeUInt32LE(device, at.deviceMinor);
@@ -131,12 +140,26 @@ function findOpen(task: Task, { path }: OpenFile): Existing | undefined {
   return path === undefined ? undefined : findAt(task, AT_FDCWD, path, AT_SYMLINK_NOFOLLOW);
 }
 
+/** What a call changes: a name, a removed file that is still open, or nothing, as for a pipe. */
+type Target = Existing | DiskFile | undefined;
+
+const targetOf = (task: Task, file: OpenFile): Target => findOpen(task, file) ?? (file instanceof DiskFile ? file : undefined);
+
+/** Even a call that sets the mode or the owner that a file already has changes its ctime. */
+function noteStatusChange(target: Target): void {
+  if (target instanceof DiskFile) target.files.setTimes(target.entry);
+  else if (target?.volume instanceof DiskVolume) {
+    const { files } = target.volume.fileSystem;
+    files.setTimes(files.must(target.volume.onDisk(target.path), false));
+  }
+}
+
 /** What a call with AT_SYMLINK_NOFOLLOW and AT_EMPTY_PATH among its flags is to change. */
-function findToChange(task: Task, directory: number, at: number, flags: number): Existing | undefined {
+function findToChange(task: Task, directory: number, at: number, flags: number): Target {
   changeFlags.check(task, flags);
   const name = pathAt(task, at);
   if (name !== "" || (flags & AT_EMPTY_PATH) === 0) return findAt(task, directory, name, flags);
-  return directory === AT_FDCWD ? findAt(task, directory, ".", 0) : findOpen(task, fileOrPath(task, directory));
+  return directory === AT_FDCWD ? findAt(task, directory, ".", 0) : targetOf(task, fileOrPath(task, directory));
 }
 
 function reportChange({ kernel }: Task, volume: DiskVolume, { path, node }: Existing): void {
@@ -144,28 +167,38 @@ function reportChange({ kernel }: Task, volume: DiskVolume, { path, node }: Exis
 }
 
 /** The mode is kept with each name. */
-function changeMode(task: Task, found: Existing | undefined, mode: number): void {
+function changeMode(task: Task, found: Target, mode: number): void {
   if (found === undefined) return;
+  if (found instanceof DiskFile) {
+    found.disk.changedModes.set(found.entry.id, mode & ALLPERMS);
+    found.files.setTimes(found.entry);
+    return;
+  }
   if (found.node.type === S_IFLNK) fail("EOPNOTSUPP");
   const volume = task.kernel.part(Tree).writable(found);
   const { files } = volume.fileSystem;
   const own = volume.onDisk(found.path);
   const entry = files.must(own);
   reportChange(task, volume, found);
+  files.setTimes(entry);
   if ((entry.mode & ALLPERMS) === (mode & ALLPERMS)) return;
   volume.changedModes.set(entry.id, mode & ALLPERMS);
   for (const path of files.linksOf(entry) > 1 ? files.pathsOf(entry) : [own]) files.chmod(path, mode);
 }
 
 /** -1 keeps the user or the group. Like the mode, they are kept with each name. */
-function changeOwner(task: Task, found: Existing | undefined, user: number, group: number): void {
+function changeOwner(task: Task, target: Target, user: number, group: number): void {
+  const found = target instanceof DiskFile ? undefined : target;
   const own = credentialsOf(task.process);
   const { uid = own.uid[1], gid = own.gid[1] } = (task.kernel.container && found?.node.status()) ?? {};
   const owner = { uid: (user | 0) === -1 ? uid : user >>> 0, gid: (group | 0) === -1 ? gid : group >>> 0 };
-  if (owner.uid === uid && owner.gid === gid) return;
+  const isSame = owner.uid === uid && owner.gid === gid;
   const isToOwnGroup = owner.uid === uid && uid === own.uid[1] && [own.gid[1], ...own.groups].includes(owner.gid);
-  if (!isToOwnGroup && !isPrivileged(own)) fail("EPERM");
-  if (!(found?.volume instanceof DiskVolume)) return;
+  if (!isSame && !isToOwnGroup && !isPrivileged(own)) fail("EPERM");
+  if (isSame || !(found?.volume instanceof DiskVolume)) {
+    if (!task.kernel.legacy.oneFileTime) noteStatusChange(target);
+    return;
+  }
   const volume = task.kernel.part(Tree).writable(found);
   const { files } = volume.fileSystem;
   const pathOnDisk = volume.onDisk(found.path);
@@ -174,21 +207,39 @@ function changeOwner(task: Task, found: Existing | undefined, user: number, grou
   reportChange(task, volume, found);
 }
 
-function setTime(task: Task, found: Existing | undefined, ms: number | undefined): void {
-  if (found === undefined || ms === undefined) return;
+/** In ms since 1970. Undefined keeps a time. */
+interface NewTimes {
+  readonly accessedMs: number | undefined;
+  readonly changedMs: number | undefined;
+}
+
+/** Reads two times of `length` bytes each. A null pointer stands for the present. */
+function readTimes({ kernel, memory }: Task, at: number, length: number, msOf: (time: Buffer) => number | undefined): NewTimes {
+  const read = (index: number) => (at === 0 ? kernel.clock.wallMs : msOf(memory.read(at + index * length, length)));
+  return { accessedMs: kernel.legacy.oneFileTime ? undefined : read(0), changedMs: read(1) };
+}
+
+function setTimes(task: Task, found: Target, times: NewTimes): void {
+  if (found === undefined || (times.accessedMs ?? times.changedMs) === undefined) return;
+  if (found instanceof DiskFile) {
+    if (!task.kernel.legacy.oneFileTime) found.files.setTimes(found.entry, times);
+    return;
+  }
   const volume = task.kernel.part(Tree).writable(found);
   const { files } = volume.fileSystem;
-  files.setChangedMs(files.must(volume.onDisk(found.path), false), ms);
-  reportChange(task, volume, found);
+  files.setTimes(files.must(volume.onDisk(found.path), false), times);
+  if (times.changedMs !== undefined) reportChange(task, volume, found);
 }
 
 function setTimesAt(task: Task, directory: number, at: number, timesAt: number, flags: number): void {
-  const found = at === 0 ? findOpen(task, task.descriptors.get(directory)) : findToChange(task, directory, at, flags);
-  const time = timesAt === 0 ? words(0, UTIME_NOW) : task.memory.read(timesAt + 16, 16);
-  const ns = wordIn(time, 8);
-  if (ns === UTIME_OMIT) return;
-  // A time before 1970 is valid.
-  setTime(task, found, ns === UTIME_NOW ? task.kernel.clock.wallMs : wordIn(time, 0) * 1_000 + msOfTimespec(words(0, ns)));
+  const found = at === 0 ? targetOf(task, task.descriptors.get(directory)) : findToChange(task, directory, at, flags);
+  const times = readTimes(task, timesAt, 16, (time) => {
+    const ns = wordIn(time, 8);
+    if (ns === UTIME_OMIT) return undefined;
+    // A time before 1970 is valid.
+    return ns === UTIME_NOW ? task.kernel.clock.wallMs : wordIn(time, 0) * 1_000 + msOfTimespec(words(0, ns));
+  });
+  setTimes(task, found, times);
 }
 
 /** A call that reads extended attributes, with its variants for a link and a descriptor. Each returns `result` if the file exists. */
@@ -205,17 +256,17 @@ function attributeCalls(name: string, result: number): CallTable {
   };
 }
 
-const oneTime = "A file has one time for access, modification and change, precise to a microsecond. A directory has one link.";
+const aboutTimes = "Times are precise to a microsecond, and reading changes none, as with `noatime`. A directory has one link.";
 const onlyExecute = "Only the execute bits and read-only volumes count.";
 const oneOwner = "Files have owners only in a container, and these restrict no access.";
 const plentyOfRoom = "The disk has 1 TiB, all of it free, or none during `full-disk`.";
 
 export const statusCalls: CallTable = {
-  newfstatat: partial(oneTime, statAt, statFlags),
-  stat: partial(oneTime, (task, at, resultAt) => statAt(task, AT_FDCWD, at, resultAt, 0)),
-  lstat: partial(oneTime, (task, at, resultAt) => statAt(task, AT_FDCWD, at, resultAt, AT_SYMLINK_NOFOLLOW)),
-  fstat: partial(oneTime, (task, fd, at) => void task.memory.write(at, encodeStatus(task, fileOrPath(task, fd).status()))),
-  statx: partial(oneTime, (task, directory, at, flags, _mask, resultAt) => {
+  newfstatat: partial(aboutTimes, statAt, statFlags),
+  stat: partial(aboutTimes, (task, at, resultAt) => statAt(task, AT_FDCWD, at, resultAt, 0)),
+  lstat: partial(aboutTimes, (task, at, resultAt) => statAt(task, AT_FDCWD, at, resultAt, AT_SYMLINK_NOFOLLOW)),
+  fstat: partial(aboutTimes, (task, fd, at) => void task.memory.write(at, encodeStatus(task, fileOrPath(task, fd).status()))),
+  statx: partial(aboutTimes, (task, directory, at, flags, _mask, resultAt) => {
     task.memory.write(resultAt, encodeExtendedStatus(task, statusAt(task, directory, at, flags)));
   }),
   faccessat2: partial(onlyExecute, accessAt, accessFlags),
@@ -237,11 +288,7 @@ export const statusCalls: CallTable = {
   ),
   fchmodat: partial(onlyExecute, (task, directory, at, mode) => changeMode(task, findToChange(task, directory, at, 0), mode)),
   chmod: partial(onlyExecute, (task, at, mode) => changeMode(task, findToChange(task, AT_FDCWD, at, 0), mode)),
-  fchmod: partial(onlyExecute, (task, fd, mode) => {
-    const file = task.descriptors.get(fd);
-    if (file instanceof DiskFile && file.path === undefined) file.disk.changedModes.set(file.entry.id, mode & ALLPERMS);
-    else changeMode(task, findOpen(task, file), mode);
-  }),
+  fchmod: partial(onlyExecute, (task, fd, mode) => changeMode(task, targetOf(task, task.descriptors.get(fd)), mode)),
   fchownat: partial(oneOwner, (task, directory, at, user, group, flags) => {
     changeOwner(task, findToChange(task, directory, at, flags), user, group);
   }),
@@ -249,15 +296,15 @@ export const statusCalls: CallTable = {
   lchown: partial(oneOwner, (task, at, user, group) => {
     changeOwner(task, findToChange(task, AT_FDCWD, at, AT_SYMLINK_NOFOLLOW), user, group);
   }),
-  fchown: partial(oneOwner, (task, fd, user, group) => changeOwner(task, findOpen(task, task.descriptors.get(fd)), user, group)),
-  utimensat: partial(oneTime, setTimesAt),
-  utimes: partial(oneTime, (task, at, timesAt) => {
-    const ms = timesAt === 0 ? task.kernel.clock.wallMs : msOfTimeval(task.memory.read(timesAt + 16, 16));
-    setTime(task, findToChange(task, AT_FDCWD, at, 0), ms);
+  fchown: partial(oneOwner, (task, fd, user, group) => changeOwner(task, targetOf(task, task.descriptors.get(fd)), user, group)),
+  utimensat: partial(aboutTimes, setTimesAt),
+  utimes: partial(aboutTimes, (task, at, timesAt) => {
+    const times = readTimes(task, timesAt, 16, msOfTimeval);
+    setTimes(task, findToChange(task, AT_FDCWD, at, 0), times);
   }),
-  utime: partial(oneTime, (task, at, timesAt) => {
-    const ms = timesAt === 0 ? task.kernel.clock.wallMs : wordIn(task.memory.read(timesAt + 8, 8), 0) * 1_000;
-    setTime(task, findToChange(task, AT_FDCWD, at, 0), ms);
+  utime: partial(aboutTimes, (task, at, timesAt) => {
+    const times = readTimes(task, timesAt, 8, (time) => wordIn(time, 0) * 1_000);
+    setTimes(task, findToChange(task, AT_FDCWD, at, 0), times);
   }),
   ...attributeCalls("getxattr", -errorNumber("ENODATA")),
   ...attributeCalls("listxattr", 0),

@@ -52,7 +52,9 @@ export class DiskVolume implements Volume, Disk {
   static inMemory(kernel: Kernel): DiskVolume {
     const files =
       kernel.container?.sandbox?.sharedMemory ??
-      new Files(memoryDisk(), "/", () => kernel.clock.wallMs, makeImage([sharedMemoryFolder]));
+      new Files(memoryDisk(), "/", () => kernel.clock.wallMs, makeImage([sharedMemoryFolder]), {
+        hasOneTime: kernel.legacy.oneFileTime,
+      });
     return new DiskVolume(kernel, { files, target: sharedMemoryFolder }, devices.memory);
   }
 
