@@ -87,10 +87,15 @@ export function replayOf(reported: ReportedRun, out: string): string {
 
 /** The command that repeats the run before it was shrunk. It does not apply to a finding of `seedquake race`. */
 export function asFound({ origin, run, failure }: ReportedRun): string {
+  return commandForSeed(origin, failure?.seed ?? run.seed);
+}
+
+/** The command that repeats a seed of a scenario. It needs no report. */
+export function commandForSeed(origin: Scenario, found: number): string {
   if (origin.recorded?.isLastFailed === true)
     return `npx seedquake run ${argument(origin.file)} --last-failed${liveFlag(origin)}`;
   if (origin.variations !== undefined) return `npx seedquake run ${argument(origin.variations.suite)}${liveFlag(origin)}`;
-  const seed = origin.explicit === undefined ? (failure?.seed ?? run.seed) : undefined;
+  const seed = origin.explicit === undefined ? found : undefined;
   return replayCommand(origin.file, seed, origin.case, seed === undefined ? undefined : origin.strategy) + liveFlag(origin);
 }
 

@@ -12,6 +12,7 @@ import type { ChangeCounts } from "../sim/model/membership.ts";
 import type { Remark } from "../sim/model/remarks.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
 import type { Plan } from "../worlds/scenario.ts";
+import type { PlayedRecording } from "../worlds/world.ts";
 import type { KnownViolation } from "./known-findings.ts";
 import type { Extent } from "./metrics/extent.ts";
 import type { Figures } from "./metrics/figures.ts";
@@ -27,9 +28,12 @@ export interface Run extends RunVerdict, RunActivity, RunRemarks, PlanAdditions,
   readonly figures: Figures;
   /** For a protocol under `tolerated`: its longest outage and the size of its cluster. */
   readonly extent?: Extent;
-  /** For a failing run that took long: its time in ms, and its plan, with which it can be reported after an interrupt. */
-  readonly slow?: { readonly tookMs: number; readonly plan: Plan };
+  /** For a failing run that took long: its time in ms, its plan for a report after an interrupt, and what its repetition can reuse. */
+  readonly slow?: { readonly tookMs: number; readonly plan: Plan; readonly corrections?: Corrections | undefined };
 }
+
+/** The fields of a recording that its control runs have changed. They hold for every repetition with that digest. */
+export type Corrections = Partial<PlayedRecording> & Pick<PlayedRecording, "digest">;
 
 export interface RunVerdict {
   readonly verdict: "valid" | "invalid" | "unknown";

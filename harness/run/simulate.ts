@@ -10,7 +10,7 @@ import { judgeRun } from "./judge.ts";
 import type { Recorded } from "./kind.ts";
 import type { Prepared } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
-import type { Run, TracedRun } from "./run.ts";
+import type { Corrections, Run, TracedRun } from "./run.ts";
 import { rootSeed, scenarioOfSeed } from "./seeds.ts";
 import { judgeTraced } from "./traced.ts";
 import { runWatchers } from "./watchers.ts";
@@ -23,6 +23,9 @@ export interface RunOptions extends WorldOptions {
   readonly plan?: Plan;
   /** `runOnce` calls it with the recording, before that is judged. */
   readonly onRecording?: (recording: PlayedRecording) => void;
+  /** It gets the result of the control runs. A repetition that is given that as `corrections` does not make them again. */
+  readonly onCorrections?: (corrections: Corrections) => void;
+  readonly corrections?: Corrections | undefined;
   /** @deprecated Use `observer`. */
   readonly scout?: Observer;
 }
@@ -32,13 +35,13 @@ export function runOnce(prepared: Prepared, seed: number, options: RunOptions = 
   const recorded = play(prepared, seed, options);
   options.onRecording?.(recorded.recording);
   const judge = prepared.world.repeats ? judgeRun : judgeTraced;
-  return judge(confirm(recorded), rerunsFor(recorded, options));
+  return judge(confirm(recorded, options), rerunsFor(recorded, options));
 }
 
 /** Runs a seed and keeps its trace, history, states and evidence. Where runs repeat, its digest equals that of `runOnce`. */
 export function runTraced(prepared: Prepared, seed: number, options: RunOptions = {}): TracedRun {
   const recorded = play(prepared, seed, { ...options, trace: true });
-  return judgeTraced(confirm(recorded), rerunsFor(recorded, options));
+  return judgeTraced(confirm(recorded, options), rerunsFor(recorded, options));
 }
 
 export interface MutatedRun {
@@ -95,9 +98,14 @@ function forSeed(prepared: Prepared, seed: number, plan: Plan): Prepared {
   return scenario === prepared.scenario ? prepared : { ...prepared, scenario };
 }
 
-function confirm(recorded: Recorded<Prepared>): Recorded<Prepared> {
+function confirm(recorded: Recorded<Prepared>, { corrections, onCorrections }: RunOptions): Recorded<Prepared> {
   const { prepared, seed, recording, plan } = recorded;
-  return { ...recorded, recording: prepared.kind.confirm(prepared, seed, recording, plan) };
+  if (corrections?.digest === recording.digest) return { ...recorded, recording: { ...recording, ...corrections } };
+  const corrected = prepared.kind.confirm(prepared, seed, recording, plan);
+  if (corrected === recording) return recorded;
+  const changed = Object.entries(corrected).filter(([key, value]) => value !== recording[key as keyof PlayedRecording]);
+  onCorrections?.({ ...Object.fromEntries(changed), digest: recording.digest });
+  return { ...recorded, recording: corrected };
 }
 
 /** Like `record`, for a run that confirms the result of another. */

@@ -17,7 +17,7 @@ import type { Watch } from "../../run/failure/shrink/search.ts";
 import { type UnfinishedTask, unfinishedFailure } from "../../run/failure/unfinished.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
-import type { Run, TracedRun, Violation } from "../../run/run.ts";
+import type { Corrections, Run, TracedRun, Violation } from "../../run/run.ts";
 import { type NearbySearch, type NearbyTask, searchNearby } from "../../run/servers/failure/nearby.ts";
 import { type Observation, type ObserveTask, observe } from "../../run/servers/observe.ts";
 import { secretsOf, withoutSecrets } from "../../run/servers/secrets.ts";
@@ -418,14 +418,18 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
     if (step !== undefined) return;
     const startMs = nowMs();
     const onRecording = ({ findings = {} }: PlayedRecording): void => prepared.learn?.(seed, findings);
-    const options = { plan, reuses: "boot", onRecording } as const;
+    let corrections: Corrections | undefined;
+    const onCorrections = (made: Corrections): void => {
+      corrections = made;
+    };
+    const options = { plan, reuses: "boot", onRecording, onCorrections } as const;
     const made = knownStalls?.length ? runUnlessKnown(prepared, seed, options, knownStalls) : runOnce(prepared, seed, options);
     const run = markBrokenSetUp(prepared, unlessLeaked(made));
     const tookMs = nowMs() - startMs;
     if (i === 0) isFirstTooLong = tookMs >= (task.maxRepeatedMs ?? Number.POSITIVE_INFINITY);
     // A run that does not repeat has kept its trace.
     const isSlow = run.verdict === "invalid" && tookMs >= minSlowMs && prepared.world.repeats;
-    runs.push(isSlow ? { ...run, slow: { tookMs, plan: run.playedPlan ?? plan } } : run);
+    runs.push(isSlow ? { ...run, slow: { tookMs, plan: run.playedPlan ?? plan, ...(corrections && { corrections }) } } : run);
     if (run.brokenSetUp !== undefined && task.opens === true && i === 0) return;
     if (run.search?.disruptions !== undefined) outside.measured?.({ seed, search: run.search });
     if (run.verdict === "invalid" && run.brokenSetUp === undefined) outside.found?.(run);

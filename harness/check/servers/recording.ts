@@ -61,6 +61,8 @@ export interface ServerRecording {
     readonly missingValues?: string;
     /** If a session expires there, all last until this time. */
     readonly sessionsLastUs?: number;
+    /** See `ServerActivity`. They are absent if that run has ended early. */
+    readonly logPatterns?: readonly number[] | undefined;
   };
   /** Only if a Linux server has written to its disk. */
   readonly steps?: StepCoverage;

@@ -22,6 +22,10 @@ it("prints a violation that is not shrunk only if it is slow to repeat", () => {
     announcer((line) => lines.push(line), false).onViolation!({ ...scenario, expect: { kind: "valid" } }, found);
     return lines;
   };
-  expect(linesOf(true)).toEqual([expect.stringMatching(/^found at seed 3, to be repeated: .* is violated/)]);
+  expect(linesOf(true)).toEqual([
+    expect.stringMatching(/^found at seed 3, to be repeated: .* is violated/),
+    expect.stringMatching(/^ {2}replay {2}npx seedquake replay \S+ --seed 3$/),
+    expect.stringContaining("Ctrl-C"),
+  ]);
   expect(linesOf(false)).toEqual([]);
 });

@@ -2,6 +2,7 @@
 
 import type { ExecutorOptions } from "../../campaign/executors/open.ts";
 import { isExpected } from "../../campaign/verdict.ts";
+import { commandForSeed } from "../../report/reported-run.ts";
 import { usualWidth, wrapped } from "../../report/words/wrap.ts";
 import type { Violation } from "../../run/run.ts";
 import { describeFailure } from "../../run/servers/damage.ts";
@@ -32,8 +33,12 @@ export function announcer(print: (line: string) => void, shrinks: boolean): List
       if (violation === undefined || isExpected(scenario, violation) || (coverage?.findings ?? 0) > 0) return;
       const what = `${fullName(scenario)}: ${violation.check} is violated`;
       const found = describeViolation(scenario, { ...violation, sentence: describeFailure(run) });
-      if (!said.has(what)) print(`found at seed ${seed}, to be ${shrinks ? "shrunk" : "repeated"}: ${found}`);
+      if (said.has(what)) return;
       said.add(what);
+      print(`found at seed ${seed}, to be ${shrinks ? "shrunk" : "repeated"}: ${found}`);
+      if (shrinks) return;
+      print(`  replay  ${commandForSeed(scenario, seed)}`);
+      print("  the repetition only records the story; Ctrl-C skips it, and keeps the verdict");
     },
   };
 }

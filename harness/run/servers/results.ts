@@ -46,12 +46,14 @@ export function extendTracedRun(run: TracedRun, { prepared, recording }: Recorde
   const { repeats, inspectableRoles = [], policy } = prepared.world;
   const inspectableNodes = prepared.scenario.servers.filter(({ role }) => inspectableRoles.includes(role)).map(({ id }) => id);
   const losses = (run.writes?.lost ?? 0) > 0 && finalLosses(lossFinderOf(prepared.workload, recording), run.history);
+  const patternsWithoutFaults = run.violation && recording.withoutFaults?.logPatterns;
   return {
     ...run,
     ...pickPresent(recording, ["goroutines", "maintenance", "serverStates"]),
     ...(repeats && inspectableNodes.length > 0 && { inspectableNodes }),
     ...(policy.kind === "servers" && { trace: run.trace.map(withShortWrite) }),
     ...(losses && { lostWrites: losses.lost }),
+    ...(patternsWithoutFaults && { patternsWithoutFaults }),
   };
 }
 

@@ -82,6 +82,7 @@ export function withRoundTripControl(
           "values were missing, but the same requests do not succeed without faults either, so losses cannot be judged",
       }),
     ...(expiry && { sessionsLastUs: expiry.invokedAtUs - expiryMarginUs }),
+    ...(calm !== recording && calm.stop === undefined && { logPatterns: calm.activity?.logPatterns }),
   };
   const compared = { ...recording, withoutFaults };
   const disruptions = markRows(compared);
