@@ -43,3 +43,12 @@ it("refuses a name server that is one of the services", () => {
   expect(() => parse({ dns: ["10.5.0.2"] }, [], server)).toThrow("does not forward names");
   expect(parse({ dns: ["10.5.0.2"] }, ["dns"], server).services["a"]!.dns).toBeUndefined();
 });
+
+it("refuses a relative path in a container, as Docker does", () => {
+  const volumes = (...targets: string[]) => ({ volumes: targets.map((target) => ({ type: "volume", source: "v", target })) });
+  expect(() => parse(volumes("/data", "data"))).toThrow(
+    "absolute path in the container in entry 2 of `volumes` of the service a",
+  );
+  expect(() => parse({}, [], { tmpfs: ["./run:size=1m"] })).toThrow("entry 1 of `tmpfs` of the service b");
+  expect(() => parse({ ...volumes("/data"), tmpfs: ["/run:size=1m"] })).not.toThrow();
+});

@@ -196,6 +196,19 @@ function checkNameServers({ services }: Project): void {
     );
 }
 
+/** `docker compose config` accepts a relative path in a container, but the engine does not create that container. @throws ImageError */
+function checkMountTargets({ services }: Project): void {
+  for (const [name, { volumes, tmpfs }] of Object.entries(services)) {
+    for (const [key, targets] of Object.entries({ volumes: volumes.map(({ target }) => target), tmpfs: tmpfs ?? [] })) {
+      const index = targets.findIndex((target) => !target.startsWith("/"));
+      if (index >= 0)
+        throw new ImageError(
+          `expected an absolute path in the container in entry ${index + 1} of \`${key}\` of the service ${name}, found a relative one, which Docker refuses; begin it with a slash`,
+        );
+    }
+  }
+}
+
 function pathsOf(issue: z.core.$ZodIssue): PropertyKey[][] {
   return issue.code === "unrecognized_keys" ? issue.keys.map((key) => [...issue.path, key]) : [issue.path];
 }
@@ -223,5 +236,6 @@ export function parseProject(data: unknown, ignore: readonly string[]): Project 
   if (parsed === undefined) throw new ImageError(`\`${error.issues[0]!.path.join(".")}\` cannot be ignored; change the file`);
   if (Object.keys(parsed.services).length === 0) throw new ImageError("expected at least one service, found none");
   checkNameServers(parsed);
+  checkMountTargets(parsed);
   return parsed;
 }
