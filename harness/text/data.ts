@@ -38,6 +38,14 @@ export function shortened(text: string, max: number): string {
   return `${kept}... (${text.length - kept.length} more characters truncated)`;
 }
 
+/** The first and the last `max / 2` characters. A long error begins with what has failed, and ends with its cause. */
+export function shortenedInMiddle(text: string, max: number): string {
+  const head = text.slice(0, max / 2).replace(/[\ud800-\udbff]$/, "");
+  const tail = text.slice(-max / 2).replace(/^[\udc00-\udfff]/, "");
+  const short = `${head}... (${text.length - head.length - tail.length} characters truncated) ...${tail}`;
+  return short.length < text.length ? short : text;
+}
+
 /** Plain data on one line, without needless quotes: {term: 2, to: n1}. */
 export function formatData(value: unknown): string {
   if (typeof value === "string") return /^[\w.:/#@-]+$/.test(value) ? value : JSON.stringify(visible(value));

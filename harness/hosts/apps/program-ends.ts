@@ -12,6 +12,7 @@ import { silentExit } from "../machine/crash.ts";
 import { judgeExit } from "../machine/exit-rule.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { MachineOptions } from "../machine/options.ts";
+import { printedAt } from "../machine/printed.ts";
 import { describeExit, endOf } from "../machine/process.ts";
 import { reportExit, type Supervisor, withoutCalls } from "../machine/supervisor.ts";
 
@@ -55,7 +56,7 @@ export class ProgramEnds {
       this.lastExitsUs.set(node, this.cluster.nowUs);
       if (exit.code === 0 || isTerminating || exit.followsDiskError === true) return;
       const hasLine = exit.crash === undefined && exit.lastLine && exit.lastLine !== silentExit(exit.code);
-      const what = hasLine ? `${describeExit(exit)}: ${exit.lastMessage ?? exit.lastLine}` : describeExit(exit);
+      const what = hasLine ? `${describeExit(exit)}: ${printedAt(exit)}` : describeExit(exit);
       this.failure ??= { node, what, atUs: this.cluster.nowUs };
     };
     const machine = create({ onExit, ...(this.isDeclared && { supervisor: runOnce }) });

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { lastLineIn, printedAt } from "./printed.ts";
+import { failedRecovery } from "./restart-invariant.ts";
 
 /** Each text is one write. */
 function exitAfter(...texts: string[]) {
@@ -20,4 +21,11 @@ it("quotes the whole of a message of several lines, and keeps its last line for 
 it("joins no lines that were printed separately, or that follow mere information", () => {
   expect(printedAt(exitAfter(warning, "bind failed"))).toBe("bind failed");
   expect(printedAt(exitAfter("[INFO] starting\nbind failed"))).toBe("bind failed");
+});
+
+it("quotes both ends of a long line, and keeps its beginning for the digest and for baselines", () => {
+  const line = `cannot start: ${"while creating a bean: ".repeat(30)}the lock is taken`;
+  const exit = exitAfter(line);
+  expect(printedAt(exit)).toMatch(/^cannot start: .{136}\.\.\. \(421 characters truncated\) \.\.\..{133}the lock is taken$/);
+  expect(failedRecovery(exit, 2).error).toBe(`code 1: ${line.slice(0, 300)}... (421 more characters truncated)`);
 });

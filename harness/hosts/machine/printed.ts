@@ -3,7 +3,7 @@
  * afterwards. Whatever decides a verdict comes from the other, since a password may be a word such as "panic".
  */
 
-import { shortened } from "../../text/data.ts";
+import { shortened, shortenedInMiddle } from "../../text/data.ts";
 import { parseLogLine, reasonAmong } from "../../text/log-lines.ts";
 import type { Mask } from "../../text/secrets.ts";
 import type { Crash } from "./crash.ts";
@@ -44,6 +44,7 @@ export function maskedCrash(crash: Crash, mask: Mask): Crash {
   return { ...crash, ...texts, unmasked: crash };
 }
 
+const maxLineLength = 300;
 const maxMessage = { lines: 8, length: 600 } as const;
 
 /** If the last line only continues a warning or an error: all of that message, on one line. */
@@ -63,18 +64,19 @@ function lastMessageIn(lines: readonly PrintedLine[]): string | undefined {
 export function lastLineIn(
   lines: readonly PrintedLine[],
   choose = reasonAmong,
-): Pick<Exit, "lastLine" | "unmaskedLastLine" | "lastMessage"> {
+): Pick<Exit, "lastLine" | "unmaskedLastLine" | "lastMessage" | "lastLineEnds"> {
   const [masked, unmasked] = [choose(formOf(lines, "masked")), choose(formOf(lines, "unmasked"))];
   const isLast = masked === lines.findLast((line) => line.masked.trim() !== "")?.masked;
   const lastMessage = isLast ? lastMessageIn(lines) : undefined;
   return {
-    lastLine: masked && shortened(masked, 300),
-    ...(masked !== unmasked && { unmaskedLastLine: unmasked && shortened(unmasked, 300) }),
+    lastLine: masked && shortened(masked, maxLineLength),
+    ...(masked !== undefined && masked.length > maxLineLength && { lastLineEnds: shortenedInMiddle(masked, maxLineLength) }),
+    ...(masked !== unmasked && { unmaskedLastLine: unmasked && shortened(unmasked, maxLineLength) }),
     ...(lastMessage !== undefined && { lastMessage }),
   };
 }
 
 /** What reports quote of an exit: the text of a failed assertion, or the last message. */
-export function printedAt({ crash, lastLine, lastMessage }: Exit): string | undefined {
-  return crash === undefined ? (lastMessage ?? lastLine) : crash.printed;
+export function printedAt({ crash, lastLine, lastLineEnds, lastMessage }: Exit): string | undefined {
+  return crash === undefined ? (lastMessage ?? lastLineEnds ?? lastLine) : crash.printed;
 }

@@ -60,9 +60,8 @@ const startedAfterMs = 5_000;
 export function failedRecovery(exit: KnownExit, times: number, hasFailedBefore = false): RecoveryFailure {
   const { code, crash, hasListened, uptimeMs = 0 } = exit;
   const hasStarted = hasListened === true && uptimeMs >= startedAfterMs;
-  const printed = printedAt(exit);
   const ending = crash?.description ?? crash?.message ?? `code ${code}`;
-  const error = printed === undefined || printed === silentExit(code) ? ending : `${ending}: ${printed}`;
+  const errorWith = (printed = silentExit(code)): string => (printed === silentExit(code) ? ending : `${ending}: ${printed}`);
   const verb = crash === undefined ? "exited" : "crashed";
   let how = hasStarted ? verb : `${verb} on startup`;
   if (times > 1) how = `${verb} ${times} times in a row, last`;
@@ -70,7 +69,9 @@ export function failedRecovery(exit: KnownExit, times: number, hasFailedBefore =
   const place = crash?.sourceLine === undefined ? "" : ` (${crash.sourceLine})`;
   if (hasStarted) how += ` after ${formatUs(Math.round(uptimeMs / 1_000) * 1_000_000)}`;
   const headline = hasStarted ? "does not keep running" : "cannot be restarted";
-  return recoveryFailure(error, { sentence: `${headline}: it ${how} with ${error}${place}`, cause: causeOf(exit) });
+  const sentence = `${headline}: it ${how} with ${errorWith(printedAt(exit))}${place}`;
+  // The fact is part of the digest, so it keeps the text that saved runs have.
+  return recoveryFailure(errorWith(printedAt({ ...exit, lastLineEnds: undefined })), { sentence, cause: causeOf(exit) });
 }
 
 /**

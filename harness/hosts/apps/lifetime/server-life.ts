@@ -240,7 +240,8 @@ export class ServerLife implements Life, WatchedServer {
     else if (!wasTerminating || crash !== undefined) countExit(`the container ${container} of ${ctx.role}`, exit, verdict);
     if (wasTerminating && stopReason === undefined) return "restart";
     const { nowUs, healed } = this.run.cluster;
-    const failure = stopReason === undefined ? exit : { ...exit, lastLine: stopReason, lastMessage: undefined };
+    const failure =
+      stopReason === undefined ? exit : { ...exit, lastLine: stopReason, lastMessage: undefined, lastLineEnds: undefined };
     this.stability.onExit(nowUs, failure, verdict === undefined && stopReason === undefined ? "orderly" : "failure", healed);
     return "restart";
   }

@@ -49,3 +49,8 @@ it("keeps an indented cause, but no frames", () => {
 it("keeps the details that follow an error", () => {
   expect(selected("[ERROR] bad file", "sync allways", "expected always or never")).toHaveLength(3);
 });
+
+it("keeps the cause at the end of a long error", () => {
+  const [line] = selected(`[ERROR] cannot start: ${"while creating a bean: ".repeat(30)}the lock is taken`);
+  expect(line).toMatch(/^cannot start: .* characters truncated.*the lock is taken$/);
+});

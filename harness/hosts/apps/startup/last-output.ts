@@ -1,7 +1,7 @@
 /** Keeps what a node has printed or received last, to explain a set-up that does not work. */
 
 import type { NodeId } from "../../../protocol.ts";
-import { shortened } from "../../../text/data.ts";
+import { shortenedInMiddle } from "../../../text/data.ts";
 import { parseLogLine, patternOf } from "../../../text/log-lines.ts";
 import type { Mask } from "../../../text/secrets.ts";
 import type { Segment } from "../../machine/network/segment.ts";
@@ -34,7 +34,7 @@ export class LastLines {
       errors.length > 0
         ? [...errors, ...unusual.slice(-shown.lastLines)]
         : [...unusual.slice(0, shown.firstLines), ...unusual.slice(-shown.lastLines), ...distinct.slice(-1)];
-    return distinct.filter((line) => chosen.includes(line)).map(({ text }) => shortened(text, shown.lineLength));
+    return distinct.filter((line) => chosen.includes(line)).map(({ text }) => shortenedInMiddle(text, shown.lineLength));
   }
 }
 

@@ -3,8 +3,9 @@
 import type { TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { countOf } from "../../../text/count.ts";
+import { shortenedInMiddle } from "../../../text/data.ts";
 import { repeatsMessage } from "../../cause/repeated-logs.ts";
-import { cut, visible } from "../../words/text.ts";
+import { visible } from "../../words/text.ts";
 import { withNodeNames } from "../words/addresses.ts";
 import { containerOf, isOfPlatform, platformEventOf, withContainer } from "../words/containers.ts";
 import { stackTracesOf } from "./stack-traces.ts";
@@ -105,7 +106,8 @@ function lastOf(
     else runs.push({ n, line, times: 1 });
   }
   return lastWithHeading(runs).map(
-    ({ n, line, times }) => `  ${visible(cut(withNodeNames(run, line, n), longest))}${times > 1 ? ` (${times} times)` : ""}`,
+    ({ n, line, times }) =>
+      `  ${visible(shortenedInMiddle(withNodeNames(run, line, n), longest))}${times > 1 ? ` (${times} times)` : ""}`,
   );
 }
 
