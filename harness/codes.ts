@@ -8,6 +8,7 @@ export const codes = [
   // Verdicts of a campaign
   "linearizable",
   "anomaly",
+  "sessions-last",
   "as-if-serial",
   "no-server-errors",
   "matches-schema",

@@ -11,8 +11,6 @@ export function endedSessionsIn({ history, withoutFaults }: Pick<Recording, "his
   return history.filter((one) => showsEndedSession(one) && one.invokedAtUs < untilUs);
 }
 
-const anomaly = "ended-session";
-
 const expiryRemark = {
   kind: "warning",
   text: "sessions also expire without faults, and from then on it was not checked whether a fault ends one; give them a longer life",
@@ -31,7 +29,7 @@ export const sessionsLast: Checker = {
     const sentence = `${client} was logged out at ${formatUs(invokedAtUs)}, although a new log-in worked, and its session lasts without faults (${reason})`;
     return {
       verdict: "invalid",
-      violation: { family: "checker", check: sessionsLast.name, code: anomaly, data: { anomaly }, sentence, atUs: invokedAtUs },
+      violation: { family: "checker", check: sessionsLast.name, code: "ended-session", sentence, atUs: invokedAtUs },
       evidence: () => ({ core: [history.indexOf(first)] }),
     };
   },

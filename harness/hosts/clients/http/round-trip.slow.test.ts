@@ -163,6 +163,7 @@ it("blames a restart that logs clients out", async () => {
   const { status, said } = await runWith({ MODE: "login logs-out" }, { login, write: undefined, read: undefined });
   expect(status, said).toBe(1);
   expect(said).toMatch(/web: stops and starts .*but clients were logged out.*sessions-last is violated/s);
+  expect(said).toContain("seedquake explain sessions-last");
 });
 
 it("does not blame it for a session that expires", async () => {
