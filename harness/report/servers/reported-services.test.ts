@@ -155,6 +155,14 @@ it.each([
   expect(sentence).toBe(`requests kept failing after ${occasion}`);
 });
 
+it("a loss is not blamed on a disruption that has not happened", () => {
+  const resumption = { kind: "untested", reason: "its start uses no volume, so it was only restarted" } as const;
+  const row = { ...kill, label: "db: is killed during its start", resumption, writes: { lost: 21, acknowledged: 21 } };
+  expect(describeDamage({ row, damage: "loss", fromUs: 0, toUs: 1, faults: [] })).toBe(
+    `21 of 21 acknowledged writes were lost in the row "db: is killed during its start", which was not tested: ${resumption.reason}`,
+  );
+});
+
 it("the page calls a row the worst only if something is wrong in it", () => {
   const ranks = (...rows: Disruption[]) => pageDisruptions(valid.scenario, rows)!.rows.map(({ rank }) => rank);
   expect(ranks(rollout, cutOff)).toEqual([undefined, "longest outage"]);

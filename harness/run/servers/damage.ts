@@ -58,6 +58,9 @@ export function describeDamage({ row, damage }: FailedDisruption): string {
   if (row.service !== undefined) {
     const outage = row.resumption.kind === "never" ? "requests kept failing" : "the system did not recover";
     const what = damage === "loss" ? describeLoss(row.writes!) : damage === "sessions" ? "clients were logged out" : outage;
+    // Its label says more than what has happened.
+    if (row.resumption.kind === "untested")
+      return `${what} in the row "${row.label}", which was not tested: ${row.resumption.reason}`;
     return `${what} ${occasionOfService(row.label, row.service)}`;
   }
   if (damage === "outage") return `the system did not recover ${occasionOf(row.label, "after")}`;

@@ -20,9 +20,10 @@ export function interruptStarts(run: DisruptionRun, { name, nodes }: Service): A
   const node = nodes.find((one) => run.permits(...killOf(run, one)));
   if (node === undefined) return isExcluded(name);
   const starts = new Starts(run, node);
-  const shortfall = starts.interrupt();
+  const { shortfall, ...rest } = starts.interrupt();
   starts.close();
-  return { servers: [node], ...shortfall };
+  // The row still counts the writes that this restart has lost.
+  return { servers: [node], ...rest, ...(shortfall !== undefined && { shortfall: `${shortfall}, so it was only restarted` }) };
 }
 
 /** A pod is deleted without a grace period, because a kill would spare its init containers. */

@@ -117,13 +117,20 @@ function orderedLosses(run: TracedRun, crash: Crash): Loss[] {
   return [...new Set([...lossesNamedIn(errors.join("\n"), losses), ...losses])];
 }
 
+/** Whether it is a power cut that spares the disk. The table's row "loses its host" is played with one. */
+export function isHostLoss(trace: Trace, crash: TraceRecord): boolean {
+  if (crash.kind !== "crash" || crash.how !== "power-cut") return false;
+  return trace.some((record) => record.kind === "fault" && record.id === crash.by && record.item?.["unsynced"] === "kept");
+}
+
 /** Without `isFull`, it is one sentence that leaves out the code. */
 export function describeServerCrash(run: TracedRun, crash: Crash, isFull: boolean): { text: string; details: string[] } {
   const { trace } = run;
   const { how, why } = crash;
   const losses = orderedLosses(run, crash);
   const ofContainer = containerStopOf(trace, crash);
-  const stop = ofContainer?.text ?? (how === undefined ? `dies of ${visible(why ?? "an error")}` : stops[how]);
+  const usual = how === undefined ? `dies of ${visible(why ?? "an error")}` : stops[how];
+  const stop = isHostLoss(trace, crash) ? "loses its host" : (ofContainer?.text ?? usual);
   const text = `${stop}${delayedText(trace, crash)}${ofContainer?.duration ?? durationText(trace, crash)}`;
   if (!isFull) return { text: losses.length === 0 ? text : `${text}; ${lossList(losses)}`, details: [] };
   const others = losses.slice(max.paths);

@@ -12,7 +12,7 @@ import { isSearchFault, withoutFaultIds, withRoundedShares } from "../../../caus
 import { eventWords, type OperationWords, type RecordOf } from "../../../words/events.ts";
 import { count, formatRoughDuration, ms, visible } from "../../../words/text.ts";
 import { type Clue, stepAt } from "./clue.ts";
-import { describeServerCrash } from "./crash.ts";
+import { describeServerCrash, isHostLoss } from "./crash.ts";
 import { type Focus, nearness } from "./focus.ts";
 import { shortLinks } from "./links.ts";
 import { changedPaths, hasGraveLoss } from "./losses.ts";
@@ -52,7 +52,8 @@ function sequelOf({ trace, violation }: TracedRun, failure: TraceRecord): string
 
 function effectCandidate(run: TracedRun, { id, begin }: FaultEffects, record: TraceRecord, words: OperationWords): Candidate {
   const endUs = endOfStop(run.trace, record)?.atUs ?? record.atUs;
-  const common = { word: begin?.fault ?? record.kind, source: id, nodes: [record.node], endUs };
+  const word = isHostLoss(run.trace, record) ? "host loss" : (begin?.fault ?? record.kind);
+  const common = { word, source: id, nodes: [record.node], endUs };
   if (record.kind === "crash") {
     const stepOf = (isFull: boolean): CauseStep => ({ ...stepAt(record, ""), ...describeServerCrash(run, record, isFull) });
     return { ...common, kind: "crash", step: stepOf(false), full: stepOf(true) };

@@ -43,3 +43,14 @@ it("tells of the disruption that lost the writes, and not of an earlier failover
 it("also counts what the other disruptions have lost", () => {
   expect(storyWith({ writes: { lost: 90, acknowledged: 200 } })).toContain("of this seed, 90 of 200");
 });
+
+it("does not call the loss of a host a power cut, in the failed disruption or outside it", () => {
+  const [begin, ...effects] = crash("h");
+  const hostLoss = [{ ...begin, item: { "power-cut": "kv1", unsynced: "kept" } }, ...effects];
+  const outside = storyText([...records, ...hostLoss, ...operation("o3", "get")], usual, {
+    ...fields,
+    violation: { ...fields.violation, atUs: 10_000_000 },
+  });
+  expect(outside.replace(/\s+/g, " ")).toContain("timeline.txt lists: 1 host loss");
+  expect(storyText([...hostLoss, ...operation("o1", "get")])).toMatch(/kv1 +loses its host/);
+});

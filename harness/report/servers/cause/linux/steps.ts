@@ -16,7 +16,7 @@ import type { Clue } from "./clue.ts";
 import { isPartOfRecreation } from "./container-stops.ts";
 import { rankDelays } from "./delays.ts";
 import { type FaultClue, rankFaults } from "./faults.ts";
-import { focusOf, type Suspects } from "./focus.ts";
+import { type Focus, focusOf, type Suspects } from "./focus.ts";
 import { dataSourceSteps, rankLogLines } from "./logs.ts";
 import { roleAt } from "./lost-writes.ts";
 import {
@@ -30,6 +30,7 @@ import {
 import { duringDisruption } from "./period.ts";
 import { rankPlatformEvents } from "./platform.ts";
 import { rankStartOutput } from "./start-output.ts";
+import { unreadDataSteps } from "./unread-data.ts";
 
 export interface ServerOptions extends Suspects {
   /** Whether shrinking has shown that the failure needs every fault. */
@@ -162,6 +163,9 @@ function withinDisruption(run: TracedRun, ranked: Record<Kind, readonly CauseSte
   return limited;
 }
 
+/** How lost writes may have come about. */
+const lossSteps = (run: TracedRun, focus: Focus): CauseStep[] => [...dataSourceSteps(run, focus), ...unreadDataSteps(run, focus)];
+
 function hasPeers({ history, trace }: TracedRun): boolean {
   const clients = new Set(history.map(({ client }) => client));
   return trace.filter(({ kind, node }) => kind === "start" && !clients.has(node)).length > 1;
@@ -230,7 +234,7 @@ export function serverSteps(
     ...ranked.operations.slice(0, evidenceOf(run.violation!, run).isCycle ? all : requiredOperations),
     ...(isSmall ? ofEachFault : []),
     ...[...platform.decisive, ...starts.decisive].filter(mayBeCause(run)),
-    ...dataSourceSteps(run, focus),
+    ...lossSteps(run, focus),
   ];
   const shown = takeTurns(required, withinDisruption(run, ranked), (steps) => options.fits(withOmitted(steps)));
   const areLogsCrowdedOut = ranked.logs.slice(0, minLogs).some(({ n }) => !shown.has(n));
