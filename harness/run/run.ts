@@ -28,8 +28,10 @@ export interface Run extends RunVerdict, RunActivity, RunRemarks, PlanAdditions,
   readonly figures: Figures;
   /** For a protocol under `tolerated`: its longest outage and the size of its cluster. */
   readonly extent?: Extent;
-  /** For a failing run that took long: its time in ms, its plan for a report after an interrupt, and what its repetition can reuse. */
-  readonly slow?: { readonly tookMs: number; readonly plan: Plan; readonly corrections?: Corrections | undefined };
+  /** For a failing run that took long: its time in ms, and its plan, with which it can be reported after an interrupt. */
+  readonly slow?: { readonly tookMs: number; readonly plan: Plan };
+  /** For a failing run that had control runs, so that its traced repetition needs none. */
+  readonly corrections?: Corrections;
 }
 
 /** The fields of a recording that its control runs have changed. They hold for every repetition with that digest. */

@@ -429,7 +429,8 @@ function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs:
     if (i === 0) isFirstTooLong = tookMs >= (task.maxRepeatedMs ?? Number.POSITIVE_INFINITY);
     // A run that does not repeat has kept its trace.
     const isSlow = run.verdict === "invalid" && tookMs >= minSlowMs && prepared.world.repeats;
-    runs.push(isSlow ? { ...run, slow: { tookMs, plan: run.playedPlan ?? plan, ...(corrections && { corrections }) } } : run);
+    const kept = run.verdict === "invalid" && corrections !== undefined && prepared.world.repeats ? { ...run, corrections } : run;
+    runs.push(isSlow ? { ...kept, slow: { tookMs, plan: run.playedPlan ?? plan } } : kept);
     if (run.brokenSetUp !== undefined && task.opens === true && i === 0) return;
     if (run.search?.disruptions !== undefined) outside.measured?.({ seed, search: run.search });
     if (run.verdict === "invalid" && run.brokenSetUp === undefined) outside.found?.(run);

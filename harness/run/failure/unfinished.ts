@@ -73,7 +73,7 @@ export function emptyRun(seed: number, violation: Violation): Run {
   };
 }
 
-function withoutTrace({ slow: _slow, ...run }: Run, plan: Plan): TracedRun {
+function withoutTrace({ slow: _slow, corrections: _corrections, ...run }: Run, plan: Plan): TracedRun {
   return { ...run, plan, history: [], trace: [], samples: [], states: [] };
 }
 
