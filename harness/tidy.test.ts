@@ -149,6 +149,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/findings/further-failures.ts": "waits for threads",
   "harness/campaign/findings/further-seeds.ts": "waits for threads",
   "harness/campaign/findings/known-bugs.ts": "waits for threads",
+  "harness/campaign/findings/other-bugs.ts": "waits for threads",
   "harness/campaign/findings/recording.ts": "waits for threads",
   "harness/campaign/servers/findings/remeasure.ts": "waits for threads",
   "harness/campaign/queue/checkout.ts": "files",

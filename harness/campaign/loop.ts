@@ -19,12 +19,16 @@ import { extent, judgeCampaign } from "./verdict.ts";
 
 export type { CampaignOptions, Progress } from "./options.ts";
 
-function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail }: CampaignOptions): Seeds {
+function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail, runsAll }: CampaignOptions): Seeds {
   const own = extent(scenario);
   // Counterexamples and regressions name their seeds, and no option changes those.
   const named = scenario.from ?? scenario.explicit?.seed;
   const asked = runs ?? (timeMs === undefined ? own.runs : unlimited);
-  return { baseSeed: named ?? baseSeed, count: named === undefined ? asked : own.runs, bail: own.bail || bail === true };
+  return {
+    baseSeed: named ?? baseSeed,
+    count: named === undefined ? asked : own.runs,
+    bail: (own.bail && runsAll !== true) || bail === true,
+  };
 }
 
 /** The course of one scenario. `text/run-reasons.ts` names the simulations that its steps make. */

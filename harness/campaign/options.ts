@@ -14,6 +14,8 @@ export interface CampaignOptions extends ShrinkOptions {
   /** With `timeMs`: another limit for the search, and for the first start of Linux servers. */
   readonly searchMs?: number | undefined;
   readonly bail?: boolean | undefined;
+  /** Whether a regression goes on after its first failing variation. */
+  readonly runsAll?: boolean;
   readonly twice?: boolean;
   /** End a campaign that expects no violation after a tenth of its runs, or as soon after that as it meets its expectation. */
   readonly slice?: boolean | undefined;

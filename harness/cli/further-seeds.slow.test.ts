@@ -27,7 +27,6 @@ function commit(changes: string[]): void {
       if (f === "read") return ctx.disk.read(key) ?? null;
       writes++;
       if (${has("often throws")} && luck[0] < 75) throw new Error("out of space");
-      if (${has("sometimes throws")} && luck[0] < 20) throw new Error("out of space");
       if (${has("rarely throws")} && luck[3] < 2) throw new Error("bad checksum");
       if (${has("loses")} && (luck[1] < 30 || ${has("always")}) && writes === 2) return null;
       if (${has("loses another")} && luck[2] < 15 && writes === 3) return null;
@@ -116,13 +115,4 @@ it("an update records no run of --last-failed", async () => {
   expect((await gate()).status).toBe(1);
   expect((await gate("--last-failed --update-baseline")).status).toBe(0);
   expect(repository.read("known.json")).not.toContain("last-failed");
-});
-
-it("the regression of a fixed bug passes although a known error ends some of its variations", async () => {
-  await record(["sometimes throws"]);
-  commit(["sometimes throws", "loses"]);
-  expect((await gate("--save")).status).toBe(1);
-  commit(["sometimes throws"]);
-  const { status, text } = await repository.seedquake("run scenarios/regressions.yaml --workers 1 --baseline known.json");
-  expect([status, text]).toEqual([0, expect.stringContaining("were not judged, because they ended at")]);
 });

@@ -52,8 +52,8 @@ const counted = known.refine(({ failed, runs }) => (failed === undefined ? runs 
 });
 const schema = z.strictObject({ format: z.literal(format), failures: z.array(counted) });
 
-/** One line of a baseline. */
-export type BaselineEntry = z.output<typeof known>;
+/** One line of a baseline. No file has `isInherited`, which marks the copy of an entry for a saved run of its scenario. */
+export type BaselineEntry = z.output<typeof known> & { readonly isInherited?: true };
 
 /** A baseline that cannot be read; the message is a whole sentence. */
 export class BaselineError extends CodedError {}

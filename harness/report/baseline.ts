@@ -16,13 +16,12 @@ import {
   needsFigures,
   seedsOf,
 } from "../campaign/findings/known-figures.ts";
-import { fixedExits, isEntryOf, patternsOf } from "../campaign/findings/known-seeds.ts";
+import { fixedExits, isEntryOf, isHiddenByExits } from "../campaign/findings/known-seeds.ts";
 import { passedAt } from "../campaign/findings/recorded-seeds.ts";
 import { isExpected } from "../campaign/verdict.ts";
 import { causesOf, coversCause, findingIdOf, kindOf } from "../run/failure/violation-shape.ts";
 import { changesNote, describeSearch } from "../run/servers/failure/nearby.ts";
 import { limitName } from "../scenario/index.ts";
-import { isAmong } from "../sim/model/finding-id.ts";
 import { fullName } from "../worlds/scenario.ts";
 import type { BaselineEntry } from "./baseline-file.ts";
 import { replayCommand } from "./words/names.ts";
@@ -140,8 +139,7 @@ function covers(entry: BaselineEntry, found: CurrentEntry): boolean {
 /** Whether the known bug may still occur. It does beside another bug and behind one, and missing evidence shows no fix. */
 function mayRemain(entry: BaselineEntry, campaign: Campaign): boolean {
   if (entry.seeds !== undefined && passedAt(entry.seeds, seedsOf(campaign))) return true;
-  // Runs that go on after a finding do not report it.
-  if (patternsOf([entry]).some((pattern) => isAmong(campaign.scenario.knownFindings ?? [], pattern))) return true;
+  if (isHiddenByExits(entry, campaign.findings ?? [], seedsOf(campaign))) return true;
   const current = findingsOf(campaign);
   const compared = current.flatMap((found) => matchOf(entry, found) ?? []);
   if (current.some((found) => covers(entry, found)) || compared.some((match) => match !== "gone")) return true;
@@ -403,8 +401,8 @@ function missingEntries(campaigns: readonly Campaign[], entries: readonly Baseli
   const ranToEnd = (campaign: Campaign): boolean =>
     isComplete(campaign) && !isUnjudged(campaign) && !(bailed && campaign.verdict === "violation");
   return entries.filter(isFailureEntry).filter((entry) => {
-    // A run that --last-failed repeats says nothing about the other bugs of its scenario.
-    const ran = campaigns.filter(({ scenario }) => fullName(scenario) === entry.scenario && !scenario.recorded?.isLastFailed);
+    // A saved run says nothing about the other bugs of its scenario.
+    const ran = campaigns.filter(({ scenario }) => fullName(scenario) === entry.scenario && entry.isInherited !== true);
     return ran.length > 0 && ran.every((campaign) => ranToEnd(campaign) && !mayRemain(entry, campaign));
   });
 }

@@ -156,13 +156,14 @@ export function regressionScenarios(
   // A note may name a check that was removed long ago.
   const isCurrent = noted !== undefined && (scenario.promises ?? []).some((shape) => promiseName(shape) === noted);
   const check = one.check ?? (isCurrent || system.invariants.some(({ name }) => name === noted) ? noted : undefined);
+  const violated = check ?? noted;
   const description = was === undefined ? scenario.description : `${was}: ${scenario.description}`;
   // Minima and limits are meant for the original campaign.
   const { claim: _claim, ...rest } = scenario;
   const base: Scenario = {
     ...rest,
     description,
-    ...(check !== undefined && { recorded: { ...scenario.recorded, check } }),
+    ...(violated !== undefined && { recorded: { ...scenario.recorded, violated, ...(check !== undefined && { check }) } }),
     require: { answeredPpm: 0 },
     limits: [],
     reach: [],

@@ -284,6 +284,8 @@ export interface Scenario {
 /** The fields are those of `FailureRecord`. Only `check` may be known if the regression runs from its own copy. */
 export interface RecordedFailure {
   readonly check?: string | undefined;
+  /** For a regression of a suite: its `check`, or else the one that its note names, such as `contract`. */
+  readonly violated?: string;
   readonly scenario?: string;
   readonly file?: string;
   readonly case?: string | undefined;

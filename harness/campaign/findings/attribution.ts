@@ -97,6 +97,8 @@ export class Attribution {
 
   /** Returns a doubt if all seeds that have run show this finding to be worse. */
   private worseningOf(finding: Finding): Doubt | undefined {
+    // A harmless edit changes all variations of one run together.
+    if (this.campaign.scenario.regression === true) return undefined;
     // The user may have deleted the counts, to accept any rate.
     if (hasFailureRates(this.campaign) && this.all.entriesOf(finding).some(({ runs }) => runs === undefined)) return undefined;
     const comparison = this.all.comparisonOf(finding);

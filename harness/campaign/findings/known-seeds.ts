@@ -2,7 +2,7 @@
 
 import { coversCause, exitCauseIn } from "../../run/failure/violation-shape.ts";
 import type { FindingId } from "../../sim/model/finding-id.ts";
-import type { Finding, KnownBug, RecordedSeeds, Sample } from "./evidence.ts";
+import type { Finding, KnownBug, RecordedSeeds, Sample, SeedRange } from "./evidence.ts";
 import { occurrencesIn, SeedComparison, type Timing, timingOf } from "./recorded-seeds.ts";
 
 /** Whether an entry has the check, service and cause of a finding. */
@@ -21,6 +21,14 @@ export function patternsOf(entries: readonly KnownBug[]): FindingId[] {
 /** The entries for the end of a process that no longer occurs. It has hidden whatever else the recorded runs would have shown. */
 export function fixedExits<Entry extends KnownBug>(known: readonly Entry[], findings: readonly Finding[]): Entry[] {
   return known.filter((entry) => entry.service !== undefined && !findings.some((finding) => isEntryOf(entry, finding)));
+}
+
+/** Whether the end of a process now ends all the recorded runs of an entry that lie in this range, so that they show no fix. */
+export function isHiddenByExits(entry: KnownBug, findings: readonly Finding[], { baseSeed, runs }: SeedRange): boolean {
+  const exits = findings.filter((finding) => finding.id.service !== undefined && !isEntryOf(entry, finding));
+  const recorded = [...occurrencesIn(entry.seeds === undefined ? [] : [entry.seeds]).keys()];
+  const repeated = recorded.filter((seed) => seed >= baseSeed && seed < baseSeed + runs);
+  return repeated.length > 0 && repeated.every((seed) => exits.some(({ seeds }) => seeds.has(seed)));
 }
 
 export class KnownSeeds {

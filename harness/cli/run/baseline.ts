@@ -5,7 +5,8 @@ import type { Campaign, Failure } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withEvidence, withRareBugs, withSearches } from "../../campaign/findings/known-bugs.ts";
 import { isUnjudged } from "../../campaign/findings/known-figures.ts";
-import { runPastOtherBugs } from "../../campaign/findings/past-other-bugs.ts";
+import { isOtherCheck, withAllVariations, withStaleness } from "../../campaign/findings/other-bugs.ts";
+import type { CampaignOptions } from "../../campaign/options.ts";
 import { withRecordedRuns, withRemeasured } from "../../campaign/servers/findings/remeasure.ts";
 import { currentCause } from "../../compat/unmasked-causes.ts";
 import { readText, writeText } from "../../project/load.ts";
@@ -22,7 +23,7 @@ import {
   readBaseline,
   updateBaseline,
 } from "../../report/baseline.ts";
-import { causesOf } from "../../run/failure/violation-shape.ts";
+import { causesOf, kindOf } from "../../run/failure/violation-shape.ts";
 import { secretsOf } from "../../run/servers/secrets.ts";
 import { type Catalogue, fullName } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
@@ -86,32 +87,55 @@ export class BaselineGate {
       throw new UsageError(`--baseline ${this.file}: there is no such file; add --update-baseline to create it`, "baseline-file");
   }
 
-  /** The campaign with the evidence on whether its failures are the known ones. That takes a few further runs. */
-  async examine(ran: Campaign, executor: Executor, catalogue: Catalogue, interrupted: () => boolean): Promise<Campaign> {
+  /**
+   * The campaign with the evidence on whether its failures are the known ones. That takes a few further runs. `options` apply to a
+   * regression that runs again.
+   */
+  async examine(
+    ran: Campaign,
+    executor: Executor,
+    catalogue: Catalogue,
+    interrupted: () => boolean,
+    options: Pick<CampaignOptions, "shrink" | "futures" | "twice"> = {},
+  ): Promise<Campaign> {
     if (this.file === undefined) return ran;
-    const examine = (campaign: Campaign): Promise<Campaign> => {
-      this.maskEntries(campaign, catalogue);
-      const known = [...this.entriesOf(fullName(campaign.scenario)), ...this.inheritedBy(campaign)];
-      return examineCampaign(executor, catalogue, campaign, known, { updates: this.updates, interrupted });
-    };
-    const examined = await examine(ran);
-    const origin = ran.scenario.recorded?.scenario;
-    // An update records a regression as it runs, because the entries of its scenario are about to change.
-    if (origin === undefined || this.updates || this.lets(examined)) return examined;
-    const others = { file: this.file, entries: this.entriesOf(origin) };
-    const again = await runPastOtherBugs(executor, catalogue, ran, others, interrupted);
-    return again === undefined ? examined : examine(again);
+    const { updates } = this;
+    const hasMetOtherBug = this.hasMetOtherBug(ran);
+    const campaign = hasMetOtherBug ? await withAllVariations(executor, catalogue, ran, { ...options, interrupted }) : ran;
+    this.maskEntries(campaign, catalogue);
+    const own = this.entriesOf(fullName(campaign.scenario));
+    const known = [...own, ...this.inheritedBy(campaign)];
+    const examined = await examineCampaign(executor, catalogue, campaign, known, { updates, interrupted });
+    if (!hasMetOtherBug || updates || !this.lets(examined)) return examined;
+    // Code that has not changed since the update must pass.
+    return withStaleness(executor, catalogue, examined, own.length > 0 ? "known" : "inconclusive", interrupted);
   }
 
-  /** A run that --last-failed repeats has the known bugs of its scenario. Their symptoms apply to it, but not their seeds or rates. */
+  /** Whether a regression has ended at a violation of another check, which is listed or about to be. */
+  private hasMetOtherBug(campaign: Campaign): boolean {
+    const { scenario } = campaign;
+    // An entry without seeds was recorded from the first failing variation alone.
+    const own = this.entriesOf(fullName(scenario)).filter(({ seeds }) => seeds !== undefined);
+    const listed = [...own, ...this.inheritedBy(campaign)].map(({ check }) => check);
+    const kinds = campaign.verdict === "violation" ? campaign.failures.map(({ violation }) => kindOf(violation)) : [];
+    return kinds.some((kind) => isOtherCheck(scenario, kind) && (this.updates || listed.includes(kind)));
+  }
+
+  /**
+   * A run that --last-failed repeats has the known bugs of its scenario, and a regression has those of other checks. Their symptoms apply,
+   * but not their seeds or rates. An update gives a regression its own entries, because those of its scenario are about to change.
+   */
   private inheritedBy({ scenario, verdict }: Campaign): BaselineEntry[] {
     const { scenario: origin, isLastFailed } = scenario.recorded ?? {};
-    if (isLastFailed !== true || origin === undefined || verdict !== "violation") return [];
+    if (origin === undefined || verdict !== "violation" || this.updates) return [];
+    const own = this.entriesOf(fullName(scenario));
     return this.entriesOf(origin)
-      .filter(isFailureEntry)
+      .filter((entry) => isFailureEntry(entry) && (isLastFailed === true || isOtherCheck(scenario, entry.check)))
+      .filter(({ check, signature }) => !own.some((entry) => entry.check === check && entry.signature === signature))
       .map(({ failed: _failed, runs: _runs, seeds, ...entry }) => ({
         ...entry,
         scenario: fullName(scenario),
+        isInherited: true,
         ...(seeds && { seeds: { ...seeds, first: 1, last: 0, runs: 1 } }),
       }));
   }
@@ -138,7 +162,7 @@ export class BaselineGate {
 
   /** The failures of a campaign that are known or inconclusive, however often they occur. An update makes all known, and lists none. */
   maybeKnownIn(campaign: Campaign): Failure[] {
-    return this.updates ? [] : maybeKnownFailures(campaign, this.entries);
+    return this.updates ? [] : maybeKnownFailures(campaign, [...this.entries, ...this.inheritedBy(campaign)]);
   }
 
   /** Whether this command updates the baseline. */

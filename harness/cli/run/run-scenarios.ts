@@ -3,6 +3,7 @@
 import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { openExecutor } from "../../campaign/executors/open.ts";
+import type { CampaignOptions } from "../../campaign/options.ts";
 import { runSuite, type StaleJournal, type SuiteOptions } from "../../campaign/suite.ts";
 import { totalCpuMs } from "../../hosts/live/supervisor/family.ts";
 import { reportedFailures } from "../../report/index.ts";
@@ -57,7 +58,7 @@ export class ScenarioRunner {
       await queue?.open(interrupts.came);
       return await runSuite(executor, scenarios, catalogue, {
         ...this.suiteOptions(),
-        examine: (campaign, metered) => gate.examine(campaign, metered, catalogue, isStopped),
+        examine: (campaign, metered) => gate.examine(campaign, metered, catalogue, isStopped, this.runOptions()),
         onProgress: (turn, sinceMs, progress) => {
           const title = `[${earlier.length + turn + 1}/${total}] ${fullName(scenarios[turn]!)}`;
           status.campaign(title, sinceMs, progress, queue && `, ${queue.workerSummary}`);
@@ -106,15 +107,18 @@ export class ScenarioRunner {
     };
   }
 
+  private runOptions(): Pick<CampaignOptions, "shrink" | "futures" | "twice"> {
+    const { shrink, futures, checkDeterminism } = this.command.flags;
+    return { shrink, futures, twice: checkDeterminism === true };
+  }
+
   private campaignOptions(scenario: Scenario): ReturnType<SuiteOptions["optionsOf"]> {
     const { flags, shard, gate, journals, terminal, rows, early, say, settingOf } = this.command;
     return {
-      shrink: flags.shrink,
-      futures: flags.futures,
+      ...this.runOptions(),
       runs: flags.runs,
       slice: flags.slice,
       shard,
-      twice: flags.checkDeterminism === true,
       bail: gate.bails(scenario),
       ...journals.of(scenario),
       onTable: terminal.live && ((all) => rows.printTable(scenario, all)),
