@@ -11,8 +11,10 @@ const golden = (name: string) => join(import.meta.dirname, "golden", `${name}.go
 const run = `run ${scenarioFile} --workers 1`;
 const replay = `replay ${scenarioFile} --seed 1`;
 
-/** The system calls of a program depend on the compiler and the C library. */
+/** The image and the system calls of a program depend on the compiler and the C library. A counterexample also names the processor. */
 const compiled: readonly Mask[] = [
+  [/("the image of [^"]+": )"sha256:\w+"/g, "$1<compiled>"],
+  [/("processor": )".*"/g, "$1<machine>"],
   [/("roundTrips": |"delaySites": \{\s+"ran": )\d+/g, "$1<compiled>"],
   [/\d+( delay points that ran)/g, "<compiled>$1"],
 ];
