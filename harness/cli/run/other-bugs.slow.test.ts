@@ -2,6 +2,7 @@
 // @module-tag gate
 
 import { afterAll, beforeEach, expect, it } from "vitest";
+import { type } from "../../dev/testing/command.ts";
 import { protocolWith, scenarioWith } from "../contract/testing/histories/store.ts";
 import { Repository } from "../contract/testing/project.ts";
 
@@ -54,7 +55,8 @@ it.each(["scenarios", "scenarios/store.yaml"])("its own bug shows in a late vari
   commit("epoch", "draws");
   await expectGate(0, /known +\S+\.around +60 runs/);
   repository.write("store.js", repository.read("store.js").replace(statements["draws"]!, `$&${statements["seldom erases"]}`));
-  await expectGate(1, /linearizable is violated \(new\)/);
+  const { status, out, codes } = await type(repository.folder, "run", suite, "--baseline", "known.json", "--workers", "1");
+  expect([status, out, codes]).toEqual([1, expect.stringContaining("linearizable is violated (new)"), ["linearizable"]]);
 });
 
 it("it passes if it was saved for an error in a handler", async () => {

@@ -1,7 +1,7 @@
 /** seedquake run: runs scenarios with many seeds and writes the reports. */
 
 import type { Campaign, Suite } from "../../campaign/campaign.ts";
-import { exitStatus } from "../../campaign/verdict.ts";
+import { codeOf, exitStatus } from "../../campaign/verdict.ts";
 import { totalCpuMs } from "../../hosts/live/supervisor/family.ts";
 import { noPaint, type Setting } from "../../report/index.ts";
 import { writePage, writeReports } from "../../report/write.ts";
@@ -75,8 +75,21 @@ export async function run(paths: string[], flags: RunFlags): Promise<number> {
   // Exit status: only the campaigns that the baseline does not cover count.
   const counted = suite.campaigns
     .filter((campaign) => baseline?.known.has(campaign) !== true)
-    .map((campaign): Campaign => (baseline?.inconclusive?.has(campaign) ? { ...campaign, ...unattributed } : campaign));
+    .map(
+      (campaign): Campaign =>
+        baseline?.inconclusive?.has(campaign) ? { ...campaign, ...unattributed } : withNewCode(campaign, baseline),
+    );
   return conclude(command, suite, counted, runner.errors);
+}
+
+/** The advice at the end explains a campaign's code, which must not be that of a known failure. */
+function withNewCode(campaign: Campaign, baseline: Setting["baseline"]): Campaign {
+  const statuses = campaign.failures.map((failure) => baseline?.failures?.get(failure));
+  if (!statuses.includes("known")) return campaign;
+  const { code: _known, ...rest } = campaign;
+  const failure = campaign.failures[statuses.indexOf("new")];
+  const code = failure && codeOf(failure.violation);
+  return { ...rest, ...(code && { code }) };
 }
 
 /** Returns the setting with which the reports were written. */
