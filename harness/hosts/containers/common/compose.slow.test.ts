@@ -267,6 +267,16 @@ describe("a shared volume", () => {
     await passes({ services: { a, db, job }, volumes }, { app: "./a.app.ts", faults });
   });
 
+  it.each(["", ":ro"])("can be mounted again inside data:/data%s", async (access) => {
+    const a = script(
+      "echo 1 > /data/files/x; is $(cat /data/x) 1; is \"$(ls /data/files | xargs)\" 'files x'; [ ! -e /data/files/files/x ]",
+      {
+        volumes: ["data:/data/files", `data:/data${access}`],
+      },
+    );
+    await passes({ services: { a }, volumes });
+  });
+
   it("gives no verdict if only an undeclared job keeps faults away from it", async () => {
     const perm = script("true", { image: "db:1", volumes: ["data:/opt"] });
     const a = script("is $(cat /v/version) 1; nc -l -p 80 & sleep 1; echo x > /v/x", {

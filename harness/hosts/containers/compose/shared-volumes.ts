@@ -46,10 +46,11 @@ export function placeSharedVolumes(specs: readonly ServiceSpec[], unharmed: read
     const uses = all.filter(({ mount }) => mount.source === source);
     if (uses.length === 1) continue;
     const writers = uses.filter(({ spec, mount }) => !mount.isReadOnly && !unharmed.includes(spec.node));
-    const preferred = [...writers, ...uses];
+    const { spec: owner, mount: chosen } = writers[0] ?? uses[0]!;
+    // A container may mount a volume again inside itself. Only the outer folder can hold the contents, since it has the inner mount point.
+    const first = uses.find(({ spec, mount }) => spec === owner && isWithin(chosen.target, mount.target))!;
     // Docker fills an empty volume with what an image has at its mount point.
-    const filled = preferred.find(({ spec, mount }) => spec.tree.children(mount.target)?.size);
-    const first = preferred[0]!;
+    const filled = [first, ...writers, ...uses].find(({ spec, mount }) => spec.tree.children(mount.target)?.size);
     if (filled !== undefined && filled !== first && first.mount.isVolume) copyContents(filled, first);
     const isOnDisk = writers.length > 0 && writers.every(({ spec }) => spec === first.spec);
     // Nothing can change a real folder that all mount read-only, so each keeps its copy.
