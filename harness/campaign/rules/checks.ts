@@ -54,10 +54,7 @@ export const unmeasuredLimits: Rule = ({ scenario }, totals) => {
       rows.some((row) => appliesTo({ rows: [entry] }, row.name) && (hasValue(row, limit) || isRequired(row, totals)));
     const absent = table.length > 0 ? limit.rows?.find((entry) => !isTested(entry)) : undefined;
     if (absent !== undefined)
-      return {
-        code: "nothing-checked",
-        reason: `${prefix} for ${absent}, because the table has no such row; check \`supports\` and \`unharmed\``,
-      };
+      return { code: "nothing-checked", reason: `${prefix} for ${absent}, because ${whyAbsent(absent, rows)}` };
     if (!rows.some((row) => hasValue(row, limit)))
       return { code: "nothing-checked", reason: `${prefix} for any row, because ${whyUnmeasured(totals)}` };
     const [first, ...others] = rows.filter((row) => !hasValue(row, limit) && isRequired(row, totals));
@@ -77,6 +74,13 @@ export const untestedTable: Rule = ({ scenario }, { metrics }) => {
   if (scenario.services === undefined || rows.length === 0 || reasons.length < rows.length) return undefined;
   return { code: "nothing-checked", reason: `no disruption of a service could be tested: ${reasons[0]}` };
 };
+
+/** `entry`: a service or a row that a limit lists. */
+function whyAbsent(entry: string, rows: readonly Disruption[]): string {
+  const row = rows.find(({ name }) => appliesTo({ rows: [entry] }, name));
+  if (row?.resumption.kind !== "untested") return "the table has no such row; check `supports` and `unharmed`";
+  return `the row "${row.label}" does not apply (${row.resumption.reason}); remove that entry`;
+}
 
 function hasValue(row: Disruption, limit: Limit): boolean {
   return disruptionFigures([row]).some(({ figure }) => figure === limit.figure);

@@ -90,6 +90,11 @@ describe("a pool", () => {
 
   it.each([
     [{ limits, supports: ["persistence"] }, 3, /no value for db:idle-kill, because the table has no such row/],
+    [
+      { limits: { "no-failures-in": ["db:interrupted-start"] } },
+      3,
+      /during its start" does not apply \(its start uses no dependency/,
+    ],
     [{ limits: { "no-failures-in": ["bd"] } }, 2, /there is no service "bd"/],
     [{ limits: { "no-failures-in": ["db:idle"] } }, 2, /there is no row "db:idle"/],
   ])("is not judged under %j", async (keys, expected, message) => {
