@@ -16,7 +16,10 @@ const crossing = { ms: 20, handshakes: 4 } as const;
 
 /** The server has closed the connection without a response. */
 export class ClosedError extends Error {
-  /** Whether it had read the request. A kernel resets a connection with unread data, so only the time of a crossing is left open. */
+  /**
+   * Whether the request had arrived before an orderly end. Closing a socket with unread data resets it instead. But a server that first
+   * calls shutdown(2), or ends TLS, looks like one that has read the request.
+   */
   readonly wasTaken: boolean;
 
   constructor(wasTaken: boolean) {
