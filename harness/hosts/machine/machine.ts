@@ -314,6 +314,11 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     return this.options.control?.restartPolicy;
   }
 
+  /** See `ContainerControl`. */
+  hashOfFiles(): string | undefined {
+    return this.options.control?.hashOfFiles?.(this);
+  }
+
   get longestStopUs(): number | undefined {
     return this.options.control?.longestStopUs;
   }

@@ -42,8 +42,6 @@ export class StepWatches {
   readonly fired = new Set<FaultId>();
   /** It must not act on the cluster, except by `finish`. */
   onDiskUse: ((node: NodeId, use: DiskUse) => void) | undefined;
-  /** By kind of use and node: the time of the latest, in µs. */
-  readonly usedAtUs: Record<DiskUse, Map<NodeId, number>> = { sync: new Map(), change: new Map(), volume: new Map() };
   private readonly loop: EventLoop;
   private readonly random: CurrentRoots;
   /** With the number of passes that each has counted. */
@@ -64,7 +62,6 @@ export class StepWatches {
   }
 
   noteUse(node: NodeId, use: DiskUse): void {
-    this.usedAtUs[use].set(node, this.loop.nowUs);
     this.onDiskUse?.(node, use);
   }
 

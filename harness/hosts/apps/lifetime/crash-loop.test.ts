@@ -6,7 +6,7 @@ const isCalm = () => false;
 
 function after(...lines: string[]): CrashLoop {
   const loop = new CrashLoop();
-  for (const [i, line] of lines.entries()) loop.onFailedStart(exitWith(line), i);
+  for (const [i, line] of lines.entries()) loop.onFailedStart(exitWith(line), i, "files");
   return loop;
 }
 
@@ -21,8 +21,9 @@ it("skips a start only after three failures with one error, while nothing has ch
 });
 
 it.each<[string, (loop: CrashLoop) => void, boolean]>([
-  ["fails alike", (loop) => loop.onFailedStart(exitWith("locked"), 9), false],
-  ["fails in another way", (loop) => loop.onFailedStart(exitWith("refused"), 9), true],
+  ["fails alike", (loop) => loop.onFailedStart(exitWith("locked"), 9, "files"), false],
+  ["leaves other files", (loop) => loop.onFailedStart(exitWith("locked"), 9, "others"), true],
+  ["fails in another way", (loop) => loop.onFailedStart(exitWith("refused"), 9, "files"), true],
   ["succeeds", (loop) => loop.onChange(), true],
   ["is never made", () => {}, true],
 ])("after a skip, the last start %s", (_name, act, isInDoubt) => {

@@ -1,4 +1,4 @@
-/** Decides which starts of a container are not worth simulating, because the last ones have failed alike and left nothing behind. */
+/** Decides which starts of a container are not worth simulating, because the last ones have failed alike and left the same files. */
 
 import { causeOf } from "../../machine/crash.ts";
 import type { EndedProcess } from "../../machine/supervisor.ts";
@@ -34,14 +34,15 @@ export class CrashLoop {
     return this.failures.at(-1)!.exit;
   }
 
-  onFailedStart(exit: EndedProcess, startedUs: number): void {
-    const cause = `${exit.hasListened} ${causeOf(exit)}`;
+  /** `files`: a hash of those that it has left. A start that changes them may prepare the success of a later one. */
+  onFailedStart(exit: EndedProcess, startedUs: number, files: string): void {
+    const cause = `${files} ${exit.hasListened} ${causeOf(exit)}`;
     if (cause !== this.failures[0]?.cause) this.onChange();
     this.failures.push({ exit, cause, startedUs });
     this.awaitsProof = false;
   }
 
-  /** A process has responded, has lasted, may have stored something, or has ended in another way. */
+  /** A process has responded, has lasted, has contacted another server, or has ended in another way. */
   onChange(): void {
     this.failures = [];
     this.hasChangedAfterSkip ||= this.hasSkipped;

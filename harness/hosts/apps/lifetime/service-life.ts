@@ -124,8 +124,10 @@ export class ServiceLife extends ServerLife {
     const { restartDelayMs } = this;
     if (restartDelayMs !== undefined && !mayBeJob) this.restartsAtUs = this.run.cluster.nowUs + 1_000 * restartDelayMs;
     this.quitting = isFinished ? stayingDown(this.policy, ended, this.lastLine) : undefined;
-    if (this.sequel === undefined || ended.code === 0 || this.hasStarted || this.mayHaveStored) this.crashLoop.onChange();
-    else this.crashLoop.onFailedStart(explained, this.startedUs);
+    const hasFailedAlone = this.sequel !== undefined && ended.code !== 0 && !this.hasStarted && !this.hasContactSinceStart;
+    const files = hasFailedAlone && this.run.skipsStarts ? this.machine.hashOfFiles() : undefined;
+    if (files === undefined) this.crashLoop.onChange();
+    else this.crashLoop.onFailedStart(explained, this.startedUs, files);
     const usual = super.onExit(this.sequel === undefined ? ended : explained);
     return next ?? usual;
   }
@@ -184,12 +186,9 @@ export class ServiceLife extends ServerLife {
     return this.machine.tcp.responses > this.atStart.responses || this.run.cluster.nowUs - this.startedUs >= longestFailedStartUs;
   }
 
-  /** A start may prepare the success of a later one in any file, or in another server, whose memory cannot be compared. */
-  private get mayHaveStored(): boolean {
-    const { volume, change } = this.run.cluster.steps.usedAtUs;
-    return [volume.get(this.id), change.get(this.id), this.contactedUs].some(
-      (atUs) => atUs !== undefined && atUs >= this.startedUs,
-    );
+  /** A start may prepare the success of a later one in another server, whose memory cannot be compared. */
+  private get hasContactSinceStart(): boolean {
+    return this.contactedUs !== undefined && this.contactedUs >= this.startedUs;
   }
 
   private isDisturbedSince(sinceUs: number): boolean {

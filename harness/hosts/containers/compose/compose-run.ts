@@ -7,10 +7,12 @@ import type { ExecutableProcess } from "../../executables/process.ts";
 import type { Condition } from "../../images/compose/model.ts";
 import { remark } from "../../machine/activity.ts";
 import type { ContainerControl } from "../../machine/containers.ts";
+import { Files } from "../../machine/disk/files.ts";
 import type { Image, StoredFiles } from "../../machine/disk/image.ts";
 import { memoryDisk } from "../../machine/disk/memory-disk.ts";
 import { MountedFiles } from "../../machine/disk/mounted-files.ts";
 import { Divergence } from "../../machine/disk/stored.ts";
+import { hashOfFolders } from "../../machine/disk/tree-hash.ts";
 import type { Addressing } from "../../machine/network/addressing.ts";
 import type { Exit, ProcessHost } from "../../machine/process.ts";
 import type { ContainerMount } from "../../syscalls/container.ts";
@@ -116,6 +118,7 @@ export class ComposeRun implements ContainerRun {
       restartPolicy: restartPolicyOf(spec.names === undefined ? { restart: "always" } : spec.service),
       longestStopUs: longestStopUsOf(spec),
       isHeld: () => stateOf().awaitsDependencies === true && spec.dependsOn.some((one) => this.isReplacing(one)),
+      hashOfFiles: (host) => this.hashOfFiles(host),
       beforeStart: (host) => this.beforeStart(spec, contents, host),
       onPowerCut: () => this.exchange.onStop(spec.node, false),
       stop: (order, running) => {
@@ -301,6 +304,16 @@ export class ComposeRun implements ContainerRun {
       const store = home.isOnDisk ? this.nodes.get(home.node) : this.separate.get(`${home.node}:${home.path}`);
       return store === undefined ? [] : [{ target, source: { disk: store.disk, image: store.image, path: home.path } }];
     });
+  }
+
+  /** No fault fails these reads, and they count as no effect of one. */
+  private hashOfFiles(host: ProcessHost): string {
+    const shared = this.foreignMountsOf(host.id).flatMap(({ source }) =>
+      source === undefined
+        ? []
+        : [[new Files(source.disk, "/", () => 0, source.image, { guest: "viewer" }), source.path] as const],
+    );
+    return hashOfFolders([[host.files.viewOn(host.ctx.drive().direct!, true), "/"], ...shared]);
   }
 
   private locksBeside(node: NodeId): Locks[] {

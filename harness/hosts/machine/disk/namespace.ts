@@ -356,7 +356,6 @@ export abstract class Namespace {
     const name = names.at(-1);
     const entry = this.must(path, false);
     if (name === undefined) return;
-    this.steps?.onUse?.("change");
     this.changeNames({ call: "chmod", path: joined(names) }, this.parent(names), [
       [name, { ...entry, ...owner, mode: (entry.mode & ~0o7777) | (mode & 0o7777) }],
     ]);

@@ -175,6 +175,23 @@ describe("a start that keeps failing", () => {
     expect(skipping.endMs).toBeGreaterThanOrEqual(whole.endMs - 1_000);
   });
 
+  const sharer = { other: { ...program("sleep 9999"), volumes: ["data:/data"] } };
+
+  it("is skipped if each attempt opens its log, and writes the same cache again", async () => {
+    const cache = 'open(F, ">/$_.tmp"), syswrite(F, "same"), rename("/$_.tmp", "/$_") for "cache", "data/cache"';
+    const server = { ...web(guarded(9999, `open(LOG, ">>/data/log"); ${cache}`)), volumes: ["data:/data"] };
+    const { status, said } = await compose(server, 3, withKills, sharer);
+    expect([status, said]).toEqual([1, expect.stringMatching(/seedquake skipped \d+ starts of web/)]);
+  });
+
+  it("is not skipped if each attempt changes a byte in a shared volume", async () => {
+    const repair = `$f = "/data/dirty"; $SIG{TERM} = sub { unlink $f; exit }; $n = open(F, "<$f") ? <F> : 6;
+      open(F, ">$f"); syswrite(F, ($n + 1) % 7); die "one more segment is repaired\\n" if $n < 6`;
+    const { status, said } = await compose({ ...web(repair), volumes: ["data:/data"] }, 3, withKills, sharer);
+    expect(said).toMatch(/one more segment is repaired\) \(6 times/);
+    expect(status, said).toBe(0);
+  });
+
   it.each([
     ["its volume", "/data"],
     ["a file of its container", ""],
