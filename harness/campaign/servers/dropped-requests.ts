@@ -11,8 +11,8 @@ const maxErrorLength = 100;
 function describeCuts(row: Disruption): string[] {
   const resent = worstSample(row, ({ requests }) => requests?.resent)?.requests?.resent;
   if (resent === undefined) return [];
-  const consequence =
-    "which succeeded only when sent again, as a POST would not be; check that it finishes open requests after its stop signal";
+  const advice = `check that it finishes open requests after its stop signal, with \`limits: { no-failures-in: [${row.name}] }\``;
+  const consequence = `which succeeded only when sent again, as a POST would not be; ${advice}`;
   return [`the rolling restart of ${row.service} cut ${countOf(resent, "request")} on a kept connection, ${consequence}`];
 }
 

@@ -97,7 +97,7 @@ export interface RequestCounts {
   readonly failed: number;
   /** So many of the failed ones overlapped no fault. It is absent if another replica should have served meanwhile. */
   readonly failedAfterFault?: number;
-  /** So many others were cut on a kept connection, and have succeeded on a new one. In a rollout, one that the server had taken has failed. */
+  /** So many others were cut on a kept connection, and have succeeded on a new one. See `judgedRequests` for the exception. */
   readonly resent?: number;
   /** These are the most frequent errors of all failed ones. */
   readonly errors?: readonly RequestError[];

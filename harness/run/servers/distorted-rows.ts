@@ -37,7 +37,7 @@ export function withoutDistortedRows(
   if (services === undefined || playedPlan === undefined) return recording;
   const requestsOf = ({ name }: Disruption, all: readonly RecordedOperation[]): RecordedOperation[] =>
     all.filter(({ invokedAtUs }) => invokedAtUs >= periods[name]!.fromUs && invokedAtUs < periods[name]!.toUs);
-  const counted = (row: Disruption): Disruption => withRequestErrors(row, periods[row.name], history);
+  const counted = (row: Disruption): Disruption => withRequestErrors(row, periods[row.name], history, limits);
   const doubtful = rows.filter((row) => row.name in periods && isInDoubt(counted(row), requestsOf(row, history), limits));
   if (doubtful.length === 0) return recording;
 
@@ -55,7 +55,7 @@ function distorted(
   calmRequests: readonly RecordedOperation[],
   limits: readonly Limit[],
 ): Disruption | undefined {
-  const errors = errorsOf(judgedRequests(row, calmRequests));
+  const errors = errorsOf(judgedRequests(row, calmRequests, limits));
   const failed = errors.reduce((sum, { count }) => sum + count, 0);
   const judged = mostJudged(row, limits);
   const explainsExcess = limits.some(

@@ -3,6 +3,8 @@
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { type Disruption, isRollout, type RequestError, timeoutReason } from "../../check/servers/disruptions.ts";
 import { wasCut, wasResent } from "../../check/servers/requests.ts";
+import type { Limit } from "../../worlds/scenario.ts";
+import { allowsNoFailure } from "../metrics/figures.ts";
 
 /** A row keeps so many kinds of error. */
 const maxErrors = 3;
@@ -25,11 +27,18 @@ export function errorsOf(requests: readonly RecordedOperation[]): RequestError[]
   return [...byKind.values()].sort((a, b) => b.count - a.count);
 }
 
-const cutReason = "the server closed the connection in the middle of the request, which succeeded only when sent again";
+const cutReason = "the server closed the connection while the request was waiting, which succeeded only when sent again";
 
-/** Returns the requests as this row judges them. A server that is told to stop can finish what it has taken, so a retry excuses nothing. */
-export function judgedRequests(row: Disruption, requests: readonly RecordedOperation[]): readonly RecordedOperation[] {
-  if (!isRollout(row)) return requests;
+/**
+ * Returns the requests as this row judges them. In a rollout under `no-failures-in`, a retry does not excuse one that was left waiting.
+ * Other limits allow that, since the client cannot know whether the server had read it.
+ */
+export function judgedRequests(
+  row: Disruption,
+  requests: readonly RecordedOperation[],
+  limits: readonly Limit[],
+): readonly RecordedOperation[] {
+  if (!isRollout(row) || !allowsNoFailure(row, limits)) return requests;
   return requests.map((one) => (wasCut(one) ? { ...one, outcome: "fail", output: undefined, reason: cutReason } : one));
 }
 
@@ -38,12 +47,13 @@ export function withRequestErrors(
   row: Disruption,
   period: { readonly fromUs: number; readonly toUs: number } | undefined,
   history: readonly RecordedOperation[],
+  limits: readonly Limit[],
 ): Disruption {
   const { requests } = row;
   if (period === undefined || requests === undefined) return row;
   const { fromUs, toUs } = period;
   const inPeriod = history.filter(({ invokedAtUs }) => invokedAtUs >= fromUs && invokedAtUs < toUs);
-  const own = judgedRequests(row, inPeriod);
+  const own = judgedRequests(row, inPeriod, limits);
   const failed = requests.failed + own.filter(({ reason }) => reason === cutReason).length;
   const resent = own.filter(wasResent).length;
   const errors = failed > 0 && { errors: errorsOf(own).slice(0, maxErrors) };

@@ -64,7 +64,7 @@ function disruptionsOf(prepared: Prepared, recording: PlayedRecording, missed: r
   const evidence = { history, findLostWrites: lossFinderOf(prepared.workload, recording), isWrite, missed, restartsUs };
   const rows = completeDisruptions(findings, evidence).map(({ row, lost }) => {
     const period = findings.periods?.[row.name];
-    return withStrip(withRequestErrors(row, period, source.writes), period, lost, source);
+    return withStrip(withRequestErrors(row, period, source.writes, prepared.scenario.limits), period, lost, source);
   });
   const disruptions = withSparedVolumes(rows, remarks);
   const { indispensable = {}, sparedServices } = findings;

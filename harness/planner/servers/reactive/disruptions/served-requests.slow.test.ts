@@ -10,7 +10,7 @@ const timeout = (us: number) => `setsockopt(D, 1, $_, pack("qq", 0, ${us})) for 
 
 describe("a rollout", () => {
   /** Each connection has a process, and a response takes 0.3 s. */
-  async function rollOut(onStop: string, whenIdle = "exit") {
+  async function rollOut(onStop: string, whenIdle = "exit", limits: object = { "no-failures-in": ["web:restart"] }) {
     const server =
       program(`${listen} $SIG{TERM} = sub { close L; kill "USR1", -$$; ${onStop}; exit }; setpgrp; $SIG{USR1} = sub {};
       while (accept(C, L)) {
@@ -27,15 +27,20 @@ describe("a rollout", () => {
     ];
     write("web.json", JSON.stringify({ kind: "List", items }));
     const system = { kubernetes: "web.json", images: ["images.tar"], connect: "http://web/", supports: ["recreation"] };
-    const rest = { faults: ["tolerated"], limits: { "failed-requests": 0 }, strategy: "disruptions", runs: 3 };
+    const rest = { faults: ["tolerated"], limits, strategy: "disruptions", runs: 3 };
     write("s.yaml", JSON.stringify({ ...system, ...rest }));
     return seedquake("run s.yaml --workers 1 --shrink none --bail");
   }
 
   it("fails the requests that a server drops at its stop, although they succeed when sent again", async () => {
     const { status, said } = await rollOut("");
-    expect(said).toMatch(/web: rolling restart .*over limit.* x the server closed the connection in the middle of the request/);
+    expect(said).toMatch(/web: rolling restart .*over limit.* x the server closed the connection while the request was waiting/);
     expect(status, said).toBe(1);
+  });
+
+  it("only warns of them under failed-requests", async () => {
+    const { status, said } = await rollOut("", "exit", { "failed-requests": 0 });
+    expect([status, said]).toEqual([0, expect.stringContaining("no-failures-in: [web:restart]")]);
   });
 
   it("fails none if the server finishes them", async () => {
