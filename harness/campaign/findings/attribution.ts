@@ -62,8 +62,9 @@ export class Attribution {
     this.further = further;
     this.comparer = comparer;
     this.failures = [...campaign.failures];
-    this.own = new KnownSeeds(known, ownSample(campaign));
-    this.all = new KnownSeeds(known, sample);
+    const areVariations = campaign.scenario.regression === true;
+    this.own = new KnownSeeds(known, ownSample(campaign), areVariations);
+    this.all = new KnownSeeds(known, sample, areVariations);
   }
 
   async result(): Promise<Pick<Campaign, "failures" | "evidence" | "findingNotes">> {
@@ -97,8 +98,6 @@ export class Attribution {
 
   /** Returns a doubt if all seeds that have run show this finding to be worse. */
   private worseningOf(finding: Finding): Doubt | undefined {
-    // A harmless edit changes all variations of one run together.
-    if (this.campaign.scenario.regression === true) return undefined;
     // The user may have deleted the counts, to accept any rate.
     if (hasFailureRates(this.campaign) && this.all.entriesOf(finding).some(({ runs }) => runs === undefined)) return undefined;
     const comparison = this.all.comparisonOf(finding);
@@ -136,7 +135,10 @@ export class Attribution {
     const beside = this.all.sample.findings.filter((other) => other !== finding && other.seeds.has(seeds[0]!));
     const earlier = beside.filter((other) => this.own.entriesOf(other).length > 0).map(({ violation }) => violation);
     const formats = this.known.flatMap(({ example }) => (example === undefined ? [] : Number(example.run["format"])));
-    if (!this.listsSeeds && !couldSee(finding.violation, earlier, this.campaign.failures[0]!.run.story === "servers", formats)) {
+    // A regression that names its scenario is newer than such a baseline, and its own check always counts.
+    const { scenario: origin, violated } = this.campaign.scenario.recorded ?? {};
+    const mayBeUnseen = !this.listsSeeds && (origin === undefined || violated !== finding.id.check);
+    if (mayBeUnseen && !couldSee(finding.violation, earlier, this.campaign.failures[0]!.run.story === "servers", formats)) {
       const remark =
         "it follows a known failure, where the release that wrote the baseline did not look; record it with --update-baseline";
       return this.note(finding, "known", remark);

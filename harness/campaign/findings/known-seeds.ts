@@ -34,10 +34,13 @@ export function isHiddenByExits(entry: KnownBug, findings: readonly Finding[], {
 export class KnownSeeds {
   readonly sample: Sample;
   private readonly known: readonly KnownBug[];
+  private readonly areVariations: boolean;
   private readonly endedUs = new Map<number, number>();
   private readonly timing: Timing = "unknown";
 
-  constructor(known: readonly KnownBug[], sample: Sample) {
+  /** `areVariations`: the seeds vary one saved run. */
+  constructor(known: readonly KnownBug[], sample: Sample, areVariations = false) {
+    this.areVariations = areVariations;
     this.known = known;
     this.sample = sample;
     const exits = occurrencesIn(fixedExits(known, sample.findings).flatMap(({ seeds }) => seeds ?? []));
@@ -73,7 +76,11 @@ export class KnownSeeds {
     const records = entries.length > 0 ? entries.flatMap(({ seeds }) => seeds ?? []) : this.passingRecords;
     return records.length === 0
       ? undefined
-      : new SeedComparison(finding, records, this.sample, { timing: this.timing, endedUs: this.endedUs });
+      : new SeedComparison(finding, records, this.sample, {
+          timing: this.timing,
+          endedUs: this.endedUs,
+          areVariations: this.areVariations,
+        });
   }
 
   private get records(): RecordedSeeds[] {

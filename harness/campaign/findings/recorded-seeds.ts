@@ -87,6 +87,8 @@ interface Context {
   readonly timing?: Timing;
   /** For the seeds whose recorded runs ended early: the time of that in µs. A later violation has no recorded run to be paired with. */
   readonly endedUs?: ReadonlyMap<number, number>;
+  /** Whether the seeds vary one saved run. A shift of timing changes them all together, so no test of significance applies. */
+  readonly areVariations?: boolean;
 }
 
 /** "shifted": recorded seeds have lost findings, and not far more have gained one. "steady": otherwise, if most have their exact times. */
@@ -105,6 +107,7 @@ export class SeedComparison {
   private readonly records: readonly RecordedSeeds[];
   private readonly range: SeedRange;
   private readonly timing: Timing;
+  private readonly areVariations: boolean;
   /** The seeds of both campaigns whose recorded runs ended early. */
   private readonly ended: readonly number[];
   /** These have only the seeds that both campaigns have run. */
@@ -116,8 +119,9 @@ export class SeedComparison {
     finding: Finding,
     records: readonly RecordedSeeds[],
     range: SeedRange,
-    { timing = "unknown", endedUs }: Context = {},
+    { timing = "unknown", endedUs, areVariations = false }: Context = {},
   ) {
+    this.areVariations = areVariations;
     this.timing = timing;
     this.finding = finding;
     this.records = records;
@@ -178,7 +182,12 @@ export class SeedComparison {
       const isOtherConflict = !plain.has(plainSymptom(symptom));
       const novelty = Number(!this.before.has(seed)) + 2 * Number(isOtherConflict);
       const why = `${countOf(seeds.length, "run")} had the symptom "${symptom}", and no recorded run had it`;
-      return { seed, why, novelty, mayBeChance: !isCaused && fisherPValue(recorded, now) >= significance };
+      return {
+        seed,
+        why,
+        novelty,
+        mayBeChance: !isCaused && (this.areVariations || fisherPValue(recorded, now) >= significance),
+      };
     });
   }
 
@@ -213,6 +222,7 @@ export class SeedComparison {
 
   /** A second bug may hide among the failures of the whole check, so each symptom and each circumstance is also compared by itself. */
   private worsenings(): Worsening[] {
+    if (this.areVariations) return [];
     const symptoms = [...this.now.values()].map(({ symptom }) => symptom);
     const parts = [plainSymptom, circumstanceOf].flatMap((partOf) =>
       [...new Set(symptoms.map(partOf))].flatMap((part) => {

@@ -5,7 +5,7 @@ import type { Campaign, Failure } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withEvidence, withRareBugs, withSearches } from "../../campaign/findings/known-bugs.ts";
 import { isUnjudged } from "../../campaign/findings/known-figures.ts";
-import { isOtherCheck, withAllVariations, withStaleness } from "../../campaign/findings/other-bugs.ts";
+import { isOtherCheck, withAllVariations, withUntestedNote } from "../../campaign/findings/other-bugs.ts";
 import type { CampaignOptions } from "../../campaign/options.ts";
 import { withRecordedRuns, withRemeasured } from "../../campaign/servers/findings/remeasure.ts";
 import { currentCause } from "../../compat/unmasked-causes.ts";
@@ -100,25 +100,25 @@ export class BaselineGate {
   ): Promise<Campaign> {
     if (this.file === undefined) return ran;
     const { updates } = this;
-    const hasMetOtherBug = this.hasMetOtherBug(ran);
-    const campaign = hasMetOtherBug ? await withAllVariations(executor, catalogue, ran, { ...options, interrupted }) : ran;
+    const hasMetKnownBug = this.hasMetKnownBug(ran);
+    const campaign = hasMetKnownBug ? await withAllVariations(executor, catalogue, ran, { ...options, interrupted }) : ran;
     this.maskEntries(campaign, catalogue);
     const own = this.entriesOf(fullName(campaign.scenario));
     const known = [...own, ...this.inheritedBy(campaign)];
     const examined = await examineCampaign(executor, catalogue, campaign, known, { updates, interrupted });
-    if (!hasMetOtherBug || updates || !this.lets(examined)) return examined;
+    if (!hasMetKnownBug || updates || !this.lets(examined)) return examined;
     // Code that has not changed since the update must pass.
-    return withStaleness(executor, catalogue, examined, own.length > 0 ? "known" : "inconclusive", interrupted);
+    return withUntestedNote(executor, catalogue, examined, own.length > 0 ? "known" : "inconclusive", interrupted);
   }
 
-  /** Whether a regression has ended at a violation of another check, which is listed or about to be. */
-  private hasMetOtherBug(campaign: Campaign): boolean {
-    const { scenario } = campaign;
+  /** Whether a regression has ended at a violation of a check that is listed, or is about to be. */
+  private hasMetKnownBug(campaign: Campaign): boolean {
+    const { scenario, verdict, failures } = campaign;
+    if (scenario.regression !== true || verdict !== "violation") return false;
     // An entry without seeds was recorded from the first failing variation alone.
     const own = this.entriesOf(fullName(scenario)).filter(({ seeds }) => seeds !== undefined);
     const listed = [...own, ...this.inheritedBy(campaign)].map(({ check }) => check);
-    const kinds = campaign.verdict === "violation" ? campaign.failures.map(({ violation }) => kindOf(violation)) : [];
-    return kinds.some((kind) => isOtherCheck(scenario, kind) && (this.updates || listed.includes(kind)));
+    return this.updates || failures.some(({ violation }) => listed.includes(kindOf(violation)));
   }
 
   /**
@@ -129,8 +129,11 @@ export class BaselineGate {
     const { scenario: origin, isLastFailed } = scenario.recorded ?? {};
     if (origin === undefined || verdict !== "violation" || this.updates) return [];
     const own = this.entriesOf(fullName(scenario));
-    return this.entriesOf(origin)
-      .filter((entry) => isFailureEntry(entry) && (isLastFailed === true || isOtherCheck(scenario, entry.check)))
+    const ofOrigin = this.entriesOf(origin).filter(({ check }) => isLastFailed === true || isOtherCheck(scenario, check));
+    // Where the end of a process has cut the recorded run short, only its variations have shown what follows.
+    const ofVariations = own.some(({ service }) => service !== undefined) ? this.entriesOf(`${fullName(scenario)}.around`) : [];
+    return [...ofOrigin, ...ofVariations]
+      .filter(isFailureEntry)
       .filter(({ check, signature }) => !own.some((entry) => entry.check === check && entry.signature === signature))
       .map(({ failed: _failed, runs: _runs, seeds, ...entry }) => ({
         ...entry,

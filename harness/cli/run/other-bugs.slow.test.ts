@@ -101,3 +101,34 @@ it("it is inconclusive if it has become stale", async () => {
   await update("scenarios/store.yaml");
   await expectGate(3, /the regression is stale: its check "fresh starts"/);
 });
+
+it("it is inconclusive if a known error ends most of its variations", async () => {
+  commit("unsynced");
+  await save(5);
+  commit("cannot restart");
+  await update("scenarios/store.yaml");
+  await expectGate(3, /a known error ends 5 of the regression's 5 runs/);
+});
+
+it("its own error shows in a late variation, behind a known error", async () => {
+  commit("seldom throws");
+  await save(60);
+  commit("often throws");
+  await update("scenarios");
+  await expectGate(0, /known +\S+\.around +60 runs/);
+  commit("often throws", "seldom throws");
+  await expectGate(1, /no index.*\(new\)/);
+});
+
+it("its own bug is new behind an entry without seeds", async () => {
+  commit("unsynced");
+  await save(5);
+  commit("epoch");
+  await update("scenarios/store.yaml");
+  repository.write(
+    "known.json",
+    JSON.stringify(JSON.parse(repository.read("known.json"), (key, value) => (key === "seeds" ? undefined : value))),
+  );
+  commit("epoch", "unsynced");
+  await expectGate(1, /linearizable is violated \(new\)/);
+});
