@@ -43,7 +43,7 @@ import {
 import { type ScenarioFile, scenarioSchema } from "./schema.ts";
 import { compileDate, dateNotes } from "./servers/date.ts";
 import { diskModel, firstStart } from "./servers/disk.ts";
-import { checkDisruptionLimits, limitsOwnLoad } from "./servers/disruption-limits.ts";
+import { checkDisruptionLimits, limitsOwnLoad, systemFactsOf } from "./servers/disruption-limits.ts";
 import { compileEnvironment } from "./servers/environment.ts";
 import { checkHostFailure } from "./servers/host-failure.ts";
 import { withPlatformApp } from "./servers/platform-app.ts";
@@ -338,14 +338,7 @@ function compile(
   const implied = hasTargets ? readImpliedUpgrade(file, items, catalogue, targets, withinUs, report) : [];
   const tolerated = hasTargets ? readTolerated(file, items, catalogue, targets, withinUs, report) : undefined;
   for (const checkClaim of [checkRecreation, checkHostFailure]) checkClaim(file, protocol, targets, report);
-  const hasBuiltInClient = protocol.builtInClient !== undefined;
-  checkDisruptionLimits(
-    file,
-    world,
-    workload,
-    { hasBuiltInClient, services: cluster.services, isAvailable: protocol.unavailable === undefined },
-    report,
-  );
+  checkDisruptionLimits(file, world, workload, systemFactsOf(protocol, cluster.services), report);
   const aimed = tolerated === undefined ? [] : [...items, ...implied, ...tolerated.items];
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
   if (observe !== undefined && !explicit) checkNamedFaults(observe, faults, report);

@@ -11,6 +11,7 @@ import { kindOf } from "../../run/failure/violation-shape.ts";
 import type { NearbySearch } from "../../run/servers/failure/nearby.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { loadSavedRun, type Unusable } from "../../scenario/saved-runs.ts";
+import type { FindingId } from "../../sim/model/finding-id.ts";
 import type { Campaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
 import { compareFailures, idOf } from "../failure-groups.ts";
@@ -22,7 +23,6 @@ import type { Example, KnownBug } from "./evidence.ts";
 import { FurtherFailures } from "./further-failures.ts";
 import { sampleToCompare, sampleToRecord } from "./further-seeds.ts";
 import { seedsOf } from "./known-figures.ts";
-import { patternsOf } from "./known-seeds.ts";
 import { failedElsewhere } from "./recorded-seeds.ts";
 import { recordFindings } from "./recording.ts";
 
@@ -55,6 +55,14 @@ export async function withEvidence(
     ? await recordFindings(examined, sample, further, comparer)
     : await new Attribution(examined, sample, known, further, comparer).result();
   return { ...examined, ...result, failures: result.failures.toSorted(compareFailures) };
+}
+
+/** The patterns with which a run goes on after these known bugs. One with a cause is left out: an assertion is passed in another way. */
+function patternsOf(entries: readonly KnownBug[]): FindingId[] {
+  return entries.flatMap(({ verdict, check, service, cause }) => {
+    if (verdict !== "violation" || check === undefined || check.startsWith("limit ") || cause !== undefined) return [];
+    return { check: check.replace(/^\w+\//, ""), ...(service !== undefined && { service }) };
+  });
 }
 
 /** Adds `stillFailing`. Seeds that have never shown a known bug cannot show its fix, so its counterexample decides. */

@@ -1,21 +1,12 @@
 /** Finds the entries of a baseline for each finding of a sample, and pairs the recorded seeds with the present ones. */
 
 import { coversCause, exitCauseIn } from "../../run/failure/violation-shape.ts";
-import type { FindingId } from "../../sim/model/finding-id.ts";
 import type { Finding, KnownBug, RecordedSeeds, Sample, SeedRange } from "./evidence.ts";
 import { occurrencesIn, SeedComparison, type Timing, timingOf } from "./recorded-seeds.ts";
 
 /** Whether an entry has the check, service and cause of a finding. */
 export function isEntryOf({ check, service, cause }: KnownBug, { kind, id }: Finding): boolean {
   return check === kind && (service ?? id.service) === id.service && coversCause(cause, id.cause === undefined ? [] : [id.cause]);
-}
-
-/** The patterns with which a run goes on after these known bugs. One with a cause is left out: an assertion is passed in another way. */
-export function patternsOf(entries: readonly KnownBug[]): FindingId[] {
-  return entries.flatMap(({ verdict, check, service, cause }) => {
-    if (verdict !== "violation" || check === undefined || check.startsWith("limit ") || cause !== undefined) return [];
-    return { check: check.replace(/^\w+\//, ""), ...(service !== undefined && { service }) };
-  });
 }
 
 /** The entries for the end of a process that no longer occurs. It has hidden whatever else the recorded runs would have shown. */

@@ -6,7 +6,7 @@ import { parseShare } from "../../text/units.ts";
 import { countsLosses } from "../../workloads/markers.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { Service } from "../../worlds/servers/services.ts";
-import type { World } from "../../worlds/world.ts";
+import type { System, World } from "../../worlds/world.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
 import { usualStrategy } from "../strategies.ts";
@@ -18,6 +18,11 @@ interface SystemFacts {
   readonly services: readonly Service[] | undefined;
   /** Without its tools, a system does not know its services. */
   readonly isAvailable: boolean;
+}
+
+/** What `checkDisruptionLimits` needs to know of a system. */
+export function systemFactsOf({ builtInClient, unavailable }: System, services: SystemFacts["services"]): SystemFacts {
+  return { hasBuiltInClient: builtInClient !== undefined, services, isAvailable: unavailable === undefined };
 }
 
 /** Whether the file has limits that are about its own load and faults, which the search then must not change. */
