@@ -1,5 +1,4 @@
 /** A regression meets a known bug that violates another check. */
-// @module-tag gate
 
 import { afterAll, beforeEach, expect, it } from "vitest";
 import { type } from "../../dev/testing/command.ts";
@@ -110,7 +109,7 @@ it("it is inconclusive if a known error ends most of its variations", async () =
   await expectGate(3, /a known error ends 5 of the regression's 5 runs/);
 });
 
-it("its own error shows in a late variation, behind a known error", async () => {
+it("its own error shows in a late variation, behind a known error", { tags: "gate" }, async () => {
   commit("seldom throws");
   await save(60);
   commit("often throws");

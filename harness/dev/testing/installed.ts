@@ -73,6 +73,8 @@ describe("the package", () => {
       "harness/hosts/common/sql-lists.js",
       "harness/hosts/common/maelstrom/node.js",
       "harness/protocol/calls.js",
+      "harness/text/issued-secrets.js",
+      "harness/text/suggest.js",
       "harness/check/servers/requests.js",
       // The earlier addresses of seedquake/app.
       "harness/app-common/define.js",
