@@ -7,7 +7,7 @@
  *    further-seeds.ts. One that is still in doubt is shrunk.
  */
 
-import { kindOf } from "../../run/failure/violation-shape.ts";
+import { checkOfKind, kindOf } from "../../run/failure/violation-shape.ts";
 import type { NearbySearch } from "../../run/servers/failure/nearby.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { loadSavedRun, type Unusable } from "../../scenario/saved-runs.ts";
@@ -61,7 +61,7 @@ export async function withEvidence(
 function patternsOf(entries: readonly KnownBug[]): FindingId[] {
   return entries.flatMap(({ verdict, check, service, cause }) => {
     if (verdict !== "violation" || check === undefined || check.startsWith("limit ") || cause !== undefined) return [];
-    return { check: check.replace(/^\w+\//, ""), ...(service !== undefined && { service }) };
+    return { check: checkOfKind(check), ...(service !== undefined && { service }) };
   });
 }
 

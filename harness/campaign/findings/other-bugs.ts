@@ -1,5 +1,6 @@
 /** A regression tests one check, and ends at its first failure. A known bug must hide nothing of it. */
 
+import { checkOfKind } from "../../run/failure/violation-shape.ts";
 import { withKnown } from "../../run/known-findings.ts";
 import type { Catalogue, Scenario } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
@@ -11,7 +12,7 @@ import type { BaselineStatus } from "./evidence.ts";
 
 /** Whether the scenario is a regression that was saved for another check. `kind` is as `kindOf` returns it. */
 export function isOtherCheck({ recorded }: Scenario, kind: string | undefined): boolean {
-  return recorded?.violated !== undefined && kind !== undefined && kind.replace(/^\w+\//, "") !== recorded.violated;
+  return recorded?.violated !== undefined && kind !== undefined && checkOfKind(kind) !== recorded.violated;
 }
 
 /** Runs a regression again with all its variations, if a failure has ended it early. */

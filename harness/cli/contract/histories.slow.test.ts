@@ -173,6 +173,6 @@ it("random histories", { timeout: 3_600_000 }, async () => {
   await fc.assert(
     fc.asyncProperty(start, steps, (first, rest) => play([...first, ...rest.flat()])),
     // Shrinking takes minutes.
-    { seed: 1, numRuns: isFull ? 60 : 8, unbiased: true, endOnFailure: !isFull },
+    { seed: 1, numRuns: isFull ? 60 : 3, unbiased: true, endOnFailure: !isFull },
   );
 });

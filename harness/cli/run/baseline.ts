@@ -143,6 +143,10 @@ export class BaselineGate {
       }));
   }
 
+  private withInherited(campaigns: readonly Campaign[]): BaselineEntry[] {
+    return [...this.entries, ...campaigns.flatMap((campaign) => this.inheritedBy(campaign))];
+  }
+
   /** Masks the passwords that older entries quote, as they are masked in this campaign's failures. */
   private maskEntries({ scenario, failures }: Campaign, catalogue: Catalogue): void {
     const { mask } = secretsOf(scenario, catalogue);
@@ -159,13 +163,12 @@ export class BaselineGate {
   /** The comparison with the baseline, for reports. */
   setting(campaigns: readonly Campaign[]): { readonly baseline?: ReturnType<typeof compareWithBaseline> } {
     if (this.file === undefined) return {};
-    const entries = [...this.entries, ...campaigns.flatMap((campaign) => this.inheritedBy(campaign))];
-    return { baseline: compareWithBaseline(this.file, campaigns, entries, this.bail) };
+    return { baseline: compareWithBaseline(this.file, campaigns, this.withInherited(campaigns), this.bail) };
   }
 
   /** The failures of a campaign that are known or inconclusive, however often they occur. An update makes all known, and lists none. */
   maybeKnownIn(campaign: Campaign): Failure[] {
-    return this.updates ? [] : maybeKnownFailures(campaign, [...this.entries, ...this.inheritedBy(campaign)]);
+    return this.updates ? [] : maybeKnownFailures(campaign, this.withInherited([campaign]));
   }
 
   /** Whether this command updates the baseline. */
@@ -175,7 +178,7 @@ export class BaselineGate {
 
   /** Whether the campaign is as expected, or its failures are in the baseline. */
   lets(campaign: Campaign): boolean {
-    return campaign.verdict === "as expected" || isKnown(campaign, [...this.entries, ...this.inheritedBy(campaign)]);
+    return campaign.verdict === "as expected" || isKnown(campaign, this.withInherited([campaign]));
   }
 
   /** Whether a scenario ends at its first failure. One with known failures does not, as a new one may follow. */

@@ -15,6 +15,11 @@ export function kindOf({ family, check }: Pick<Violation, "family" | "check">): 
   return family === check ? check : `${family}/${check}`;
 }
 
+/** Returns the check of a kind that `kindOf` has returned. */
+export function checkOfKind(kind: string): string {
+  return kind.replace(/^\w+\//, "");
+}
+
 /** Shapes of one check are counted under at most this many keys, so that a campaign's memory does not grow with a protocol's sentences. */
 const shapeKeys = 64;
 

@@ -13,7 +13,7 @@ import type { RecordRun } from "./silences.ts";
 const minCalmShare = 1 / 2;
 
 /** Returns the largest number of the row's failed requests that a limit may judge. */
-function mostJudged(row: Disruption, limits: readonly Limit[]): number {
+function limitedFailures(row: Disruption, limits: readonly Limit[]): number {
   return (allowsNoFailure(row, limits) ? row.requests?.failed : judgedFailures(row)) ?? 0;
 }
 
@@ -21,7 +21,7 @@ function mostJudged(row: Disruption, limits: readonly Limit[]): number {
 function isInDoubt(row: Disruption, requests: readonly RecordedOperation[], limits: readonly Limit[]): boolean {
   if (judgedFailures(row) && requests.some(({ reason }) => reason?.includes("HTTP 429"))) return true;
   const { writes: _writes, ...ofRequests } = row;
-  return mostJudged(row, limits) > 0 && exceedsLimit(limits, [ofRequests]);
+  return limitedFailures(row, limits) > 0 && exceedsLimit(limits, [ofRequests]);
 }
 
 /** Repeats the requests without the faults, and marks a row as untested if they fail there too. */
@@ -57,7 +57,7 @@ function distorted(
 ): Disruption | undefined {
   const errors = errorsOf(judgedRequests(row, calmRequests, limits));
   const failed = errors.reduce((sum, { count }) => sum + count, 0);
-  const judged = mostJudged(row, limits);
+  const judged = limitedFailures(row, limits);
   const explainsExcess = limits.some(
     ({ figure, most }) => figure === "failed-requests" && judged > most && judged - failed <= most,
   );
