@@ -70,3 +70,10 @@ it("leaves out what other servers log after a container has exited for good", ()
   const steps = run.trace.map((record) => stepAt(record, record.kind, "operation"));
   expect(serviceCause(run, { ...general, steps }).steps).toEqual(steps.slice(0, 2));
 });
+
+it("shows the last exit of a container that stays down", () => {
+  const exit = (code: number) => ({ kind: "fact", node: "web", name: "exits", exit: { code } });
+  const violation = { check: "starts", code: "cannot-start", data: { node: "web" } };
+  const run = runOf([exit(1), log("starting", "web"), exit(2)], [], { violation });
+  expect(serviceCause(run, general).steps).toMatchObject([{ who: "web", atUs: run.trace[2]!.atUs, text: "exits with code 2" }]);
+});

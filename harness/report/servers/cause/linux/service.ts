@@ -2,6 +2,7 @@
 
 import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
 import { errorsOf } from "../../../../run/servers/request-errors.ts";
+import { describeEnd } from "../../../../text/exits.ts";
 import { groupBy } from "../../../../text/group-by.ts";
 import { withLastingFaults } from "../../../cause/lasting-faults.ts";
 import type { Cause, Stop } from "../../../cause/model.ts";
@@ -129,22 +130,25 @@ function asSentence(text: string): string {
   return text.endsWith(".") ? text : `${text}.`;
 }
 
-/** What the others log after a container's last exit cannot explain that exit. */
-function withoutLaterLines(run: TracedRun, general: Cause): Cause {
+/** Adds the last exit of the container that stays down. What the others log after that cannot explain it. */
+function withLastExit(run: TracedRun, general: Cause): Cause {
   const own = run.trace.filter(({ node }) => node === run.violation!.data?.["node"]);
   const exit = own.findLast((record) => record.kind === "fact" && record.exit !== undefined);
-  if (exit === undefined) return general;
+  if (exit?.kind !== "fact") return general;
   const later = serverLines(run).flatMap(({ record }) => (record.atUs > exit.atUs ? record : []));
   const hasRestarted = own.some(({ kind, n }) => kind === "restart" && n > exit.n);
-  const hasReturned = hasRestarted || later.some(({ node }) => node === exit.node);
+  if (hasRestarted || later.some(({ node }) => node === exit.node)) return general;
   const dropped = new Set(later.map(({ n }) => n));
-  return hasReturned ? general : { ...general, steps: general.steps.filter(({ n }) => !dropped.has(n)) };
+  const steps = general.steps.filter(({ n }) => !dropped.has(n));
+  const isShown = steps.some(({ who, atUs }) => who === exit.node && atUs === exit.atUs);
+  if (!isShown) steps.push(stepAt(exit, visible(describeEnd(exit.exit!)), "fact"));
+  return { ...general, steps: steps.sort((a, b) => a.atUs - b.atUs || a.n - b.n) };
 }
 
 /** If requests fail at the end, it keeps only the faults and the platform's events of the `general` story. */
 export function serviceCause(run: TracedRun, general: Cause): Cause {
   const { violation, trace, history, disruption } = run;
-  if (violation?.code === "cannot-start") return withoutLaterLines(run, general);
+  if (violation?.code === "cannot-start") return withLastExit(run, general);
   const healUs = trace.find(({ kind }) => kind === "heal")?.atUs;
   const fromUs = disruption?.fromUs ?? trace[firstFaultIn(run) - 1]?.atUs ?? 0;
   const failures = history.filter((one) => hasFailed(one) && endOf(one) >= fromUs);
