@@ -61,7 +61,7 @@ export const unmeasuredLimits: Rule = ({ scenario }, totals) => {
     if (first === undefined) continue;
     const why = first.resumption.kind === "untested" ? first.resumption.reason : "its lost writes could not be counted";
     const more = others.length === 0 ? "" : `, nor for ${countOf(others.length, "other row")}`;
-    const advice = first.seed === undefined ? "make more runs" : "remove that cause, or the limit";
+    const advice = first.seed === undefined ? "make more runs, without --bail" : "remove that cause, or the limit";
     return { code: "nothing-checked", reason: `${prefix} for the row "${first.label}" (${why})${more}; ${advice}` };
   }
   return undefined;

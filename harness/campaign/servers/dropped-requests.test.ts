@@ -36,3 +36,16 @@ it("says nothing of a kill, a lasting outage, a single replica or a clean rollou
   ];
   expect(droppedRequestWarnings(rows, undefined)).toEqual([]);
 });
+
+it("recommends no-failures-in only where it is not set", () => {
+  const rows = [
+    rowWith({ ...rollout, requests: { sent: 210, failed: 0, resent: 1 } }),
+    rowWith({ name: "db:idle-kill", service: "db", requests: { sent: 60, failed: 2 } }),
+  ];
+  const recommended = (listed: string) =>
+    droppedRequestWarnings(rows, undefined, [{ figure: "no-failures-in", quantile: "max", most: 0, rows: [listed] }]).map(
+      (text) => /no-failures-in: \[(.*?)\]/.exec(text)?.[1],
+    );
+  expect(recommended("web")).toEqual([undefined, "db:idle-kill"]);
+  expect(recommended("db:idle-kill")).toEqual(["web:restart", undefined]);
+});

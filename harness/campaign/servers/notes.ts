@@ -34,7 +34,7 @@ export function serverNotes(prepared: Prepared, outcome: Outcome, isPass: boolea
       isPass ? durationNotes(metrics) : [],
       hasPassedRuns ? assertionNotes(scenario, metrics) : [],
       connectWarnings(search),
-      droppedRequestWarnings(search?.disruptions, world.containers),
+      droppedRequestWarnings(search?.disruptions, world.containers, scenario.limits),
       delays.warnings,
       areApart ? [] : statistics,
     ].flat(),

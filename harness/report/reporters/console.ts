@@ -131,7 +131,8 @@ function serverFigures(campaign: Campaign, verbose: boolean): string[] {
   const invoked = ok + fail + info;
   const share = operationShare(campaign);
   // Beside a table, the share would be taken for availability, although it depends on the faults.
-  const hasShare = share !== undefined && (share.isLow || !isBriefPass(campaign, { verbose }));
+  const isBesideTable = isBriefPass(campaign, { verbose }) || (!verbose && campaign.scenario.services !== undefined);
+  const hasShare = share !== undefined && (share.isLow || !isBesideTable);
   // The facts that never occurred are listed as not tested.
   const occurred = Object.entries(facts).filter(([, times]) => times > 0);
   return [
