@@ -78,6 +78,8 @@ export class RunningContainer {
   private isHeld = false;
   private isRestartDue = false;
   private isDeleted = false;
+  /** Whether it has failed, and is not started again. */
+  private staysDown = false;
   private lastEnd = "";
 
   constructor(spec: PodContainer, pod: PodContext) {
@@ -90,6 +92,7 @@ export class RunningContainer {
     const { instance, spec } = this;
     const subject = `the ${spec.kind === "init" ? "init " : ""}container ${spec.name}`;
     if (instance === undefined && this.starts === 0) return `${subject} has not started`;
+    if (this.staysDown) return `${subject} ${this.lastEnd}`;
     if (instance === undefined)
       return `${subject} is in a restart back-off after ${countOf(this.starts, "start")}; it last ${this.lastEnd}`;
     if (spec.kind === "init") return `${subject} has not finished`;
@@ -294,17 +297,17 @@ export class RunningContainer {
     this.hasCompleted = isTask && exit.code === 0 && stopping === undefined;
     const quote = exit.lastLine === undefined ? "" : `: ${exit.lastLine}`;
     this.lastEnd = stopping?.reason ? `was stopped because ${stopping.reason}` : `ended with code ${exit.code}${quote}`;
-    let staysDown = false;
     if (this.hasCompleted) this.log("completed", "has finished");
     else if (this.isDeleted && exit.code === 0) this.log("stopped", describeExit(exit));
     else {
       const uptimeMs = pod.host.elapsed() - startedMs;
       const known = { container: spec.name, hasListened: process.hasListened, uptimeMs, isSidecar: spec.kind === "sidecar" };
       const stop = { wasTerminating: stopping !== undefined, stopReason: stopping?.reason };
-      staysDown = pod.host.life?.onContainerExit({ ...exit, ...known, ...stop }) === "failed";
+      this.staysDown = pod.host.life?.onContainerExit({ ...exit, ...known, ...stop }) === "failed";
     }
     pod.onExit(spec, exit);
-    if (this.hasCompleted || this.isDeleted || staysDown) pod.loop.after(this.isDeleted ? 0 : pod.reactionMs(), () => pod.sync());
+    if (this.hasCompleted || this.isDeleted || this.staysDown)
+      pod.loop.after(this.isDeleted ? 0 : pod.reactionMs(), () => pod.sync());
     else this.scheduleRestart(instance);
   }
 

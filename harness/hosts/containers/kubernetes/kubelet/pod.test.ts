@@ -122,6 +122,12 @@ describe("restarts", () => {
     expect(pod.restartsAtUs).toBe(11_000_000);
     expect(pod.problem).toBe("unready: the container main is in a restart back-off after 2 starts; it last ended with code 3");
   });
+
+  it("mention no back-off if the container stays down", () => {
+    const node = new FakePod({ main: {} }, { main: takes(100, 3) }, { restartPolicy: "Never" });
+    node.afterExit = "failed";
+    expect(node.runUntil(5_000).pod.problem).toBe("unready: the container main ended with code 3");
+  });
 });
 
 describe("a kill", () => {

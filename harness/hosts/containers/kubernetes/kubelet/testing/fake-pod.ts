@@ -118,6 +118,7 @@ export class FakePod {
   readonly processes: FakeProcess[] = [];
   /** What the life of its node was told. */
   readonly exits: ContainerExit[] = [];
+  afterExit: "restart" | "failed" = "restart";
   private readonly events: (readonly [ms: number, what: string])[] = [];
   private readonly kernel = new EventLoop(() => this.nowMs);
 
@@ -200,7 +201,13 @@ export class FakePod {
       tcp: this.tcp,
       ctx: { logEvent() {} },
       files: { evict() {} },
-      life: { onContainerRestart() {}, onContainerExit: (exit: ContainerExit) => this.exits.push(exit) },
+      life: {
+        onContainerRestart() {},
+        onContainerExit: (exit: ContainerExit) => {
+          this.exits.push(exit);
+          return this.afterExit;
+        },
+      },
       elapsed: () => this.nowMs,
       draw: () => 0,
       address: () => podAddress,
