@@ -55,7 +55,8 @@ class Starts {
     if (!this.awaitStart()) return { shortfall: `${this.node} was too slow to start` };
     const startUs = stage.nowUs - startedUs;
     const all = momentsOf(this.log!.counts);
-    if (all.length === 0) return { shortfall: "its start uses no dependency and changes no volume", isNeedless: true };
+    if (all.length === 0)
+      return { shortfall: "its start gets no response from a dependency and changes no volume", isNeedless: true };
     const { count, skipped } = list.interruptedStarts!;
     const moments = all.slice(0, count).map((_, i) => all[(skipped + i) % all.length]!);
     return this.killAt(moments, 2 * startUs) > 0 ? {} : { shortfall: "its later starts did not repeat the writes of the first" };

@@ -98,7 +98,7 @@ describe("a pool", () => {
     [
       { limits: { "no-failures-in": ["db:interrupted-start"] } },
       3,
-      /during its start" does not apply \(its start uses no dependency/,
+      /during its start" does not apply \(its start gets no response from a dependency/,
     ],
     [{ limits: { "no-failures-in": ["bd"] } }, 2, /there is no service "bd"/],
     [{ limits: { "no-failures-in": ["db:idle"] } }, 2, /there is no row "db:idle"/],
