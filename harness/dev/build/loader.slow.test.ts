@@ -5,14 +5,14 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symli
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { packedFiles } from "../../cli/init/pack.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const copy = mkdtempSync(join(tmpdir(), "seedquake-compiled-"));
 afterAll(() => rmSync(copy, { recursive: true }));
 
-const entries = ["dist/harness/cli.js", "dist/harness/campaign/executors/worker.js", "dist/protocols/index.js"];
-for (const path of ["package.json", "dist/bundle", "dist/harness/report/page", ...entries])
-  cpSync(join(root, path), join(copy, path), { recursive: true, filter: (file) => !file.includes(".compiled") });
+for (const path of packedFiles(root).filter((path) => path === "package.json" || path.startsWith("dist/")))
+  cpSync(join(root, path), join(copy, path));
 symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
 
 const right = "protocol: raft\nworkload: { key-value: { operations: 5, within: 1s } }\n";
