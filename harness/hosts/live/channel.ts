@@ -6,6 +6,7 @@
 import { type ChildProcess, type IOType, spawn } from "node:child_process";
 import { closeSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { jsonLine } from "../../text/json-line.ts";
 import { openPipes, readPipe } from "../common/named-pipes.ts";
 import { classified } from "../nodejs/diagnostics/observations.ts";
 import { helperFile } from "./helpers.ts";
@@ -56,10 +57,7 @@ export class Channel {
       closeSync(news.writes);
     }
     try {
-      writeFileSync(
-        this.writes,
-        `${JSON.stringify({ ...withAbsolutePaths(spec), old: spec.old && withAbsolutePaths(spec.old) })}\n`,
-      );
+      writeFileSync(this.writes, `${jsonLine({ ...withAbsolutePaths(spec), old: spec.old && withAbsolutePaths(spec.old) })}\n`);
     } catch {
       // The supervisor has ended already, which the first exchange reports.
     }
@@ -69,7 +67,7 @@ export class Channel {
   exchange(turn: Turn): readonly News[] {
     const gone: readonly News[] = [{ kind: "failed", sentence: this.failure }];
     try {
-      writeFileSync(this.writes, `${JSON.stringify(turn)}\n`);
+      writeFileSync(this.writes, `${jsonLine(turn)}\n`);
     } catch {
       return gone;
     }

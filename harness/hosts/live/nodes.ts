@@ -5,6 +5,7 @@
 
 import type { ClientContext, ClientPolicy, Context, NodeId, Request } from "../../protocol.ts";
 import type { MachineContext, MachineNode, MachineOrder, Route } from "../../sim/servers/machine.ts";
+import { jsonLine } from "../../text/json-line.ts";
 import { longTimeoutMs } from "../common/api-client/operate.ts";
 import type { Facts } from "../common/define.ts";
 import { findFacts } from "../common/facts.ts";
@@ -193,7 +194,7 @@ export class ClientNode extends ProcessNode {
   }
 
   private ask(question: Question): void {
-    this.remote.order({ kind: "write", node: this.client.id, line: JSON.stringify(question) });
+    this.remote.order({ kind: "write", node: this.client.id, line: jsonLine(question) });
   }
 
   private end(): Request {

@@ -17,6 +17,12 @@ describe("a message", () => {
     expect(writeMessage({ ...(readMessage(line) as Envelope), id: 1 })).toBe(`${line.slice(0, -1)},"id":1}`);
   });
 
+  it("is one line for every reader, whatever text it has", () => {
+    const envelope = { id: 1, src: "n1", dest: "n2", body: { type: "edit", text: "a\u2028b\u2029c\u0085d\n\\\u2028" } };
+    expect(writeMessage(envelope)).toMatch(/^[ -~]+$/);
+    expect(readMessage(writeMessage(envelope))).toEqual(envelope);
+  });
+
   it("that is none says why", () => {
     expect(
       ["hello", "{}{}", "[]", '{"src":"n1","body":{}}', '{"src":"n1","dest":"c1","body":{}}'].map((line) => readMessage(line)),

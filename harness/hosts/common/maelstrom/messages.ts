@@ -1,5 +1,7 @@
 /** Maelstrom's messages: one line of JSON each, with `src`, `dest` and a `body`. Only between nodes may a body lack its `type`. */
 
+import { jsonLine } from "../../../text/json-line.ts";
+
 export interface Body {
   readonly type: string;
   readonly [field: string]: unknown;
@@ -56,5 +58,5 @@ export function readMessage(line: string, isNode?: (dest: string) => boolean): E
 }
 
 export function writeMessage(envelope: Envelope & { readonly id: number }): string {
-  return JSON.stringify(envelope).replace(/(?<!\\)"int64:(-?\d{16,})"/g, "$1");
+  return jsonLine(envelope).replace(/(?<!\\)"int64:(-?\d{16,})"/g, "$1");
 }

@@ -5,7 +5,7 @@
  * This module is loaded into the user's process, so it imports only protocol/calls.ts of seedquake, and types.
  */
 
-import { createInterface } from "node:readline";
+import { formatWithOptions } from "node:util";
 import { isNoResponseError, RpcTimeoutError } from "../../../protocol/calls.ts";
 import type { MembershipChange, Ms, NodeId, Request } from "../../../protocol.ts";
 
@@ -67,8 +67,8 @@ export interface NodeContext<Msg = unknown, Result = unknown, Responses = Unchec
   redirect(request: Request, to?: NodeId): void;
   /** Records that something happened, for invariants, stories and faults. */
   fact(name: string, data?: object): void;
-  /** Adds a line to the log of the run, as `console.log` does. */
-  log(message: string, data?: unknown): void;
+  /** Adds a line to the log of the run. It takes the same arguments as `console.log`. */
+  log(...values: unknown[]): void;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: with `unknown`, each result of a call would need a cast unless the user declares `Responses`
@@ -134,6 +134,19 @@ function toBody(message: unknown): Body {
 
 const fromBody = ({ msg_id: _, ...body }: Body): unknown => ("$message" in body ? body["$message"] : body);
 
+const onOneLine = { breakLength: Number.POSITIVE_INFINITY, compact: true, depth: 8 };
+
+/** Only LF ends a line. Since Node.js 24, node:readline also ends one at U+2028 and U+2029, which a string in JSON may contain. */
+function readLines(take: (line: string) => unknown): void {
+  let rest = "";
+  process.stdin.setEncoding("utf8").on("data", (text: string) => {
+    const lines = text.split("\n");
+    lines[0] = rest + lines[0];
+    rest = lines.pop()!;
+    for (const line of lines) take(line);
+  });
+}
+
 /** Speaks Maelstrom's protocol on the standard input and output, with the further messages of hosts/maelstrom/wire.ts. */
 class Connection {
   readonly ctx: NodeContext;
@@ -169,8 +182,7 @@ class Connection {
       // The space separates the fact from whatever a library has printed without a line break.
       fact: (name, data = {}) =>
         void process.stderr.write(` seedquake-fact ${JSON.stringify(name)} ${JSON.stringify(data, replace)}\n`),
-      log: (message, data) =>
-        void process.stderr.write(`${message}${data === undefined ? "" : ` ${JSON.stringify(data, replace)}`}\n`),
+      log: (...values) => void process.stderr.write(`${formatWithOptions(onOneLine, ...values)}\n`),
     };
   }
 
@@ -273,7 +285,7 @@ export function runNode<Msg = unknown, Op = unknown, Result = unknown, Responses
     throw new Error("runNode was called twice; each process is one node, and `nodes` in the scenario sets their number");
   isRunning = true;
   let connection: Connection | undefined;
-  createInterface({ input: process.stdin }).on("line", async (line) => {
+  readLines(async (line) => {
     const { src, body } = JSON.parse(line, revive) as { src: NodeId; body: Body };
     if (connection !== undefined) return connection.receive(src, body);
     if (body["incarnation"] === undefined)

@@ -1,6 +1,7 @@
 /** Starts the processes of an app's live run in order, and waits until each is ready. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { jsonLine } from "../../../../text/json-line.ts";
 import { readMessage } from "../../../common/maelstrom/messages.ts";
 import { dial } from "../../inside/guard.ts";
 import type { ClientResponse, NodeNews, Question } from "../../orders.ts";
@@ -118,7 +119,7 @@ export class Startup {
   private ask(client: Child, isFirst: boolean): void {
     const response = this.sessions.get(this.run.spec.clients[0]!);
     const first = response !== undefined && "prepared" in response ? (response.prepared ?? undefined) : undefined;
-    client.write(JSON.stringify({ ask: "prepare", isFirst, first } satisfies Question));
+    client.write(jsonLine({ ask: "prepare", isFirst, first } satisfies Question));
   }
 
   private init({ id }: Child): void {
