@@ -44,6 +44,7 @@ const hosting = [
   "hosts/images",
   "hosts/go",
   "hosts/nodejs",
+  "hosts/browser",
   "hosts/wasi",
   "hosts/simulated-databases",
   "hosts/apps",

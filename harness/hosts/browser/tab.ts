@@ -1,0 +1,49 @@
+/** What the storage of a profile needs from a tab, and what it reports about itself. */
+
+/** One load of one page. */
+export interface Tab {
+  readonly id: string;
+  readonly isAlive: boolean;
+  /**
+   * Runs `work` later as a task of its own in this tab, and then its microtasks; never if the tab has ended. May be called from
+   * another tab. `delayMs` may be a fraction, and is not throttled in a hidden tab.
+   */
+  queueTask(work: () => void, delayMs?: number): void;
+  /** Calls `work` once the current task of this tab and its microtasks have ended. */
+  afterTask(work: () => void): void;
+  /** Seeded, in [0, 1). */
+  random(): number;
+  /** The page's `performance.now()`. */
+  now(): number;
+  /** Reports an uncaught error in a listener. */
+  reportError(error: unknown): void;
+  /** The user's line that is calling. Cheap when the run has no trace. */
+  sourceLine(): string | undefined;
+  /** For stories, and as a moment for faults. Called only in a task of this tab, or while it ends. */
+  note(event: StorageNote): void;
+}
+
+export type TabEnding = "reload" | "close" | "kill";
+
+/** One request of a transaction. */
+export interface StorageAccess {
+  readonly action: "read" | "put" | "delete" | "clear";
+  readonly store: string;
+  /** The key or range as text, such as `"cursor"` or `1 to 5`. Absent for a whole store. */
+  readonly key: string | undefined;
+}
+
+/** An IndexedDB transaction that has ended, or the deletion of a database. */
+export interface StorageNote {
+  /** The id of the tab that began it. Another tab gets the note if this one was stopped or had ended before the commit. */
+  readonly tab: string;
+  readonly database: string;
+  readonly mode: "readonly" | "readwrite" | "versionchange" | "delete";
+  readonly stores: readonly string[];
+  /** The line that began it. */
+  readonly line: string | undefined;
+  /** Why it was aborted, such as "its tab was reloaded". Absent if it was committed. */
+  readonly abortReason: string | undefined;
+  /** Its requests in order. They are formatted at each call, so that runs without a trace do not pay for it. */
+  accesses(): readonly StorageAccess[];
+}
