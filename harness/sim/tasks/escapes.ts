@@ -5,6 +5,7 @@ import { engineJob } from "../contract/engine-jobs.ts";
 import { handlerLabel } from "../contract/handler-kinds.ts";
 import { builtinCall, siteOf } from "../contract/sites.ts";
 import type { ContractViolation } from "../contract/violation.ts";
+import { isInWebCrypto, isJob, PoolJob } from "./pool-jobs.ts";
 import type { Task } from "./task.ts";
 
 /** By the resource types of node:async_hooks: what it is, and what to use instead. */
@@ -25,7 +26,7 @@ interface Escape {
   readonly advice: string;
   readonly site: string | undefined;
   /** For work that the synchronous function creates too. */
-  readonly job?: object;
+  readonly job?: PoolJob | undefined;
 }
 
 export class Escapes {
@@ -33,6 +34,8 @@ export class Escapes {
   private readonly started: Escape[] = [];
   /** The waits for promises that the node has not created. They are harmless if those are already settled. */
   private readonly waits = new Map<object, Escape>();
+  /** The newest resource, if it is a job. */
+  private lastJob: PoolJob | undefined;
 
   constructor(currentTask: () => Task | undefined) {
     this.currentTask = currentTask;
@@ -42,10 +45,17 @@ export class Escapes {
   watch(): () => void {
     const hook = createHook({
       init: (_id, type, _trigger, resource) => {
+        if (type === "PROMISE") this.lastJob?.isFollowedByPromise();
+        this.lastJob = undefined;
         if (type !== "PROMISE") this.created(type, resource);
       },
     }).enable();
     return () => void hook.disable();
+  }
+
+  /** Called when a run's first promise is made. Nothing has watched resources so far, and `crypto.subtle` may make its job first. */
+  checkFirstPromise(task: Task): void {
+    if (isInWebCrypto()) this.add(task, "Node's thread pool", "the synchronous functions of node:crypto");
   }
 
   private created(type: string, resource: object): void {
@@ -56,12 +66,16 @@ export class Escapes {
       this.started.push({ task, what: type.slice(engineJob.length), advice, site: builtinCall().site });
       return;
     }
-    const [, what, instead] = resources.find(([types]) => types.test(type)) ?? [];
-    if (what === undefined) return;
+    const found = resources.find(([types]) => types.test(type));
+    if (found === undefined) return;
+    if (isJob(type)) this.lastJob = new PoolJob(type, resource);
+    this.add(task, found[1], found[2], this.lastJob);
+  }
+
+  private add(task: Task, what: string, instead: string, job?: PoolJob): void {
     const { name, site, isPrinting } = builtinCall();
     if (isPrinting) return;
-    const job = type === "ZLIB" || type.endsWith("REQUEST") ? { job: resource } : {};
-    this.started.push({ task, what: name === undefined ? what : `${what} (${name})`, advice: `use ${instead}`, site, ...job });
+    this.started.push({ task, what: name === undefined ? what : `${what} (${name})`, advice: `use ${instead}`, site, job });
   }
 
   waitsForOther(promise: object, task: Task, site: string | undefined): void {
@@ -76,7 +90,7 @@ export class Escapes {
   /** After the callbacks of a handler have run: the first escape among them. */
   take(): ContractViolation | undefined {
     if (this.started.length + this.waits.size === 0) return undefined;
-    const found = [...this.started.splice(0), ...this.waits.values()].find(({ job }) => job === undefined || hasCallback(job));
+    const found = [...this.started.splice(0), ...this.waits.values()].find(({ job }) => job?.mayBeInPool ?? true);
     this.waits.clear();
     return found && violationOf(found);
   }
@@ -96,9 +110,4 @@ function violationOf({ task, what, advice, site }: Escape): ContractViolation {
     data: { node, handler, why: "outside the simulation" },
     ...(site !== undefined && { where: site }),
   };
-}
-
-/** Node gives a job of node:crypto or node:zlib a callback only if it runs in the thread pool. */
-function hasCallback({ ondone, cb }: { readonly ondone?: unknown; readonly cb?: unknown }): boolean {
-  return typeof (ondone ?? cb) === "function";
 }

@@ -116,7 +116,10 @@ export class Promises {
   private readonly created = (promise: object, parent: object | undefined): void => {
     const task = this.currentTask();
     if (task === undefined) return;
-    if (!this.isUsed) this.begin();
+    if (!this.isUsed) {
+      this.begin();
+      this.escapes.checkFirstPromise(task);
+    }
     assign(promise, task);
     if (parent === undefined) return;
     this.hasCallbacks = true;

@@ -1,9 +1,10 @@
 /** Async handlers in a cluster: calls, sleeps, flushes, crashes during a wait, and what breaks the contract. */
 
-import { pbkdf2, pbkdf2Sync } from "node:crypto";
+import { diffieHellman, generateKeyPairSync, pbkdf2, pbkdf2Sync, sign } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { setTimeout as realSleep } from "node:timers/promises";
 import { promisify } from "node:util";
+import { createGzip, gzip, gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { type Context, DiskError, type Node, quorum, RpcTimeoutError } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
@@ -314,6 +315,8 @@ describe("an error after an await", () => {
 describe("waiting for something outside the simulation", () => {
   const pending = new Promise(() => {});
   const settled = Promise.resolve();
+  const keys = generateKeyPairSync("ed25519");
+  const exchange = generateKeyPairSync("x25519");
   const emptyModule = new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]);
   const { WebAssembly } = Object(globalThis);
   const waitAsync = (value: number) => Object(Atomics).waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, value, 1).value;
@@ -324,6 +327,9 @@ describe("waiting for something outside the simulation", () => {
     ["Node's thread pool", () => promisify(pbkdf2)("a", "b", 1, 8, "sha1")],
     ["a promise that it has not created", () => pending],
     ["Node's thread pool", () => crypto.subtle.digest("SHA-256", emptyModule)],
+    ["Node's thread pool", () => promisify(sign)(null, emptyModule, keys.privateKey)],
+    ["Node's thread pool", () => promisify(gzip)("a")],
+    ["Node's thread pool", () => createGzip()],
     ["WebAssembly.compile", () => WebAssembly.compile(emptyModule)],
     ["WebAssembly.instantiate", () => WebAssembly.instantiate(emptyModule)],
     ["Atomics.waitAsync", () => waitAsync(0)],
@@ -335,10 +341,17 @@ describe("waiting for something outside the simulation", () => {
     expect(cluster.stop?.sentence).toContain(`n1, in start, waits for ${what}`);
   });
 
+  it("includes crypto.subtle where that makes the first promise of the run", async () => {
+    const cluster = await alone(() => void crypto.subtle.digest("SHA-256", emptyModule));
+    expect(cluster.stop?.sentence).toContain("n1, in start, waits for Node's thread pool");
+  });
+
   it("is not claimed of a settled promise or a synchronous function", async () => {
     const cluster = await alone(async (ctx) => {
       await settled;
       await waitAsync(1);
+      for (const _ of [1, 2]) await sign(null, emptyModule, keys.privateKey);
+      await Promise.resolve([diffieHellman(exchange), gzipSync("a")]);
       ctx.log(`${pbkdf2Sync("a", "b", 1, 8, "sha1").length}`);
     });
     expect([cluster.stop, logs(cluster)]).toEqual([undefined, ["0 8"]]);
