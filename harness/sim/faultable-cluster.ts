@@ -23,6 +23,7 @@ import type {
   Versions,
 } from "./model/fault-target.ts";
 import { EarlierFaultNames, minStallUs } from "./model/fault-target.ts";
+import type { Lives } from "./node/lives.ts";
 import type { SimNode } from "./node/node.ts";
 import type { ClusterOptions } from "./options.ts";
 import type { ClusterParts } from "./parts.ts";
@@ -78,6 +79,11 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   }
   get operator(): Operator | undefined {
     return this.parts.operator;
+  }
+
+  /** Only in a run with local requests. */
+  get lives(): Lives | undefined {
+    return this.parts.lives;
   }
 
   get isQuiet(): boolean {
@@ -309,10 +315,13 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
 
   slow(id: FaultId, node: NodeId, extraUs: number): void {
     this.find(node).slowBy.set(id, extraUs);
+    this.lives?.setThrottled(this.find(node), "slow", true);
   }
 
   unslow(id: FaultId, node: NodeId): void {
-    this.find(node).slowBy.delete(id);
+    const found = this.find(node);
+    found.slowBy.delete(id);
+    this.lives?.setThrottled(found, "slow", found.slowBy.size > 0);
   }
 
   lie(id: FaultId, node: NodeId, lie: Lie): void {

@@ -38,6 +38,11 @@ export interface ClusterOptions {
   readonly conditions: NetworkConditions;
   /** How the default client behaves. */
   readonly policy: ClientPolicy;
+  /**
+   * Given if the requests of clients are local, like those of a person at a device. They and their responses then travel no link, and are never
+   * retried or redirected. A request fails without being delivered unless its server `isAvailable`.
+   */
+  readonly localRequests?: { isAvailable(server: NodeId): boolean } | undefined;
   /** How servers exchange messages; default: datagrams. */
   readonly transport?: "datagram" | "stream";
   /** When these servers start. They also never restart in the same millisecond. Default: all at time 0. */

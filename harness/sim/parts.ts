@@ -3,6 +3,7 @@
 import { latestFormat } from "../compat/formats.ts";
 import type { Node, NodeId, Tolerance } from "../protocol.ts";
 import { DefaultClient } from "./clients/default-client.ts";
+import { LocalClient } from "./clients/local-client.ts";
 import { Operations } from "./clients/operations.ts";
 import { Effects } from "./contract/effects.ts";
 import type { CurrentRoots } from "./core/chance.ts";
@@ -24,6 +25,7 @@ import { HandlerCalls } from "./node/handler-calls.ts";
 import { Inbox } from "./node/inbox.ts";
 import { Intervals } from "./node/intervals.ts";
 import { Lifecycle } from "./node/lifecycle.ts";
+import { Lives } from "./node/lives.ts";
 import { createNodes, Membership } from "./node/membership.ts";
 import type { SimNode } from "./node/node.ts";
 import { Timers } from "./node/timers.ts";
@@ -67,6 +69,8 @@ export interface ClusterParts {
   readonly delays: GoroutineDelays;
   readonly effectRunner: EffectRunner;
   readonly lifecycle: Lifecycle;
+  /** Only in a run with local requests. */
+  readonly lives: Lives | undefined;
   /** Only in a run whose members may change. */
   readonly operator: Operator | undefined;
 }
@@ -83,6 +87,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
   const nodes = createNodes(servers, options.clients, [...monitorsOf(options).keys()], options.startOffsetsUs);
   recorder.exporter = options.monitoring?.exporter;
   const watches = new Watches();
+  const lives = options.localRequests && new Lives(loop);
   const monitors = createMonitors(options, recorder);
   const transport = new Transport({
     loop,
@@ -92,6 +97,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     nodes,
     conditions: options.conditions,
     streamTimeoutUs: options.transport === "stream" ? (options.streamTimeoutUs ?? defaultStreamTimeoutUs) : undefined,
+    hasLocalRequests: lives !== undefined,
     deliver: (event) => inbox.receive(event),
   });
   const mutator = mutation === undefined ? undefined : new Mutator({ recorder, messages: () => transport.messages }, mutation);
@@ -110,31 +116,18 @@ export function createParts(options: ClusterOptions): ClusterParts {
   });
   const routes = new Routes({ random, membership, operations, role: options.policy.role });
   const timers = new Timers(loop);
-  const clockFaults = new ClockFaults({ loop, recorder, faultEffects, timers });
+  const clockFaults = new ClockFaults({ loop, recorder, faultEffects, timers, lives });
   const tolerance = (): Tolerance | undefined => operator?.tolerance ?? options.tolerance;
   const steps = new StepWatches(loop, random);
   const diskFaults: DiskFaults = new DiskFaults({ loop, random, recorder, faultEffects, monitors, tolerance });
   const delays = new GoroutineDelays({ handler, recorder, faultEffects });
-  const changing = options.operator;
-  const operator: Operator | undefined =
-    changing &&
-    new Operator({
-      loop,
-      random,
-      monitors,
-      faultEffects,
-      membership,
-      limits: new MembershipLimits(changing, membership.membersOf(changing.role).length, diskFaults),
-      role: changing.role,
-      timeoutUs: Math.round(options.policy.timeoutMs * 1_000) * (changing.isThroughClients ? clientTimeoutsPerRequest : 1),
-      isDisruptive: changing.isDisruptive,
-      deliver(node, order) {
-        if (!changing.isThroughClients) return lifecycle.queueOrder(node, order);
-        const onResponse = operator!.onResponse.bind(operator);
-        requestThroughClient({ loop, recorder, monitors, watches, faultEffects, operations, onResponse }, node, order);
-      },
-    });
+  const operator: Operator | undefined = createOperator(
+    options,
+    { loop, random, recorder, monitors, watches, faultEffects, membership, operations, diskFaults },
+    (node, order) => lifecycle.queueOrder(node, order),
+  );
   const crashes = new Crashes({
+    lives,
     steps,
     loop,
     random,
@@ -202,10 +195,12 @@ export function createParts(options: ClusterOptions): ClusterParts {
     delays,
     steps,
     isCalm,
+    lives,
     roster: operator,
     beginRoute: (client: NodeId) => routes.begin(client),
   };
   const lifecycle: Lifecycle = new Lifecycle({
+    lives,
     watches,
     loop,
     recorder,
@@ -247,18 +242,53 @@ export function createParts(options: ClusterOptions): ClusterParts {
     steps,
     effectRunner,
     lifecycle,
+    lives,
     operator,
   };
 }
 
+type OperatorParts = Pick<
+  ClusterParts,
+  "loop" | "random" | "recorder" | "monitors" | "watches" | "faultEffects" | "membership" | "operations" | "diskFaults"
+>;
+
+/** Undefined unless the members may change. */
+function createOperator(
+  options: ClusterOptions,
+  parts: OperatorParts,
+  queueOrder: Lifecycle["queueOrder"],
+): Operator | undefined {
+  const { loop, random, recorder, monitors, watches, faultEffects, membership, operations, diskFaults } = parts;
+  const changing = options.operator;
+  if (changing === undefined) return undefined;
+  const operator: Operator = new Operator({
+    loop,
+    random,
+    monitors,
+    faultEffects,
+    membership,
+    limits: new MembershipLimits(changing, membership.membersOf(changing.role).length, diskFaults),
+    role: changing.role,
+    timeoutUs: Math.round(options.policy.timeoutMs * 1_000) * (changing.isThroughClients ? clientTimeoutsPerRequest : 1),
+    isDisruptive: changing.isDisruptive,
+    deliver(node, order) {
+      if (!changing.isThroughClients) return queueOrder(node, order);
+      const onResponse = operator.onResponse.bind(operator);
+      requestThroughClient({ loop, recorder, monitors, watches, faultEffects, operations, onResponse }, node, order);
+    },
+  });
+  return operator;
+}
+
 /** Creates what runs on a node: the protocol, a monitor, or a client. */
 function createCode(options: ClusterOptions, membership: Membership, context: NodeContext, node: SimNode): Node {
-  const { createClient, policy } = options;
+  const { createClient, policy, localRequests } = options;
   if (!node.isClient) return options.create(context, node.id);
   if (node.isMonitor) return monitorsOf(options).get(node.id)!.create(context);
-  return createClient === undefined
-    ? (new DefaultClient(context, policy, membership.hostsFor(policy)) as Node)
-    : createClient(context);
+  if (createClient !== undefined) return createClient(context);
+  const hosts = membership.hostsFor(policy);
+  if (localRequests === undefined) return new DefaultClient(context, policy, hosts) as Node;
+  return new LocalClient(context, policy, hosts.asked, localRequests.isAvailable) as Node;
 }
 
 /** The nodes that are neither servers nor clients, by their names. */

@@ -95,6 +95,8 @@ export interface Workload<Settings = unknown> {
   readonly runsToEnd?: true;
   /** Whether its operations are programs on the nodes of an app. */
   readonly runsCommands?: true;
+  /** Whether its operations are made at a server, and not sent to it. See `localRequests` of ClusterOptions. */
+  readonly isLocal?: true;
   /** Whether its anomalies need many overlapping operations more than they need faults. */
   readonly needsOverlap?: true;
   /** The operations of one run: their count as stated, sorted by time, ids o1, o2 ... `reruns` may be used once a value is generated. */

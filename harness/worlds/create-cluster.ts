@@ -51,6 +51,7 @@ export function createCluster(
     knownFindings: knownFindingsOf(scenario),
     ...(streamTimeoutUs === undefined ? {} : { streamTimeoutUs }),
     policy: scenario.policy,
+    localRequests: localRequestsOf(setup, () => cluster),
     transport: transportOf(protocol, scenario),
     create: (ctx) =>
       setup.old?.world === undefined && cluster.versions?.of(ctx.id) === "old"
@@ -89,6 +90,12 @@ export function createCluster(
     cluster.hasDamagedFiles = (node) => !serviceRoles.includes(cluster.role(node));
   }
   return cluster;
+}
+
+/** Nobody can use a device that is stopped. */
+function localRequestsOf({ workload, protocol }: Setup, cluster: () => Cluster): ClusterOptions["localRequests"] {
+  if (workload.isLocal !== true && protocol.hasLocalRequests !== true) return undefined;
+  return { isAvailable: (server) => cluster().isReady(server) && !cluster().isPaused(server) };
 }
 
 function knownFindingsOf({ knownFindings, knownAssertions }: Scenario): ClusterOptions["knownFindings"] {

@@ -83,6 +83,8 @@ export const appCapabilities = {
 /** A system under test. Without a world of its own, it is a protocol in the simulator. */
 export interface System extends Protocol, ServerSystem {
   readonly world?: World;
+  /** Whether its servers are devices, at which the operations of any workload are made. See `localRequests` of ClusterOptions. */
+  readonly hasLocalRequests?: boolean;
   /** Remarks on how it was set up, such as the migrations that were applied. Reports show them. */
   readonly notes?: readonly string[];
   /** Why it cannot run on this computer, and what to do about that. Its scenarios are then skipped, which with `isError` is no pass. */

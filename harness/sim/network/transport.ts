@@ -23,6 +23,8 @@ interface Dependencies {
   readonly conditions: NetworkConditions;
   /** How long a stream survives without traffic; undefined when servers exchange datagrams. */
   readonly streamTimeoutUs: number | undefined;
+  /** Whether requests and responses bypass the network. See `ClusterOptions`. */
+  readonly hasLocalRequests: boolean;
   /** Hands a message that has arrived to its receiver. */
   readonly deliver: (event: ScheduledEvent) => void;
 }
@@ -106,6 +108,10 @@ export class Transport {
     site: string | undefined,
     forged?: ForgedMessage,
   ): void {
+    if (channel !== channelNumber.message && this.deps.hasLocalRequests) {
+      this.handOver({ from, to, channel, message, hash, cause, site, forged });
+      return;
+    }
     if (
       this.byzantine !== undefined &&
       forged === undefined &&
@@ -160,6 +166,16 @@ export class Transport {
     if (isDoubled) loop.push(fromUs + Math.max(1, secondUs), event);
     if (forged !== undefined) this.byzantine!.markForged(event, forged.by);
     if (fate.copies !== undefined) this.copy(event, fate.copies);
+  }
+
+  /** A local request or response travels no link, so no fault of the network can touch it. */
+  private handOver(outgoing: Outgoing): void {
+    const { loop, recorder } = this.deps;
+    const { from, to, channel, message, hash } = outgoing;
+    this.messages++;
+    recorder.addToDigest(digestKind.send, linkHash(from, to), hash);
+    const cause = recorder.tracing ? this.recordSend(outgoing, "sent", undefined) : 0;
+    loop.push(loop.nowUs + 1, { kind: eventKind.deliver, node: to, from, channel, subject: message, hash, cause });
   }
 
   /** Schedules the copies that a fault makes. Each counts as an effect when it is handled; after the heal none is delivered. */
@@ -218,7 +234,7 @@ export class Transport {
     const { network, deps } = this;
     const node = event.node!;
     const from = event.from!;
-    if (from !== node) {
+    if (from !== node && (event.channel === channelNumber.message || !deps.hasLocalRequests)) {
       const link = network.index(from.index, node.index);
       if (network.isCut(link)) {
         deps.faultEffects.countAll(network.cutBy(link));

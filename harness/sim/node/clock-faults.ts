@@ -6,6 +6,7 @@ import type { Clocks, FaultId } from "../model/fault-target.ts";
 import type { FaultEffects } from "../trace/fault-effects.ts";
 import { digestKind, type Recorder } from "../trace/recorder.ts";
 import { standsStill } from "./clock.ts";
+import type { Lives } from "./lives.ts";
 import type { SimNode } from "./node.ts";
 import type { Timers } from "./timers.ts";
 
@@ -14,7 +15,11 @@ interface Dependencies {
   readonly recorder: Recorder;
   readonly faultEffects: FaultEffects;
   readonly timers: Timers;
+  readonly lives: Lives | undefined;
 }
+
+/** A node counts as throttled while its timers run this much too slowly. */
+const throttledPpm = -100_000;
 
 /** A jump that waits for a handler that reads the wall clock again. */
 interface ArmedJump {
@@ -144,6 +149,7 @@ export class ClockFaults {
     const rateOf = (isWall: boolean): number => (frozen.some((clocks) => concerns(clocks, isWall)) ? standsStill : running);
     node.clock.setRate(loop.nowUs, rateOf(false), rateOf(true));
     this.rateErrorsPpm.set(node, Math.max(Math.abs(rateOf(false)), Math.abs(rateOf(true))));
+    this.deps.lives?.setThrottled(node, "clock", rateOf(false) <= throttledPpm);
     this.addError(0);
     recorder.addToDigest(digestKind.rate, node.key, ppm);
     this.record(node, ppm, by);

@@ -7,6 +7,7 @@ import type { AskingContext, NodeResponse } from "../contract/client-context.ts"
 import { effectKind, logKind } from "../contract/effects.ts";
 import { below, finish, mix } from "../core/chance.ts";
 import { channelNumber } from "../model/events.ts";
+import type { LifeNote } from "../model/lives.ts";
 import { operatorName } from "../model/membership.ts";
 import type { ContainerOutput, MachineEvent, StatedFact, Statement } from "../model/trace.ts";
 import type { NodeDelays } from "../servers/delays.ts";
@@ -20,6 +21,7 @@ import { ContextChecks } from "./context-checks.ts";
 import { ContextDisk, MachineDrive } from "./context-disk.ts";
 import { ContextRandom, randomKey } from "./context-random.ts";
 import { ContextWaits, type WaitDependencies } from "./context-waits.ts";
+import type { Lives } from "./lives.ts";
 import type { Membership } from "./membership.ts";
 import type { SimNode } from "./node.ts";
 import { farthestMs } from "./timers.ts";
@@ -32,6 +34,7 @@ export interface ContextDependencies extends WaitDependencies {
   readonly recorder: Recorder;
   /** Whether no fault has begun yet. */
   readonly isCalm: () => boolean;
+  readonly lives: Lives | undefined;
   readonly format: number;
   readonly beginRoute: (client: NodeId) => Route;
   readonly roster?: MachineContext["roster"];
@@ -236,6 +239,13 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   exited(exit: ProcessEnd, data: object = nothing): void {
     this.state({ name: describeEnd(exit), exit }, data);
+    if (this.node.terminating === undefined) this.deps.lives?.record(this.node, "killed");
+  }
+
+  noteLife(note: LifeNote): void {
+    const { lives } = this.deps;
+    if (note === "left" && lives !== undefined) this.whenApplied(() => lives.note(this.node, note));
+    else lives?.note(this.node, note);
   }
 
   get isCalm(): boolean {

@@ -11,6 +11,7 @@ import type { Monitors } from "../trace/monitors.ts";
 import { digestKind, type Recorder } from "../trace/recorder.ts";
 import { type DiskFaults, faultOf } from "./disk-faults.ts";
 import type { MutationHooks, OperationHooks } from "./hooks.ts";
+import type { Lives } from "./lives.ts";
 import type { Order, SimNode } from "./node.ts";
 
 /** A process that died of a disk error is started again after a time in this range, generated for each crash. */
@@ -38,6 +39,7 @@ export interface CrashReason {
 
 interface Dependencies {
   readonly steps: StepWatches;
+  readonly lives: Lives | undefined;
   readonly loop: EventLoop;
   readonly random: CurrentRoots;
   readonly recorder: Recorder;
@@ -62,7 +64,7 @@ export class Crashes {
 
   /** Stops the node: drops its object, its timers and what was not synced. */
   crash(node: SimNode, { by, cause = 0, place, point, site, why }: CrashReason): void {
-    const { recorder, diskFaults, transport, operations, mutation } = this.deps;
+    const { recorder, diskFaults, transport, operations, mutation, lives } = this.deps;
     mutation?.beforeCrash(node);
     const witness = node.code?.witness;
     const before = witness && node.disk.snapshot();
@@ -88,6 +90,8 @@ export class Crashes {
     const unhandled = node.waiting;
     node.waiting = [];
     node.overdue = [];
+    lives?.record(node, "killed");
+    if (node.paused) lives?.record(node, "resumed");
     node.pausedBy.clear();
     recorder.addToDigest(digestKind.crash, node.key, mix(loss.lost, loss.torn));
     const more = { ...(place && { cut: place }), ...(point && { point }), ...(why === undefined ? {} : { why }) };
@@ -129,6 +133,7 @@ export class Crashes {
   recordEnd(node: SimNode, how: "kill" | "terminate", { by, cause = 0, place, point, site }: CrashReason): number {
     const { recorder } = this.deps;
     node.killed = true;
+    this.deps.lives?.record(node, how === "kill" ? "killed" : "left");
     recorder.addToDigest(digestKind.crash, node.key, 0);
     const witness = node.code?.witness;
     if (place === undefined) site ??= witness?.waitingSite();

@@ -22,6 +22,7 @@ import type { EffectRunner } from "./effect-runner.ts";
 import type { HandlerCalls } from "./handler-calls.ts";
 import type { OperationHooks } from "./hooks.ts";
 import type { Inbox } from "./inbox.ts";
+import type { Lives } from "./lives.ts";
 import type { Membership } from "./membership.ts";
 import type { ArmedCrash, Order, SimNode } from "./node.ts";
 
@@ -37,6 +38,7 @@ interface Dependencies {
   readonly effectRunner: EffectRunner;
   readonly calls: HandlerCalls;
   readonly inbox: Inbox;
+  readonly lives: Lives | undefined;
   readonly crashes: Crashes;
   readonly clockFaults: ClockFaults;
   readonly diskFaults: DiskFaults;
@@ -227,6 +229,7 @@ export class Lifecycle {
     if (!node.up) return;
     const { recorder } = this.deps;
     if (!node.paused) {
+      this.deps.lives?.record(node, "stopped");
       recorder.addToDigest(digestKind.pause, node.key, 0);
       if (recorder.tracing) recorder.record(node.id, 0, { kind: "pause" });
     }
@@ -242,6 +245,7 @@ export class Lifecycle {
 
   private finishResume(node: SimNode): void {
     const { recorder, inbox } = this.deps;
+    this.deps.lives?.record(node, "resumed");
     recorder.addToDigest(digestKind.resume, node.key, 0);
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "resume" });
     if (node.code!.isSupervised === true) this.queueOrder(node, { order: "resume", meaning: "resume", by: undefined });
@@ -276,6 +280,7 @@ export class Lifecycle {
     for (const node of membership.nodes) {
       node.armed = [];
       node.slowBy.clear();
+      this.deps.lives?.setThrottled(node, "slow", false);
       clockFaults.heal(node);
       diskFaults.heal(node);
       if (!node.up) this.restart(node);

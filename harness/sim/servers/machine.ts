@@ -6,6 +6,7 @@ import type { ProcessEnd } from "../../text/exits.ts";
 import type { ContractViolation } from "../contract/violation.ts";
 import type { Cover, DiskModelName, DiskWrite } from "../contract/write-order.ts";
 import type { FileDamage } from "../model/fault-target.ts";
+import type { LifeNote } from "../model/lives.ts";
 import type { RosterView } from "../model/membership.ts";
 import type { ConnectionBreak, ContainerOutput, MachineEvent, Statement } from "../model/trace.ts";
 import type { KnownFindings } from "../trace/known-findings.ts";
@@ -209,6 +210,8 @@ export interface MachineContext extends Context {
   whenApplied(action: () => void): void;
   /** Says that the process which got SIGTERM has ended. */
   terminated(): void;
+  /** Records a change in the life of the process that the simulator cannot see. "left" counts once the handler's earlier effects are applied. */
+  noteLife(note: LifeNote): void;
   /** States what a database did. */
   statement(statement: Statement): void;
 }

@@ -47,6 +47,7 @@ export interface Setup {
   readonly roles?: Readonly<Record<NodeId, string>>;
   /** Those of the servers that are no members. */
   readonly spares?: readonly NodeId[];
+  readonly hasLocalRequests?: boolean;
 }
 
 /** Handlers by the node's name; a function makes new ones for every incarnation, so that its variables are volatile. */
@@ -66,7 +67,7 @@ export function boot(nodes: Nodes, setup: Setup = {}): Cluster {
 
 /** As `build`, for tests about the constructor and odd nodes. */
 export function buildWith(create: (ctx: Context, id: NodeId) => Node, servers: readonly NodeId[], setup: Setup = {}): Cluster {
-  return new Cluster({
+  const cluster: Cluster = new Cluster({
     roots: roots(setup.seed ?? 1),
     servers: servers.map((id) => ({ id, role: setup.roles?.[id] ?? "server", spare: setup.spares?.includes(id) === true })),
     clients: Array.from({ length: setup.clients ?? 0 }, (_, i) => `c${i + 1}`),
@@ -81,7 +82,9 @@ export function buildWith(create: (ctx: Context, id: NodeId) => Node, servers: r
     ...(setup.tolerance === undefined ? {} : { tolerance: setup.tolerance }),
     trace: setup.trace ?? true,
     ...(setup.mutation === undefined ? {} : { mutation: setup.mutation }),
+    localRequests: setup.hasLocalRequests === true ? { isAvailable: (server) => cluster.isReady(server) } : undefined,
   });
+  return cluster;
 }
 
 function asNode(ctx: Context, made: Handlers | (() => Handlers)): Node {

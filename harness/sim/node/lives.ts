@@ -1,0 +1,47 @@
+/** Records the lives of the servers in a run with local requests, and holds what its world knows about them as replicas. */
+
+import type { NodeId } from "../../protocol.ts";
+import type { EventLoop } from "../core/loop.ts";
+import type { LifeChange, LifeEvent, LifeNote } from "../model/lives.ts";
+import type { NodeIdentity } from "../model/node-identity.ts";
+
+type ThrottleReason = "hidden" | "slow" | "clock";
+
+export class Lives {
+  /** In the order of time. */
+  readonly events: LifeEvent[] = [];
+  /** The group of servers that share their storage with this one, such as the tabs of a browser's profile. A world with such groups replaces it. */
+  profileOf: (node: NodeId) => string | undefined = () => undefined;
+  /** Whether a server is meant to stay away after the heal, as a closed tab is. Its profile must keep another. A world may replace it. */
+  staysClosed: (node: NodeId) => boolean = () => false;
+  /**
+   * A world may supply it: closes all replicas in order, and opens them again. It is called outside any handler, and may run the cluster.
+   * It must not return before the old processes have ended or stopped taking requests.
+   */
+  reopen: (() => void) | undefined = undefined;
+  private readonly loop: EventLoop;
+  private readonly throttles = new Map<NodeId, Set<ThrottleReason>>();
+
+  constructor(loop: EventLoop) {
+    this.loop = loop;
+  }
+
+  record({ id, isClient }: NodeIdentity, change: LifeChange): void {
+    if (!isClient) this.events.push({ node: id, atUs: this.loop.nowUs, change });
+  }
+
+  /** A node is throttled as long as it has any reason. */
+  setThrottled(node: NodeIdentity, reason: ThrottleReason, isThrottled: boolean): void {
+    const reasons = this.throttles.get(node.id) ?? new Set();
+    this.throttles.set(node.id, reasons);
+    const wasThrottled = reasons.size > 0;
+    if (isThrottled) reasons.add(reason);
+    else reasons.delete(reason);
+    if (wasThrottled !== reasons.size > 0) this.record(node, wasThrottled ? "unthrottled" : "throttled");
+  }
+
+  note(node: NodeIdentity, note: LifeNote): void {
+    if (note === "hidden" || note === "shown") this.setThrottled(node, "hidden", note === "hidden");
+    else this.record(node, note);
+  }
+}
