@@ -90,6 +90,8 @@ const layerOf = (path: string): string => /^[^/]+\/((?:hosts\/)?[^/]+)/.exec(pat
 const mainPath = [
   ...["planner/index", "run/plans", "run/simulate", "run/judge", "run/verdict", "run/traced", "run/failure/failure"],
   ...["run/metrics/metrics", "campaign/totals", "campaign/shrink-failures", "campaign/notes", "report/cause/cause"],
+  ...["campaign/loop", "campaign/batches", "campaign/seed-queue", "campaign/executors/task-runner"],
+  ...["campaign/executors/seed-loop", "report/cause/index"],
 ].map((name) => `harness/${name}.ts`);
 
 /**
@@ -112,11 +114,11 @@ const knowServers: Readonly<Record<string, string>> = {
     failure/shrink/simpler failure/shrink/times failure/signature failure/violation-shape kinds metrics/figures
     metrics/holders metrics/kinds prepare reruns reruns/caches run seeds`,
   project: "inputs user-bundle user-modules",
-  campaign: `batches campaign dispatch executors/executor executors/pool executors/task-runner executors/this-thread
+  campaign: `campaign dispatch executors/executor executors/masked-results executors/pool executors/tasks executors/this-thread
     executors/worker expectation findings/known-bugs findings/known-figures journal/merge journal/slices
-    journal/writer kinds loop queue/checkout queue/messages requests rules/checks rules/faults rules/outcomes
-    run-campaign suite tally tested verdict`,
-  report: `baseline cause/faults/steps cause/headline cause/index cause/kinds cause/stall/index cause/stall/suspect
+    journal/writer kinds queue/checkout queue/messages requests rules/checks rules/faults rules/outcomes
+    run-campaign suite tally tested unfinished-runs verdict`,
+  report: `baseline cause/faults/steps cause/headline cause/kinds cause/stall/index cause/stall/suspect
     failure/log failure/story html/logs-part html/model html/run-page html/suite-page page/run page/suite/suite
     reported-run reporters/console reporters/console-pass reporters/console-tested reporters/markdown
     reporters/summary reporters/summary-schema words/events write`,
@@ -137,7 +139,8 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/executors/pool.ts": "threads",
   "harness/campaign/run-campaign.ts": "time-outs of campaigns",
   "harness/campaign/unfinished-runs.ts": "waits for threads",
-  "harness/campaign/batches.ts": "time-outs of campaigns",
+  "harness/campaign/batches.ts": "when a journal is written",
+  "harness/campaign/clock.ts": "time-outs of campaigns",
   "harness/campaign/shrink-failures.ts": "the time limit of shrinking",
   "harness/campaign/loop.ts": "time-outs of campaigns",
   "harness/campaign/suite.ts": "time-outs of suites",

@@ -9,7 +9,7 @@ import type { Op } from "../workloads/workload.ts";
 import type { System } from "../worlds/world.ts";
 import type { Failure } from "./campaign.ts";
 import type { Executor } from "./executors/executor.ts";
-import type { Task } from "./executors/task-runner.ts";
+import type { Task } from "./executors/tasks.ts";
 import { ThisThread } from "./executors/this-thread.ts";
 import type { Entry } from "./journal/slices.ts";
 import type { CampaignOptions } from "./loop.ts";

@@ -9,7 +9,8 @@ import type { CutResult, CutTask } from "../run/servers/shrink/cut-tasks.ts";
 import type { Searched } from "../run/timed-search.ts";
 import type { Catalogue } from "../scenario/index.ts";
 import type { ShrinkProgress, Tally } from "./executors/executor.ts";
-import type { BatchTask, SearchTask } from "./executors/task-runner.ts";
+import type { BatchTask, SearchTask } from "./executors/tasks.ts";
+import type { SingleRunTask } from "./servers/tasks.ts";
 
 /** Gives a task's result when the loop needs it: at once under the synchronous driver, else as a promise. */
 export type Pending<T> = () => T | Promise<T>;
@@ -23,6 +24,8 @@ export interface Dispatch {
   readonly catalogue?: Catalogue;
   /** The result is undefined when the batch was dropped. */
   batch(task: BatchTask): Pending<Run[] | undefined>;
+  /** The result is undefined when the task was dropped, and for a dry run that has succeeded. */
+  singleRun(task: SingleRunTask): Pending<Run | undefined>;
   /** Where runs are made on other machines. */
   readonly tally?: ((task: BatchTask) => Pending<Tally | undefined>) | undefined;
   /** Where there can be a time limit. */

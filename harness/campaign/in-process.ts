@@ -29,6 +29,7 @@ export function runInProcess(scenario: Scenario, catalogue: Catalogue, options: 
   const dispatch: Dispatch = {
     workers: 0,
     batch: (task) => () => runner.do(task),
+    singleRun: (task) => () => runner.do(task),
     failure: (task) => () => runner.do(task),
     cut: (task) => () => runner.do(task),
   };

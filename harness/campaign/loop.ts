@@ -1,25 +1,30 @@
 /**
  * The campaign loop: runs a scenario's seeds in batches, shrinks the failures, and computes the verdict. The number of workers
  * changes no result.
+ *
+ * The loop is a generator, so that it also runs without promises. Read `yield*` as `await`: see dispatch.ts.
  */
 
 import type { Prepared } from "../run/prepared.ts";
+import type { Run } from "../run/run.ts";
 import type { Scenario } from "../worlds/scenario.ts";
-import { Batches, type Seeds, unlimited, type Work } from "./batches.ts";
+import { Batches, type Work } from "./batches.ts";
 import type { Campaign, Failure } from "./campaign.ts";
+import { CampaignClock, elapsedIn } from "./clock.ts";
 import type { Dispatch, Steps } from "./dispatch.ts";
 import { runRemainingFindings } from "./findings/remaining.ts";
 import { searchFirst, withSearch } from "./findings/timed-search.ts";
 import { lastOf, type Shard, selectCountedEntries } from "./journal/slices.ts";
+import { campaignKindOf } from "./kinds.ts";
 import type { CampaignOptions } from "./options.ts";
-import { MakeUpRuns } from "./servers/make-up-runs.ts";
+import { type Seeds, unlimited } from "./seed-steps.ts";
 import { Shrinker } from "./shrink-failures.ts";
 import { emptyTotals } from "./totals.ts";
 import { extent, judgeCampaign } from "./verdict.ts";
 
 export type { CampaignOptions, Progress } from "./options.ts";
 
-function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail, runsAll }: CampaignOptions): Seeds {
+function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail, runsAll, shard, journal }: CampaignOptions): Seeds {
   const own = extent(scenario);
   // Counterexamples and regressions name their seeds, and no option changes those.
   const named = scenario.from ?? scenario.explicit?.seed;
@@ -28,6 +33,7 @@ function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail, runsAll }: 
     baseSeed: named ?? baseSeed,
     count: named === undefined ? asked : own.runs,
     bail: (own.bail && runsAll !== true) || bail === true,
+    areAllRunHere: shard === undefined && (journal?.entries.length ?? 0) === 0,
   };
 }
 
@@ -35,13 +41,13 @@ function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail, runsAll }: 
 export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: CampaignOptions): Steps<Campaign> {
   // Prepare: choose the seeds, and leave out those that the journal has.
   const course = yield* prepareCourse(dispatch, prepared, options);
-  const { batches, shrinker, totals } = course;
+  const { batches, seedSteps, shrinker, totals } = course;
 
-  // Dry run: start the servers without faults, and learn what they do when they are healthy.
-  if (batches !== undefined) yield* batches.dryRun();
+  // Dry run: start Linux servers without faults, and learn what they do when they are healthy. A protocol has none.
+  const failedStart = batches === undefined ? undefined : yield* seedSteps.dryRun();
 
   // Seeds: run and judge their plans. With a time limit, a new failure gets the later steps at once.
-  const ran = yield* runSeeds(course, options);
+  const ran = yield* runSeeds(course, failedStart, options);
 
   // Confirm: run the failures of Linux servers again with a trace, which must have the same digest.
   const groups = yield* shrinker.select(totals);
@@ -91,29 +97,25 @@ function* prepareCourse(given: Dispatch, prepared: Prepared, options: CampaignOp
   }
   // After such a search only its findings are run. Their seeds will name other runs once it is complete, so no journal keeps them.
   const hasRuns = options.gather !== true && !(isSearchCutShort && searched.coverage.findings === 0);
-  const remaining = {
-    ...options,
-    timeMs: timeMs && Math.max(0.001, startedAt + timeMs - performance.now()),
-    ...(isSearchCutShort && { journal: undefined }),
-  };
+  const clock = new CampaignClock(timeMs && Math.max(0.001, startedAt + timeMs - performance.now()), elapsedIn(recorded));
   const shrinker = new Shrinker(dispatch, prepared, options, recorded.length === 0 && dispatch.tally === undefined);
-  const makeUpRuns = new MakeUpRuns(dispatch, prepared.scenario, { ...options, bail: seeds.bail });
-  const work = { dispatch, prepared, seeds, totals, shrinker, makeUpRuns };
-  const batches = hasRuns ? new Batches(work, remaining) : undefined;
+  const setting = { dispatch, prepared, seeds, clock, totals };
+  const work = { ...setting, shrinker, seedSteps: campaignKindOf(prepared).seedSteps(setting, options) };
+  const batches = hasRuns ? new Batches(work, isSearchCutShort ? { ...options, journal: undefined } : options) : undefined;
   return { ...work, startedAt, batches, isSearchCutShort };
 }
 
-function* runSeeds(course: Course, options: CampaignOptions): Steps<Ran> {
+function* runSeeds(course: Course, failedStart: Run | undefined, options: CampaignOptions): Steps<Ran> {
   const { dispatch, prepared, seeds, totals, batches } = course;
   const recorded = options.journal?.entries ?? [];
-  const end = batches === undefined ? undefined : yield* batches.run();
+  const end = batches === undefined ? undefined : yield* batches.run(failedStart);
   for (const { from, part } of selectCountedEntries(recorded)) if (end === undefined || from < end) totals.merge(part);
   if (!seeds.bail && options.shard === undefined && options.interrupted?.() !== true)
     yield* runRemainingFindings(dispatch, prepared.scenario, totals, seeds.baseSeed);
   const made = totals.runs;
   // After an interrupt, runs before the one that ended the campaign may be missing.
   const endedEarly = end === undefined ? Number.isFinite(lastOf(recorded)) : made >= end;
-  if (!endedEarly && options.shard === undefined) yield* course.makeUpRuns.addTo(totals, seeds.baseSeed);
+  if (!endedEarly) yield* course.seedSteps.afterSeeds();
   return { made, endedEarly };
 }
 

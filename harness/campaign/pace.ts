@@ -1,7 +1,13 @@
 /** Chooses the batch size of a campaign, and how many runs may be pending at once. Neither changes a result. */
 
 import type { Tally } from "./executors/executor.ts";
-import { largestBatch } from "./tally.ts";
+
+/** A batch repeats its first seed, so this is also how often determinism is checked. */
+export const largestBatch = 50;
+/** Where runs are long, at most one in this many seeds is run again. */
+const seedsPerRepetition = 20;
+/** With "none", a run that took this long is not repeated to check its determinism, but only for the trace of a failure. */
+export const maxRepeatedMs = 30_000;
 
 /** Where a campaign stands. */
 export interface Standing {
@@ -26,6 +32,16 @@ const briefMs = 200;
 /** Each worker gets at least four batches. */
 export function batchSize(count: number, workers: number): number {
   return workers === 0 ? largestBatch : Math.max(1, Math.min(largestBatch, Math.ceil(count / (workers * 4))));
+}
+
+/**
+ * Whether the next batch, with `size` of the campaign's `count` seeds, runs its first seed again. Short batches must not repeat more seeds
+ * than full ones would, so only a batch in which a full one would have begun does.
+ */
+export function checksRepetition(size: number, count: number, { workers, submitted }: Standing, areRunsLong: boolean): boolean {
+  const full = Math.max(batchSize(count, workers), areRunsLong ? seedsPerRepetition : 0);
+  const nextFullStart = Math.ceil(submitted / full) * full;
+  return nextFullStart < submitted + size;
 }
 
 /**

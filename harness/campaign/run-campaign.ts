@@ -12,7 +12,7 @@ import { withUnconfirmed } from "./findings/unconfirmed.ts";
 import { type CampaignOptions, campaignLoop } from "./loop.ts";
 import { withNearbySearch } from "./servers/findings/changed-inputs.ts";
 import { withSimulationCosts } from "./simulation-costs.ts";
-import { runBatch, shrinkFailure, unlessHung } from "./unfinished-runs.ts";
+import { runBatch, runSingle, shrinkFailure, unlessHung } from "./unfinished-runs.ts";
 
 /** How often an interrupt is passed on to the executor, and the progress of shrinking is reported. */
 export const pollMs = 100;
@@ -63,6 +63,7 @@ async function driveLoop(
     catalogue,
     tally: executor.tally && ((task) => track(executor.tally!(task))),
     batch: (task) => track(runBatch(executor, task)),
+    singleRun: (task) => track(runSingle(executor, task)),
     search: (task) => track(unlessHung(executor.submit(task))),
     failure: (task, isPreview) => {
       if (isPreview === true) return track(shrinkFailure(executor, task, catalogue));

@@ -23,9 +23,6 @@ import type { CampaignTotals } from "./totals.ts";
 /** Which failing seeds are shrunk. "first": the lowest of each shape. "unexpected": the same, but skips expected violations. */
 export type Shrinking = "first" | "unexpected" | "all" | "none";
 
-/** With "none", a run that took this long is not repeated to check its determinism, but only for the trace of a failure. */
-export const maxRepeatedMs = 30_000;
-
 /** Each try on real processes takes seconds, so time ends their shrinking, and sooner where the violation is known. */
 const liveShrinkMs = { valid: 120_000, violation: 15_000 } as const;
 

@@ -3,8 +3,8 @@
 import { reportedHash } from "../project/join-catalogues.ts";
 import { type Catalogue, fullName, type Scenario } from "../scenario/index.ts";
 import { describeChanges } from "../sim/servers/inputs.ts";
-import { elapsedIn } from "./batches.ts";
 import type { Campaign, Suite } from "./campaign.ts";
+import { elapsedIn } from "./clock.ts";
 import type { Executor } from "./executors/executor.ts";
 import { withAnalyses } from "./findings/analyses.ts";
 import { inTurn } from "./in-turn.ts";

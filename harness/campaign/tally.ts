@@ -9,15 +9,13 @@ import type { Run } from "../run/run.ts";
 import type { RunInputs } from "../sim/servers/inputs.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Executor, Tally } from "./executors/executor.ts";
-import type { BatchTask } from "./executors/task-runner.ts";
+import type { BatchTask } from "./executors/tasks.ts";
 import { endsEnumeration, isFailure } from "./expectation.ts";
+import { largestBatch } from "./pace.ts";
 import { mergeInputs } from "./servers/journal/inputs.ts";
 import { knownStallsAfter } from "./servers/known-stalls.ts";
 import { emptyTotals } from "./totals.ts";
 import { runBatch } from "./unfinished-runs.ts";
-
-/** A batch repeats its first seed, so this is also how often determinism is checked. */
-export const largestBatch = 50;
 
 /** Whether no later run counts. A protocol with one endless handler has more of them, and each costs the watchdog's whole time-out. */
 export function isLastRun(scenario: Scenario, run: Run, bail: boolean): boolean {

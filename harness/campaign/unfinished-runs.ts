@@ -10,7 +10,8 @@ import { scenarioOfSeed } from "../run/seeds.ts";
 import type { Catalogue, Scenario } from "../scenario/index.ts";
 import { formatUs } from "../text/units.ts";
 import { type Executor, TaskDroppedError, UnfinishedRunError } from "./executors/executor.ts";
-import type { BatchTask } from "./executors/task-runner.ts";
+import type { BatchTask } from "./executors/tasks.ts";
+import type { SingleRunTask } from "./servers/tasks.ts";
 
 /** The runs of a batch. They end with the first that is unfinished; undefined when the batch was dropped. */
 export async function runBatch(executor: Executor, task: BatchTask, isRetry = false): Promise<Run[] | undefined> {
@@ -32,7 +33,22 @@ export async function runBatch(executor: Executor, task: BatchTask, isRetry = fa
   }
 }
 
-function unfinishedRun({ scenario, firstSeed }: BatchTask, { code, how, at }: UnfinishedRunError): Run {
+/** Like `runBatch`, for a task that makes at most one run. */
+export async function runSingle(executor: Executor, task: SingleRunTask, isRetry = false): Promise<Run | undefined> {
+  try {
+    return await executor.submit(task);
+  } catch (error) {
+    if (error instanceof TaskDroppedError) return undefined;
+    if (!(error instanceof UnfinishedRunError)) throw error;
+    if (error.code === "out-of-memory" && !isRetry) return runSingle(executor, { ...task, untilMs: undefined }, true);
+    return unfinishedRun({ scenario: task.scenario, firstSeed: task.seed }, error);
+  }
+}
+
+function unfinishedRun(
+  { scenario, firstSeed }: Pick<BatchTask, "scenario" | "firstSeed">,
+  { code, how, at }: UnfinishedRunError,
+): Run {
   const { event, atUs, printed } = at;
   const seed = firstSeed + at.run;
   const { servers, clients } = scenarioOfSeed(scenario, seed);

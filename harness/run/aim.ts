@@ -7,7 +7,7 @@ import type { Plan } from "../worlds/scenario.ts";
 import type { Prepared } from "./prepared.ts";
 import { enumerates, strategyOf } from "./seeds.ts";
 
-/** Not where a strategy chose its faults from a dry run of the very plan. */
+/** Not where a strategy chose its faults from a planning run of the very plan. */
 export function aimOperations({ scenario, workload, faults }: Prepared, plan: Plan, seed: number): Plan {
   if (workload.aim === undefined || replacesFaults(strategyOf(scenario)) || enumerates(scenario)) return plan;
   if ((plan.reactive ?? plan.start) !== undefined) return plan;

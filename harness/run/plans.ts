@@ -1,8 +1,12 @@
-/** Makes the plan of each seed of a scenario, and the dry runs on which the plans depend. */
+/**
+ * Makes the plan of each seed of a scenario, and the planning runs on which the plans depend. A planning run is an ordinary run that is not
+ * judged: a strategy watches it to learn which events it can aim at. The dry run of Linux servers, a start without faults, is another thing,
+ * and is made in servers/plans.ts. The costs in `summary.json` have the reason "dry-run" for it and for the runs of `countEvents`.
+ */
 
 import type { Reruns } from "../check/checkers/reruns.ts";
+import { Census, type EventCounts } from "../planner/common/census.ts";
 import type { PlanContext } from "../planner/common/context.ts";
-import { Census, type DryRunCounts } from "../planner/common/dry-run-counts.ts";
 import { mixFaults, type Planner, planner, type UsualStrategy } from "../planner/index.ts";
 import { variedPlan } from "../planner/variations.ts";
 import { type Catalogue, clusterOf, planGenerator, planSource } from "../scenario/index.ts";
@@ -18,14 +22,14 @@ import { rerunsOf } from "./reruns.ts";
 import { enumeratedEffect, rootSeed, strategyOf } from "./seeds.ts";
 import { record } from "./simulate.ts";
 
-/** What dry runs have shown: of the scenario, or of each cluster that it generates. */
+/** What planning runs and dry runs have shown: of the scenario, or of each cluster that it generates. */
 export interface DryRuns {
-  counts?: DryRunCounts;
+  counts?: EventCounts;
   bySize?: Map<string, DryRuns>;
 }
 
-/** The dry runs are few, since each costs as much as a run that may find something. Their seeds are used for nothing else. */
-const drySeeds = [-1_000, -1_001, -1_002, -1_003];
+/** The planning runs that count events are few, since each costs as much as a run that may find something. Their seeds are used for nothing else. */
+const censusSeeds = [-1_000, -1_001, -1_002, -1_003];
 
 const recordForPlan: typeof record = (...given) => forReason("plan", () => record(...given));
 
@@ -92,7 +96,7 @@ export class Plans implements SeedPlans {
     return aimOperations(this.prepared, plan, seed);
   }
 
-  /** Most strategies plan by dry runs, which say nothing about a run that will go differently. */
+  /** Most strategies rely on planning runs, which say nothing about a run that will go differently. */
   protected get strategy(): StrategyName {
     return this.prepared.world.repeats ? strategyOf(this.prepared.scenario) : "random";
   }
@@ -126,20 +130,20 @@ export class Plans implements SeedPlans {
       orders: system.orders ?? {},
       startUpUs: () => 0,
       counts: () => (this.dryRuns.counts ??= this.countEvents()),
-      dry: (seed, plan, observer) => this.observe(prepared, seed, plan, observer),
-      dryWithoutBug: (seed, plan, observer) => this.observe(withoutPlantedBug(prepared), seed, plan, observer),
+      observe: (seed, plan, observer) => this.observe(prepared, seed, plan, observer),
+      observeWithoutBug: (seed, plan, observer) => this.observe(withoutPlantedBug(prepared), seed, plan, observer),
     };
   }
 
-  /** Dry runs have no planted bug, so that runs with and without it have the same plans and can be compared. */
+  /** Planning runs and dry runs have no planted bug, so that runs with and without it have the same plans and can be compared. */
   protected forDryRuns(): Prepared {
     return withoutPlantedBug(withoutLemmas(this.prepared));
   }
 
-  /** Makes the dry runs that count the handlers and effects at which strategies can aim. */
-  protected countEvents(planOf = (seed: number): Plan => this.generated(seed)): DryRunCounts {
+  /** Makes the planning runs that count the handlers and effects at which strategies can aim. */
+  protected countEvents(planOf = (seed: number): Plan => this.generated(seed)): EventCounts {
     const census = new Census();
-    for (const seed of drySeeds) {
+    for (const seed of censusSeeds) {
       const plan = planOf(seed);
       forReason("dry-run", () => record(this.forDryRuns(), seed, { plan, observer: census.begin() }));
     }

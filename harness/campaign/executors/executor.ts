@@ -9,7 +9,8 @@ import type { RunInputs } from "../../sim/servers/inputs.ts";
 import type { SimulationCosts } from "../../worlds/reasons.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { TotalsData } from "../totals.ts";
-import type { BatchTask, ResultOf, Suspicion, Task } from "./task-runner.ts";
+import type { Suspicion } from "./task-observer.ts";
+import type { BatchTask, ResultOf, Task } from "./tasks.ts";
 
 /** Gets what the simulations of a task have taken, just before its result. */
 export type OnCosts = (costs: SimulationCosts) => void;

@@ -16,7 +16,8 @@ import {
   UnfinishedRunError,
 } from "./executor.ts";
 import { beatAt, positionOf, waitOf } from "./heartbeat.ts";
-import type { ResultOf, Suspicion, Task } from "./task-runner.ts";
+import type { Suspicion } from "./task-observer.ts";
+import { type ResultOf, runsSeeds, type Task } from "./tasks.ts";
 import { type Thread, takeThread } from "./threads.ts";
 import { WaitingTimes } from "./waiting.ts";
 import type { Found, WorkerJob, WorkerMessage, WorkerSetting } from "./worker.ts";
@@ -85,14 +86,14 @@ const minStuckMs = 120_000;
 
 /** The same holds for a start that `--time` is about to end. */
 function isStartOverdue(task: Task, elapsedMs: number): boolean {
-  const untilMs = (task.kind === "batch" ? task.startUntilMs : undefined) ?? Infinity;
+  const untilMs = (runsSeeds(task) ? task.startUntilMs : undefined) ?? Infinity;
   return elapsedMs >= minStuckMs || performance.timeOrigin + performance.now() + minLongRunMs >= untilMs;
 }
 
 function purposeOf(task: Task): LongRun["purpose"] {
-  if (task.kind !== "batch") return "failure";
-  if (task.step === undefined) return "seed";
-  return task.step.kind === "dry-run" ? "plan" : "determinism";
+  if (!runsSeeds(task)) return "failure";
+  if (task.kind === "batch") return "seed";
+  return task.kind === "dry-run" ? "plan" : "determinism";
 }
 
 /** A handler that uses no processor is given up after this many times as long. */
@@ -199,7 +200,7 @@ export class Pool implements Executor {
 
   /** Drops the scenario's waiting batches, whose results are no longer needed; those that are running give up their current run, and are not waited for when they hang. */
   dropBatches(scenario: Scenario): void {
-    const isOne = ({ task }: Job): boolean => task.kind === "batch" && task.scenario === scenario;
+    const isOne = ({ task }: Job): boolean => runsSeeds(task) && task.scenario === scenario;
     for (const slot of this.slots) {
       if (slot.job === undefined || !isOne(slot.job)) continue;
       slot.unneeded = true;
@@ -379,7 +380,8 @@ export class Pool implements Executor {
     const now = readClocks();
     for (const slot of [...this.slots]) {
       // A search stops between two tries, but a single start of a large app may take much longer.
-      const isPlanning = ["batch", "search"].includes(slot.job?.task.kind ?? "") && slot.beats[beatAt.planning] === 1;
+      const task = slot.job?.task;
+      const isPlanning = task !== undefined && (runsSeeds(task) || task.kind === "search") && slot.beats[beatAt.planning] === 1;
       if (isPlanning && now.wallMs - this.hurriedAtMs >= this.options.hurriedMs / 4) {
         this.retire(slot, new TaskDroppedError("it was still planning after it was asked to stop"));
         continue;

@@ -8,7 +8,9 @@ import type { Catalogue } from "../../scenario/index.ts";
 import { type ContractViolation, lateViolations } from "../../sim/index.ts";
 import { metering, type SimulationCosts } from "../../worlds/reasons.ts";
 import type { Executor, OnCosts } from "./executor.ts";
-import { type BatchTask, type ResultOf, reasonOf, type Task, type TaskObserver, TaskRunner } from "./task-runner.ts";
+import type { TaskObserver } from "./task-observer.ts";
+import { TaskRunner } from "./task-runner.ts";
+import { type BatchTask, type ResultOf, reasonOf, type Task } from "./tasks.ts";
 
 /** The task that was submitted last, to any executor of this thread. Tasks take turns, so that a late violation is blamed on its own task. */
 let latest: Promise<unknown> = Promise.resolve();
@@ -47,7 +49,7 @@ export class ThisThread implements Executor {
   /** A batch whose protocol used ctx after the end of a run is run again one seed at a time, to find out which. */
   private async batch(task: BatchTask): Promise<Run[]> {
     const all = await this.start(task);
-    if (task.step?.kind === "dry-run" || (await findLateViolation()) === undefined) return all;
+    if ((await findLateViolation()) === undefined) return all;
     // The check for leaks repeats the first run of the protocol, which may belong to another scenario and leave work behind too.
     this.runner.firstRuns.forget();
     const runs: Run[] = [];

@@ -16,7 +16,8 @@ import { maxRemarks } from "../../sim/model/remarks.ts";
 import type { SimulationCosts } from "../../worlds/reasons.ts";
 import { FirstRun, type FirstRunEvent } from "../servers/first-run.ts";
 import { beatAt, heartOf, keepLine, keepWait, wideAt } from "./heartbeat.ts";
-import type { Suspicion, Task, TaskObserver } from "./task-runner.ts";
+import type { Suspicion, TaskObserver } from "./task-observer.ts";
+import type { Task } from "./tasks.ts";
 import { ThisThread } from "./this-thread.ts";
 
 /** The first message to a worker. */

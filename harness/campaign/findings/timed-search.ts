@@ -26,6 +26,7 @@ export function withSearch(dispatch: Dispatch, { shared, coverage }: Searched): 
       return dispatch.workers;
     },
     batch: (task) => dispatch.batch({ ...task, shared }),
+    singleRun: (task) => dispatch.singleRun({ ...task, shared }),
     failure: (task) => dispatch.failure({ ...task, shared }),
     // Other machines make the whole search.
     tally: coverage.cutShort === true ? undefined : dispatch.tally,

@@ -6,7 +6,7 @@
 import { emptyRun, untracedFailure } from "../../run/failure/unfinished.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import type { Campaign, Failure } from "../campaign.ts";
-import type { Suspicion } from "../executors/task-runner.ts";
+import type { Suspicion } from "../executors/task-observer.ts";
 
 /** The verdict stays as it is, because only a run on the scenario's own network decides it. */
 export function withUnconfirmed(campaign: Campaign, suspicions: readonly Suspicion[], catalogue: Catalogue): Campaign {

@@ -12,7 +12,7 @@ import { formatUs } from "../../text/units.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Executor, OnCosts, ShrinkProgress, Tally } from "../executors/executor.ts";
 import { type ExecutorOptions, openExecutor } from "../executors/open.ts";
-import type { BatchTask, ResultOf, Task } from "../executors/task-runner.ts";
+import type { BatchTask, ResultOf, Task } from "../executors/tasks.ts";
 import { campaignKey } from "../journal/journal.ts";
 import type { Address } from "./address.ts";
 import { Connection, ignore, type Libraries, loadLibraries } from "./connection.ts";

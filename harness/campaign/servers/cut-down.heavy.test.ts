@@ -64,6 +64,7 @@ function shrunk(
   const dispatch: Dispatch = {
     workers,
     batch: (task) => () => runner.do(task),
+    singleRun: (task) => () => runner.do(task),
     failure: (task) => () => runner.do(task, options.interrupted && { interrupted: options.interrupted }),
     cut(task) {
       onCut();
@@ -175,6 +176,7 @@ faults: [{ crash: any, at: 4s, for: 10ms }, { pause: any, every: 1s, for: 1ms }]
   const dispatch: Dispatch = {
     workers: 1,
     batch: (task) => () => runner.do(task),
+    singleRun: (task) => () => runner.do(task),
     failure: (task) => () => runner.do(task),
     cut(task) {
       cuts.push(task.cut?.candidate.plan.operations.length);

@@ -10,10 +10,10 @@ import { isOfDisruptions } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { type Dispatch, type Steps, wait } from "../dispatch.ts";
 import { isFailure } from "../expectation.ts";
-import type { CampaignOptions } from "../options.ts";
+import type { SeedOptions } from "../seed-steps.ts";
 import type { CampaignTotals } from "../totals.ts";
 
-type Options = Pick<CampaignOptions, "bail" | "interrupted" | "onRun">;
+type Options = SeedOptions & { readonly bail?: boolean };
 
 /** Each run begins with the first skipped disruption, and goes on with those that follow it. */
 export class MakeUpRuns {

@@ -23,7 +23,7 @@ export class Repetition {
   private readonly options: RepetitionOptions;
   private isNeeded: boolean;
   private chosen: { seed: number; untilMs: number | undefined } | undefined;
-  private ahead: Pending<Run[] | undefined> | undefined;
+  private ahead: Pending<Run | undefined> | undefined;
 
   constructor(dispatch: Dispatch, prepared: Prepared, options: RepetitionOptions) {
     this.dispatch = dispatch;
@@ -48,18 +48,15 @@ export class Repetition {
     this.isNeeded = false;
     if (isUnfinished(run) || (run.activity?.workUs ?? 0) >= this.options.maxWorkUs) return run;
     const pending = (isChosen ? this.ahead : undefined) ?? this.submit(run.seed);
-    const [second] = (yield* wait(pending)) ?? [];
+    const second = yield* wait(pending);
     if (second === undefined || second.digest === run.digest) return run;
     if (isUnfinished(second)) return second;
     const { scenario } = this.prepared;
-    const step = { kind: "divergence", first: run, second } as const;
-    const explained = this.dispatch.batch({ kind: "batch", scenario, firstSeed: run.seed, count: 1, step });
-    return (yield* wait(explained))?.[0] ?? withDivergence(this.prepared, run, second);
+    const explained = this.dispatch.singleRun({ kind: "divergence", scenario, seed: run.seed, first: run, second });
+    return (yield* wait(explained)) ?? withDivergence(this.prepared, run, second);
   }
 
-  private submit(firstSeed: number): Pending<Run[] | undefined> {
-    const { scenario } = this.prepared;
-    const untilMs = this.chosen?.untilMs;
-    return this.dispatch.batch({ kind: "batch", scenario, firstSeed, count: 1, step: { kind: "repetition" }, untilMs });
+  private submit(seed: number): Pending<Run | undefined> {
+    return this.dispatch.singleRun({ kind: "repetition", scenario: this.prepared.scenario, seed, untilMs: this.chosen?.untilMs });
   }
 }

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { type Executor, UnfinishedRunError } from "../../campaign/executors/executor.ts";
-import type { FindTask } from "../../campaign/executors/task-runner.ts";
+import type { FindTask } from "../../campaign/executors/tasks.ts";
 import { type Cell, type CellName, cellsOf, firstSeedOf, mutantLabel } from "../../campaign/studies/compare.ts";
 import type { MutantJob } from "../../campaign/studies/mutants.ts";
 import { bundleUserModules } from "../../project/user-modules.ts";

@@ -14,8 +14,8 @@ import type { MaintenanceKind } from "../../workloads/servers/maintenance.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
 import type { DisruptionPlan, Plan, Scenario } from "../../worlds/scenario.ts";
 import type { ServiceTraffic } from "../../worlds/servers/services.ts";
+import type { EventCounts } from "./census.ts";
 import type { Chance } from "./chance.ts";
-import type { DryRunCounts } from "./dry-run-counts.ts";
 
 /** Generates single parts of a scenario's plans. Search strategies compose their own plans from them. */
 export interface PlanSource {
@@ -121,12 +121,12 @@ export interface PlanContext {
   readonly ignoresWallClock: boolean;
   /** The protocol's orders, by name. */
   readonly orders: Readonly<Record<string, Order>>;
-  /** The protocol's handlers and effects. Computed on the first call, from a few dry runs of the correct protocol. */
-  counts(): DryRunCounts;
+  /** The protocol's handlers and effects. Computed on the first call, from a few planning runs of the correct protocol. */
+  counts(): EventCounts;
   /** Runs a plan under a seed's network, with the code that is under test. */
-  dry(seed: number, plan: Plan, observer: Observer): void;
-  /** Like `dry`, but without a planted bug, so that runs with and without it get the same plan and can be compared. */
-  dryWithoutBug(seed: number, plan: Plan, observer: Observer): void;
+  observe(seed: number, plan: Plan, observer: Observer): void;
+  /** Like `observe`, but without a planted bug, so that runs with and without it get the same plan and can be compared. */
+  observeWithoutBug(seed: number, plan: Plan, observer: Observer): void;
 }
 
 /** Whether the nodes are processes that exchange messages, as Maelstrom's do. */

@@ -33,11 +33,11 @@ function news(those: readonly Step[], these: readonly Step[]): number {
       startUpUs: () => 0,
       ignoresWallClock: false,
       orders: {},
-      dryWithoutBug() {},
+      observeWithoutBug() {},
       counts: () => {
         throw new Error("nobody asks for a profile");
       },
-      dry: (_seed, _plan, observer) => {
+      observe: (_seed, _plan, observer) => {
         const handled = { atUs: 0, kind: 0, subject: undefined };
         for (const [id, handler] of steps) observer({ id, isClient: false }, handler, new Effects(), handled);
       },

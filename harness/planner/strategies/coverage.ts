@@ -83,7 +83,7 @@ export function featuresOf(context: PlanContext, seed: number, plan: Plan): Read
   const last = new Map<string, number>();
   const counts = new Map<number, number>();
   const features = new Set<number>();
-  context.dry(seed, plan, (node, handler, { count, kinds, subjects, details, numbers }) => {
+  context.observe(seed, plan, (node, handler, { count, kinds, subjects, details, numbers }) => {
     let hash = mix(roles.get(node.id) ?? 0, hashText(handler));
     let before = 0;
     for (let i = 0; i < count; i++) {

@@ -54,7 +54,7 @@ export const crashPoints: Strategy = (context) => {
 /** Interleaves the kinds of trials, and repeats exposed points. Only nodes that the scenario may crash are used. */
 function trials(context: PlanContext, base: Plan, seed: number, others: boolean, chance: Chance): readonly Trial[] {
   const recorder = new Recorder();
-  context.dry(seed, base, recorder.observer);
+  context.observe(seed, base, recorder.observer);
   const fall = new Map<NodeId, boolean>();
   const may = ({ node }: { readonly node: NodeId }): boolean => {
     if (!fall.has(node)) fall.set(node, briefest(context, node, chance) !== undefined);
@@ -104,7 +104,7 @@ function trials(context: PlanContext, base: Plan, seed: number, others: boolean,
   return order;
 }
 
-/** The maximum number of dry runs per trial. The generated faults do not always provoke a rival. */
+/** The maximum number of planning runs per trial. The generated faults do not always provoke a rival. */
 const attempts = 2;
 
 function addRivalry(context: PlanContext, base: Plan, seed: number, both: Rivalry, id: string, chance: Chance): Plan | undefined {

@@ -39,7 +39,7 @@ export function exhaustive(context: PlanContext, base: () => Plan): Exhaustive {
 /** All possible deviations from the base run: crashes, then late messages, each in the order of that run. */
 function deviations(context: PlanContext, base: Plan): readonly PlannedFault[] {
   const recorder = new Recorder();
-  context.dry(exhaustiveRoot, base, recorder.observer);
+  context.observe(exhaustiveRoot, base, recorder.observer);
   const chance = new Chance("exhaustive", exhaustiveRoot);
   const id = (i: number): string => `${deviationName}.${i + 1}`;
   const crashes = recorder.points.map((point) => crashAt(context, point, "", chance));

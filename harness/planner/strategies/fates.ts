@@ -8,9 +8,9 @@ import { formatLink, type Links, splitParams } from "../../faults/links.ts";
 import type { NodeId } from "../../protocol.ts";
 import { merge } from "../../sim/core/merge.ts";
 import type { FaultItem, Scenario } from "../../worlds/scenario.ts";
+import { generateMoment } from "../common/census.ts";
 import type { Chance } from "../common/chance.ts";
 import { isProgram, type PlanContext, type Strategy } from "../common/context.ts";
-import { generateMoment } from "../common/dry-run-counts.ts";
 import { withFaults } from "../common/groups.ts";
 import { holds } from "./deviations.ts";
 

@@ -15,10 +15,10 @@ const maxEvents = defaultBudgets.events / 25;
 /** A whole run may take this many. The rest of the budget allows for an error in the estimate. */
 const maxEventsOfRun = defaultBudgets.events / 2;
 
-/** The dry run's seed is used for nothing else. */
-const dryRun = { seed: -2_000, outageAtUs: 1_000_000 };
+/** The planning run's seed is used for nothing else. */
+const planningRun = { seed: -2_000, outageAtUs: 1_000_000 };
 
-/** What a dry run with a long outage has shown. Times are in µs. */
+/** What a planning run with a long outage has shown. Times are in µs. */
 export interface OutageScale {
   /** The longest outage that the budget of events allows. */
   readonly affordableUs: number;
@@ -31,26 +31,26 @@ export interface OutageScale {
 }
 
 /**
- * Makes a dry run under these faults, since some timers are set only when a peer stays away.
+ * Makes a planning run under these faults, since some timers are set only when a peer stays away.
  * Halfway through, `restarts` let servers start without their peers.
  */
 export function measureScale(
-  { scenario, source, dryWithoutBug }: PlanContext,
+  { scenario, source, observeWithoutBug }: PlanContext,
   outages: readonly Omit<PlannedFault, "atUs">[],
   restarts: readonly Omit<PlannedFault, "atUs">[],
 ): OutageScale {
   const forUs = 2 * Math.min(usualUs, scenario.longestOutageUs ?? usualUs);
-  const healAtUs = dryRun.outageAtUs + forUs;
-  const faults = outages.map((outage) => ({ ...outage, atUs: dryRun.outageAtUs, forUs }));
-  const halfwayUs = dryRun.outageAtUs + Math.floor(forUs / 2);
+  const healAtUs = planningRun.outageAtUs + forUs;
+  const faults = outages.map((outage) => ({ ...outage, atUs: planningRun.outageAtUs, forUs }));
+  const halfwayUs = planningRun.outageAtUs + Math.floor(forUs / 2);
   for (const crash of restarts) faults.push({ ...crash, atUs: halfwayUs, forUs: 10_000 });
   const operations = source.operations(new Chance("outage scale").next, scenario.clients).filter(({ atUs }) => atUs < healAtUs);
   const timersUs = new Set<number>();
   // The due time of a timer counts from the start of its node.
   const startsUs = new Map<string, number>();
   let events = 1;
-  let endUs = dryRun.outageAtUs;
-  dryWithoutBug(dryRun.seed, { operations, faults, healAtUs }, (node, _handler, effects, { atUs, kind }) => {
+  let endUs = planningRun.outageAtUs;
+  observeWithoutBug(planningRun.seed, { operations, faults, healAtUs }, (node, _handler, effects, { atUs, kind }) => {
     if (kind === handlerKind.start) startsUs.set(node.id, atUs);
     endUs = Math.max(endUs, atUs);
     for (let i = 0; i < effects.count; i++) {

@@ -8,9 +8,9 @@ import { hindersNode } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import { merge } from "../../sim/core/merge.ts";
 import type { Plan } from "../../worlds/scenario.ts";
+import { type Cut, type EventCounts, generateMoment, type Kind } from "../common/census.ts";
 import type { Chance } from "../common/chance.ts";
 import type { PlanContext, Strategy } from "../common/context.ts";
-import { type Cut, type DryRunCounts, generateMoment, type Kind } from "../common/dry-run-counts.ts";
 import { type Group, groupFaults, withFaults } from "../common/groups.ts";
 
 export const places: Strategy = (context) => (plan, chance) => placeFaults(context, plan, chance);
@@ -27,7 +27,7 @@ function placeFaults(context: PlanContext, plan: Plan, chance: Chance, percent =
   return withFaults(plan, [...rest, ...faults]);
 }
 
-function place(context: PlanContext, counts: DryRunCounts, group: Group, fault: PlannedFault, chance: Chance): PlannedFault {
+function place(context: PlanContext, counts: EventCounts, group: Group, fault: PlannedFault, chance: Chance): PlannedFault {
   if (context.traits(fault.fault).stopsNode !== "once") return startAtEvent(context, counts, fault, chance);
   const { where } = fault.params;
   if (where === undefined) return crashes(context, counts, group, fault, chance);
@@ -36,7 +36,7 @@ function place(context: PlanContext, counts: DryRunCounts, group: Group, fault: 
 }
 
 /** Starts a network fault or a pause at any event on any node. */
-function startAtEvent({ scenario }: PlanContext, counts: DryRunCounts, fault: PlannedFault, chance: Chance): PlannedFault {
+function startAtEvent({ scenario }: PlanContext, counts: EventCounts, fault: PlannedFault, chance: Chance): PlannedFault {
   const servers = new Set(scenario.servers.map(({ id }) => id));
   const kinds = counts.kinds.filter(({ at }) => [...at.keys()].some((node) => servers.has(node)));
   if (kinds.length === 0) return fault;
@@ -51,7 +51,7 @@ function startAtEvent({ scenario }: PlanContext, counts: DryRunCounts, fault: Pl
 }
 
 /** A crash between events: just before a message is received, or a timer fires. */
-function crashes(context: PlanContext, counts: DryRunCounts, group: Group, fault: PlannedFault, chance: Chance): PlannedFault {
+function crashes(context: PlanContext, counts: EventCounts, group: Group, fault: PlannedFault, chance: Chance): PlannedFault {
   const kinds = counts.kinds.filter(({ what }) => what === "receive" || what === "timer");
   const { kind, params, by } = chooseTarget(context, group, fault, kinds, chance);
   if (kind === undefined) return fault;
@@ -59,7 +59,7 @@ function crashes(context: PlanContext, counts: DryRunCounts, group: Group, fault
 }
 
 /** A crash inside a handler. The item selects handlers that persist, send, or have two effects. */
-function cutShort(context: PlanContext, counts: DryRunCounts, group: Group, fault: PlannedFault, chance: Chance): PlannedFault {
+function cutShort(context: PlanContext, counts: EventCounts, group: Group, fault: PlannedFault, chance: Chance): PlannedFault {
   const where = fault.params["where"];
   if (chance.odds(50)) {
     const words =
@@ -99,7 +99,7 @@ function cutShort(context: PlanContext, counts: DryRunCounts, group: Group, faul
 }
 
 /** The kind of event that triggers this handler. */
-function findTrigger({ handler }: Cut, { kinds }: DryRunCounts): Kind | undefined {
+function findTrigger({ handler }: Cut, { kinds }: EventCounts): Kind | undefined {
   const [first, name] = handler.split(" ") as [string, string | undefined];
   if (first === "message") return kinds.find((kind) => kind.what === "receive" && kind.name === name);
   if (first === "timer") return kinds.find((kind) => kind.what === "timer" && kind.name === name);

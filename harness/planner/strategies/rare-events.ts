@@ -3,15 +3,15 @@
  * that a node has not had for a while. The last kind finds a new leader without knowing what a leader is.
  *
  * The state after such an event often lasts for one round trip, which a fault at a random time hardly ever hits. The events are
- * recognised during the run, so they need not have occurred in a dry run.
+ * recognised during the run, so they need not have occurred in a planning run.
  */
 
 import { hindersNode, type Params, type PlannedFault, type PlannedMoment } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { FaultItem, Plan, Scenario } from "../../worlds/scenario.ts";
+import type { Kind } from "../common/census.ts";
 import type { Chance } from "../common/chance.ts";
 import type { PlanContext } from "../common/context.ts";
-import type { Kind } from "../common/dry-run-counts.ts";
 import { itemOf, withFaults } from "../common/groups.ts";
 import { findRepeatingItems } from "./deviations.ts";
 import { givesOrders } from "./orders.ts";
@@ -72,7 +72,7 @@ function chooseEvent(context: PlanContext, plan: Plan, chance: Chance): RareEven
   const kinds = context
     .counts()
     .kinds.filter(({ what, at }) => ["send", "receive", "fact", "write"].includes(what) && nodes.some((node) => at.has(node)));
-  // A moment without a name also matches the types of messages that no dry run has sent.
+  // A moment without a name also matches the types of messages that no planning run has sent.
   if (kinds.length === 0 || chance.odds(15))
     return { moment: { what: chance.pick(["send", "receive"] as const), quietUs }, nodes, count: maxOfAnyName };
   const [one, other] = [chance.pick(kinds), chance.pick(kinds)];

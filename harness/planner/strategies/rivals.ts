@@ -102,7 +102,7 @@ export function rivalry(
 /** How long after the original messages a rival may still arrive. */
 const nearUs = 1_000_000;
 
-/** Finds two rival messages in a dry run, with time for a crash between them. Prefers the intended pair. */
+/** Finds two rival messages in a planning run, with time for a crash between them. Prefers the intended pair. */
 function choosePair(
   context: PlanContext,
   plan: Plan,
@@ -114,7 +114,7 @@ function choosePair(
   const [elder, younger] = rival === undefined ? [input, input] : inOrder(input, rival);
   const untilUs = Math.min(younger.atUs + nearUs, plan.healAtUs);
   const recorder = new Recorder();
-  context.dry(seed, plan, recorder.observer);
+  context.observe(seed, plan, recorder.observer);
   const asked = recorder.inputs.filter(hasSender).filter((one) => {
     const isNear = one.atUs >= elder.sending.atUs && one.atUs < untilUs;
     return isNear && one.node === input.node && one.handler === input.handler;

@@ -2,12 +2,13 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import { definedFields } from "../../text/fields.ts";
+import type { Scenario } from "../../worlds/scenario.ts";
 import type { Words } from "../reporter.ts";
 import { adviceOf } from "../words/findings.ts";
 import { operationWords } from "../words/operations.ts";
 import { visible } from "../words/text.ts";
 import { headline } from "./headline.ts";
-import { narratorOf } from "./kinds.ts";
+import { type Narrator, narratorOf } from "./kinds.ts";
 import type { Account, Cause } from "./model.ts";
 import { findDeparture } from "./right-code.ts";
 import { sliceSteps } from "./slice/index.ts";
@@ -27,9 +28,21 @@ export function causeOf(
   correct?: TracedRun,
   isMinimal = false,
   isShrunk = false,
+  scenario: Pick<Scenario, "services"> = {},
 ): Cause | undefined {
   if (run.violation === undefined) return undefined;
-  const narrator = narratorOf(run, words);
+  const narrator = narratorOf(run, words, scenario);
+  return narrator.story(() => generalCause(run, narrator, correct, isMinimal, isShrunk));
+}
+
+/** The story that is made from the run's trace. */
+function generalCause(
+  run: TracedRun,
+  narrator: Narrator,
+  correct: TracedRun | undefined,
+  isMinimal: boolean,
+  isShrunk: boolean,
+): Cause {
   const summary = headline(run, narrator.words)!;
   const { operations } = summary;
   const stall = stallOf(run, operations);
@@ -42,7 +55,7 @@ export function causeOf(
     departure: correct && findDeparture(correct, run),
     race: account.race,
     nearest: joinSentences([...account.remarks, missingStateSentence(run.states)]),
-    ...adviceOf(run.violation),
+    ...adviceOf(run.violation!),
   });
   const cause = account.extend?.(draft, completeSteps(run, [])) ?? draft;
   return { ...cause, steps: completeSteps(run, cause.steps) };

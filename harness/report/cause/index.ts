@@ -1,12 +1,10 @@
-/** The cause of a reported run, worked out once for all reports. Other files import causes from here. */
+/** The cause of a reported run, worked out once for all reports. A `Cause` is what the manual calls a story. Other files import it from here. */
 
 import type { TracedRun } from "../../run/run.ts";
 import { partOf } from "../missing.ts";
 import type { ReportedRun } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
 import { wordsOf } from "../reporter.ts";
-import { serviceCause } from "../servers/cause/linux/service.ts";
-import { alertCause } from "../telemetry/alerts.ts";
 import { visible } from "../words/text.ts";
 import { causeOf } from "./cause.ts";
 import type { Cause } from "./model.ts";
@@ -23,10 +21,7 @@ export function causeFor({ scenario, run, folder, failure }: ReportedRun, settin
   if (!known.has(run)) {
     const words = wordsOf(scenario, setting);
     const isShrunk = (failure?.shrinkRuns ?? 0) > 0;
-    const explain = (): Cause | undefined => {
-      const general = alertCause(run) ?? causeOf(run, words, run.correct, failure?.minimal, isShrunk);
-      return general && scenario.services && run.story === "servers" ? serviceCause(run, general) : general;
-    };
+    const explain = (): Cause | undefined => causeOf(run, words, run.correct, failure?.minimal, isShrunk, scenario);
     const cause = partOf(setting, `${folder}, cause`, explain);
     const place = cause?.isRemedyASetting && setting.placeOfSettings?.(scenario);
     known.set(run, cause && place ? { ...cause, remedy: `${cause.remedy} ${visible(place)}` } : cause);

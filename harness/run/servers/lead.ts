@@ -2,8 +2,8 @@
 
 import type { Recording } from "../../check/checkers/recording.ts";
 import { isFinalRequest } from "../../check/final-requests.ts";
+import { Census, type EventCounts } from "../../planner/common/census.ts";
 import type { Measurements, Replication } from "../../planner/common/context.ts";
-import { Census, type DryRunCounts } from "../../planner/common/dry-run-counts.ts";
 import { withEachCommandOnce } from "../../planner/servers/commands.ts";
 import type { Observer } from "../../sim/index.ts";
 import type { CommandCatalog } from "../../sim/servers/commands.ts";
@@ -79,7 +79,7 @@ export interface SingleDryRun {
   /** How long the test commands that it ran took, in µs. */
   readonly commandsUs?: Readonly<Record<string, number>>;
   readonly startUp: StartUp;
-  readonly counts: DryRunCounts;
+  readonly counts: EventCounts;
   /** False if its executables each had only one thread. */
   readonly hasThreads: boolean;
   readonly measurements: Measurements;

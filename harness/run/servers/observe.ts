@@ -1,8 +1,8 @@
 /** The one start in which `init` sees which servers respond, and whether another takes over from their leader. */
 
 import { failoversIn } from "../../check/servers/failovers.ts";
+import { Census } from "../../planner/common/census.ts";
 import type { Replication } from "../../planner/common/context.ts";
-import { Census } from "../../planner/common/dry-run-counts.ts";
 import { hasCopy, type PortScan } from "../../sim/servers/port-scan.ts";
 import type { RoleLog } from "../../sim/servers/roles.ts";
 import type { FoundApi, Reply, TriedUrl } from "../../sim/servers/url-scan.ts";

@@ -2,9 +2,9 @@
 
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import { isCrash } from "../../faults/fault.ts";
+import type { EventCounts } from "../../planner/common/census.ts";
 import { Chance } from "../../planner/common/chance.ts";
 import type { PlanContext, Replication } from "../../planner/common/context.ts";
-import type { DryRunCounts } from "../../planner/common/dry-run-counts.ts";
 import { withoutTolerated } from "../../planner/common/groups.ts";
 import { replacesFaults, strategyRoot, type UsualStrategy } from "../../planner/index.ts";
 import { planApps, planByProfiles } from "../../planner/servers/by-profiles.ts";
@@ -176,7 +176,7 @@ export class ServerPlans extends Plans {
     return this.dryRuns.startUp;
   }
 
-  protected override countEvents(): DryRunCounts {
+  protected override countEvents(): EventCounts {
     if (this.hasSingleDryRun) return this.singleDryRun().counts;
     const planOf = (seed: number): Plan => postponed(this.generated(seed), this.startUp().leadUs);
     return keptOnDisk(this.forDryRuns(), "profile", () => super.countEvents(planOf));

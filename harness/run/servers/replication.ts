@@ -2,8 +2,8 @@
 
 import { finalRequestId } from "../../check/final-requests.ts";
 import { firstJobs } from "../../check/servers/requests.ts";
+import type { EventCounts } from "../../planner/common/census.ts";
 import type { Replication } from "../../planner/common/context.ts";
-import type { DryRunCounts } from "../../planner/common/dry-run-counts.ts";
 import { measureReplication } from "../../planner/servers/reactive/measure.ts";
 import { measureService } from "../../planner/servers/reactive/measure-service.ts";
 import type { NodeId } from "../../protocol.ts";
@@ -36,7 +36,7 @@ export function groupsOf({ scenario, world }: Prepared, healthy: Healthy | undef
 }
 
 /** The servers that keep data. A proxy may write a log or its configuration, so mere writes count only if no server syncs. */
-function storesAmong(nodes: readonly NodeId[], { kinds }: DryRunCounts): NodeId[] {
+function storesAmong(nodes: readonly NodeId[], { kinds }: EventCounts): NodeId[] {
   const thatDo = (action: "sync" | "write"): NodeId[] =>
     nodes.filter((node) => kinds.some(({ what, at }) => what === action && at.has(node)));
   const syncing = thatDo("sync");
@@ -69,7 +69,7 @@ export function measureFailover(
   plan: Plan,
   stage: Stage,
   groups: readonly (readonly NodeId[])[],
-  counts: DryRunCounts,
+  counts: EventCounts,
   skipsPrimary = false,
 ): Replication | undefined {
   const { scenario, workload } = prepared;

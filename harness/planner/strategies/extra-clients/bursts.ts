@@ -16,8 +16,8 @@ const quietShare = 1 / 12;
 const lateShare = 1 / 3;
 
 /**
- * Finds the rare events in a dry run, and moves operations to the moments after one of them: all of the late clients, and the next two of each
- * other client. Each client keeps its operations and their order, and up to the event the run is the dry run.
+ * Finds the rare events in a planning run, and moves operations to the moments after one of them: all of the late clients, and the next two of each
+ * other client. Each client keeps its operations and their order, and up to the event the run is the planning run.
  */
 export function burstAfterRareEvent(context: PlanContext, plan: Plan, chance: Chance, seed: number): Plan {
   const { clients } = context.scenario;
@@ -47,7 +47,7 @@ function rareEventsOf(context: PlanContext, plan: Plan, seed: number): number[][
   const fromUs = Math.max(quietUs, plan.faults.find(({ atUs }) => atUs > 0)?.atUs ?? 0);
   const previousUs = new Map<string, number>();
   const times = new Map<string, number[]>();
-  context.dryWithoutBug(seed, plan, (node, _handler, { count, kinds, subjects, details, numbers }, { atUs }) => {
+  context.observeWithoutBug(seed, plan, (node, _handler, { count, kinds, subjects, details, numbers }, { atUs }) => {
     if (node.isClient || atUs >= plan.healAtUs) return;
     for (let i = 0; i < count; i++) {
       const moment = momentOf(kinds[i]!, subjects[i], details[i], numbers[i]!);

@@ -1,4 +1,4 @@
-/** Counts what the dry runs of a scenario do: how often each kind of effect occurs, by handler and node. */
+/** Counts what the planning runs of a scenario do: how often each kind of effect occurs, by handler and node. */
 
 import type { PlannedMoment } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
@@ -10,7 +10,7 @@ import type { Chance } from "./chance.ts";
 export interface Kind {
   readonly what: MomentWord;
   readonly name: string;
-  /** How often it occurred in all dry runs together, by node. */
+  /** How often it occurred in all planning runs together, by node. */
   readonly at: Map<NodeId, number>;
 }
 
@@ -27,8 +27,8 @@ export interface Cut {
   readonly at: Map<NodeId, number>;
 }
 
-export interface DryRunCounts {
-  /** The number of dry runs. */
+export interface EventCounts {
+  /** The number of planning runs. */
   readonly runs: number;
   readonly kinds: readonly Kind[];
   readonly cuts: readonly Cut[];
@@ -98,7 +98,7 @@ export class Census {
     this.kinds.set(key, kind);
   }
 
-  counts(): DryRunCounts {
+  counts(): EventCounts {
     return { runs: this.runs, kinds: sortValues(this.kinds), cuts: sortValues(this.cuts), longestTimerUs: this.longestTimerUs };
   }
 }
@@ -107,7 +107,7 @@ function sortValues<T>(map: ReadonlyMap<string, T>): T[] {
   return [...map].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, value]) => value);
 }
 
-/** Generates one occurrence of this kind of event, up to its average count in a dry run. */
+/** Generates one occurrence of this kind of event, up to its average count in a planning run. */
 export function generateMoment(
   place: PlannedMoment["place"],
   { what, name, at: counts }: Kind,
