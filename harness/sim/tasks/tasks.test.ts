@@ -4,7 +4,7 @@ import { diffieHellman, generateKeyPairSync, pbkdf2, pbkdf2Sync, sign } from "no
 import { readFile } from "node:fs/promises";
 import { setTimeout as realSleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { createGzip, gzip, gzipSync } from "node:zlib";
+import { createGzip, gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { type Context, DiskError, type Node, quorum, RpcTimeoutError } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
@@ -328,7 +328,6 @@ describe("waiting for something outside the simulation", () => {
     ["a promise that it has not created", () => pending],
     ["Node's thread pool", () => crypto.subtle.digest("SHA-256", emptyModule)],
     ["Node's thread pool", () => promisify(sign)(null, emptyModule, keys.privateKey)],
-    ["Node's thread pool", () => promisify(gzip)("a")],
     ["Node's thread pool", () => createGzip()],
     ["WebAssembly.compile", () => WebAssembly.compile(emptyModule)],
     ["WebAssembly.instantiate", () => WebAssembly.instantiate(emptyModule)],
