@@ -4,7 +4,7 @@
  */
 
 /** The format of new counterexamples of apps and programs. */
-export const latestFormat = 10;
+export const latestFormat = 11;
 
 /** Each earlier behaviour, with the last format that has it. `npm run docs` copies the comments of the last change into docs/reference/formats.md. */
 const lastFormatWith = {
@@ -196,6 +196,9 @@ const lastFormatWith = {
   plainManifests: 9,
   /** A file has one time. `chmod` changes that of its directory, and containers do not see the times that others have set. */
   oneFileTime: 9,
+
+  /** A reliable link keeps what is sent between two connections, and delivers it on the next one. */
+  keptMessages: 10,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

@@ -128,7 +128,7 @@ const conditions = z.strictObject({
   ).optional(),
   reliable: doc(
     z.boolean(),
-    "For a program: the links between servers are streams, so each message arrives once and in order unless its sender or receiver crashes. Partitions and losses only delay messages.",
+    "For a program: the links between servers are streams, so each message arrives once and in order, or is lost with the rest of its connection. A connection ends with its process, and `supports: [reconnection]` also breaks it. Partitions and losses only delay messages.",
     true,
   ).optional(),
   "stream-timeout": doc(

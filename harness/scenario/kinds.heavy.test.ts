@@ -561,27 +561,27 @@ test("every key of a file", () => {
       4:7: seed: expected a whole number such as 408, found the number 1.5.
       4:7: seed: expected a whole number such as 408, found the text "one".
     boot-seed
-      3:1: boot-seed: only an explicit scenario has this key; add "format: 10", or remove the key.
+      3:1: boot-seed: only an explicit scenario has this key; add "format: 11", or remove the key.
       6:12: boot-seed: expected a whole number such as 2, found the number 1.5.
       6:12: boot-seed: expected a whole number such as 2, found the text "one".
     skip-starts
-      3:1: skip-starts: only an explicit scenario has this key; add "format: 10", or remove the key.
+      3:1: skip-starts: only an explicit scenario has this key; add "format: 11", or remove the key.
       6:14: skip-starts: expected true, found false.
       6:14: skip-starts: expected true, found the number 3.
     start-offsets
-      3:1: start-offsets: only an explicit scenario has this key; add "format: 10", or remove the key.
+      3:1: start-offsets: only an explicit scenario has this key; add "format: 11", or remove the key.
       6:18: start-offsets.n1: there is no Node.js server "n1"; remove the key.
       6:22: start-offsets.n1: expected a duration such as 500ms or 2s, found the number 2; write 2s or 2ms.
     heal
-      3:1: heal: only an explicit scenario has this key; add "format: 10", or remove the key.
+      3:1: heal: only an explicit scenario has this key; add "format: 11", or remove the key.
       6:7: heal: expected a duration such as 500ms or 2s, found the number 3; write 3s or 3ms.
       6:7: heal: expected a duration such as 500ms or 2s, found the text "soon".
     inputs
       6:32: inputs.files: expected a map, found a list.
       6:1: inputs.processor: missing; expected text.
-      3:1: inputs: only an explicit scenario has this key; add "format: 10", or remove the key.
+      3:1: inputs: only an explicit scenario has this key; add "format: 11", or remove the key.
     plan
-      3:1: plan: only an explicit scenario has this key; add "format: 10", or remove the key.
+      3:1: plan: only an explicit scenario has this key; add "format: 11", or remove the key.
       5:26: plan[0].client: there is no client "c9"; expected one of c1, c2, c3.
       5:8: plan[0].f: expected the name of the operation, such as "f: write", found nothing.
     "

@@ -459,7 +459,7 @@ test("what only an explicit scenario has", () => {
     complaints(
       and("seed: 4"),
       and("plan: []", "heal: 8s"),
-      and("format: 11"),
+      and("format: 12"),
       and("format: 1"),
       and("nodes: [n1, n2, n3]"),
       explicit("plan: []", "runs: 5"),
@@ -476,9 +476,9 @@ test("what only an explicit scenario has", () => {
   ).toMatchInlineSnapshot(`
     "
     4:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.
-    4:1: plan: only an explicit scenario has this key; add "format: 10", or remove the key.
-    5:1: heal: only an explicit scenario has this key; add "format: 10", or remove the key.
-    4:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, found the number 11.
+    4:1: plan: only an explicit scenario has this key; add "format: 11", or remove the key.
+    5:1: heal: only an explicit scenario has this key; add "format: 11", or remove the key.
+    4:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, found the number 12.
     4:1: format: an explicit scenario (format: 1) needs the key "seed"; add it, or remove "format".
     4:1: format: an explicit scenario (format: 1) needs the key "plan"; add it, or remove "format".
     4:8: nodes: expected a number, found a list of names, which only an explicit scenario can have.

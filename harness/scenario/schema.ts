@@ -113,6 +113,7 @@ const seedKeys = {
 /** The entries of `supports`. */
 const claims = z.enum([
   "persistence",
+  "reconnection",
   "recreation",
   "host-failure",
   "failover",
@@ -166,7 +167,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     supports: doc(
       z.array(claims),
-      "What Maelstrom nodes or an app's servers can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts, and the deletion of pods. recreation: new containers for the services that have a volume, and exchanged addresses for containers that stop together. host-failure (only for an HTTP service): the table also has a dependency whose host vanishes or that is killed while clients are idle, and starts that are interrupted. failover: one server stays away for good. maintenance (only with `connect`): the built-in client's checkpoints, switchovers and other routine operations. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. overlapping-changes (with membership): any number of open changes, also at a leader that is cut off. For a protocol with a `membership` role, [] keeps the members fixed.",
+      "What Maelstrom nodes or an app's servers can handle; `faults: [tolerated]` adds the faults for each. persistence: kills and power cuts, and the deletion of pods. reconnection (only with reliable links): connections that break, also without one end noticing. recreation: new containers for the services that have a volume, and exchanged addresses for containers that stop together. host-failure (only for an HTTP service): the table also has a dependency whose host vanishes or that is killed while clients are idle, and starts that are interrupted. failover: one server stays away for good. maintenance (only with `connect`): the built-in client's checkpoints, switchovers and other routine operations. disk-errors: failed writes, reads and syncs. clock-jumps: jumps of the wall clock. damaged-files (only for apps): flipped bits and lost parts of files, on a minority of the first role. membership: added and removed servers. overlapping-changes (with membership): any number of open changes, also at a leader that is cut off. For a protocol with a `membership` role, [] keeps the members fixed.",
       ["persistence"],
     ).optional(),
     mutant: doc(
@@ -276,8 +277,8 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "places",
     ).optional(),
     format: doc(
-      z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]),
-      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 also checks the final state before the final requests, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate. In format 4, a rename between directories syncs neither of them. In format 5, the seed makes the choices that Linux leaves open, and the disk and sockets follow Linux more closely. In format 6, every server must serve again at the end of the run, and every exit of a process is judged. In format 7, the system must become as healthy as it was without faults. In format 8, replication must recover too, and restarted servers are watched for longer. In format 9, a run waits less. In format 10, the current one for apps and Maelstrom nodes, Node.js servers start at different times.",
+      z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]),
+      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 also checks the final state before the final requests, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate. In format 4, a rename between directories syncs neither of them. In format 5, the seed makes the choices that Linux leaves open, and the disk and sockets follow Linux more closely. In format 6, every server must serve again at the end of the run, and every exit of a process is judged. In format 7, the system must become as healthy as it was without faults. In format 8, replication must recover too, and restarted servers are watched for longer. In format 9, a run waits less. In format 10, Node.js servers start at different times. In format 11, the current one for apps and Maelstrom nodes, a reliable link loses what is sent between two connections.",
     ).optional(),
     ...seedKeys,
     heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),

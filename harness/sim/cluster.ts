@@ -360,6 +360,11 @@ export class Cluster extends FaultableCluster {
     return by !== undefined;
   }
 
+  /** Closes the connections of a server whose process has ended by itself, on a machine that stays up. */
+  resetConnections(server: NodeId): void {
+    this.parts.transport.resetConnections(this.parts.membership.find(server, "resetConnections"));
+  }
+
   /** Shuts down the removed servers whose faults ask for that. They first get `graceUs` to hand over what only they know. */
   shutDownRemoved(graceUs: number): void {
     const removed = [...(this.operator?.toShutDown ?? [])];

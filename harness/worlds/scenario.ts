@@ -96,7 +96,7 @@ export interface Claim {
 }
 
 /** The version of the behaviour that an explicit scenario replays. compat/formats.ts lists the differences. */
-export type Format = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10;
+export type Format = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11;
 
 /** The search strategies for any system. */
 export type GeneralStrategyName =

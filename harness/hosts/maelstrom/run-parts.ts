@@ -13,7 +13,9 @@ export type ProgramWorld = Omit<World, "runs" | "nodeKind">;
 
 /** The faults of programs, by what they affect. */
 export const faultsOn = {
-  messages: "partition hold loss duplicate reorder disconnect slow-link slow-lane bandwidth jam bias swizzle".split(" "),
+  messages: "partition hold loss duplicate reorder disconnect half-open slow-link slow-lane bandwidth jam bias swizzle".split(
+    " ",
+  ),
   processes: ["kill", "pause", "terminate", "upgrade", "downgrade"],
   members: ["add-server", "remove-others", "remove-server", "replace-server"],
   machines: "power-cut slow clock-jump clock-drift clock-offset clock-freeze".split(" "),

@@ -24,6 +24,7 @@ export function wasiNode(
         const { code, crash, followsDiskError, wasTerminating } = ended;
         if (mayNodeExit(ended, wasTerminating)) {
           if (followsDiskError === true && !wasTerminating) ctx.fact("exits after a disk error");
+          if (!wasTerminating) wire.quit();
           return "restart";
         }
         if (crash !== undefined) reportCrash(ctx, crash);

@@ -7,7 +7,7 @@ import type { MachineContext } from "../../sim/servers/machine.ts";
 import { typeOf } from "../../sim/trace/moments.ts";
 import { shortened } from "../../text/data.ts";
 import { type Body, definiteErrors, isMap, readMessage, writeMessage } from "../common/maelstrom/messages.ts";
-import { Outbox } from "./outbox.ts";
+import { ReliableLinks } from "./reliable-links.ts";
 import type { Service } from "./services.ts";
 
 /** What all nodes of a run share. */
@@ -17,7 +17,7 @@ export interface Shared {
   /** The operator's membership changes, by their `msg_id`. Any node may respond to one. */
   readonly changes: Map<unknown, Request<MembershipChange>>;
   /** Set before the first process starts. */
-  cluster?: Pick<Cluster, "acceptExit">;
+  cluster?: Pick<Cluster, "acceptExit" | "resetConnections">;
   /** Whether nodes are told their neighbours. */
   readonly hasTopology: boolean;
   /** Whether the program uses `seedquake/node`. It then gets the requests of a protocol, and is told of its connections. */
@@ -63,7 +63,10 @@ export class Wire {
   private waiting: (readonly [src: string, body: Body])[] = [];
   /** The requests of clients that have arrived. As in Maelstrom, the network doubles none of them. */
   private readonly arrived = new Set<string>();
-  private readonly outbox: Outbox | undefined;
+  /** Those of the current process, with `network: { reliable: true }`. */
+  private links: ReliableLinks | undefined;
+  /** Whether the last process has ended without a fault that closed its connections. */
+  private hasQuit = false;
   private count = 0;
   /** Whether a mutation leaves out this message or response. */
   isLeftOut: (word: "send" | "reply", name: string) => boolean = () => false;
@@ -74,7 +77,6 @@ export class Wire {
     this.ctx = ctx;
     this.shared = shared;
     this.write = write;
-    this.outbox = shared.hasReliableLinks ? new Outbox(ctx) : undefined;
   }
 
   get usesModule(): boolean {
@@ -88,6 +90,10 @@ export class Wire {
   /** A process has started. */
   started(): void {
     const { ctx } = this;
+    if (this.shared.hasReliableLinks) this.links = new ReliableLinks(ctx, this.usesModule);
+    // Peers may have connected to the machine while it had no process.
+    if (this.hasQuit) this.resetConnections();
+    this.hasQuit = false;
     const topology = this.shared.hasTopology ? [{ type: "topology", topology: gridOf(ctx.nodes()) }] : [];
     const more = this.usesModule && { spares: ctx.spares, incarnation: ++this.shared.starts };
     this.greetings = [{ type: "init", node_id: ctx.id, node_ids: ctx.nodes(), ...more }, ...topology];
@@ -97,8 +103,19 @@ export class Wire {
   stopped(): void {
     this.greetings = undefined;
     this.waiting = [];
-    this.outbox?.clear();
+    this.links = undefined;
     this.ctx.cancelTimer("greeting");
+  }
+
+  /** The process has ended by itself, as it may after a disk error, and will be started again. */
+  quit(): void {
+    this.hasQuit = true;
+    this.resetConnections();
+  }
+
+  private resetConnections(): void {
+    const { ctx, shared } = this;
+    if (shared.hasReliableLinks) ctx.whenApplied(() => shared.cluster?.resetConnections(ctx.id));
   }
 
   /** The process has exited, although no fault made it. Only a server that is being removed may do that. */
@@ -123,8 +140,8 @@ export class Wire {
   }
 
   connectionChanged(type: "connect" | "disconnect", peer: NodeId): void {
-    if (type === "connect") this.outbox?.onConnect(peer);
-    else this.outbox?.onDisconnect(peer);
+    if (type === "connect") this.links?.onConnect(peer);
+    else this.links?.onDisconnect(peer);
     if (this.usesModule) this.deliver(operator, { type, peer });
   }
 
@@ -155,6 +172,7 @@ export class Wire {
     if (isNode(dest)) this.sendToPeer(dest, carried);
     else if (change !== undefined) this.changeAnswered(change, body);
     else if (this.usesModule && isMap(body["request"]) && body["request"]["client"] === dest) this.respond(body);
+    else if (dest === operator && body.type === "connect_ok") this.links?.onAcknowledged(body["peer"] as NodeId);
     else if (dest === operator) this.greeted(body);
     else if (shared.services.has(dest) && !this.usesModule) this.later("request", dest, body);
     else if (isClient && !this.usesModule) {
@@ -171,7 +189,7 @@ export class Wire {
     if (this.isLeftOut("send", typeOf(body))) return;
     this.shared.serverMessages++;
     this.hasSentToPeer = true;
-    (this.outbox ?? this.ctx).send(peer, body);
+    (this.links ?? this.ctx).send(peer, body);
   }
 
   /** Passes on the response of a program with `seedquake/node` to a client or the operator. */

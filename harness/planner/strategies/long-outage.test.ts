@@ -60,6 +60,25 @@ it.each<[string, (attempt: number) => number]>([
   expect(failing({ ...prepared, plan: (seed) => ({ ...prepared.plan(seed), longOutage: undefined }) })).not.toEqual([]);
 });
 
+/** Each server announces itself every 4 s. It fails if a connection over which it has heard from a peer stays open and silent for 8 s. */
+const listening: Protocol["create"] = (ctx) => ({
+  onStart: () => ctx.setTimer("announce", 4_000),
+  onTimer(name) {
+    if (name !== "announce") throw new Error("an open connection was silent");
+    ctx.broadcast({ type: "alive" });
+    ctx.setTimer("announce", 4_000);
+  },
+  onMessage: (from) => ctx.setTimer(from, 8_000),
+  onDisconnect: (peer) => ctx.cancelTimer(peer),
+  onRequest: (request) => ctx.reply(request, null),
+});
+
+it("begins some outages in the steady state, and leaves a stream open and silent", () => {
+  const prepared = tiny({ create: listening, transport: "stream", doesNotTolerate: ["pause"] }, general);
+  expect(failing(prepared).length).toBeGreaterThanOrEqual(3);
+  expect(faultsOf(prepared).filter(({ fault, forUs = 0 }) => fault === "disconnect" && forUs > 0)).toEqual([]);
+});
+
 it("lasts up to 30 s, four times the longest timer, or `longest-outage`", () => {
   const timed = (ms: number): Partial<Protocol> => ({
     create: (ctx) => ({ onStart: () => ctx.setTimer("expire", ms), onTimer() {}, onMessage() {}, onRequest() {} }),

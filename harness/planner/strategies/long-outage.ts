@@ -6,12 +6,12 @@
 import { atBegin } from "../../faults/crash.ts";
 import { isCrash, type PlannedFault } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
-import type { Plan } from "../../worlds/scenario.ts";
+import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import { retimed } from "../../worlds/servers/postponed.ts";
 import { Chance } from "../common/chance.ts";
 import type { PlanContext, Transform } from "../common/context.ts";
 import { itemOf, withFaults } from "../common/groups.ts";
-import { generateLengthUs, measureScale, type OutageScale } from "./outage-lengths.ts";
+import { generateLengthUs, generateQuietUs, measureScale, type OutageScale } from "./outage-lengths.ts";
 
 /** One seed in so many has a long outage. Every fourth and every fifth seed is special already. */
 const longOutageEvery = 7;
@@ -41,7 +41,8 @@ export function withLongOutages(context: PlanContext, usual: Transform): Transfo
     if (isStretched) return { ...plan, longOutage };
     const chance = new Chance("long outage", seed);
     const forUs = Math.min(roomUs, generateLengthUs(scale, longestOutageUs, chance));
-    return { ...addOutage(context, plan, forUs, chance), longOutage };
+    const quietUs = Math.min(roomUs - forUs, generateQuietUs(scale, new Chance("steady state", seed)));
+    return { ...addOutage(context, plan, { forUs, quietUs }, chance), longOutage };
   };
 }
 
@@ -55,7 +56,7 @@ function allowsLongOutages({ scenario, hasProcesses }: PlanContext): boolean {
 function generateOutages(
   { scenario, source, traits }: PlanContext,
   chance: Chance,
-): Record<"partitions" | "crashes" | "stalls", Untimed[]> {
+): Record<"partitions" | "crashes" | "stalls" | "holds", Untimed[]> {
   const partitions: Untimed[] = [];
   const crashes: Untimed[] = [];
   const stalls: Untimed[] = [];
@@ -65,25 +66,61 @@ function generateOutages(
     const one = { id: `${id}.0`, fault, params: source.params(chance.next, id) };
     const { isolatesNode, holdsLinks } = traits(fault);
     const atOnce = isCrash(traits(fault)) ? atBegin(one.params) : undefined;
+    // A broken connection isolates a node too, but only for a moment.
+    const hasLength = source.lasting(new Chance("length").next, id) !== undefined;
     if (atOnce !== undefined) crashes.push({ ...one, params: atOnce });
-    else if (isolatesNode === true) partitions.push(one);
+    else if (isolatesNode === true && hasLength) partitions.push(one);
     else if (holdsLinks === true || fault === "pause") stalls.push(one);
   }
-  return { partitions, crashes, stalls };
+  return { partitions, crashes, stalls, holds: stalls.filter(({ fault }) => traits(fault).holdsLinks === true) };
 }
 
-function addOutage(context: PlanContext, plan: Plan, forUs: number, chance: Chance): Plan {
-  const { partitions, crashes, stalls } = generateOutages(context, chance);
+/** `quietUs`: for how long nothing happens before the outage. */
+function addOutage(
+  context: PlanContext,
+  usual: Plan,
+  { forUs, quietUs }: { forUs: number; quietUs: number },
+  chance: Chance,
+): Plan {
+  const { partitions, crashes, stalls, holds } = generateOutages(context, chance);
+  // A partition or a crash breaks a stream, which both ends notice. Only held messages leave it open and silent.
+  const silent = context.allowsReordering === true ? [] : [holds, holds];
   // Partitions count twice, because only they let timers run out on both sides.
-  const kinds = [partitions, partitions, crashes, stalls].filter((kind) => kind.length > 0);
-  const atUs = chance.odds(20) ? 0 : chance.between(0, Math.floor(plan.healAtUs * 0.7));
-  const outage: Outage = { ...chance.pick(chance.pick(kinds)), atUs, forUs };
+  const kinds = [partitions, partitions, crashes, stalls, ...silent].filter((kind) => kind.length > 0);
+  const atUs = chance.odds(20) ? 0 : chance.between(0, Math.floor(usual.healAtUs * 0.7));
+  const plan = quietUs === 0 ? usual : withQuietTime(context, usual, atUs, quietUs);
+  const outage: Outage = { ...chance.pick(chance.pick(kinds)), atUs: atUs + quietUs, forUs };
   const added: PlannedFault[] = [outage];
   const crash = crashes.find(({ id }) => id !== outage.id);
   if (crash !== undefined && chance.odds(25)) added.push(restartDuring(outage, crash, chance));
   const longer = makeRoom(context, plan, outage, chance);
   const others = longer.faults.filter(({ id }) => added.every((one) => one.id !== id));
   return withFaults(longer, [...others, ...added]);
+}
+
+/** Postpones what follows `atUs`, and leaves out the tolerated faults that could be in effect meanwhile, so that the servers reach their steady state. */
+function withQuietTime({ scenario }: PlanContext, plan: Plan, atUs: number, quietUs: number): Plan {
+  const later = (us: number): number => (us < atUs ? us : us + quietUs);
+  const disturbs = ({ moment, atUs: fromUs, forUs = 0 }: PlannedFault): boolean =>
+    moment !== undefined || (fromUs < atUs && fromUs + forUs > atUs);
+  return retimedPlan(scenario, plan, later, (fault) => !disturbs(fault));
+}
+
+/** Changes all times but those that the scenario states. `keepsTolerated` chooses the faults of `tolerated` that stay. */
+function retimedPlan(
+  scenario: Scenario,
+  plan: Plan,
+  later: (us: number) => number,
+  keepsTolerated: (fault: PlannedFault) => boolean,
+): Plan {
+  const items = new Map(scenario.faults.map((item) => [item.id, item]));
+  const faults = plan.faults.flatMap((fault) => {
+    const item = items.get(itemOf(fault.id));
+    if (item?.isOptional === true && !keepsTolerated(fault)) return [];
+    return item === undefined || "every" in item.when ? retimed(fault, later) : fault;
+  });
+  const operations = plan.operations.map((one) => ({ ...one, atUs: later(one.atUs) }));
+  return { ...plan, faults, operations, healAtUs: later(plan.healAtUs) };
 }
 
 /** Restarts a server as the outage begins. In a partition, it is one that is cut off. */
@@ -113,12 +150,5 @@ function makeRoom({ scenario }: PlanContext, plan: Plan, outage: Outage, chance:
     (fault) => fault.atUs < atUs || fault.atUs >= atUs + insideUs,
     () => true,
   ]);
-  const items = new Map(scenario.faults.map((item) => [item.id, item]));
-  const faults = plan.faults.flatMap((fault) => {
-    const item = items.get(itemOf(fault.id));
-    if (item?.isOptional === true && !keepsTolerated(fault)) return [];
-    return item === undefined || "every" in item.when ? retimed(fault, later) : fault;
-  });
-  const operations = plan.operations.map((one) => ({ ...one, atUs: later(one.atUs) }));
-  return { ...plan, faults, operations, healAtUs: later(plan.healAtUs) };
+  return retimedPlan(scenario, plan, later, keepsTolerated);
 }

@@ -10,6 +10,8 @@ import type { PlanContext } from "../common/context.ts";
 const usualUs = 30_000_000;
 /** No timer makes an outage longer than this. */
 const maxUs = 600_000_000;
+/** Servers whose timers are short have reached their steady state after this. */
+const minQuietUs = 2_000_000;
 /** An outage may take this many events, so that it and its recovery stay far below the budget. */
 const maxEvents = defaultBudgets.events / 25;
 /** A whole run may take this many. The rest of the budget allows for an error in the estimate. */
@@ -87,4 +89,13 @@ export function generateLengthUs({ affordableUs, timerUs }: OutageScale, statedU
     [75, 100],
   ] as const);
   return Math.ceil((limitUs * chance.between(min, max)) / 100);
+}
+
+/**
+ * Generates the time without faults and operations before an outage, in µs. Most outages have none. The others wait for every timer
+ * that they can outlast, since a lease or a session may begin only with the second or third round of a slow timer.
+ */
+export function generateQuietUs({ affordableUs, timerUs }: OutageScale, chance: Chance): number {
+  if (!chance.odds(40)) return 0;
+  return Math.min(affordableUs, Math.ceil((Math.max(minQuietUs, timerUs) * chance.between(100, 200)) / 100));
 }

@@ -16,6 +16,16 @@ const noMaintenance =
   "this system has no built-in client with maintenance operations; remove it, or list your own under `maintenance` in an app file";
 const onlyForApps = "only the files of an app can be damaged; remove it";
 
+function problemOfReconnection({ network }: ScenarioFile, { transport }: System, runs: World["runs"]): string | undefined {
+  if (runs === "program")
+    return typeof network === "object" && network.reliable === true
+      ? undefined
+      : "only reliable links have connections that can break; add `network: { reliable: true }`, or remove the entry";
+  return runs === "protocol" && transport === "datagram"
+    ? "this protocol uses datagrams, which have no connections; remove it"
+    : `\`tolerated\` breaks the connections of ${runs === "app" ? "an app" : "a protocol on streams"} without this; remove it`;
+}
+
 /** `written`: the key `args` of the scenario, or of its `old`. */
 export function compileArguments(written: ScenarioFile["args"], { runs }: World, report: Report): Pick<Scenario, "args"> {
   if (written === undefined) return {};
@@ -44,6 +54,7 @@ export function readProgramKeys(
     let problem = feature === "damaged-files" && runs !== "app" ? onlyForApps : usual;
     if (feature === "maintenance" && system.builtInMaintenance === undefined && !system.maintenance?.length)
       problem = noMaintenance;
+    if (feature === "reconnection") problem = problemOfReconnection(file, system, runs);
     if (problem !== undefined) report(["supports", i], "does-not-go-together", problem);
   }
   const saved = file["program-hash"];

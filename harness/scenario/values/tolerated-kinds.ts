@@ -91,6 +91,11 @@ export function faultKinds(
     { name: `${word}-all`, [word]: allOwn, ...rarely, ...quickRestart },
   ];
 
+  const breaks: Item[] = [
+    { name: "disconnect", disconnect: "any", ...often },
+    { name: "half-open", "half-open": "any", ...rarely },
+  ];
+
   const graceful = { grace: percent(5, 20), ...sometimes, ...restart };
   const stops = stopsBesidePods(cluster, own, graceful) ?? onAnyOwn("terminate", "terminate", graceful);
   const ofContainers = containerItems(cluster, supports, { ...sometimes, ...restart }, { ...rarely, ...quickRestart });
@@ -165,12 +170,10 @@ export function faultKinds(
         for: percent(5, 20),
       },
     ),
-    // The reliable links of a program are streams too, but it has not declared that it survives their breaking.
-    when(
-      system.transport === "stream",
-      { name: "disconnect", disconnect: "any", ...often },
-      { name: "half-open", "half-open": "any", ...rarely },
-    ),
+    // A protocol on streams has agreed to reconnect. A program with reliable links may assume that they never break.
+    cluster.transport === "stream" && runs === "program"
+      ? optIn("broken connections", supports.includes("reconnection"), "supports: [reconnection]", ...breaks)
+      : when(system.transport === "stream", ...breaks),
     ...ofProtocols(
       optIn("repeated requests", system.client.retry, "client: { retry: true }", { name: "resubmit", resubmit: "any", ...often }),
     ),

@@ -15,7 +15,8 @@ export interface ConnectionNews {
   /** Undefined: the connection was opened. */
   readonly closed: Break | undefined;
   readonly by: readonly FaultId[];
-  readonly incarnation: number;
+  /** `end.process` when it happened. A later process is not told. */
+  readonly process: number;
 }
 
 /** One node's end of a pair. */
@@ -25,6 +26,8 @@ export interface End {
   attached: Connection | undefined;
   /** The connection that the node's handlers know of, and send over. */
   known: Connection | undefined;
+  /** How many of the node's processes have ended. */
+  process: number;
 }
 
 export interface Connection {

@@ -52,8 +52,8 @@ export class Streams {
       for (const b of servers.slice(i + 1)) {
         const pair: Pair = {
           ends: [
-            { node: a, attached: undefined, known: undefined },
-            { node: b, attached: undefined, known: undefined },
+            { node: a, attached: undefined, known: undefined, process: 0 },
+            { node: b, attached: undefined, known: undefined, process: 0 },
           ],
           links: [network.index(a.index, b.index), network.index(b.index, a.index)],
           stalledSinceUs: -1,
@@ -112,8 +112,11 @@ export class Streams {
     for (const pair of this.all) if (pair.ends[0].node === node || pair.ends[1].node === node) this.connectSoon(pair);
   }
 
-  /** The node's machine closes its connections. The other ends learn of it at once if the link lets them, else from their keep-alive. */
-  nodeCrashed(node: NodeIdentity, id: FaultId, record: number): void {
+  /**
+   * The node's process has ended, through the faults `by` or by itself, and its machine closes its connections. The other ends learn of it
+   * at once if the link lets them, else from their keep-alive.
+   */
+  nodeCrashed(node: NodeIdentity, by: readonly FaultId[], record: number): void {
     const { host, network } = this;
     for (const pair of this.all) {
       const side = pair.ends[0].node === node ? 0 : 1;
@@ -122,16 +125,17 @@ export class Streams {
       const connection = own.attached;
       own.attached = undefined;
       own.known = undefined;
+      own.process++;
       if (connection === undefined || !connection.alive) continue;
       const other = pair.ends[1 - side]!;
       const link = pair.links[side];
-      this.close(connection, [id]);
+      this.close(connection, by);
       connection.killedIn = record;
       host.at(host.now() + network.delay(link, host.now(), "reset"), () => {
         for (const cut of network.cutBy(link)) host.effect(cut);
-        if (!network.isCut(link) && !(network.isHeld(link) && this.timesOut)) this.notifyClosed(other, connection, "crash", [id]);
+        if (!network.isCut(link) && !(network.isHeld(link) && this.timesOut)) this.notifyClosed(other, connection, "crash", by);
       });
-      this.keepAlive(other, connection, [id]);
+      this.keepAlive(other, connection, by);
     }
   }
 
@@ -238,7 +242,7 @@ export class Streams {
   private notify(end: End, connection: Connection, closed: Break | undefined, by: readonly FaultId[]): void {
     const { ends } = connection.pair;
     const peer = ends[0] === end ? ends[1] : ends[0];
-    const subject: ConnectionNews = { end, connection, closed, by, incarnation: end.node.incarnation };
+    const subject: ConnectionNews = { end, connection, closed, by, process: end.process };
     this.host.push(this.host.now(), {
       kind: eventKind.connection,
       node: end.node,

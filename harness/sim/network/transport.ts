@@ -223,6 +223,11 @@ export class Transport {
     return this.deps.recorder.record(from.id, cause, { ...bare, ...more }, site);
   }
 
+  /** Whether such a message travels over a connection. */
+  isOnStream(from: NodeIdentity, to: NodeIdentity, channel: number): boolean {
+    return this.streams !== undefined && channel === channelNumber.message && !from.isClient && !to.isClient && from !== to;
+  }
+
   /** Whether a fault cuts or holds the messages in this direction. */
   isBlocked(from: { readonly index: number }, to: { readonly index: number }): boolean {
     const link = this.network.index(from.index, to.index);
@@ -276,7 +281,13 @@ export class Transport {
 
   /** `cause`: the crash's record in the trace. */
   nodeCrashed(node: NodeIdentity, by: FaultId, cause: number): void {
-    this.streams?.nodeCrashed(node, by, cause);
+    this.streams?.nodeCrashed(node, [by], cause);
+  }
+
+  /** Closes the connections of a node that stays up, whose process has ended by itself. New ones follow. */
+  resetConnections(node: NodeIdentity): void {
+    this.streams?.nodeCrashed(node, [], 0);
+    this.streams?.nodeStarted(node);
   }
 
   /** The node's handler learns now that a connection was opened or closed. */

@@ -83,7 +83,7 @@ export class HandlerCalls {
   }
 
   private receive(node: SimNode, event: ScheduledEvent): void {
-    const { watches, transport, recorder } = this.deps;
+    const { watches, recorder } = this.deps;
     if (recorder.exporter !== undefined && event.from?.isMonitor === true) {
       this.respondToScrape(node, event);
       return;
@@ -100,7 +100,19 @@ export class HandlerCalls {
     if (node.up && !node.isHalted) {
       this.handleMessage(node, event);
       watches.trigger(node, "after", "receive", name);
-    } else transport.arrive(event);
+    } else this.putBack(node, event);
+  }
+
+  /** A fault has stopped the node just before it could handle the message. */
+  private putBack(node: SimNode, event: ScheduledEvent): void {
+    const { transport, faultEffects } = this.deps;
+    // A datagram may as well be in transit still. A stream has handed its message over, and would not send it again.
+    if (!transport.isOnStream(event.from!, node, event.channel)) transport.arrive(event);
+    else if (!node.up) transport.drop(event, "down");
+    else {
+      faultEffects.countAll(node.pausedBy);
+      node.waiting.unshift(event);
+    }
   }
 
   /** The node is awake and free, so it serves its metrics. Its own code knows nothing of that. */
@@ -198,6 +210,7 @@ export class HandlerCalls {
   private handleConnection(node: SimNode, event: ScheduledEvent): void {
     const { recorder, transport } = this.deps;
     const news = event.subject as ConnectionNews;
+    if (news.process !== news.end.process) return;
     const { closed, by } = news;
     const peer = event.from!;
     const isOpen = closed === undefined;

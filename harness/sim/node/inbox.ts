@@ -30,8 +30,8 @@ export class Inbox {
     loop.on(eventKind.timer, (event) => this.timerDue(event));
     loop.on(eventKind.resume, (event) => this.resumeEffects(event));
     loop.on(eventKind.connection, (event) => {
-      // Not for a later incarnation than the one that had the connection.
-      if (event.node!.up && event.node!.incarnation === (event.subject as ConnectionNews).incarnation) this.receive(event);
+      const { end, process } = event.subject as ConnectionNews;
+      if (end.process === process) this.receive(event);
     });
     loop.on(eventKind.order, (event) => {
       if (event.node!.up) this.receive(event);

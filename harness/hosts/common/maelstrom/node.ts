@@ -24,7 +24,7 @@ export interface NodeHandlers<Msg = unknown, Op = unknown> {
   onMembershipChange?(request: Request<MembershipChange>): unknown;
   /** With `network: { reliable: true }`: a connection to this server was opened. */
   onConnect?(peer: NodeId): unknown;
-  /** With `network: { reliable: true }`: the connection to this server was closed, and the messages in transit are lost. */
+  /** With `network: { reliable: true }`: the connection to this server was closed. What is in transit, or is sent before the next `onConnect`, is lost. */
   onDisconnect?(peer: NodeId): unknown;
   /** Returns the node's state for stories and invariants. It must change nothing, and may read the clock. Not called under `--live`. */
   inspect?(): object;
@@ -203,8 +203,11 @@ class Connection {
     if (ctx.nodes().includes(from) || ctx.spares.includes(from)) {
       if ("in_reply_to" in body) this.calls.get(body["in_reply_to"] as string)?.(body["value"]);
       else void this.handle(() => this.takeMessage(from, body));
-    } else if (body["type"] === "connect") void this.handle(() => handlers.onConnect?.(body["peer"] as NodeId));
-    else if (body["type"] === "disconnect") void this.handle(() => handlers.onDisconnect?.(body["peer"] as NodeId));
+    } else if (body["type"] === "connect") {
+      // What the node has sent before this line was not meant for the new connection.
+      this.write(from, { type: "connect_ok", peer: body["peer"] });
+      void this.handle(() => handlers.onConnect?.(body["peer"] as NodeId));
+    } else if (body["type"] === "disconnect") void this.handle(() => handlers.onDisconnect?.(body["peer"] as NodeId));
     else
       void this.handle(() =>
         this.takeRequest(body["type"] === "change" ? "onMembershipChange" : "onRequest", body["request"] as Request),
