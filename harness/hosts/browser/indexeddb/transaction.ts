@@ -1,0 +1,258 @@
+/**
+ * The life of a transaction, from the page's side and from that of the shared database.
+ *
+ * A browser keeps its databases in a process of their own, so the two sides learn things at different times, and a tab can end in
+ * between. For the page, a transaction has a `state`. For the database, it waits for its stores, is *started*, and is *settled* once
+ * it has been committed or rolled back. For example, a single `put` takes these tasks of its tab:
+ *
+ *     1. the page calls put()     active, and inactive when the task ends
+ *     2. the event `success`      active again; then committing, as no request is left. From here on, it survives its tab
+ *     3. the commit               settled: other tabs see the write
+ *     4. the event `complete`     finished
+ *
+ * A request is executed just before its event, which nobody can tell from an earlier time, since the transaction holds its stores.
+ * Only a commit executes requests ahead of their events.
+ */
+
+import type { Bound } from "./bindings.ts";
+import type { UndoLog } from "./entries.ts";
+import { Target } from "./events.ts";
+import { clone, failure } from "./idl.ts";
+import type { StoreLocks } from "./locks.ts";
+import { type Access, showAccess } from "./notes.ts";
+import { Request } from "./request.ts";
+import type { Session } from "./session.ts";
+
+export type Mode = "readonly" | "readwrite" | "versionchange";
+
+/** What a transaction needs from its connection. */
+export interface Owner extends Target {
+  readonly name: string;
+  readonly locks: StoreLocks<Transaction>;
+  isOverQuota(): boolean;
+  /** An upgrade has been committed or rolled back. */
+  upgradeSettled(): void;
+  /** The page gets the last event of the transaction from `notify`, unless it has ended. `actor` is the tab that is running. */
+  finish(transaction: Transaction, actor: Session, notify?: () => void): void;
+}
+
+/** Reads or changes the data, and may throw a DOMException. The function that it returns makes the result for the page. */
+export type Step = () => () => unknown;
+
+interface Operation {
+  /** Absent for a change of the schema, which has no event. */
+  readonly request: Request | undefined;
+  readonly step: Step;
+  outcome?: (() => unknown) | DOMException;
+}
+
+/** A transaction that has waited this long commits those of stopped tabs that are ready for it. */
+const takeOverMs = 50;
+
+export class Transaction extends Target {
+  readonly db: Owner;
+  readonly mode: Mode;
+  /** The stores that it locks. An upgrade needs no locks, as it has the only connection. */
+  readonly scope: readonly string[];
+  readonly undo: UndoLog = [];
+  readonly accesses: Access[] = [];
+  state: "active" | "inactive" | "committing" | "finished" = "active";
+  error: DOMException | null = null;
+  isAborted = false;
+  private readonly line: string | undefined;
+  /** Those whose events are still to come, in order. */
+  private readonly pending = new Set<Operation>();
+  private isStarted: boolean;
+  private isSettled = false;
+  /** The first error that the page could not handle, because it had already called commit(). */
+  private lateError: DOMException | undefined;
+
+  constructor(db: Owner, mode: Mode, scope: readonly string[], line: string | undefined) {
+    super(db.session, "IDBTransaction");
+    this.db = db;
+    this.mode = mode;
+    this.scope = scope;
+    this.line = line;
+    this.isStarted = db.locks.add(this);
+    if (mode === "versionchange") this.state = "inactive";
+    else this.session.atCheckpoint(() => this.deactivate());
+    if (!this.isStarted && db.locks.holders().some(({ session }) => session !== this.session))
+      this.session.tab.queueTask(() => this.takeOver(), takeOverMs);
+  }
+
+  protected get parent(): Target {
+    return this.db;
+  }
+
+  commit(): void {
+    if (this.state !== "active") throw failure("InvalidStateError", this.whyNotActive());
+    this.requestCommit();
+  }
+
+  abort(): void {
+    if (this.state === "committing" || this.state === "finished") throw failure("InvalidStateError", this.whyNotActive());
+    this.abortWith(null, "the page called abort()");
+  }
+
+  checkActive(): void {
+    if (this.state !== "active") throw failure("TransactionInactiveError", this.whyNotActive());
+  }
+
+  checkWritable(): void {
+    this.checkActive();
+    if (this.mode === "readonly") throw failure("ReadOnlyError", "The transaction is read-only.");
+  }
+
+  /** Clones a value that is to be written. Its getters cannot make requests meanwhile. */
+  cloneInactive(value: unknown): unknown {
+    this.state = "inactive";
+    try {
+      return clone(value);
+    } finally {
+      if (this.state === "inactive") this.state = "active";
+    }
+  }
+
+  request(source: Bound, access: Access, step: Step): Request {
+    const request = new Request(this.session, source, this);
+    this.enqueue(request, step);
+    this.accesses.push(access);
+    return request;
+  }
+
+  enqueue(request: Request | undefined, step: Step): void {
+    // A getter of an argument may have ended the transaction.
+    this.checkActive();
+    const operation = { request, step };
+    this.pending.add(operation);
+    if (this.isStarted) this.session.post(() => this.deliver(operation));
+  }
+
+  /** Fires an event during which the page may make requests. `error` aborts the transaction, unless a listener handles it. */
+  fireActive(target: Target, event: Event, error?: DOMException): void {
+    if (this.state === "inactive") this.state = "active";
+    const hasThrown = target.fire(event);
+    if (this.state !== "active") return;
+    if (hasThrown) this.abortWith(failure("AbortError", "Uncaught exception in event handler."), "a listener threw an error");
+    else if (error !== undefined && !event.defaultPrevented) this.abortWith(error, `a request failed with ${error.name}`);
+    else this.deactivate();
+  }
+
+  /** Its tab has ended, as `reason` says. */
+  abandon(reason: string): void {
+    if (this.isSettled) this.db.finish(this, this.session);
+    else if (this.state !== "committing") this.abortWith(null, reason);
+    else if (this.isStarted) this.commitNow(this.session);
+  }
+
+  private whyNotActive(): string {
+    return this.state === "inactive" ? "The transaction is not active." : "The transaction has finished.";
+  }
+
+  private deactivate(): void {
+    if (this.state === "active") this.state = "inactive";
+    if (this.state === "inactive" && this.pending.size === 0) this.requestCommit();
+  }
+
+  private execute(operation: Operation): NonNullable<Operation["outcome"]> {
+    try {
+      operation.outcome ??= operation.step();
+    } catch (error) {
+      if (!(error instanceof DOMException)) throw error;
+      operation.outcome = error;
+      if (this.state === "committing") this.lateError ??= error;
+    }
+    return operation.outcome;
+  }
+
+  private deliver(operation: Operation): void {
+    if (!this.pending.delete(operation)) return;
+    const { request } = operation;
+    const outcome = this.execute(operation);
+    const hasFailed = outcome instanceof DOMException;
+    if (request !== undefined) {
+      if (hasFailed) this.fireActive(request, request.fail(outcome), outcome);
+      else this.fireActive(request, request.succeed(outcome()));
+    } else if (hasFailed && this.state === "inactive") this.abortWith(outcome, `a new index failed with ${outcome.name}`);
+    else this.deactivate();
+  }
+
+  private requestCommit(): void {
+    this.state = "committing";
+    if (this.isStarted) this.queueCommit();
+  }
+
+  private queueCommit(): void {
+    const commit = (): void => this.commitNow(this.session);
+    if (this.mode === "readonly") this.session.post(commit);
+    else this.session.queueCommit(commit);
+  }
+
+  /** The database has no tasks of its own, but must not wait for a stopped tab that has already asked for its commit. */
+  private takeOver(): void {
+    const isReady = (other: Transaction): boolean =>
+      other.session !== this.session && other.isStarted && other.state === "committing";
+    while (!this.isStarted && !this.isSettled) {
+      const ready = this.db.locks.holders().find(isReady);
+      if (ready === undefined) return;
+      ready.commitNow(this.session);
+    }
+  }
+
+  private commitNow(actor: Session): void {
+    if (!this.isSettled) this.startAll(this.settleCommit(actor), actor);
+  }
+
+  /** Returns the transactions that may now run. */
+  private settleCommit(actor: Session): Transaction[] {
+    for (const operation of this.pending) this.execute(operation);
+    if (this.lateError !== undefined)
+      return this.settle(actor, this.lateError, `a request failed with ${this.lateError.name} after commit()`);
+    if (this.accesses.some(({ action }) => action === "put") && this.db.isOverQuota())
+      return this.settle(actor, failure("QuotaExceededError", "The quota has been exceeded."), "the quota was exceeded");
+    return this.settle(actor, null, undefined);
+  }
+
+  private abortWith(error: DOMException | null, reason: string): void {
+    this.state = "finished";
+    this.error = error;
+    for (const { request } of this.pending) {
+      const message = "The transaction was aborted, so the request cannot be fulfilled.";
+      if (request !== undefined) this.session.post(() => request.fire(request.fail(failure("AbortError", message))));
+    }
+    this.pending.clear();
+    this.startAll(this.settle(this.session, error, reason), this.session);
+  }
+
+  /** Keeps or reverts the changes, and frees the stores. Returns the transactions that may now run. */
+  private settle(actor: Session, error: DOMException | null, abortReason: string | undefined): Transaction[] {
+    const { db, mode, session, accesses } = this;
+    this.isSettled = true;
+    this.isAborted = abortReason !== undefined;
+    const steps = this.undo.splice(0);
+    if (this.isAborted) for (const step of steps.reverse()) step();
+    if (mode === "versionchange") db.upgradeSettled();
+    const details = { mode, stores: this.scope, line: this.line, abortReason, accesses: () => accesses.map(showAccess) };
+    actor.tab.note({ tab: session.tab.id, database: db.name, ...details });
+    const freed = db.locks.remove(this);
+    if (session.hasEnded) db.finish(this, actor);
+    session.post(() => {
+      this.state = "finished";
+      this.error = error;
+      db.finish(this, session, () => this.fire(this.isAborted ? new Event("abort", { bubbles: true }) : new Event("complete")));
+    });
+    return freed;
+  }
+
+  /** A loop and no recursion, since a tab may have left thousands of commits behind. */
+  private startAll(freed: Transaction[], actor: Session): void {
+    for (const next of freed) {
+      if (next.isStarted || next.isSettled) continue;
+      next.isStarted = true;
+      for (const operation of next.pending) next.session.post(() => next.deliver(operation));
+      if (next.state !== "committing") continue;
+      if (next.session.hasEnded) freed.push(...next.settleCommit(actor));
+      else next.queueCommit();
+    }
+  }
+}
