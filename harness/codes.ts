@@ -8,6 +8,7 @@ export const codes = [
   // Verdicts of a campaign
   "linearizable",
   "anomaly",
+  "keeps-edits",
   "sessions-last",
   "as-if-serial",
   "no-server-errors",

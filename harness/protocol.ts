@@ -2,5 +2,6 @@
 
 export * from "./protocol/calls.ts";
 export type * from "./protocol/definition.ts";
+export type { Choices, CustomEdit, CustomEdits, EditOperation } from "./protocol/edits.ts";
 export type * from "./protocol/monitor.ts";
 export * from "./protocol/node.ts";

@@ -118,6 +118,8 @@
  * change nothing in the run.
  */
 
+import type { CustomEdits } from "./edits.ts";
+
 /** A node's name: "n1", "coordinator", "participant2", "c1". */
 export type NodeId = string;
 
@@ -149,6 +151,8 @@ export interface Node<Msg = unknown, Op = unknown> {
   onStart?(): void;
   /** A client asks for an operation. Respond with ctx.reply, ctx.fail or ctx.redirect, in this or a later handler, or not at all. */
   onRequest?(request: Request<Op>): void;
+  /** For the workload `edits` with `custom` in its mix: the edits that this node can make on its own state. */
+  readonly customEdits?: CustomEdits;
   /** A message has arrived. If it was sent with ctx.rpc, what this returns or resolves to is the response, even if that is undefined. */
   onMessage(from: NodeId, message: Msg): void;
   onTimer?(name: string, data?: unknown): void;

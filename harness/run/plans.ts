@@ -19,7 +19,7 @@ import { aimOperations } from "./aim.ts";
 import type { SeedPlans } from "./kind.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
-import { enumeratedEffect, rootSeed, strategyOf } from "./seeds.ts";
+import { enumeratedEffect, enumerates, rootSeed, strategyOf } from "./seeds.ts";
 import { record } from "./simulate.ts";
 
 /** What planning runs and dry runs have shown: of the scenario, or of each cluster that it generates. */
@@ -57,9 +57,17 @@ export class Plans implements SeedPlans {
 
   /** Returns the explicit plan, one that the workload has found, or one that the strategy has made from a generated plan. */
   plan(seed: number): Plan {
-    return (
-      this.explicitPlan(seed) ?? this.foundPlan(seed) ?? this.withStartOffsets(this.complete(this.planner.plan(seed), seed), seed)
-    );
+    const given = this.explicitPlan(seed) ?? this.foundPlan(seed);
+    if (given !== undefined) return given;
+    return this.withStartOffsets(this.withoutFaults(seed) ?? this.complete(this.planner.plan(seed), seed), seed);
+  }
+
+  /** The plan of the first seed, if the workload wants it calm. Changes of version stay, and an enumeration needs all of its seeds. */
+  private withoutFaults(seed: number): Plan | undefined {
+    const { scenario, workload, faults } = this.prepared;
+    if (seed !== 1 || workload.beginsWithoutFaults !== true || enumerates(scenario)) return undefined;
+    const plan = this.complete(this.generated(seed), seed);
+    return { ...plan, faults: plan.faults.filter(({ fault }) => faults.get(fault)?.traits?.changesVersion === true) };
   }
 
   /** They are stored in the plan, so that shrinking keeps them when it removes a server or tries another seed. */

@@ -278,7 +278,7 @@ function compile(
   const hasServerDefaults = (world.executableRoles ?? []).length > 0 && !explicit;
   const written = Object(Object(variant.data["workload"])[serving]);
   const settings = (hasServerDefaults ? workload.forServers?.(stated, written) : undefined) ?? stated;
-  const { runs, settleUs: usualSettleUs = defaultSettleUs } = world;
+  const [runs, usualSettleUs] = [world.runs, workload.settleUs ?? world.settleUs ?? defaultSettleUs];
   const writtenAs = ["app", "program"].find((key) => variant.origin(["protocol"]).includes(key)) ?? "protocol";
   if (writtenAs !== runs)
     report(
@@ -347,7 +347,7 @@ function compile(
     faults.some(({ isOptional }) => isOptional === true) &&
     !limitsOwnLoad(file) &&
     protocol.createClient === undefined &&
-    workload.script === undefined &&
+    (workload.script ?? workload.course) === undefined &&
     [file.strategy, observe, old, zoned].every((key) => key === undefined);
   const extraClients = isLoadOpen ? compileExtraClients(file, cluster.servers) : undefined;
   const notes = [...notesOf(file, protocol), ...readProgramKeys(file, protocol, world, report)];
@@ -433,6 +433,9 @@ function refuseUnservedWorkload(
   if (builtInClient !== undefined && !builtInClient.workloads.includes(serving)) {
     const message = `the ${builtInClient.name} client does not perform the workload ${serving}; write one of ${builtInClient.workloads.join(", ")}, or an app file with its own \`operate\``;
     report(["workload", serving], "workload-not-served", message, "key");
+  } else if (workload.isLocal === true && !takesLocalRequests(protocol)) {
+    const message = `the workload ${serving} hands its operations to the nodes themselves; call runNode of seedquake/node in a program or in the first role of an app without \`operate\`, or use a protocol without \`createClient\``;
+    report(["workload", serving], "workload-not-served", message, "key");
   } else if (!protocol.workloads.includes(serving)) {
     report(
       ["workload", serving],
@@ -455,6 +458,10 @@ function refuseUnservedWorkload(
   const whyNoScripts = workload.script && world.whyNoScripts?.();
   if (whyNoScripts !== undefined)
     report(["workload", serving], "workload-not-served", `the workload ${serving} ${whyNoScripts}`, "key");
+}
+
+function takesLocalRequests(system: System): boolean {
+  return system.hasLocalRequests === true || (system.createClient === undefined && worldOf(system).nodeKind !== "machines");
 }
 
 function notesOf(file: ScenarioFile, system: System): string[] {

@@ -30,6 +30,8 @@ import { digestKind, type Recorder } from "./trace/recorder.ts";
 const lookEveryUs = 20_000;
 
 export class Cluster extends FaultableCluster {
+  /** Given if the workload makes the operations of the plan itself. It then gets them instead of `offer`. */
+  offerPlanned: ((atUs: number, client: NodeId, id: string, op: unknown) => void) | undefined = undefined;
   protected readonly recorder: Recorder;
 
   constructor(options: ClusterOptions) {
@@ -165,6 +167,11 @@ export class Cluster extends FaultableCluster {
   /** Gives a client an operation at a time. It begins when the client is free. */
   offer(atUs: number, client: NodeId, id: string, op: unknown): void {
     this.parts.operations.offer(atUs, this.parts.membership.find(client, "a plan"), id, op);
+  }
+
+  /** See `Operations.perform`. */
+  perform(client: NodeId, id: string, op: unknown, onDone: (operation: ClientOperation) => void): void {
+    this.parts.operations.perform(this.parts.membership.find(client, "a plan"), id, op, onDone);
   }
 
   get routes(): Routes {

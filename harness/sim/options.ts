@@ -21,6 +21,12 @@ export interface MonitorOptions {
   readonly exporter?: Exporter;
 }
 
+export interface LocalRequests {
+  isAvailable(server: NodeId): boolean;
+  /** Whether the servers are the nodes of a protocol, whose `customEdits` the simulator calls. */
+  readonly hasHandlerNodes?: boolean;
+}
+
 export interface ClusterOptions {
   readonly monitoring?: MonitorOptions | undefined;
   /** A further such node for seedquake's own requests. No fault is aimed at it, and neither the trace nor the count of messages has its traffic. */
@@ -42,7 +48,7 @@ export interface ClusterOptions {
    * Given if the requests of clients are local, like those of a person at a device. They and their responses then travel no link, and are never
    * retried or redirected. A request fails without being delivered unless its server `isAvailable`.
    */
-  readonly localRequests?: { isAvailable(server: NodeId): boolean } | undefined;
+  readonly localRequests?: LocalRequests | undefined;
   /** How servers exchange messages; default: datagrams. */
   readonly transport?: "datagram" | "stream";
   /** When these servers start. They also never restart in the same millisecond. Default: all at time 0. */

@@ -173,6 +173,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
     states,
     intervals: monitors.observesIntervals ? new Intervals(loop, monitors, hasOwnClients) : undefined,
     observer,
+    hasHandlerNodes: options.localRequests?.hasHandlerNodes === true,
   });
   const inbox = new Inbox({ nodes, loop, faultEffects, transport, timers, calls, effectRunner });
   const isCalm = (): boolean => loop.nowUs < (options.firstFaultUs?.() ?? 0);

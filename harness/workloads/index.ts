@@ -2,6 +2,7 @@
 
 import { bank } from "./bank.ts";
 import { counter } from "./counter.ts";
+import { edits } from "./edits/index.ts";
 import { addRemoveSet, broadcast, events, gCounter, kafka, records, setFull, totalQueue } from "./eventual.ts";
 import { files } from "./files.ts";
 import { cells, keyValue } from "./key-value.ts";
@@ -32,6 +33,7 @@ export const workloads: readonly Workload[] = [
   cells,
   commands,
   counter,
+  edits,
   events,
   exitStatus,
   files,

@@ -4,12 +4,13 @@ import type * as fc from "fast-check";
 import type { z } from "zod";
 import type { Checker } from "../check/checkers/checker.ts";
 import type { Capabilities } from "../check/checkers/instruments.ts";
-import type { Op, RecordedOperation } from "../check/checkers/recording.ts";
+import type { Op, RecordedOperation, Recording, Settled } from "../check/checkers/recording.ts";
 import type { PlannedOperation, Reruns, Script } from "../check/checkers/reruns.ts";
 import type { Coverage } from "../check/coverage.ts";
 import type { Model } from "../check/model.ts";
 import type { Code } from "../codes.ts";
 import type { NodeId } from "../protocol.ts";
+import type { Cluster } from "../sim/index.ts";
 import type { Variables } from "../text/secrets.ts";
 
 export type { Op, PlannedOperation };
@@ -65,6 +66,27 @@ export interface Deployment {
   readonly nodes: number;
 }
 
+/** The part of a run that a workload directs itself, in the place of the usual clients and final requests. */
+export interface Course {
+  /** Makes an operation of the plan at its time. */
+  offer(planned: PlannedOperation): void;
+  /** Runs the cluster from the heal to the end. `isExcused`: the faults have exceeded what the system tolerates. */
+  settle(isExcused: boolean): Settled;
+  /** What it adds to the recording. */
+  record(): Partial<Recording>;
+}
+
+/** What a `Course` knows about its run. Times are in microseconds. */
+export interface CourseContext {
+  readonly clients: readonly NodeId[];
+  readonly settleUs: number;
+  /** How long a client waits for a response. */
+  readonly timeoutUs: number;
+  /** The current members of the role that takes the requests. */
+  servers(): readonly NodeId[];
+  history(): readonly RecordedOperation[];
+}
+
 /**
  * `Settings` is the value in the YAML under the workload's name, after defaults.
  * The lengths are exactly what the scenario states, and values are generated without bias.
@@ -97,10 +119,24 @@ export interface Workload<Settings = unknown> {
   readonly runsCommands?: true;
   /** Whether its operations are made at a server, and not sent to it. See `localRequests` of ClusterOptions. */
   readonly isLocal?: true;
+  /** The time to settle in microseconds, unless the scenario states one. Default: that of the world. */
+  readonly settleUs?: number;
+  /** Whether the first seed has no faults, so that it tests the user's set-up alone. */
+  readonly beginsWithoutFaults?: true;
+  /** Creates what directs one run. Only included workloads have it. */
+  course?(settings: Settings, cluster: Cluster, context: CourseContext): Course;
   /** Whether its anomalies need many overlapping operations more than they need faults. */
   readonly needsOverlap?: true;
-  /** The operations of one run: their count as stated, sorted by time, ids o1, o2 ... `reruns` may be used once a value is generated. */
-  draw(settings: Settings, clients: readonly NodeId[], reruns?: Reruns): fc.Arbitrary<readonly PlannedOperation[]>;
+  /**
+   * The operations of one run: their count as stated, sorted by time, ids o1, o2 ... `reruns` may be used once a value is generated.
+   * `servers`: those that take the requests.
+   */
+  draw(
+    settings: Settings,
+    clients: readonly NodeId[],
+    reruns?: Reruns,
+    servers?: readonly NodeId[],
+  ): fc.Arbitrary<readonly PlannedOperation[]>;
   /** Moves operations so that they are under way when faults begin. `nextRandom` gives a whole number from 0 to `most`. */
   aim?(
     operations: readonly PlannedOperation[],

@@ -95,7 +95,10 @@ export function createCluster(
 /** Nobody can use a device that is stopped. */
 function localRequestsOf({ workload, protocol }: Setup, cluster: () => Cluster): ClusterOptions["localRequests"] {
   if (workload.isLocal !== true && protocol.hasLocalRequests !== true) return undefined;
-  return { isAvailable: (server) => cluster().isReady(server) && !cluster().isPaused(server) };
+  return {
+    isAvailable: (server) => cluster().isReady(server) && !cluster().isPaused(server),
+    hasHandlerNodes: (protocol.world?.nodeKind ?? "handlers") === "handlers",
+  };
 }
 
 function knownFindingsOf({ knownFindings, knownAssertions }: Scenario): ClusterOptions["knownFindings"] {

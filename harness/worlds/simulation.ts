@@ -8,6 +8,8 @@ import type { Script } from "../check/checkers/reruns.ts";
 import { Cluster, setGuards } from "../sim/index.ts";
 import type { ClusterOptions } from "../sim/options.ts";
 import type { GroupHealth } from "../sim/servers/health.ts";
+import type { Course } from "../workloads/workload.ts";
+import { attachCourse } from "./course.ts";
 import { createCluster, halted, rootsOf } from "./create-cluster.ts";
 import { FinalRequests } from "./final-requests.ts";
 import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
@@ -71,6 +73,7 @@ export class Simulation {
   private readonly monitoring: Monitoring | undefined;
   private readonly rollouts: Rollouts | undefined;
   private readonly faults: FaultSchedule;
+  private readonly course: Course | undefined;
   private stage: ClusterStage | undefined;
   private failovers: number | undefined;
   /** With the times at which it really runs. */
@@ -96,6 +99,7 @@ export class Simulation {
     this.cluster = createCluster(setup, plan, seed, options, this.monitoring, () => this.firstFaultUs, make);
     this.faults = new FaultSchedule(setup, this.cluster);
     this.rollouts = attachRollouts(setup, plan, this.cluster, parts.deployment);
+    this.course = attachCourse(setup, this.cluster);
   }
 
   /** Calls `phases` with the real clock and randomness hidden, and closes the cluster afterwards. A halted run is recorded as it stands. */
@@ -190,13 +194,8 @@ export class Simulation {
     const { setup, cluster, plan, seed, isExcused } = this;
     const firstEffectUs = (): number => Math.min(...firstEffects(setup, plan, cluster.firstEffectsUs));
     const timed = outagesExtendSettle === true ? afterOutages(setup, plan, cluster) : setup;
-    this.settled = settle(timed, cluster, {
-      ...settings,
-      seed,
-      isExcused,
-      firstEffectUs,
-      hasViolation: () => this.hasViolation(),
-    });
+    const options = { ...settings, seed, isExcused, firstEffectUs, hasViolation: () => this.hasViolation() };
+    this.settled = this.course?.settle(isExcused) ?? settle(timed, cluster, options);
     return this.settled.unanswered.length === 0;
   }
 
@@ -223,6 +222,7 @@ export class Simulation {
     return {
       ...withVersions(recordingOf(setup, plan, this.cluster, this.settled), setup.scenario, this.rollouts),
       ...(stage === undefined ? postponedUs > 0 && { postponedUs } : { playedPlan: plan, findings: stage.findings }),
+      ...this.course?.record(),
       ...(failovers !== undefined && { failovers }),
       ...(skipsWorkload && { skipsWorkload }),
       ...(judgesAlerts && { monitored: monitoring.resultOf(plan) }),

@@ -4,7 +4,7 @@ import type { Recording, WorldKind } from "../check/checkers/recording.ts";
 import type { Legacy } from "../compat/formats.ts";
 import { latestFormat, legacyOf } from "../compat/formats.ts";
 import type { ContainerTraits, Fault } from "../faults/fault.ts";
-import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
+import type { Invariant, Mutant, NodeId, Protocol, Tolerance } from "../protocol.ts";
 import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Observer } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
 import type { Workload } from "../workloads/workload.ts";
@@ -158,6 +158,12 @@ export function transportOf(
 /** Servers that are members of the group from the start. */
 export function memberCount({ servers }: Scenario): number {
   return servers.filter(({ spare }) => spare === undefined).length;
+}
+
+/** The initial members of the role that takes the requests. */
+export function askedServers({ servers, policy }: Pick<Scenario, "servers" | "policy">): readonly NodeId[] {
+  const asked = policy.role ?? servers[0]?.role;
+  return servers.filter(({ role, spare }) => role === asked && spare !== true).map(({ id }) => id);
 }
 
 /** How much lost state the protocol tolerates during this plan, when orders have made a group of `members` as small as they can. */

@@ -9,6 +9,7 @@ import type { Remark } from "../../sim/model/remarks.ts";
 import type { NodeState, Sample, TraceRecord } from "../../sim/model/trace.ts";
 import type { MutationSeen } from "../../sim/mutation/mutator.ts";
 import type { SilentCheck } from "../../sim/trace/monitors.ts";
+import type { EditsRecording } from "../edits/recording.ts";
 import type { ServerRecording } from "../servers/recording.ts";
 import type { Op, RecordedOperation } from "./operations.ts";
 
@@ -154,6 +155,8 @@ export interface Recording extends ServerRecording {
   readonly versionChanges?: readonly { readonly node: NodeId; readonly to: "old" | "new"; readonly atUs: number }[];
   /** The names of the mixtures of versions that those changes led to. */
   readonly mixtures?: readonly string[];
+  /** Only under the workload `edits`. */
+  readonly edits?: EditsRecording;
   /** Only with `observe`. */
   readonly monitored?: Monitored | undefined;
   readonly goals?: ReadonlySet<string>;

@@ -8,7 +8,16 @@ import { intactValues } from "../../workloads/servers/intact-values.ts";
 import type { Prepared } from "../prepared.ts";
 
 /** The checks and codes that rest on a deadline. */
-const timed = ["liveness", "converges", "replicas-agree", "lease-lasts", "bounded-staleness", "starts", "silent-node"];
+const timed = [
+  "liveness",
+  "converges",
+  "replicas-agree",
+  "keeps-edits",
+  "lease-lasts",
+  "bounded-staleness",
+  "starts",
+  "silent-node",
+];
 
 /** A damaged value comes first, since to the workload's checkers it is merely one that nobody wrote. */
 export function checkersOf({ checkers, workload, world, scenario }: Prepared): readonly Checker[] {

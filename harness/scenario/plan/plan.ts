@@ -9,6 +9,7 @@ import type { Cluster, Fault, Params, PlannedFault, PlannedMoment } from "../../
 import type { PlanSource } from "../../planner/common/context.ts";
 import { randomFrom } from "../../workloads/random.ts";
 import type { FaultItem, Plan, RangeUs, Scenario } from "../../worlds/scenario.ts";
+import { askedServers } from "../../worlds/world.ts";
 import { type Catalogue, clusterOf, faultOf, workloadOf } from "../catalogue.ts";
 import { withMembers } from "./sizes.ts";
 
@@ -44,7 +45,7 @@ export function planSource(scenario: Scenario, catalogue: Catalogue, reruns?: Re
   const items = new Map(scenario.faults.map((item) => [item.id, prepareFault(item, faultOf(item.fault, catalogue), cluster)]));
   return {
     operations: (next, clients, settings = scenario.workload.settings) =>
-      workload.draw(settings, clients, reruns).generate(randomFrom(next), undefined).value,
+      workload.draw(settings, clients, reruns, askedServers(scenario)).generate(randomFrom(next), undefined).value,
     params: (next, item) => items.get(item)!.params.generate(randomFrom(next), undefined).value,
     extreme(id, params) {
       const { fault, item } = items.get(id)!.item;
@@ -92,9 +93,10 @@ function createGenerator(scenario: Scenario, catalogue: Catalogue, reruns?: Reru
   const workload = workloadOf(scenario, catalogue);
   const { settings } = scenario.workload;
   const withinUs = workload.withinUs(settings);
-  const operations = workload.draw(settings, scenario.clients, reruns);
   // Where the size is still open, the plan must fit whichever is generated.
-  const cluster = clusterOf(withMembers(scenario, scenario.fewest ?? {}), catalogue);
+  const smallest = withMembers(scenario, scenario.fewest ?? {});
+  const operations = workload.draw(settings, scenario.clients, reruns, askedServers(smallest));
+  const cluster = clusterOf(smallest, catalogue);
   const items = scenario.faults.map((item) => prepareFault(item, faultOf(item.fault, catalogue), cluster));
 
   return (random, index = 1) => {

@@ -19,7 +19,7 @@ export function why(scenario: Scenario, catalogue: Catalogue): string {
     describeNetwork(scenario.weather),
     ...describeConnections(scenario, catalogue),
     ...describeFaults(scenario, catalogue),
-    describeHeal(scenario),
+    describeHeal(scenario, catalogue),
     describeChecks(scenario, catalogue),
     describeExpectation(scenario),
   ].join(" ");
@@ -159,9 +159,11 @@ function describeMoment({ place, what, name, by, nth, quietUs, delayUs, fromUs }
   return `${start} ${happenings[what](name ?? "anything")}${where} ${which}${gap}${fromUs === undefined ? "" : ` from ${formatUs(fromUs)} on`}`;
 }
 
-function describeHeal({ settleUs, faults }: Scenario): string {
+function describeHeal(scenario: Scenario, catalogue: Catalogue): string {
+  const { settleUs, faults } = scenario;
   const then = faults.length === 0 ? "At the end" : "Then all faults end:";
-  return `${then} every client must get a response within ${formatUs(settleUs)}.`;
+  const demand = workloadOf(scenario, catalogue).isLocal ? "the replicas must agree" : "every client must get a response";
+  return `${then} ${demand} within ${formatUs(settleUs)}.`;
 }
 
 function describeChecks(scenario: Scenario, catalogue: Catalogue): string {

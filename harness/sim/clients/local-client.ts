@@ -11,12 +11,13 @@ export class LocalClient implements Node<NodeResponse> {
   private readonly timeoutMs: number;
   private readonly servers: readonly NodeId[];
   private request: Request | undefined;
-  /** A private name keeps it out of the state that search strategies hash. */
+  /** Private names keep these out of the state that search strategies hash. */
+  readonly #allServers: readonly NodeId[];
   readonly #isAvailable: (server: NodeId) => boolean;
 
   /** `servers`: those among which it chooses, if an operation has no field `replica`. */
   constructor(
-    ctx: AskingContext,
+    ctx: AskingContext & { readonly servers: readonly NodeId[] },
     { timeoutMs }: ClientPolicy,
     servers: readonly NodeId[],
     isAvailable: (server: NodeId) => boolean,
@@ -24,6 +25,7 @@ export class LocalClient implements Node<NodeResponse> {
     this.ctx = ctx;
     this.timeoutMs = timeoutMs;
     this.servers = servers;
+    this.#allServers = ctx.servers;
     this.#isAvailable = isAvailable;
   }
 
@@ -31,7 +33,7 @@ export class LocalClient implements Node<NodeResponse> {
     const { ctx, servers } = this;
     this.request = request;
     const named = (request.op as { readonly replica?: unknown } | null)?.replica;
-    const candidates = servers.some((server) => server === named) ? [named as NodeId] : servers;
+    const candidates = this.#allServers.includes(named as NodeId) ? [named as NodeId] : servers;
     const available = candidates.filter(this.#isAvailable);
     if (available.length === 0) {
       ctx.setTimer("refuse", refusalMs, candidates.length === 1 ? `${candidates[0]} was not running` : "no server was running");

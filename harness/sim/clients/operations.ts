@@ -88,6 +88,13 @@ export class Operations implements OperationHooks {
     this.beginSoon(client, state);
   }
 
+  /** Gives a client an operation now. `onDone` is called once it has ended, outside any handler, and never if it is dropped. */
+  perform(client: NodeIdentity, id: string, op: unknown, onDone: (operation: ClientOperation) => void): void {
+    const { loop } = this.deps;
+    this.waiting.set(id, (operation) => loop.call(loop.nowUs, () => onDone(operation)));
+    this.offer(loop.nowUs, client, id, op);
+  }
+
   /** Drops the operations that no client has begun. */
   dropBacklog(): void {
     for (const state of this.states.values()) state.backlog.length = 0;

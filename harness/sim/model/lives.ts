@@ -3,12 +3,13 @@
 import type { NodeId } from "../../protocol.ts";
 
 /**
+ * - "leaving": a fault has told the process to end in order.
  * - "left": the process has ended in order, as after SIGTERM or a reload.
  * - "killed": it has ended in any other way, such as a kill, a power cut or an exit of its own.
  * - "stopped", "resumed": it runs no code in between.
  * - "throttled", "unthrottled": its timers or its work are late in between, as in a hidden tab.
  */
-export type LifeChange = "left" | "killed" | "stopped" | "resumed" | "throttled" | "unthrottled";
+export type LifeChange = "leaving" | "left" | "killed" | "stopped" | "resumed" | "throttled" | "unthrottled";
 
 export interface LifeEvent {
   readonly node: NodeId;

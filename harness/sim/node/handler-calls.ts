@@ -1,6 +1,7 @@
 /** Calls the node's handler for each event, then has the recorded effects applied. */
 
-import type { Request } from "../../protocol.ts";
+import { handleCustomRequest, isCustomRequest } from "../../protocol/edits.ts";
+import type { Context, Request } from "../../protocol.ts";
 import { effectKind } from "../contract/effects.ts";
 import { leaveHandler } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
@@ -46,6 +47,7 @@ interface Dependencies {
   readonly states: StateHistory | undefined;
   readonly intervals: Intervals | undefined;
   readonly observer: Observer | undefined;
+  readonly hasHandlerNodes: boolean;
 }
 
 export class HandlerCalls {
@@ -168,13 +170,21 @@ export class HandlerCalls {
     handler.begin(node, isRequest ? handlerKind.request : handlerKind.answer, subject);
     let result: unknown;
     try {
-      if (isRequest) result = code.onRequest === undefined ? this.missing(node, "onRequest") : code.onRequest(subject as Request);
+      if (isRequest) result = this.handleRequest(node, subject as Request);
       else result = code.onMessage === undefined ? this.missing(node, "onMessage") : code.onMessage(event.from!.id, subject);
     } catch (error) {
       handler.threw(node, error);
     }
     this.end(node, result, cause);
     if (afterwards !== undefined) this.confirm(node, code, afterwards);
+  }
+
+  /** A machine passes a custom edit on to its process. */
+  private handleRequest(node: SimNode, request: Request): unknown {
+    const code = node.code!;
+    if (isCustomRequest(request) && !node.isClient && this.deps.hasHandlerNodes)
+      return handleCustomRequest(code.customEdits, request, node.context as Context);
+    return code.onRequest === undefined ? this.missing(node, "onRequest") : code.onRequest(request);
   }
 
   /** The message is a call of ctx.rpc, or the response to one. */

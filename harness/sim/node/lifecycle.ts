@@ -193,6 +193,7 @@ export class Lifecycle {
       },
     };
     node.terminating = terminating;
+    this.deps.lives?.record(node, "leaving");
     const usesOwnGrace = graceUs === undefined && node.code!.longestStopUs !== undefined;
     this.queueOrder(node, {
       order: "SIGTERM",

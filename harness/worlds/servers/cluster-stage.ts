@@ -164,5 +164,6 @@ export class ClusterStage implements Stage {
 /** Schedules an operation of a plan. */
 export function offerOperation(cluster: Cluster, { id, client, atUs, op, via }: PlannedOperation): void {
   if (via !== undefined) cluster.routes.direct(id, via);
-  cluster.offer(atUs, client, id, op);
+  if (cluster.offerPlanned === undefined) cluster.offer(atUs, client, id, op);
+  else cluster.offerPlanned(atUs, client, id, op);
 }

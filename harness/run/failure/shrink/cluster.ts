@@ -79,7 +79,10 @@ export function withoutServers(prepared: Prepared, candidate: Candidate, group: 
   // The run may fail before it needs a role. Once the bug is fixed, its regression goes on and would miss it.
   if (candidate.scenario.servers.some(({ role }) => !left.some((server) => server.role === role))) return undefined;
   const less = withoutNodes(prepared, candidate, gone);
-  return { ...less, scenario: { ...less.scenario, servers: left } };
+  const operations = less.plan.operations.filter(
+    ({ op }) => prepared.workload.isLocal !== true || !gone.has(String(op["replica"])),
+  );
+  return { ...less, scenario: { ...less.scenario, servers: left }, plan: { ...less.plan, operations } };
 }
 
 function roomFor({ protocol }: Prepared, servers: Scenario["servers"]): boolean {

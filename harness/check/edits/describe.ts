@@ -1,0 +1,139 @@
+/** Words what is wrong with the replicas of the workload `edits`. */
+
+import type { NodeId, ViolationData } from "../../protocol.ts";
+import { shortened } from "../../text/data.ts";
+import { formatUs } from "../../text/units.ts";
+import { show } from "../anomaly.ts";
+import type { RecordedOperation } from "../checkers/operations.ts";
+import type { Problem, Reading } from "./compare.ts";
+import type { Comparison, EditsRecording } from "./recording.ts";
+import { explainSaved, formatTime, replicaOf } from "./saved.ts";
+import { stateOf } from "./states.ts";
+
+export interface Circumstances {
+  readonly history: readonly RecordedOperation[];
+  readonly edits: EditsRecording;
+  readonly comparison: Comparison;
+  readonly hasFaults: boolean;
+}
+
+export interface Description {
+  /** Baselines store it. */
+  readonly code: "lost" | "revived" | "repeated" | "invented" | "diverged" | "unresponsive";
+  readonly sentence: string;
+  /** The operations that show it, the wrong read first. */
+  readonly operations: readonly RecordedOperation[];
+  readonly data: ViolationData;
+}
+
+const listed = (names: readonly string[]): string =>
+  names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
+
+/** "n1 has", "n1 and n2 have" */
+const withVerb = (readings: readonly Reading[], singular: string, plural: string): string =>
+  `${listed(readings.map(({ replica }) => replica))} ${readings.length === 1 ? singular : plural}`;
+
+/** "n1 added amberFox at 1.2s" */
+function describeEdit(edit: RecordedOperation): string {
+  const verb = edit.input.f === "add" ? ["added", "add"] : ["removed", "remove"];
+  const did = edit.outcome === "ok" ? verb[0] : `was asked to ${verb[1]}`;
+  return `${replicaOf(edit)} ${did} ${String(edit.input["item"])} at ${formatTime(edit.invokedAtUs)}`;
+}
+
+function describeWait({ comparison: { atUs, sinceUs, isAfterReopening }, hasFaults }: Circumstances): string {
+  const waitedUs = atUs - sinceUs;
+  const waited = waitedUs < 1_000_000 ? formatTime(waitedUs) : formatUs(Math.floor(waitedUs / 1_000_000) * 1_000_000);
+  if (isAfterReopening) return `${waited} after all replicas were closed and reopened`;
+  return hasFaults ? `${waited} after the faults had ended` : `after ${waited} more, in a run without faults`;
+}
+
+export function describeProblem(problem: Exclude<Problem, { name: "malformed" }>, circumstances: Circumstances): Description {
+  const waited = describeWait(circumstances);
+  switch (problem.name) {
+    case "unresponsive": {
+      const [node] = problem.replicas as [NodeId];
+      const operations = circumstances.history.filter(({ id }) => id === circumstances.comparison.reads[node]);
+      return { code: problem.name, sentence: `${describeSilence(problem.replicas, circumstances)}.`, operations, data: { node } };
+    }
+    case "lost":
+    case "revived": {
+      const { name, item, at, edit, savedAtUs } = problem;
+      const isAlone = Object.keys(circumstances.comparison.reads).length === 1;
+      const found = isAlone
+        ? `${at.replica} ${name === "lost" ? "lacks" : "has"}`
+        : `${name === "lost" ? "no" : "every"} replica has`;
+      const sentence = `${describeEdit(edit)}, but ${found} it ${waited}. ${explainSaved(edit, savedAtUs, circumstances.edits)}`;
+      const addition = circumstances.history.filter(({ input }) => input.f === "add" && input["item"] === item);
+      return {
+        code: name,
+        sentence,
+        operations: [...new Set([at.read, edit, ...addition])],
+        data: { item, node: replicaOf(edit) },
+      };
+    }
+    case "invented":
+    case "repeated":
+      return describeSurplus(problem, waited);
+    case "diverged": {
+      const { item, having, lacking, edit } = problem;
+      const found = `${withVerb(having, "has", "have")} it and ${withVerb(lacking, "lacks", "lack")} it`;
+      const [behind, ahead] = edit.input.f === "add" ? [lacking, having] : [having, lacking];
+      const sentence = `${describeEdit(edit)}, but ${found} ${waited}.${describeIsolated(behind, circumstances)}`;
+      const operations = [behind[0]!.read, ahead[0]!.read, edit];
+      return { code: "diverged", sentence, operations, data: { item, node: behind[0]!.replica } };
+    }
+    case "unequal": {
+      const { one, other, difference } = problem;
+      const where = difference.path === "" ? "" : ` at ${shortened(difference.path, 80)}`;
+      const found = `${one.replica} has ${difference.one}${where}, but ${other.replica} has ${difference.other}`;
+      const made = circumstances.history.filter(({ input, outcome }) => input.f === "custom-edit" && outcome !== "fail");
+      return { code: "diverged", sentence: `${found} ${waited}.`, operations: [other.read, one.read, ...made], data: {} };
+    }
+  }
+}
+
+function describeSurplus(
+  { name, item, at, edit }: Extract<Problem, { name: "invented" | "repeated" }>,
+  waited: string,
+): Description {
+  const times = at.items.filter((other) => other === item).length;
+  const sentence =
+    edit === undefined
+      ? `${at.replica} has ${show(item)} ${waited}, but no edit added it. A read must return each item as the text that \`add\` was given.`
+      : name === "invented"
+        ? `${describeEdit(edit)}, which failed (${edit.reason}), but ${at.replica} has it ${waited}.`
+        : `${describeEdit(edit)}, but ${at.replica} has it ${times === 2 ? "twice" : `${times} times`} ${waited}.`;
+  const data = { node: at.replica, ...(edit && { item: item as string }) };
+  return { code: name, sentence, operations: edit === undefined ? [at.read] : [at.read, edit], data };
+}
+
+/** In a run without faults, a replica that has got nothing from the others usually has a mistake in its glue. */
+function describeIsolated(behind: readonly Reading[], { history, edits, hasFaults }: Circumstances): string {
+  if (hasFaults) return "";
+  const origins = new Map(history.filter(({ input }) => input.f === "add").map((edit) => [edit.input["item"], replicaOf(edit)]));
+  const showsOthers = (read: RecordedOperation): boolean => {
+    const state = read.input.f === "read" && read.outcome === "ok" ? stateOf(read.output, edits) : "";
+    return typeof state !== "string" && state.items.some((item) => origins.get(item) !== replicaOf(read));
+  };
+  const synchronized = new Set(history.filter(showsOthers).map(replicaOf));
+  const hasOthers = (replica: NodeId): boolean => [...origins.values()].some((origin) => origin !== replica);
+  const isolated = behind.map(({ replica }) => replica).filter((replica) => hasOthers(replica) && !synchronized.has(replica));
+  if (isolated.length === 0) return "";
+  return ` ${listed(isolated)} never synchronized: no read there showed an item of another replica. If that is so in every run, check that the glue starts the library's synchronization, with the right URL and document.`;
+}
+
+/** Says what became of the last read of the first of these replicas. It has no full stop. */
+export function describeSilence(replicas: readonly NodeId[], circumstances: Circumstances): string {
+  const { history, comparison } = circumstances;
+  const isOwn = (operation: RecordedOperation): boolean => replicaOf(operation) === replicas[0];
+  const last = history.findLast(({ id }) => id === comparison.reads[replicas[0]!]);
+  const who = listed(replicas);
+  const waited = describeWait(circumstances);
+  if (last?.outcome !== "fail") return `${who} did not respond to a read ${waited}; the glue must respond with ctx.reply`;
+  if (!comparison.unavailable.includes(replicas[0]!))
+    return `${who} failed a read ${waited}: ${shortened(last.reason ?? "", 200)}`;
+  const state = history.some((operation) => isOwn(operation) && operation.outcome === "ok")
+    ? "had not loaded again"
+    : "never loaded";
+  return `${who} ${state}, and took no read ${waited}: its process is down, has not called runNode, or still waits in the function given to it or in onStart`;
+}

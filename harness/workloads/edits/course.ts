@@ -1,0 +1,45 @@
+/** The course of a run of the workload `edits`: it makes the planned edits, has the replicas compared at the end, and records both. */
+
+import type { Recording, Settled } from "../../check/checkers/recording.ts";
+import type { Comparison, EditsRecording } from "../../check/edits/recording.ts";
+import type { Cluster } from "../../sim/index.ts";
+import { parseDuration } from "../../text/units.ts";
+import type { Course, CourseContext, PlannedOperation } from "../workload.ts";
+import { Editor } from "./editor.ts";
+import { EndPhase } from "./end-phase.ts";
+import { type EditSettings, parseSavedRule } from "./settings.ts";
+
+export class EditsCourse implements Course {
+  private readonly cluster: Cluster;
+  private readonly context: CourseContext;
+  private readonly rules: Pick<EditsRecording, "saved" | "hasItems" | "hasCustomEdits">;
+  private readonly editor: Editor;
+  private comparison: Comparison | undefined;
+
+  constructor({ mix, saved, "tabs-apart": apart }: EditSettings, cluster: Cluster, context: CourseContext) {
+    this.cluster = cluster;
+    this.context = context;
+    this.rules = { saved: parseSavedRule(saved)!, hasItems: mix.add > 0, hasCustomEdits: mix.custom > 0 };
+    this.editor = new Editor(cluster, { ...this.rules, apartUs: parseDuration(apart)! });
+  }
+
+  offer(planned: PlannedOperation): void {
+    this.editor.offer(planned);
+  }
+
+  settle(isExcused: boolean): Settled {
+    const { comparison, settled } = new EndPhase(this.cluster, this.context, () => this.edits).run(isExcused);
+    this.comparison = comparison;
+    return settled;
+  }
+
+  record(): Pick<Recording, "edits"> {
+    return { edits: this.edits };
+  }
+
+  private get edits(): EditsRecording {
+    const { servers, lives, destroyed } = this.cluster;
+    const profiles = Object.fromEntries(servers.map((id) => [id, lives!.profileOf(id)]).filter(([, name]) => name !== undefined));
+    return { ...this.rules, lives: [...lives!.events], profiles, destroyed, comparison: this.comparison };
+  }
+}

@@ -1,0 +1,23 @@
+/** Connects a run with the `Course` of its workload. */
+
+import type { Cluster } from "../sim/index.ts";
+import type { Course, Op } from "../workloads/workload.ts";
+import { recordedOperation } from "./recording.ts";
+import { askedServers, type Setup } from "./world.ts";
+
+/** Undefined if the workload has none. */
+export function attachCourse({ workload, scenario }: Setup, cluster: Cluster): Course | undefined {
+  const { clients, settleUs, policy, membership } = scenario;
+  const course = workload.course?.(scenario.workload.settings, cluster, {
+    clients,
+    settleUs,
+    timeoutUs: Math.ceil(policy.timeoutMs * 1_000),
+    servers() {
+      const initial = askedServers(scenario);
+      return (cluster.role(initial[0]!) === membership ? cluster.operator?.members : undefined) ?? initial;
+    },
+    history: () => cluster.operations.map(recordedOperation),
+  });
+  if (course !== undefined) cluster.offerPlanned = (atUs, client, id, op) => course.offer({ id, client, atUs, op: op as Op });
+  return course;
+}
