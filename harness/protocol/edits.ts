@@ -66,7 +66,7 @@ interface Responder<Request> {
 export function handleCustomRequest<Request extends { readonly op: CustomOperation }>(
   edits: CustomEdits | undefined,
   request: Request,
-  ctx: Responder<Request>,
+  ctx: Responder<NoInfer<Request>>,
 ): Promise<void> | undefined {
   const op: CustomOperation = request.op;
   if (op.f === "list-custom-edits") return void ctx.reply(request, Object.keys(edits ?? {}) as never);

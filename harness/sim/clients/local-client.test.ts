@@ -30,8 +30,12 @@ describe("local requests", () => {
   });
 
   it("are never retried or redirected", () => {
-    const nodes = { n1: { onRequest: () => {} }, n2: { onRequest: (ctx, request) => ctx.redirect(request, "n3") }, n3: responds };
-    const cluster = boot(nodes as Record<string, Handlers>, { ...local, policy: { retry: true } });
+    const nodes: Record<string, Handlers> = {
+      n1: { onRequest: () => {} },
+      n2: { onRequest: (ctx, request) => ctx.redirect(request, "n3") },
+      n3: responds,
+    };
+    const cluster = boot(nodes, { ...local, policy: { retry: true } });
     cluster.offer(ms(5), "c1", "o1", { replica: "n1" });
     cluster.offer(ms(5), "c1", "o2", { replica: "n2" });
     cluster.runUntil(ms(2_000));

@@ -76,7 +76,7 @@ export class EndPhase {
     const sinceUs = cluster.nowUs;
     this.agreedSinceUs = undefined;
     for (;;) {
-      const { agreedSinceUs } = this;
+      const agreedSinceUs: number | undefined = this.agreedSinceUs;
       const endUs = Math.min(deadlineUs, (agreedSinceUs ?? deadlineUs) + forUs);
       const waitUs = Math.min(pauseUs.max, Math.max(pauseUs.min, cluster.nowUs - (agreedSinceUs ?? sinceUs)));
       cluster.linger(Math.max(0, Math.min(waitUs, endUs - cluster.nowUs)));
