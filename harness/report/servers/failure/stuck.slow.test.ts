@@ -31,6 +31,12 @@ writeFiles(project, {
     export default defineApp({
       roles: { api: { entry: "./api.js" }, worker: { entry: "./worker.js" }, mailer: { entry: "./mailer.js" }, db: postgres() },
       operate: async () => (await fetch("http://api:3000")).json() });`,
+  "left.js": `import { createServer, connect } from "node:net";
+    createServer(() => {}).listen(4000); connect(25, "right").on("error", () => {});`,
+  "right.js": `import { connect } from "node:net"; setTimeout(() => connect(4000, "left"), 100);`,
+  "peers.app.js": `import { defineApp } from "seedquake/app";
+    export default defineApp({ roles: { left: { entry: "./left.js" }, right: { entry: "./right.js" } }, operate: async () => [] });`,
+  "peers.yaml": "app: ./peers.app.js\nclients: 1\nworkload: { jobs: { operations: 8, within: 1s } }\nstrategy: random\n",
   "jobs.yaml": "app: ./own.app.js\nclients: 1\nworkload: { jobs: { operations: 8, within: 1s } }\nstrategy: random\n",
 });
 
@@ -53,5 +59,14 @@ it("shows refused attempts, held connections, open transactions and output, with
     "  waiting for a lock of worker since T on db: select pg_advisory_lock(7) (worker.js:6)",
     "api printed last:",
     "  listens on port 3000",
+  ]);
+});
+
+it("counts a connection that the peer has opened", async () => {
+  const prepared = await prepareFile(join(project, "peers.yaml"));
+  const lines = lastLinesOf(await inMacrotask(() => runTraced(prepared, 1)));
+  expect(lines.filter((line) => line.includes("open connection")).sort()).toEqual([
+    "  1 open connection to left",
+    "  1 open connection to right (1 opened by right)",
   ]);
 });

@@ -15,6 +15,8 @@ const maxStatements = 3;
 interface Link {
   readonly attempt: RecordOf<"send">;
   isAccepted: boolean;
+  /** Whether the process that accepted it has ended, which the other one may not know yet. */
+  isOrphaned?: true;
   end?: { readonly atUs: number; readonly how: string };
   /** The BEGIN of its open transaction. */
   begin?: RecordOf<"statement"> | undefined;
@@ -45,9 +47,14 @@ export function connectionStates({ trace, history, violation }: TracedRun): Read
   const targetOf = ({ attempt }: Link): string => `${attempt.node} ${attempt.to}`;
   for (const target of new Set([...links.values()].map(targetOf))) {
     const own = [...links.values()].filter((link) => targetOf(link) === target);
-    const { node } = own[0]!.attempt;
+    const { node, to } = own[0]!.attempt;
+    const accepted = [...links.values()].filter((link) => targetOf(link) === `${to} ${node}` && isOpen(link) && !link.isOrphaned);
+    const incoming = to === node ? 0 : accepted.length;
     const { lines = [], isCutOff = false } = states.get(node) ?? {};
-    states.set(node, { lines: [...lines, ...describe(own)], isCutOff: isCutOff || !own.some(isOpen) });
+    states.set(node, {
+      lines: [...lines, ...describe(own, incoming)],
+      isCutOff: isCutOff || (!own.some(isOpen) && incoming === 0),
+    });
   }
   return states;
 }
@@ -57,6 +64,7 @@ function follow(links: Map<number, Link>, record: TraceRecord): void {
   if (record.kind === "crash" || (record.kind === "fact" && record.exit !== undefined)) {
     // The attempts of a process that never runs again may be why it ended.
     for (const link of links.values()) if (link.attempt.node === node) link.end ??= { atUs, how: "ended with its process" };
+    for (const link of links.values()) if (link.attempt.to === node && link.isAccepted) link.isOrphaned = true;
   } else if (record.kind === "order" && record.breaks !== undefined) {
     for (const link of links.values())
       if (link.attempt.node === node && link.attempt.to === record.breaks.peer) link.end ??= { atUs, how: "broken by a fault" };
@@ -83,8 +91,8 @@ function follow(links: Map<number, Link>, record: TraceRecord): void {
 const siteOf = ({ site }: TraceRecord): string => (site === undefined ? "" : ` (${shortSite(site)})`);
 const quote = (record: RecordOf<"statement">): string => `${visible(cut(record.text, longestStatement))}${siteOf(record)}`;
 
-/** `links`: from one node to one peer, oldest first. */
-function describe(links: readonly Link[]): string[] {
+/** `links`: from one node to one peer, oldest first. `incoming`: how many open connections the node has accepted from that peer. */
+function describe(links: readonly Link[], incoming: number): string[] {
   const { attempt, isAccepted, end } = links.at(-1)!;
   const { to } = attempt;
   const open = links.filter(isOpen);
@@ -102,10 +110,11 @@ function describe(links: readonly Link[]): string[] {
     const error = last.error === undefined ? "" : ` -> ${visible(cut(last.error, longestStatement))}`;
     return [`transaction open on ${to} since ${ms(begin.atUs)} ms; ${latest}: ${quote(last)}${error}`];
   });
+  const total = open.length + incoming;
   const omitted = statements.length - maxStatements;
   return [
     `last connection attempt to ${to}:${Object(attempt.message).port} at ${ms(attempt.atUs)} ms${siteOf(attempt)}: ${outcome}`,
-    `${open.length === 0 ? "no open connection" : count(open.length, "open connection")} to ${to}`,
+    `${total === 0 ? "no open connection" : count(total, "open connection")} to ${to}${incoming === 0 ? "" : ` (${incoming} opened by ${to})`}`,
     ...statements.slice(0, maxStatements),
     ...(omitted > 0 ? [`${count(omitted, "more connection")} to ${to} in a transaction or waiting`] : []),
   ];
