@@ -12,7 +12,7 @@ import { ImageError } from "../hosts/images/error.ts";
 import type { ProgramMode } from "../hosts/maelstrom/prepare.ts";
 import { type OwnFiles, ownPath, textsOf } from "../scenario/index.ts";
 import type { PlatformApp } from "../scenario/servers/platform.ts";
-import { documentPaths, type ExportedModule, exportKey, programPaths, statedFormat } from "../scenario/user-files.ts";
+import { appPaths, documentPaths, type ExportedModule, exportKey, programPaths, statedFormat } from "../scenario/user-files.ts";
 import { withLf } from "../text/line-ends.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { ExportError } from "./git-export.ts";
@@ -32,6 +32,7 @@ export async function bundleUserModules(
 ): Promise<OwnFiles | undefined> {
   const names: Record<string, Record<string, string>> = {};
   const found = new Map<string, string>();
+  const namedAsApps = new Set<string | undefined>();
   const documents = new Map<string, string>();
   const olds: OldModules = { exported: {}, byName: new Map() };
   const goBuilds = { covered: false, plain: false };
@@ -67,6 +68,7 @@ export async function bundleUserModules(
       }
       names[file] = { ...names[file], [written]: name };
     }
+    for (const written of appPaths(text)) namedAsApps.add(names[file]?.[written]);
     addOldVersions(file, text, names[file] ?? {}, found, olds);
     for (const [key, name] of Object.entries(platformAppsIn(file, text, composed))) names[file] = { ...names[file], [key]: name };
   }
@@ -75,7 +77,7 @@ export async function bundleUserModules(
   if (found.size === 0) return undefined;
   const apps = await prepareApps(
     new Map([...found].filter(([, path]) => !existsSync(path) || !documents.has(realpathSync(path)))),
-    { isLive, compiles, goBuilds, platformApps: composed.apps, records },
+    { isLive, compiles, goBuilds, platformApps: composed.apps, records, namedAsApps },
     olds,
   );
   const bundled = await bundleFiles(
@@ -195,6 +197,7 @@ async function prepareApps(
     readonly goBuilds: GoBuilds;
     readonly platformApps: Readonly<Record<string, PlatformApp>>;
     readonly records: InputRecords;
+    readonly namedAsApps: ReadonlySet<string | undefined>;
   },
   olds: OldModules,
 ): Promise<Apps> {
@@ -210,7 +213,8 @@ async function prepareApps(
     const later = (old?.successors ?? []).flatMap((one) => (existsSync(one) && apps.get(realpathSync(one))?.programs) || []);
     const upgrade = old || successors.includes(name) ? { later, isBorrowed: old?.isBorrowed === true } : undefined;
     const isProgram = path.startsWith(asProgram);
-    if (!isProgram && !definesApp(path)) continue;
+    const isNamedAsApp = [name, ...(old?.successors ?? [])].some((one) => mode.namedAsApps.has(one));
+    if (!isProgram && !definesApp(path, isNamedAsApp)) continue;
     const live = async (app?: App): Promise<PreparedApp> => {
       reportInputs({ unknown: [`the real processes of ${name} can read any file`] });
       return (await import("../hosts/live/prepare.ts")).prepareLive(name, path, app, mode.compiles);

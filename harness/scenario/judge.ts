@@ -40,7 +40,7 @@ export function compileChecks(
   const checkers = checkersOf(workload);
   const offered = new Map<string, boolean>([
     ...checkerNames(workloads).map((check) => [check, checkers.some(({ name }) => name === check)] as const),
-    ["invariants", invariants.length > 0],
+    ["invariants", invariants.length > 0 || (file.invariants ?? file.promises ?? []).length > 0],
   ]);
   const written = typeof file.check === "string" ? [file.check] : file.check;
   // With `old`, one check replaces those of a workload that has a variant, so that a case can add the key to an existing scenario.

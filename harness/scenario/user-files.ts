@@ -74,13 +74,18 @@ export function textsOf(text: string): readonly string[] {
 }
 
 /** What a scenario's text writes under `program`: in the file, its cases and its matrix. */
-export function programPaths(text: string): readonly string[] {
+export const programPaths = (text: string): readonly string[] => pathsUnder("program", text);
+
+/** The same for `app`. */
+export const appPaths = (text: string): readonly string[] => pathsUnder("app", text);
+
+function pathsUnder(key: string, text: string): readonly string[] {
   const yaml = readYaml(text);
   const valuesOf = (value: unknown): unknown[] => (typeof value === "object" && value !== null ? Object.values(value) : [value]);
   const file = Object("data" in yaml ? yaml.data : {}) as Readonly<Record<string, unknown>>;
   const places = [file, file["matrix"], ...valuesOf(file["cases"])];
   const olds = [...places.map((place) => Object(place).old), ...valuesOf(Object(file["matrix"]).old)];
-  return [...places, ...olds].flatMap((place) => valuesOf(Object(place).program)).filter((path) => typeof path === "string");
+  return [...places, ...olds].flatMap((place) => valuesOf(Object(place)[key])).filter((path) => typeof path === "string");
 }
 
 /** The paths of the files of data that a scenario's text gives to these workloads, as written, each with its reader. */

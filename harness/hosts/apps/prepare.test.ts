@@ -62,13 +62,18 @@ it("warns of fields that have no effect, and goes on", async () => {
   ]);
 });
 
-it("shows how to write an app when one is exported without defineApp", async () => {
-  file(`export default { roles: {}, ${operate} };\n`);
+it("takes a file under `app` for an app wherever its definition comes from, and shows how to write one elsewhere", async () => {
+  const helper = `import { defineApp } from "seedquake/app"; export const make = (roles) => defineApp({ roles, ${operate} });`;
+  writeFileSync(join(folder, "scenarios/helper.mjs"), helper);
+  file('import { make } from "./helper.mjs";\nconst roles = {};\nexport default make(roles);\n');
   const scenario = join(folder, "scenarios/counter.yaml");
-  writeFileSync(scenario, "app: ./counter.app.ts\nworkload: { counter: { operations: 10, within: 1s } }\n");
-  await expect(catalogueFor(registry, [scenario])).rejects.toThrow(
-    "an app is written as `export default defineApp({ roles, operate })`",
-  );
+  const load = (key: string) => {
+    writeFileSync(scenario, `${key}: ./counter.app.ts\nworkload: { counter: { operations: 10, within: 1s } }\n`);
+    return catalogueFor(registry, [scenario]);
+  };
+  await expect(load("app")).rejects.toThrow("expected at least one role under `roles`");
+  file(`export default { roles: {}, ${operate} };\n`);
+  await expect(load("protocol")).rejects.toThrow("an app is written as `export default defineApp({ roles, operate })`");
 });
 
 it("is found through a link, as in a package that was installed from a folder", async () => {

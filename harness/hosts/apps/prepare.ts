@@ -65,9 +65,14 @@ export interface PreparedApp {
   readonly usedImages?: PreparedContainers["usedImages"];
 }
 
-/** Whether a file defines an app. */
-export function definesApp(path: string): boolean {
-  return /\bfrom\s*["']seedquake\/app["']/.test(readFileSync(path, "utf8"));
+/**
+ * Whether a file defines an app. `isNamedAsApp`: a scenario has it under `app`, so it may get its definition from any other module. If it
+ * exports a protocol instead, loading the scenario says which key to write.
+ */
+export function definesApp(path: string, isNamedAsApp: boolean): boolean {
+  const text = readFileSync(path, "utf8");
+  if (/\bfrom\s*["']seedquake\/app["']/.test(text)) return true;
+  return isNamedAsApp && !/\bexport\s*(?:(?:const|let|var)\s+|\{[^}]*\b)protocol\b/.test(text);
 }
 
 /** `name`: what the app is called, which is its path. `live` prepares an app that has a role with `command`. Without `compiles`, it will not run. @throws BundleError */
