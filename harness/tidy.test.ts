@@ -195,6 +195,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/sim/contract/engine-jobs.ts": "watches what protocol code waits for",
   "harness/sim/tasks/drain.ts": "Node's queue of promise callbacks",
   "harness/sim/tasks/escapes.ts": "watches what protocol code waits for",
+  "harness/sim/tasks/pool-jobs.ts": "watches what protocol code waits for",
   "harness/sim/tasks/promises.ts": "V8's promise hooks",
   "harness/report/own-files.ts": "files",
   "harness/report/write.ts": "files",

@@ -124,6 +124,8 @@ export class AppProcess {
   dead = false;
   /** How many modules it has loaded. */
   modules = 0;
+  /** How many modules are in the middle of their top-level code. */
+  evaluating = 0;
   /** Whether it has ever listened on a TCP port or, as a Maelstrom node, sent a message. */
   hasListened = false;
   /** Called when one of its servers has begun to listen. */
@@ -158,6 +160,8 @@ export class AppProcess {
   hasContexts = false;
   /** Whether the callback of a timer is an event of its own in stories, as an election timeout is. Otherwise it continues a request. */
   hasIndependentTimers = false;
+  /** Called with the path of each call of node:fs, before it is looked up. */
+  beforeFileCall: (path: string) => void = () => {};
   /** Called when the program asks for a file that is not there. */
   missed: (kind: "file", name: string) => void = () => {};
 

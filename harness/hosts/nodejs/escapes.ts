@@ -9,7 +9,8 @@ import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { AppProcess } from "./app-process.ts";
 import { lineNow } from "./places.ts";
 
-const pool = "use the synchronous function, or another package";
+/** For the jobs of node:crypto, whose types end in REQUEST. Node adds more with each version. */
+const pool = ["work in Node's thread pool", "use the synchronous function, or another package"] as const;
 
 /** A description and advice for each resource type of node:async_hooks. */
 const escapes: Readonly<Record<string, readonly [what: string, instead: string]>> = {
@@ -30,24 +31,14 @@ const escapes: Readonly<Record<string, readonly [what: string, instead: string]>
   UDPWRAP: ["the real network", "use node:dgram"],
   PROCESSWRAP: ["a child process", "start the program as a role of its own"],
   WORKER: ["a worker thread", "do its work in the process itself"],
-  PBKDF2REQUEST: ["work in Node's thread pool", pool],
-  SCRYPTREQUEST: ["work in Node's thread pool", pool],
-  RANDOMBYTESREQUEST: ["work in Node's thread pool", pool],
-  RANDOMPRIMEREQUEST: ["work in Node's thread pool", pool],
-  CHECKPRIMEREQUEST: ["work in Node's thread pool", pool],
-  KEYPAIRGENREQUEST: ["work in Node's thread pool", pool],
-  KEYGENREQUEST: ["work in Node's thread pool", pool],
-  KEYEXPORTREQUEST: ["work in Node's thread pool", pool],
-  CIPHERREQUEST: ["work in Node's thread pool", pool],
-  DERIVEBITSREQUEST: ["work in Node's thread pool", pool],
-  HASHREQUEST: ["work in Node's thread pool", pool],
-  SIGNREQUEST: ["work in Node's thread pool", pool],
 };
+
+const isCryptoJob = (type: string): boolean => type.endsWith("REQUEST") && !type.startsWith("HTTP");
 
 /** Thrown for a process that has left the simulation. */
 class EscapeError extends CannotHostError {
   constructor(type: string, line: string | undefined) {
-    const [what, instead] = escapes[type]!;
+    const [what, instead] = escapes[type] ?? pool;
     super(`${line ?? "a package"} reaches ${what} (${type}), which makes the run nondeterministic; ${instead}`);
   }
 }
@@ -71,7 +62,7 @@ export function permit<T>(work: () => T): T {
 export function watchEscapes(running: () => AppProcess | undefined): () => void {
   const hook = createHook({
     init(_id, type) {
-      if (!Object.hasOwn(escapes, type) || permits > 0) return;
+      if (type === "PROMISE" || permits > 0 || !(Object.hasOwn(escapes, type) || isCryptoJob(type))) return;
       const proc = running();
       if (proc !== undefined && !proc.dead) proc.host.escaped(new EscapeError(type, lineNow() ?? proc.origin));
     },

@@ -8,10 +8,13 @@ import process from "node:process";
 import zlib from "node:zlib";
 import { fixLocale } from "../../sim/contract/locale.ts";
 import { type AppProcess, currentProcess } from "./app-process.ts";
+import { absentGlobals, globalsOfThisNode } from "./builtins/absent.ts";
+import { temporalClock } from "./builtins/date.ts";
 import { closeParsers } from "./builtins/parsers.ts";
 import { compileHere, webAssembly } from "./builtins/webassembly.ts";
 import { zlibStreams } from "./builtins/zlib.ts";
 import { watchEscapes } from "./escapes.ts";
+import { type AbsentApi, readAbsent } from "./lacking.ts";
 import { removeLeftovers, watchLanguage } from "./leftovers.ts";
 import { nameLines } from "./places.ts";
 
@@ -30,6 +33,34 @@ export function publish(proc: AppProcess, name: PropertyKey, value: unknown): vo
     get: () => currentProcess()?.published.get(name),
     set: (next: unknown) => void currentProcess()?.published.set(name, next),
   });
+}
+
+const absentNames: ReadonlySet<string> = new Set(absentGlobals.map(({ name }) => name));
+
+/** What the running process has under the name of an absent global: its own polyfill, or what its host provides. */
+const ownValue = (proc: AppProcess, name: string): unknown => proc.published.get(name) ?? proc.globals[name];
+
+/** Whether the running process finds a value under this name in the real global object. */
+export function hasGlobal(name: string): boolean {
+  const proc = currentProcess();
+  return (proc !== undefined && absentNames.has(name) ? ownValue(proc, name) : Reflect.get(globalThis, name)) !== undefined;
+}
+
+/** Hides the global from programs, and records their reads of it. */
+function hide(api: AbsentApi): Replacement {
+  const { name } = api;
+  const before = Object.getOwnPropertyDescriptor(globalThis, name);
+  const isReal = globalsOfThisNode.has(name);
+  Object.defineProperty(globalThis, name, {
+    configurable: true,
+    get() {
+      const proc = currentProcess();
+      if (proc === undefined) return (before?.get?.call(globalThis) ?? before?.value) as unknown;
+      return ownValue(proc, name) ?? (isReal ? readAbsent(api) : undefined);
+    },
+    set: (value: unknown) => void currentProcess()?.published.set(name, value),
+  });
+  return { holder: globalThis, name, before };
 }
 
 interface Replacement {
@@ -69,7 +100,7 @@ function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
   performance.setResourceTimingBufferSize(2 ** 31 - 1);
   const earlierLine = () => currentProcess()?.origin;
   const forgetLines = nameLines(earlierLine, () => currentProcess()?.loop, hasUserCode);
-  const replaced: Replacement[] = [];
+  const replaced = absentGlobals.map(hide);
   const put = (holder: object, name: string, value: unknown): void => {
     const before = Object.getOwnPropertyDescriptor(holder, name);
     replaced.push({ holder, name, before });
@@ -96,6 +127,7 @@ function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
   dispatch(globalThis.performance, "now", member("performance", "now"));
   dispatch(globalThis.crypto, "getRandomValues", member("crypto", "getRandomValues"));
   dispatch(globalThis.crypto, "randomUUID", member("crypto", "randomUUID"));
+  for (const [holder, name, read] of temporalClock) dispatch(holder, name, (globals) => read(globals["Date"] as DateConstructor));
   dispatch(process, "hrtime", member("process", "hrtime"));
   for (const [name, create] of zlibStreams) dispatch(zlib, name, () => create);
   // fetch generates the boundary of a form with it.

@@ -14,12 +14,12 @@ import type { MachineOptions } from "../machine/options.ts";
 import { describeExit, type Process, type ProcessHost } from "../machine/process.ts";
 import { blameAddOn } from "./add-ons/refusal.ts";
 import { AppProcess, exit, type Host, type InstrumentHooks } from "./app-process.ts";
-import { blameRefusal } from "./builtins/refused.ts";
 import { noteWork } from "./diagnostics/attribution.ts";
 import { recordFatalError } from "./diagnostics/limits.ts";
 import { blameMissingPackage, notePrinted } from "./diagnostics/missing-package.ts";
 import { notice } from "./diagnostics/notices.ts";
 import { blameSocket } from "./diagnostics/socket-errors.ts";
+import { blameAbsent, blameLack } from "./lacking.ts";
 import { lineOfError } from "./places.ts";
 import type { Program } from "./program.ts";
 import { asRequest } from "./request-context.ts";
@@ -214,6 +214,7 @@ export class NodeProcess implements Process, Host {
   print(line: string): void {
     this.machine.print(line);
     notePrinted(this.app, line);
+    blameAbsent(this.app, line);
   }
   match(line: () => string): void {
     this.machine.match(line);
@@ -248,7 +249,7 @@ export class NodeProcess implements Process, Host {
       return;
     }
     blameAddOn(app, error);
-    blameRefusal(app, error);
+    blameLack(app, error);
     blameMissingPackage(app, code, error);
     recordFatalError(app, error);
     blameSocket(app, error);

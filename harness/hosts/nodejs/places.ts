@@ -23,6 +23,7 @@ interface Loaded {
   /** Node keeps a source map for as long as its module lives. */
   readonly holder: object;
   parsed?: SourceMap;
+  lines?: readonly string[];
   /** By position, because look-ups in a source map are slow. */
   readonly places: Map<string, Place | undefined>;
 }
@@ -77,6 +78,26 @@ export function framesNow(depth: number): ProgramFrame[] {
 export function callingFile(): string | undefined {
   const frames = captureStack(callingFile, deepest, (_error, all) => all);
   return frames.map((frame) => frame.getFileName() ?? "").find((file) => loaded.has(file));
+}
+
+/**
+ * Inside a getter: the text of the program before and after the `name` that it is reading. Undefined if that name is computed, or no
+ * program's file reads it.
+ */
+export function textAroundRead(name: string): readonly [before: string, after: string] | undefined {
+  const frames = captureStack(textAroundRead as () => unknown, 8, (_error, all) => all);
+  const frame = frames.find((one) => loaded.has(one.getFileName() ?? ""));
+  if (frame === undefined) return undefined;
+  const [file, row, shifted] = [frame.getFileName()!, frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
+  const own = loaded.get(file)!;
+  own.lines ??= own.code.split(/\r\n|[\n\r\u2028\u2029]/);
+  const line = own.lines[row - 1] ?? "";
+  const column = (originalColumns.get(file)?.(row, shifted) ?? shifted) - 1;
+  const before = line.slice(Math.max(0, column - 80), column);
+  const after = [line.slice(column, column + 300), ...own.lines.slice(row, row + 3).map((next) => next.slice(0, 200))].join("\n");
+  // A property has its own position, or that of the token before its dot. A variable may have that of anything earlier in its statement.
+  const offset = after.search(new RegExp(`(?:(?<![\\w$"'\`.])|(?<=^(?:[\\w$]*|[)\\]])\\s*\\??\\.))${name}(?![\\w$])`));
+  return offset < 0 ? undefined : [before + after.slice(0, offset), after.slice(offset + name.length)];
 }
 
 /** Whether source lines are needed, as in a traced run. The first effect of such a run sets it. */

@@ -23,7 +23,6 @@ export const parameters = [
   "Math",
   "Intl",
   "Reflect",
-  "navigator",
   "performance",
   "crypto",
   "fetch",
@@ -32,7 +31,6 @@ export const parameters = [
   "FinalizationRegistry",
   "require",
   "WebSocket",
-  "EventSource",
   "BroadcastChannel",
   "MessageChannel",
 ] as const;

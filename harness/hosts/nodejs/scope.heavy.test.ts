@@ -8,6 +8,7 @@ import type http from "node:http";
 import type https from "node:https";
 import type net from "node:net";
 import { text } from "node:stream/consumers";
+import type threads from "node:worker_threads";
 import { gzipSync } from "node:zlib";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { codeOf, expectAsInNode, hostedResult, type Probe } from "./testing/twin.ts";
@@ -127,6 +128,30 @@ const probes: Readonly<Record<string, Probe>> = {
       await subtle.exportKey("raw", key).catch((error: Error) => error.name),
     ];
   },
+  async "a BroadcastChannel sends copies to the other open channels of its name"({ globalThis: own, require }) {
+    const Channel = own["BroadcastChannel"] as typeof threads.BroadcastChannel;
+    const channels = ["a", "a", "a", "b", "a"].map((name) => new Channel(name));
+    const heard = channels.map((channel) => {
+      const all: unknown[] = [];
+      channel.onmessage = (event) => all.push(Object(event).data);
+      return all;
+    });
+    const last = (channel: unknown) =>
+      new Promise((resolve) =>
+        (channel as EventTarget).addEventListener("message", (event) => Object(event).data === 2 && resolve(0)),
+      );
+    const sent = { n: 1 };
+    channels[0]!.postMessage(sent);
+    sent.n = 0;
+    channels[0]!.postMessage(2);
+    channels[4]!.close();
+    const early = heard.flat().length;
+    await Promise.all([last(channels[1]), last(channels[2])]);
+    for (const channel of channels) channel.close();
+    const errors = [await codeOf(() => channels[0]!.postMessage(1)), await codeOf(() => Reflect.construct(Channel, []))];
+    const isExported = require<typeof threads>("node:worker_threads").BroadcastChannel === Channel;
+    return [early, heard.slice(0, 4), heard[1]![0] === heard[2]![0], channels[3]!.name, errors, isExported];
+  },
   "AbortSignal is a class": ({ AbortSignal }) => [typeof AbortSignal, AbortSignal.abort() instanceof AbortSignal],
 };
 
@@ -167,6 +192,18 @@ describe("on every machine", () => {
       return [...found, ...types.map(({ prototype }) => "marked" in Object.getPrototypeOf(prototype))];
     };
     for (const seed of [1, 2]) expect(JSON.parse(await hostedResult(probe, seed))).toEqual(Array(10).fill(false));
+  });
+
+  it("Temporal and UUIDs of version 7, where Node has them, read the simulated clock", async () => {
+    const probe: Probe = ({ Date: OwnDate, globalThis: own, require }) => {
+      const uuid: string | undefined = Object(require("node:crypto")).randomUUIDv7?.();
+      const times = [
+        Object(own["Temporal"]).Now?.instant().epochMilliseconds,
+        uuid && Number.parseInt(uuid.replace("-", "").slice(0, 12), 16),
+      ];
+      return times.map((ms) => (ms ?? OwnDate.now()) - OwnDate.now());
+    };
+    expect(await hostedResult(probe)).toBe("[0,0]");
   });
 
   it("a generated key follows from the seed", async () => {

@@ -1,8 +1,10 @@
 /** The globals of a hosted program. */
 
-import { isBuiltin } from "node:module";
+import { isBuiltin, Module } from "node:module";
 import nodeTimers from "node:timers";
 import type { AppProcess } from "./app-process.ts";
+import { withAbsentRest } from "./builtins/absent.ts";
+import { makeBroadcastChannel, makeMessageChannel } from "./builtins/channels.ts";
 import { type Fork, makeCluster } from "./builtins/cluster.ts";
 import { makeDate, makeIntl } from "./builtins/date.ts";
 import { like } from "./builtins/like.ts";
@@ -13,7 +15,7 @@ import { makeWebSocket } from "./builtins/websocket.ts";
 import { publishing } from "./fetch/channels.ts";
 import { makeEncryption } from "./fetch/encryption.ts";
 import { makeFetch } from "./fetch/fetch.ts";
-import { publish } from "./globals.ts";
+import { hasGlobal, publish } from "./globals.ts";
 import type { Rebind } from "./modules/code.ts";
 import type { Runtime } from "./modules/loader.ts";
 import { loading } from "./modules/loading.ts";
@@ -60,7 +62,7 @@ export function makeScope(
   const { performance, module: perfModule } = makePerformance(proc);
   let moduleSystem: object | undefined;
   const { builtin, http, webCrypto } = makeModules(proc, {
-    module: () => moduleSystem,
+    module: () => moduleSystem && withAbsentRest("module", () => Module, moduleSystem),
     timers: () => like(nodeTimers, { ...timers, ...("enroll" in nodeTimers ? enrolling() : {}), promises: timerPromises }),
     "timers/promises": () => timerPromises,
     process: () => process,
@@ -96,10 +98,8 @@ export function makeScope(
     WeakRef: StrongRef,
     FinalizationRegistry: SilentRegistry,
     WebSocket: makeWebSocket(builtin),
-    navigator: undefined,
-    EventSource: undefined,
-    BroadcastChannel: undefined,
-    MessageChannel: messageChannel(timers.setImmediate),
+    BroadcastChannel: makeBroadcastChannel(proc, timers.setImmediate),
+    MessageChannel: makeMessageChannel(timers.setImmediate),
   };
   proc.globals = Object.assign(globals, timers);
   const rebinds: Rebind[] = [];
@@ -133,7 +133,7 @@ function ownGlobal(proc: AppProcess, globals: Readonly<Record<string, unknown>>,
   const isInherited = (name: PropertyKey): boolean => typeof name === "string" && !Object.hasOwn(target, name);
   const world: object = new Proxy(target, {
     get: (own, name) => Reflect.get(isInherited(name) || name === Symbol.toStringTag ? globalThis : own, name) as unknown,
-    has: (own, name) => (isInherited(name) ? Reflect.get(globalThis, name) !== undefined : name in own),
+    has: (own, name) => (isInherited(name) ? hasGlobal(name as string) : name in own),
     defineProperty(own, name, descriptor) {
       if (typeof name === "string" && "value" in descriptor) {
         publish(proc, name, descriptor.value);
@@ -144,38 +144,6 @@ function ownGlobal(proc: AppProcess, globals: Readonly<Record<string, unknown>>,
   });
   for (const name of ["globalThis", "global"]) Object.defineProperty(target, name, { value: world, configurable: true });
   return world;
-}
-
-/** Messages between two parts of one process. */
-function messageChannel(later: (run: () => void) => unknown): unknown {
-  class Port extends EventTarget {
-    other: Port | undefined;
-    onmessage: ((event: Event) => void) | null = null;
-    postMessage(data: unknown): void {
-      const copy: unknown = structuredClone(data);
-      later(() => {
-        const event = Object.assign(new Event("message"), { data: copy });
-        this.other?.onmessage?.(event);
-        this.other?.dispatchEvent(event);
-      });
-    }
-    on(name: string, listener: (data: unknown) => void): this {
-      this.addEventListener(name, (event) => listener((event as Event & { data: unknown }).data));
-      return this;
-    }
-    start(): void {}
-    close(): void {}
-    ref(): void {}
-    unref(): void {}
-  }
-  return class MessageChannel {
-    readonly port1 = new Port();
-    readonly port2 = new Port();
-    constructor() {
-      this.port1.other = this.port2;
-      this.port2.other = this.port1;
-    }
-  };
 }
 
 type Modules = ReturnType<typeof makeModules>;

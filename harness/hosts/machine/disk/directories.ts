@@ -4,6 +4,7 @@
  */
 
 import type { Drive } from "../../../sim/servers/machine.ts";
+import type { AddedFiles } from "./added.ts";
 import type { Entry, Image } from "./image.ts";
 import { type Overlay, overlaid } from "./overlay.ts";
 
@@ -35,6 +36,7 @@ export function recordOf(directory: Pick<Entry, "id">): string {
 
 export class Directories {
   overlay: Overlay | undefined;
+  readonly added = new Set<AddedFiles>();
   private readonly disk: Drive;
   private readonly image: Image;
   private readonly maxCopiedNames: number;
@@ -50,7 +52,7 @@ export class Directories {
   /** The next change of the directory may change the result. */
   names({ id }: Entry): Names {
     const own = overlaid(this.resolve(id, this.stored(id)), this.overlay?.names.get(id), this.image.divergence);
-    return withAttached(id, own, this.image);
+    return withAttached(id, this.added.size === 0 ? own : this.withAdded(id, own), this.image);
   }
 
   /** Those that were there before a setup or a container's first start, and those that it has left. */
@@ -81,6 +83,13 @@ export class Directories {
     // As for an executable, a read error does not hide the directories with the program and its libraries.
     const disk = original === undefined ? this.disk : (this.disk.direct ?? this.disk);
     return disk.read<Names | Revision>(recordOf({ id })) ?? this.image.names.get(id) ?? original ?? {};
+  }
+
+  /** A name that the directory has already stays as it is. */
+  private withAdded(id: string, own: Names): Names {
+    let all = own;
+    for (const { names } of this.added) if (names.has(id)) all = { ...names.get(id), ...all };
+    return all;
   }
 
   private resolve(id: string, record: Names | Revision): Names {

@@ -8,6 +8,7 @@
 
 import { crc32 } from "node:zlib";
 import type { Disk } from "../../../protocol.ts";
+import type { AddedFiles } from "./added.ts";
 import { type Allocation, type Change, isWrite } from "./changes.ts";
 import { Contents, isZero } from "./contents.ts";
 import type { Names } from "./directories.ts";
@@ -66,6 +67,21 @@ export class Files extends Namespace {
     this.forget();
   }
 
+  /** Shows further files, as if the image had them. They cannot be removed. */
+  add(files: AddedFiles): void {
+    if (this.directories.added.has(files)) return;
+    this.directories.added.add(files);
+    this.named = undefined;
+  }
+
+  private addedContents({ id, ms }: Entry): Buffer | undefined {
+    for (const files of ms === undefined ? this.directories.added : []) {
+      const bytes = files.read(id);
+      if (bytes !== undefined) return bytes;
+    }
+    return undefined;
+  }
+
   private load(file: Entry): Contents {
     let contents = this.contents.get(file.id);
     const { divergence } = this.image;
@@ -75,7 +91,7 @@ export class Files extends Namespace {
     const deployed = file.ms === undefined ? this.directories.overlay?.contents.get(file.id) : undefined;
     const original = this.image.contents.get(file.id) ?? this.image.sparse?.get(file.id);
     const first = deployed && this.disk.log(file.id).length === 0 ? deployed : (original ?? deployed);
-    contents = new Contents(first ?? stored?.readAt(0, stored.size), file.ms ?? stored?.ms ?? 0);
+    contents = new Contents(first ?? stored?.readAt(0, stored.size) ?? this.addedContents(file), file.ms ?? stored?.ms ?? 0);
     for (const change of this.disk.log<Change>(file.id).entries()) {
       // An entry that the simulator tore has lost its length too, so it is ignored.
       if (!("torn" in change)) contents.apply(change);

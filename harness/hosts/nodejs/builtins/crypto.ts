@@ -3,8 +3,11 @@
  */
 
 import crypto, { webcrypto } from "node:crypto";
+import { promisify } from "node:util";
 import type { AppProcess } from "../app-process.ts";
 import { permit } from "../escapes.ts";
+import { checkFunction } from "./arguments.ts";
+import { generateKeyPair, type KeyPair } from "./key-pairs.ts";
 import { like } from "./like.ts";
 import { refuseRandomness } from "./refused.ts";
 import { encryptWith } from "./rsa.ts";
@@ -80,24 +83,28 @@ export function makeCrypto(proc: AppProcess): { module(): object; readonly web: 
       webcrypto: web,
       subtle,
       publicEncrypt: encryptWith.bind(undefined, (size) => fill(Buffer.alloc(size))),
+      ...keyPairFunctions(proc),
+      ...each(["randomUUIDv7"], () => () => timeOrdered(randomUUID(), proc.host.now())),
+      ...each(["argon2"], () => here(Reflect.get(crypto, "argon2Sync") as Sync)),
+      checkPrime: here(crypto.checkPrimeSync as Sync),
       pbkdf2: here(crypto.pbkdf2Sync as Sync),
       scrypt: here(crypto.scryptSync as Sync),
       hkdf: here(crypto.hkdfSync as Sync),
       // Node announces a job for its thread pool even where it does the work at once.
       ...each(
-        ["pbkdf2Sync", "scryptSync", "hkdfSync", "checkPrimeSync"],
+        ["pbkdf2Sync", "scryptSync", "hkdfSync", "checkPrimeSync", "argon2Sync"],
         (work) =>
           (...args) =>
             permit(() => work(...args)),
       ),
       ...each(
-        ["sign", "verify"],
+        ["sign", "verify", "diffieHellman", "decapsulate"],
         (work) =>
           (...args) =>
             typeof args.at(-1) === "function" ? here(work)(...args) : permit(() => work(...args)),
       ),
       ...each(
-        ["generateKeyPair", "generateKeyPairSync", "generateKey", "generateKeySync", "generatePrime", "generatePrimeSync"],
+        ["encapsulate", "generateKey", "generateKeySync", "generatePrime", "generatePrimeSync"],
         (_, name) => () => refuseRandomness(`crypto.${name}`),
       ),
       ...each(
@@ -110,7 +117,32 @@ export function makeCrypto(proc: AppProcess): { module(): object; readonly web: 
   return { module, web };
 }
 
-/** Replacements for some of Node's functions, by their names. */
+/** Turns a random UUID into one of version 7 (RFC 9562). */
+function timeOrdered(uuid: string, nowMs: number): string {
+  const time = Math.floor(nowMs).toString(16).padStart(12, "0");
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${uuid.slice(15)}`;
+}
+
+function keyPairFunctions(proc: AppProcess): object {
+  const later = (type: unknown, ...rest: unknown[]): void => {
+    const done = rest.pop() as (error: null, publicKey: unknown, privateKey: unknown) => void;
+    checkFunction("callback", done);
+    const { publicKey, privateKey } = generateKeyPair(proc, "generateKeyPair", type, rest[0] as never);
+    proc.soon(() => done(null, publicKey, privateKey));
+  };
+  const promised = (type: unknown, options?: object): Promise<KeyPair> =>
+    new Promise((resolve) =>
+      later(type, options, (_: null, publicKey: unknown, privateKey: unknown) => resolve({ publicKey, privateKey })),
+    );
+  return {
+    generateKeyPair: Object.defineProperty(later, promisify.custom, { value: promised }),
+    generateKeyPairSync: generateKeyPair.bind(undefined, proc, "generateKeyPairSync"),
+  };
+}
+
+/** Replacements for some of Node's functions, by their names. One that the running Node lacks is left out. */
 function each(names: readonly string[], replace: (real: Sync, name: string) => Sync): Record<string, Sync> {
-  return Object.fromEntries(names.map((name) => [name, replace(Reflect.get(crypto, name) as Sync, name)]));
+  return Object.fromEntries(
+    names.filter((name) => name in crypto).map((name) => [name, replace(Reflect.get(crypto, name) as Sync, name)]),
+  );
 }

@@ -28,3 +28,25 @@ export function makeIntl(proc: AppProcess): object {
   const now = (): number => proc.host.now();
   return like(Intl, localFormatters(now));
 }
+
+type Zoned = Record<"toPlainDateTime" | "toPlainDate" | "toPlainTime", () => unknown>;
+interface Temporal {
+  readonly Now: object;
+  readonly Instant: { fromEpochMilliseconds(ms: number): { toZonedDateTimeISO(zone: unknown): Zoned } };
+}
+type Reading = readonly [holder: object, name: string, read: (clock: DateConstructor) => (zone?: unknown) => unknown];
+
+/** The functions of `Temporal.Now`, which Node.js 26 has, on the clock of a process. */
+export const temporalClock = ((temporal: Temporal | undefined): readonly Reading[] => {
+  if (temporal === undefined) return [];
+  const instant = (clock: DateConstructor) => temporal.Instant.fromEpochMilliseconds(clock.now());
+  const zoned = (clock: DateConstructor, zone: unknown = "UTC") => instant(clock).toZonedDateTimeISO(zone);
+  return [
+    [temporal.Now, "instant", (clock) => () => instant(clock)],
+    [temporal.Now, "timeZoneId", () => () => "UTC"],
+    [temporal.Now, "zonedDateTimeISO", (clock) => (zone) => zoned(clock, zone)],
+    [temporal.Now, "plainDateTimeISO", (clock) => (zone) => zoned(clock, zone).toPlainDateTime()],
+    [temporal.Now, "plainDateISO", (clock) => (zone) => zoned(clock, zone).toPlainDate()],
+    [temporal.Now, "plainTimeISO", (clock) => (zone) => zoned(clock, zone).toPlainTime()],
+  ];
+})(Reflect.get(globalThis, "Temporal") as Temporal | undefined);

@@ -73,6 +73,7 @@ export function makeFileCalls(proc: AppProcess) {
     // A dead process must neither write nor see a call succeed.
     if (proc.dead) throw fileError("EIO", syscall, path, dest);
     if (path === "") throw fileError("ENOENT", syscall, path, dest);
+    if (path !== undefined) proc.beforeFileCall(path);
     try {
       const result = work();
       if (path !== undefined && namingCalls.has(syscall)) recordExistingFile(proc, path);

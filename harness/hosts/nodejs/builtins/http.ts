@@ -273,6 +273,7 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
     return made;
   };
   const module: Record<string, unknown> = like(http, {
+    ...("WebSocket" in http && { WebSocket: proc.globals["WebSocket"] }),
     Server: callable(Server),
     createServer: (...args: unknown[]) => Reflect.construct(Server, args) as Server,
     request,

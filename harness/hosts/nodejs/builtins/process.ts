@@ -8,10 +8,11 @@ import { format, inspect, parseEnv } from "node:util";
 import { refuseAddOn } from "../add-ons/refusal.ts";
 import { type AppProcess, exit } from "../app-process.ts";
 import { isObserving, observe } from "../diagnostics/observations.ts";
+import { type AbsentApi, readAbsent } from "../lacking.ts";
 import { packagesNow } from "../places.ts";
 import { checkFunction } from "./arguments.ts";
 import { fileError } from "./fs-values.ts";
-import { refuse } from "./refused.ts";
+import { RefusedError, refuse } from "./refused.ts";
 
 /** The EventEmitter methods of `process`. Chainable ones return the process instead of the emitter. */
 const emitting = [
@@ -33,11 +34,27 @@ const emitting = [
 ] as const;
 
 const refusedCalls = Object.fromEntries(
-  ["setuid", "setgid", "seteuid", "setegid", "setgroups", "initgroups", "_linkedBinding", "execve"].map((name) => [
+  ["setuid", "setgid", "seteuid", "setegid", "setgroups", "initgroups", "_linkedBinding", "execve", "_kill"].map((name) => [
     name,
     () => refuse(`process.${name} would reach out of the simulated process; leave the call out in the test`),
   ]),
 );
+
+const report: AbsentApi = {
+  name: "report",
+  sentence: "process.report is not simulated; leave the call out in the test",
+  members: ["getReport", "writeReport"],
+};
+
+/** What the simulated `process` does not define itself is that of the real one. */
+const inherited: object = Object.create(process, {
+  report: {
+    get: () => readAbsent(report),
+    set(this: object, value: unknown) {
+      Object.defineProperty(this, "report", { value, writable: true, enumerable: true, configurable: true });
+    },
+  },
+});
 
 function readVariable(all: object, name: string | symbol): unknown {
   if (typeof name === "string" && !(name in all))
@@ -104,7 +121,7 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
   );
   // One literal, because adding so many properties one by one is a large part of a process's start.
   const simulated: Record<string, unknown> = {
-    __proto__: process,
+    __proto__: inherited,
     env,
     argv: [...argv],
     argv0: "node",
@@ -138,6 +155,8 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
     },
     memoryUsage: Object.assign(() => memory, { rss: () => memory.rss }),
     cpuUsage: () => ({ user: 0, system: 0 }),
+    threadCpuUsage: () => ({ user: 0, system: 0 }),
+    openStdin: () => proc.input.stream.resume(),
     resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0, maxRSS: 50_000 }),
     emitWarning,
     umask: () => 0o22,
@@ -160,7 +179,6 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
       bus.removeAllListeners("uncaughtException");
       if (listener !== null) bus.on("uncaughtException", listener);
     },
-    report: undefined,
     ...refusedCalls,
     dlopen: (_module: unknown, file: string) => refuseAddOn(file),
     _getActiveHandles: () => [],
@@ -168,7 +186,7 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
     mainModule: undefined,
     // Old packages try this, and fall back when it throws.
     binding: (name: string) => {
-      throw new Error(`process.binding("${name}") is not simulated`);
+      throw new RefusedError(`process.binding("${name}") is not simulated`);
     },
     chroot: undefined,
     nextTick: (run: (...args: unknown[]) => void, ...args: unknown[]) => {
@@ -196,6 +214,12 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
   const console: Record<string, unknown> = {
     dir: (value: unknown, options?: object) => say(inspect(value, options)),
     groupEnd() {},
+    // Without a debugger, these do nothing in Node either.
+    profile() {},
+    profileEnd() {},
+    timeStamp() {},
+    createTask: () => ({ run: (work: () => unknown) => work() }),
+    context: () => console,
     clear() {},
     assert: (condition: unknown, ...args: unknown[]) => {
       if (!condition) say(`Assertion failed${args.length === 0 ? "" : `: ${format(...args)}`}`);

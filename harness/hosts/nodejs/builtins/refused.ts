@@ -6,7 +6,7 @@
 import { createRequire } from "node:module";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import { type AppProcess, currentProcess } from "../app-process.ts";
-import { recordRefusal } from "../diagnostics/limits.ts";
+import { type RefusalOptions, recordRefusal } from "../diagnostics/limits.ts";
 import { notice } from "../diagnostics/notices.ts";
 
 const require = createRequire(import.meta.url);
@@ -26,21 +26,16 @@ export class RefusedError extends Error {
   readonly code = "ERR_SEEDQUAKE_REFUSED";
 }
 
-/** Also warns of it, as the program may catch the error and respond with a mere status 500. For `isNeeded`, see `recordRefusal`. */
-export function refuse(sentence: string, { isNeeded = false } = {}): never {
+/** Records that the program has used something that the simulation lacks. It also warns, as the run may go on. */
+export function noteRefusal(proc: AppProcess | undefined, sentence: string, options: RefusalOptions = {}): void {
   notice(sentence);
-  const proc = currentProcess();
-  if (proc !== undefined) recordRefusal(proc, sentence, isNeeded);
-  throw new RefusedError(sentence);
+  if (proc !== undefined) recordRefusal(proc, sentence, options);
 }
 
-/** Ends the run without a verdict if the process has died of a refused call, or of an error that such a call has caused. */
-export function blameRefusal({ host }: AppProcess, error: unknown): void {
-  const seen = new Set<unknown>();
-  for (let cause = error; cause instanceof Error && !seen.has(cause); cause = cause.cause) {
-    seen.add(cause);
-    if (cause instanceof RefusedError) host.escaped(new CannotHostError(`${host.id} died of a refused call: ${cause.message}`));
-  }
+/** Records the refusal before it throws, because the program may catch the error. */
+export function refuse(sentence: string, options: RefusalOptions = {}): never {
+  noteRefusal(currentProcess(), sentence, options);
+  throw new RefusedError(sentence);
 }
 
 /** Ends the run without a verdict, also if the program catches the error. */
@@ -50,10 +45,11 @@ export function endRun(proc: AppProcess, sentence: string): never {
   throw error;
 }
 
-export function refuseRandomness(call: string): never {
-  refuse(
-    `${call} needs real randomness, which no seed repeats; use a fixed key, and a deterministic algorithm such as HMAC, RS256 or Ed25519`,
-  );
+export function refuseRandomness(
+  call: string,
+  instead = "use a fixed key, and a deterministic algorithm such as HMAC, RS256 or Ed25519",
+): never {
+  refuse(`${call} needs real randomness, which no seed repeats; ${instead}`);
 }
 
 /** A module whose exports can be imported, but whose functions throw. Constants keep their values. */

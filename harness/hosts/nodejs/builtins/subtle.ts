@@ -3,10 +3,12 @@
  * blocks, and the program gets the result at a simulated moment.
  */
 
-import { createHash, type webcrypto } from "node:crypto";
+import { createHash, webcrypto } from "node:crypto";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import type { AppProcess } from "../app-process.ts";
 import { permit } from "../escapes.ts";
+import { withAbsentRest } from "./absent.ts";
+import { isSeededType, type KeyPair, seededKeyPair } from "./key-pairs.ts";
 import { refuseRandomness } from "./refused.ts";
 
 type Algorithm = string | { readonly name: string; readonly length?: number; readonly hash?: Algorithm };
@@ -39,13 +41,28 @@ export function makeSubtle(proc: AppProcess): object {
     if (randomized.has(`${method} ${algorithm}`)) refuseRandomness(`crypto.subtle.${method} with ${algorithm}`);
     return later(compute(method, args));
   };
-  return {
+  /** Node checks the arguments with a pair of its own, which also shows how it divides the usages. */
+  const generatePair = async (type: string, args: readonly unknown[]): Promise<unknown> => {
+    const outcome = compute("generateKey", args);
+    if (!("value" in outcome)) return later(outcome);
+    const keys = seededKeyPair(proc, type);
+    const imported = (part: keyof KeyPair, format: "spki" | "pkcs8"): unknown => {
+      const { algorithm, extractable, usages } = (outcome.value as KeyPair<webcrypto.CryptoKey>)[part];
+      return Object(
+        compute("importKey", [format, keys[part].export({ type: format, format: "der" }), algorithm, extractable, usages]),
+      ).value;
+    };
+    return later({ value: { publicKey: imported("publicKey", "spki"), privateKey: imported("privateKey", "pkcs8") } });
+  };
+  return withAbsentRest("crypto.subtle", () => webcrypto.subtle, {
     ...Object.fromEntries(methods.map((method) => [method, (...args: unknown[]) => call(method, ...args)])),
     async digest(algorithm: Algorithm, data: webcrypto.BufferSource) {
       const bytes = ArrayBuffer.isView(data) ? (data as Uint8Array) : new Uint8Array(data);
       return later({ value: new Uint8Array(createHash(nameOf(algorithm)).update(bytes).digest()).buffer });
     },
     async generateKey(algorithm: Algorithm, ...rest: unknown[]) {
+      const type = nameOf(algorithm).toLowerCase();
+      if (isSeededType(type)) return generatePair(type, [algorithm, ...rest]);
       if (typeof algorithm === "string" || !/^(?:HMAC|AES-)/.test(nameOf(algorithm)))
         refuseRandomness(`crypto.subtle.generateKey with ${nameOf(algorithm)}`);
       const blockBits = /384|512/.test(nameOf(algorithm.hash)) ? 1_024 : 512;
@@ -53,7 +70,7 @@ export function makeSubtle(proc: AppProcess): object {
       proc.fill(bytes);
       return call("importKey", "raw", bytes, algorithm, ...rest);
     },
-  };
+  });
 }
 
 const threadSource = `

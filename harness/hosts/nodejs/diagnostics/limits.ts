@@ -5,6 +5,7 @@
 
 import { nothingSucceeded } from "../../../check/checkers/liveness.ts";
 import type { Recording } from "../../../check/checkers/recording.ts";
+import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { AppProcess } from "../app-process.ts";
 
 interface Limit {
@@ -27,15 +28,27 @@ let current: RunLimits | undefined;
 
 const absolute = ({ host }: AppProcess, path: string): string => `/${host.files.split(path).join("/")}`;
 
+export interface RefusalOptions {
+  /** A program that catches this refusal is unlikely to have a fallback, even while it loads. */
+  readonly isNeeded?: boolean;
+  /** The run goes on and may pass. Only a violation loses its verdict. */
+  readonly mayPass?: boolean;
+}
+
 /**
- * Many packages try a call while they load, and do without it. That is no cause if the program then works. `isNeeded`: a program that
- * catches this refusal is unlikely to have a fallback.
+ * Ends the run without a verdict: the code behind the call is untested, so it could neither pass nor fail. But many packages try a call
+ * while they load, and do without it. That is a feature test, and no cause of a violation if the program then works.
  */
-export function recordRefusal({ host, hasListened }: AppProcess, sentence: string, isNeeded: boolean): void {
-  const alwaysMatters = isNeeded || hasListened || host.udp.open > 0 || host.isClient;
+export function recordRefusal(proc: AppProcess, sentence: string, { isNeeded = false, mayPass = false }: RefusalOptions): void {
+  const { host } = proc;
+  if (current === undefined) return;
+  const isServing = proc.hasListened || host.udp.open > 0 || host.isClient;
+  if ((isNeeded || (isServing && proc.evaluating === 0)) && !mayPass && !proc.dead)
+    host.escaped(new CannotHostError(`${host.id} made a call that was refused: ${sentence}`));
+  const alwaysMatters = isNeeded || isServing || mayPass;
   const text = `${host.id} failed after a call was refused: ${sentence}`;
   const limit = { sentence: () => text, matters: (run: Recording) => alwaysMatters || nothingSucceeded(run) };
-  current?.reached.set(`${alwaysMatters} ${text}`, limit);
+  current.reached.set(`${alwaysMatters} ${text}`, limit);
 }
 
 /** A later limit with the same key replaces this one. */

@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import inspector from "node:inspector";
 import { createRequire } from "node:module";
 import { compileFunction } from "node:vm";
+import { type AddedFiles, addedFiles } from "../../machine/disk/added.ts";
 import { outsideProcess } from "../app-process.ts";
 import { endOfWrapper, mapComment, noteSource } from "../places.ts";
 import type { PackedProgram } from "./bundle.ts";
@@ -35,6 +36,8 @@ export class Code {
   private readonly globals: RegExp;
   private readonly compiled = new Map<Source, Compiled>();
   private readonly late = new Map<string, LateLoad>();
+  private readonly packages = new Map<string, string | undefined>();
+  private readonly data = new Map<string, AddedFiles>();
   private readonly written = new Map<string, Source>();
   /** What names lead to, by the importing file, including those that were computed. */
   private readonly links: Record<LoadKind, Map<string, Map<string, string | undefined>>> = {
@@ -104,6 +107,26 @@ export class Code {
   /** The path at which the program sees a file of a stack trace. */
   pathOf(file: string): string {
     return this.noted(["pathOf", file], this.sources.pathOf(file));
+  }
+
+  /** The folder of the package that has this module. Undefined for the project's own. */
+  packageOf(path: string): string | undefined {
+    if (!this.packages.has(path))
+      this.packages.set(
+        path,
+        outsideProcess(() => this.noted(["packageOf", path], this.sources.packageOf(path))),
+      );
+    return this.packages.get(path);
+  }
+
+  /** The data files of a folder from `packageOf`. Each is read when a program first opens it. */
+  dataOf(folder: string): AddedFiles {
+    const known = this.data.get(folder);
+    if (known !== undefined) return known;
+    const paths = outsideProcess(() => this.noted(["listData", folder], this.sources.listData(folder)));
+    const added = addedFiles(paths, (path) => outsideProcess(() => this.noted(["readData", path], this.sources.readData(path))));
+    this.data.set(folder, added);
+    return added;
   }
 
   /** What the program has looked up on the real disk so far, in order. */

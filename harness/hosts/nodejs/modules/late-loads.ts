@@ -7,7 +7,7 @@ import type { Sources } from "./sources.ts";
 /** A method of `Sources` with its arguments. */
 export type Lookup =
   | readonly [method: "find", name: string, from: string, way: LoadKind]
-  | readonly [method: "read", path: string]
+  | readonly [method: "read" | "packageOf" | "listData" | "readData", path: string]
   | readonly [method: "pathOf", file: string];
 
 /** A lookup and a hash of its result. Plain data. */
@@ -17,7 +17,7 @@ export function lateLoadOf(lookup: Lookup, result: unknown): LateLoad {
   return [
     lookup,
     createHash("sha256")
-      .update(JSON.stringify([result]))
+      .update(Buffer.isBuffer(result) ? result : JSON.stringify([result]))
       .digest("hex"),
   ];
 }
@@ -34,5 +34,5 @@ export function areUnchanged(loads: readonly LateLoad[], sources: Sources): bool
 
 function resultOf(lookup: Lookup, sources: Sources): unknown {
   if (lookup[0] === "find") return sources.find(lookup[1], lookup[2], lookup[3]);
-  return lookup[0] === "read" ? sources.read(lookup[1]) : sources.pathOf(lookup[1]);
+  return sources[lookup[0]](lookup[1]);
 }

@@ -15,6 +15,7 @@ import { notice } from "../diagnostics/notices.ts";
 import { isObserving, observe } from "../diagnostics/observations.ts";
 import { callingFile } from "../places.ts";
 import { ChangedPackageError, type Code, type Rebind } from "./code.ts";
+import { DataFiles } from "./data-files.ts";
 import { laterWayOf, wayOf } from "./outline.ts";
 import { isInPackage, isPath, type LoadKind, splitName } from "./resolve.ts";
 import { isProvided, type Source } from "./sources.ts";
@@ -70,6 +71,8 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   /** Paths that are read from the simulated disk, and not from the project. */
   const onDisk = new Set<string>();
   let main: Module | undefined;
+  const dataFiles = new DataFiles(code, proc.host.files);
+  proc.beforeFileCall = (path) => dataFiles.showFor(path);
 
   // A function and no class, as packages call it without `new` and copy its members.
   function construct(this: Module, id = "", parent?: Module | null): void {
@@ -177,6 +180,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   function find(name: string, from: string, loadKind: LoadKind): string | undefined {
     if (isProvided(name)) return name;
     const path = code.find(name, from, loadKind);
+    if (path !== undefined && (!isPath(name) || name.includes("node_modules"))) dataFiles.onResolved(path);
     // A JSON file with a computed name is often data, which the program may have changed.
     const mayBeData = path?.endsWith(".json") === true && !code.isWritten(name, from, loadKind);
     if (!isPath(name) || (path !== undefined && !mayBeData)) return path;
@@ -217,11 +221,14 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     api._cache[path] = fresh;
     if (isObserving() && isInPackage(path))
       observe(() => ({ kind: "package", name: splitName(path.split("/node_modules/").at(-1)!)[0] }));
+    proc.evaluating++;
     try {
       fresh.load(path);
     } catch (error) {
       delete api._cache[path];
       throw error;
+    } finally {
+      proc.evaluating--;
     }
     return fresh;
   }
@@ -355,6 +362,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   }
 
   const { entry } = code.packed;
+  if (isInPackage(entry)) dataFiles.onResolved(entry);
   const first = Object.assign(create(entry, null), { id: "." });
   if (readCode(entry).isNative !== true) main = first;
   Object.assign(proc.globals["process"] as object, { mainModule: main });

@@ -4,12 +4,14 @@
 
 import hooks from "node:async_hooks";
 import channels from "node:diagnostics_channel";
-import { createRequire } from "node:module";
+import { createRequire, isBuiltin } from "node:module";
 import util from "node:util";
 import v8 from "node:v8";
+import threads from "node:worker_threads";
 import { systemErrorName, systemErrors } from "../../machine/linux-numbers.ts";
 import { makeStandIn } from "../add-ons/stand-ins.ts";
 import type { AppProcess } from "../app-process.ts";
+import { withAbsentRest } from "../builtins/absent.ts";
 import { makeCrypto } from "../builtins/crypto.ts";
 import { makeDgram } from "../builtins/dgram.ts";
 import { makeDns } from "../builtins/dns.ts";
@@ -18,7 +20,7 @@ import { type HttpModule, makeHttp } from "../builtins/http.ts";
 import { like } from "../builtins/like.ts";
 import { makeNet } from "../builtins/net.ts";
 import { makeConstants, makeOs } from "../builtins/os.ts";
-import { makeRefused } from "../builtins/refused.ts";
+import { makeRefused, refuse } from "../builtins/refused.ts";
 import { makeHttps, makeTls } from "../builtins/tls.ts";
 import { makeUrl } from "../builtins/url.ts";
 import { makeVm } from "../builtins/vm.ts";
@@ -84,6 +86,8 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
       parentPort: null,
       workerData: null,
       MessageChannel: proc.globals["MessageChannel"],
+      BroadcastChannel: proc.globals["BroadcastChannel"],
+      ...("locks" in threads && { locks: { request: refuseLocks, query: refuseLocks } }),
       markAsUncloneable() {},
     }),
     v8: () => {
@@ -93,15 +97,21 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
       return { ...makeRefused("v8"), ...own, getHeapStatistics, getHeapSpaceStatistics: () => [], setFlagsFromString() {} };
     },
   };
+  const standIn = (name: string): unknown => {
+    const module = makeStandIn(proc, name) as object | undefined;
+    return module && isBuiltin(`node:${name}`) ? withAbsentRest(name, () => nodeRequire(`node:${name}`), module) : module;
+  };
   const made = new Map<string, unknown>();
   const builtin = (name: string): unknown => {
     if (passed.test(name)) return watchShared(`node:${name}`, nodeRequire(`node:${name}`));
-    if (!made.has(name)) made.set(name, (ofGlobals[name] ?? simulated[name])?.() ?? makeStandIn(proc, name) ?? makeRefused(name));
+    if (!made.has(name)) made.set(name, (ofGlobals[name] ?? simulated[name])?.() ?? standIn(name) ?? makeRefused(name));
     return made.get(name);
   };
 
   return { builtin, http, webCrypto: () => crypto().web };
 }
+
+const refuseLocks = (): never => refuse("the locks of node:worker_threads are not simulated; use a mutex in JavaScript");
 
 function makeUtil(proc: AppProcess): object {
   const messageOf = (number: number): string => systemErrors.get(number)?.[1] ?? systemErrorName(number);

@@ -55,6 +55,27 @@ export function codeOfProject(root: string, [entry, from]: readonly [entry: stri
   return found;
 }
 
+const isNoData = /\.(?:[cm]?[jt]sx?|map|md|markdown|node|flow)$/i;
+
+/** The folder of the installed package that has this file. */
+export const packageFolderOf = (file: string): string | undefined =>
+  /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+(?=[\\/])/.exec(file)?.[0];
+
+/**
+ * The data files of a package, of any size. A linked package, as in a workspace, is a working folder like the project. So it shows only
+ * WebAssembly and the texts that belong to code.
+ */
+export function dataOfPackage(folder: string): string[] {
+  const isInstalled = packageFolderOf(join(folder, "package.json")) === folder;
+  const found: string[] = [];
+  let visited = 0;
+  for (const file of filesBelow(folder, (_folder, name) => !(isInstalled ? isAlwaysAside : isAside).test(name))) {
+    if (isInstalled ? !isNoData.test(file) : isWithCode.test(file) || file.endsWith(".wasm")) found.push(file);
+    if (++visited === 10 * maxFiles) break;
+  }
+  return found;
+}
+
 /**
  * What packages may read at run time. Each has its package.json. One that knows its own place has its templates, tables and WebAssembly too,
  * and the code beside a file that lists a folder.
@@ -64,7 +85,7 @@ export function filesOfPackages(outlines: readonly Outline[]): string[] {
   const searching = new Set<string>();
   const enters = (_folder: string, name: string): boolean => !isAside.test(name);
   for (const { file, traits } of outlines) {
-    const [folder] = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+(?=[\\/])/.exec(file) ?? [];
+    const folder = packageFolderOf(file);
     if (folder === undefined) continue;
     found.add(join(folder, "package.json"));
     if (!traits.includes("knows its place")) continue;
@@ -73,7 +94,6 @@ export function filesOfPackages(outlines: readonly Outline[]): string[] {
     for (const one of filesBelow(dirname(file), enters)) if (isCode.test(one) && isSmall(one)) found.add(one);
   }
   for (const folder of [...searching].sort())
-    for (const one of filesBelow(folder, enters))
-      if (!/\.(?:[cm]?[jt]sx?|map|md|markdown|node|flow)$/i.test(one) && isSmall(one)) found.add(one);
+    for (const one of filesBelow(folder, enters)) if (!isNoData.test(one) && isSmall(one)) found.add(one);
   return [...found].filter((one) => !one.endsWith("package.json") || existsSync(one));
 }

@@ -13,6 +13,7 @@ import { withoutAlias } from "./aliases.ts";
 import { type Outline, type OutlineCache, outlineOf } from "./outline.ts";
 import { ownModules } from "./own-modules.ts";
 import { isInPackage, isPath, type LoadKind, Resolver } from "./resolve.ts";
+import { dataOfPackage, packageFolderOf } from "./shown.ts";
 import { type Translation, translate } from "./translate.ts";
 
 export interface Source extends Translation {
@@ -104,6 +105,24 @@ export class Sources {
     const type = this.resolver.manifestAbove(dirname(file))?.type;
     const compilerOptions = this.resolver.configOf(file)?.config.compilerOptions;
     return { file, ...translate(file, text, { type, compilerOptions }) };
+  }
+
+  /** The folder of the package that has this file. Undefined for the project's own files. */
+  packageOf(path: string): string | undefined {
+    const file = this.files.get(path);
+    if (file === undefined) return undefined;
+    const folder = packageFolderOf(file) ?? this.resolver.manifestAbove(dirname(file))?.folder;
+    return folder === undefined || !relative(folder, this.packed.root).startsWith("..") ? undefined : this.pathOf(folder);
+  }
+
+  /** The data files of a folder from `packageOf`. */
+  listData(folder: string): string[] {
+    return dataOfPackage(this.files.get(folder)!).map((file) => this.pathOf(file));
+  }
+
+  /** `path` comes from `listData`. */
+  readData(path: string): Buffer {
+    return readFileSync(this.files.get(path)!);
   }
 
   /** The path at which the program sees a real file. */

@@ -1,0 +1,48 @@
+/** The globals and the exports of Node.js that a simulated process does not have. See lacking.ts. */
+
+import { type AbsentApi, prototypeWithAbsent } from "../lacking.ts";
+
+const storage = ["getItem", "setItem", "removeItem", "clear", "key"];
+const ofNavigator = ["hardwareConcurrency", "language", "languages", "locks", "platform", "userAgent"];
+
+const global = (name: string, instead: string, members: readonly string[] = []): AbsentApi => ({
+  name,
+  sentence: `the global ${name} is not simulated; ${instead}`,
+  members,
+});
+
+/** They are absent on every version of Node, so that a feature test gives the same run on each. */
+export const absentGlobals: readonly AbsentApi[] = [
+  global("navigator", "use node:os and process, or assign your own object to globalThis.navigator", ofNavigator),
+  global("Navigator", "use node:os and process"),
+  global("EventSource", "use fetch, or the package eventsource"),
+  global("localStorage", "use node:fs, or assign your own object to globalThis.localStorage", storage),
+  global("sessionStorage", "use a Map, or assign your own object to globalThis.sessionStorage", storage),
+  global("Storage", "use node:fs"),
+];
+
+/** Those that the running Node has. Using another one is the program's own error, as it fails outside the simulation too. */
+export const globalsOfThisNode: ReadonlySet<string> = new Set(
+  absentGlobals.map(({ name }) => name).filter((name) => name in globalThis),
+);
+
+const prototypes = new Map<string, object>();
+
+/**
+ * Makes the functions that `real` has and `imitation` lacks absent APIs, which covers those that a later Node adds. `label`: how users
+ * write the object, such as "crypto.subtle". `real` is called only when a property is missed.
+ */
+export function withAbsentRest<T extends object>(label: string, real: () => object, imitation: T): T {
+  let prototype = prototypes.get(label);
+  if (prototype === undefined) {
+    const known = new Map<string, AbsentApi | undefined>();
+    const make = (name: string): AbsentApi | undefined =>
+      typeof Reflect.get(real(), name) === "function"
+        ? { name, sentence: `${label}.${name} is not simulated; leave the call out in the test, or run with --live` }
+        : undefined;
+    const find = (name: string) => (known.has(name) ? known : known.set(name, make(name))).get(name);
+    prototype = prototypeWithAbsent(Object.getPrototypeOf(imitation) as object, find);
+    prototypes.set(label, prototype);
+  }
+  return Object.setPrototypeOf(imitation, prototype) as T;
+}
