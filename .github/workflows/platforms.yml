@@ -1,4 +1,4 @@
-# The README's commands on the other platforms. `npm test` includes the pinned digests, in harness/run/digests.test.ts.
+# The README's commands on the other platforms and on newer versions of Node.js. `npm test` includes the pinned digests, in harness/run/digests.test.ts.
 name: platforms
 on:
   pull_request:
@@ -25,3 +25,22 @@ jobs:
       - run: npm ci
       - run: npm start
       - run: npm test
+  # The other workflows run on Node.js 20, the oldest that is supported.
+  nodes:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [24, latest]
+    steps:
+      - uses: actions/checkout@v7
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v7
+        with: { node-version: "${{ matrix.node }}", check-latest: true, package-manager-cache: false }
+      - run: npm ci
+      - run: npm start
+      - run: npm test
+      - run: npm run test:builtins
+      # Skipped unless the runner has the outside data.
+      - run: .ci/cases connections

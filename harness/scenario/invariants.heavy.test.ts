@@ -34,6 +34,15 @@ describe("invariants in a scenario", () => {
     expect(runOnce(prepare(scenario, catalogue), 1).digest).toBe(runOnce(prepare(raft(""), catalogue), 1).digest);
   });
 
+  it("can be the only check, also of a protocol that has none of its own", () => {
+    const own = { ...catalogue, protocols: protocols.map((protocol) => ({ ...protocol, invariants: [] })) };
+    const text =
+      "protocol: raft\nworkload: { key-value: { operations: 10, within: 3s } }\ncheck: [invariants]\nstrategy: random\n";
+    expect(() => loadScenario(text, "a.yaml", own)).toThrow("has no invariants");
+    const scenario = loadScenario(`${text}invariants: [{ never: leader }]`, "a.yaml", own);
+    expect(runOnce(prepare(scenario, own), 1).violation?.check).toBe("never leader");
+  });
+
   it("find a forgotten vote, and its counterexample replays", () => {
     const scenario = raft(
       "{ survives-restart: votedFor, per: currentTerm }",

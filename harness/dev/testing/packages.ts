@@ -73,12 +73,17 @@ export const packageSets = {
 
 /** The major versions of Node that seedquake supports. */
 export const nodeVersions = ["20", "22", "24"] as const;
+/** npm's tag for the newest release of Node. */
+export const newestNode = "latest";
 /** Whether this process runs that major version of Node. */
 export const isRunningNode = (version: string): boolean => process.versions.node.startsWith(`${version}.`);
 
 /** Everything that the tests install. */
 export function allPackageSets(): readonly PackageSet[] {
-  return [...Object.values(packageSets), ...nodeVersions.filter((version) => !isRunningNode(version)).map(nodeOf)];
+  return [
+    ...Object.values(packageSets),
+    ...[...nodeVersions, newestNode].filter((version) => !isRunningNode(version)).map(nodeOf),
+  ];
 }
 
 /** Puts the set's manifest and packages into `folder`. @throws Error with the installer's output if it fails */
