@@ -35,7 +35,7 @@ export interface StorageAccess {
 
 /** An IndexedDB transaction that has ended, or the deletion of a database. */
 export interface StorageNote {
-  /** The id of the tab that began it. Another tab gets the note if this one was stopped or had ended before the commit. */
+  /** The id of the tab that began it. Another tab gets the note if it has waited for this commit, or held up this deletion. */
   readonly tab: string;
   readonly database: string;
   readonly mode: "readonly" | "readwrite" | "versionchange" | "delete";

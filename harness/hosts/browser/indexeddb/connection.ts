@@ -23,8 +23,7 @@ export interface SharedDatabase {
   /** As of the last upgrade that was committed. */
   schema: Schema;
   isOverQuota(): boolean;
-  /** `actor` is the tab that is running. */
-  closed(connection: Connection, actor: Session): void;
+  closed(connection: Connection): void;
 }
 
 /** Adds the object stores to a transaction. */
@@ -56,7 +55,7 @@ class TransactionWithStores extends Transaction {
 
 interface Upgrade {
   readonly transaction: TransactionWithStores;
-  readonly onFinished: (actor: Session, notify?: () => void) => void;
+  readonly onFinished: (notify: () => void) => void;
 }
 
 export class Connection extends Target implements Owner {
@@ -65,8 +64,9 @@ export class Connection extends Target implements Owner {
   schema: Schema;
   /** It is closed once its transactions have finished too. */
   isClosePending = false;
+  /** Those whose last event is still to come. */
+  readonly transactions = new Set<Transaction>();
   private readonly database: SharedDatabase;
-  private readonly transactions = new Set<Transaction>();
   private upgrade: Upgrade | undefined;
 
   constructor(session: Session, database: SharedDatabase) {
@@ -104,7 +104,7 @@ export class Connection extends Target implements Owner {
 
   close(): void {
     this.isClosePending = true;
-    this.closeIfIdle(this.session);
+    this.closeIfIdle();
   }
 
   createObjectStore(nameArgument: unknown, options?: unknown): StoreHandle {
@@ -127,7 +127,7 @@ export class Connection extends Target implements Owner {
 
   // What the database and the transactions call
 
-  /** `onFinished` gets the arguments of `finish`, and must call `notify`. */
+  /** `onFinished` must call `notify`, which fires the event `complete` or `abort`. */
   beginUpgrade(version: number, line: string | undefined, onFinished: Upgrade["onFinished"]): Transaction {
     this.schema = { version, stores: new Map(this.schema.stores) };
     const transaction = new TransactionWithStores(this, "versionchange", [], "default", line);
@@ -149,19 +149,13 @@ export class Connection extends Target implements Owner {
     return this.database.isOverQuota();
   }
 
-  finish(transaction: Transaction, actor: Session, notify?: () => void): void {
+  finish(transaction: Transaction, notify: () => void): void {
     const { upgrade } = this;
-    if (!this.transactions.delete(transaction)) return;
+    this.transactions.delete(transaction);
     this.upgrade = undefined;
-    if (upgrade === undefined) notify?.();
-    else upgrade.onFinished(actor, notify);
-    this.closeIfIdle(actor);
-  }
-
-  /** Its tab has ended, as `reason` says. */
-  abandon(reason: string): void {
-    for (const transaction of this.transactions) transaction.abandon(reason);
-    this.close();
+    if (upgrade === undefined) notify();
+    else upgrade.onFinished(notify);
+    this.closeIfIdle();
   }
 
   private activeUpgrade(): TransactionWithStores {
@@ -171,7 +165,7 @@ export class Connection extends Target implements Owner {
     return this.upgrade.transaction;
   }
 
-  private closeIfIdle(actor: Session): void {
-    if (this.isClosePending && this.transactions.size === 0) this.database.closed(this, actor);
+  private closeIfIdle(): void {
+    if (this.isClosePending && this.transactions.size === 0) this.database.closed(this);
   }
 }

@@ -39,16 +39,20 @@ export class Database implements SharedDatabase {
     return request;
   }
 
-  closed(connection: Connection, actor: Session): void {
-    if (this.connections.delete(connection)) this.advance(actor);
+  closed(connection: Connection): void {
+    if (this.connections.delete(connection)) this.advance(connection.session);
   }
 
   /** The tab has ended, as `reason` says. A deletion that it has asked for still takes place. */
   abandon(session: Session, reason: string): void {
+    const connections = [...this.connections].filter((connection) => connection.session === session);
+    const transactions = connections.flatMap((connection) => [...connection.transactions]);
+    // No abort may clear the way for a later commit.
+    for (const transaction of transactions) transaction.hurry();
+    for (const transaction of transactions) transaction.abandon(reason);
+    for (const connection of connections) this.connections.delete(connection);
     for (const opening of this.queue)
-      if (opening.request.session === session && opening.version !== null && opening.stage !== "upgrading")
-        this.queue.delete(opening);
-    for (const connection of this.connections) if (connection.session === session) connection.abandon(reason);
+      if (opening.request.session === session && opening.version !== null) this.queue.delete(opening);
     this.advance(session);
   }
 
@@ -113,7 +117,7 @@ export class Database implements SharedDatabase {
     const oldVersion = this.schema.version;
     const connection = this.connect(session);
     opening.stage = "upgrading";
-    const transaction: Transaction = connection.beginUpgrade(newVersion, opening.line, (actor, notify) => {
+    const transaction: Transaction = connection.beginUpgrade(newVersion, opening.line, (notify) => {
       if (transaction.isAborted) connection.isClosePending = true;
       const message = transaction.isAborted
         ? "Version change transaction was aborted in upgradeneeded event handler."
@@ -122,9 +126,9 @@ export class Database implements SharedDatabase {
       this.respond(opening, () =>
         connection.isClosePending ? request.fail(failure("AbortError", message)) : request.succeed(connection),
       );
-      notify?.();
+      notify();
       request.transaction = null;
-      this.advance(actor);
+      this.advance(session);
     });
     session.post(() => {
       request.succeed(connection);

@@ -51,6 +51,14 @@ for (const how of ["reload", "close", "kill"] satisfies TabEnding[]) {
   });
 }
 
+test("commit() saves a transaction behind other commits, and not behind an open transaction", (profile, a) => {
+  const commit = (key: number): string => `{ const s = store(); s.put(0, ${key}); s.transaction.commit(); }`;
+  profile.connect("b").evaluate(commit(1));
+  a.evaluate(`${commit(2)} ${commit(3)} store().put(0, 4); ${commit(5)}`);
+  a.end("reload");
+  expect(profile.keys()).toEqual([1, 2, 3]);
+});
+
 test("a tab that ends after any task leaves all of a transaction or nothing", () => {
   const outcomes = new Set<string>();
   for (let tasks = 0; tasks < 6; tasks++) {

@@ -44,7 +44,7 @@ export class ProfileDatabases {
 
   /**
    * Closes the connections of a tab that runs no more code. Its transactions are aborted, except those that have called commit() or
-   * handled the result of their last request.
+   * handled the result of their last request, and wait for no open transaction.
    */
   endTab(tab: Tab, how: TabEnding): void {
     const session = this.sessions.get(tab);

@@ -11,6 +11,7 @@ type ErrorName =
   | "ReadOnlyError"
   | "SyntaxError"
   | "TransactionInactiveError"
+  | "UnknownError"
   | "VersionError";
 
 /** The messages are Chromium's where libraries are known to match them. */

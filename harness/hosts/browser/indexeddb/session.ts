@@ -44,6 +44,7 @@ export class Session {
 
   /** Runs `commit` in a task of its own, so that a fault can fall before and after it. */
   queueCommit(commit: () => void): void {
+    if (this.hasEnded) return;
     this.tab.queueTask(commit, this.delayMs(this.random() % 10 === 0 ? "slowCommit" : "commit"));
   }
 

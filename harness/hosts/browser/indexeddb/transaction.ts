@@ -32,8 +32,8 @@ export interface Owner extends Target {
   isOverQuota(): boolean;
   /** An upgrade has been committed or rolled back. */
   upgradeSettled(): void;
-  /** The page gets the last event of the transaction from `notify`, unless it has ended. `actor` is the tab that is running. */
-  finish(transaction: Transaction, actor: Session, notify?: () => void): void;
+  /** Must call `notify`, which fires the last event of the transaction. */
+  finish(transaction: Transaction, notify: () => void): void;
 }
 
 /** Reads or changes the data, and may throw a DOMException. The function that it returns makes the result for the page. */
@@ -138,11 +138,17 @@ export class Transaction extends Target {
     else this.deactivate();
   }
 
+  /** Its tab is ending. As in Chromium, a commit that it has asked for takes place, unless an open transaction is in the way. */
+  hurry(): void {
+    if (this.state !== "committing") return;
+    this.takeOver();
+    if (this.isStarted) this.commitNow(this.session);
+  }
+
   /** Its tab has ended, as `reason` says. */
   abandon(reason: string): void {
-    if (this.isSettled) this.db.finish(this, this.session);
-    else if (this.state !== "committing") this.abortWith(null, reason);
-    else if (this.isStarted) this.commitNow(this.session);
+    const hasWaited = this.state === "committing";
+    if (!this.isSettled) this.abortWith(null, hasWaited ? `${reason} while it waited for an earlier transaction` : reason);
   }
 
   private whyNotActive(): string {
@@ -188,29 +194,26 @@ export class Transaction extends Target {
     else this.session.queueCommit(commit);
   }
 
-  /** The database has no tasks of its own, but must not wait for a stopped tab that has already asked for its commit. */
+  /** Commits what it waits for. The database has no tasks of its own, but does not depend on a tab that has asked for a commit. */
   private takeOver(): void {
-    const isReady = (other: Transaction): boolean =>
-      other.session !== this.session && other.isStarted && other.state === "committing";
     while (!this.isStarted && !this.isSettled) {
-      const ready = this.db.locks.holders().find(isReady);
+      const ready = this.db.locks.holders().find((other) => other.isStarted && other.state === "committing");
       if (ready === undefined) return;
       ready.commitNow(this.session);
     }
   }
 
+  /** `actor` is the tab that is running. */
   private commitNow(actor: Session): void {
-    if (!this.isSettled) this.startAll(this.settleCommit(actor), actor);
-  }
-
-  /** Returns the transactions that may now run. */
-  private settleCommit(actor: Session): Transaction[] {
+    if (this.isSettled) return;
     for (const operation of this.pending) this.execute(operation);
-    if (this.lateError !== undefined)
-      return this.settle(actor, this.lateError, `a request failed with ${this.lateError.name} after commit()`);
-    if (this.accesses.some(({ action }) => action === "put") && this.db.isOverQuota())
-      return this.settle(actor, failure("QuotaExceededError", "The quota has been exceeded."), "the quota was exceeded");
-    return this.settle(actor, null, undefined);
+    if (this.lateError !== undefined) {
+      // Chromium does not pass on the request's error.
+      const error = failure("UnknownError", "The transaction was committed with an unhandled error.");
+      this.settle(actor, error, `a request failed with ${this.lateError.name} after commit()`);
+    } else if (this.accesses.some(({ action }) => action === "put") && this.db.isOverQuota())
+      this.settle(actor, failure("QuotaExceededError", "The quota has been exceeded."), "the quota was exceeded");
+    else this.settle(actor, null, undefined);
   }
 
   private abortWith(error: DOMException | null, reason: string): void {
@@ -221,11 +224,11 @@ export class Transaction extends Target {
       if (request !== undefined) this.session.post(() => request.fire(request.fail(failure("AbortError", message))));
     }
     this.pending.clear();
-    this.startAll(this.settle(this.session, error, reason), this.session);
+    this.settle(this.session, error, reason);
   }
 
-  /** Keeps or reverts the changes, and frees the stores. Returns the transactions that may now run. */
-  private settle(actor: Session, error: DOMException | null, abortReason: string | undefined): Transaction[] {
+  /** Keeps or reverts the changes, and frees the stores. */
+  private settle(actor: Session, error: DOMException | null, abortReason: string | undefined): void {
     const { db, mode, session, accesses } = this;
     this.isSettled = true;
     this.isAborted = abortReason !== undefined;
@@ -234,25 +237,17 @@ export class Transaction extends Target {
     if (mode === "versionchange") db.upgradeSettled();
     const details = { mode, stores: this.scope, line: this.line, abortReason, accesses: () => accesses.map(showAccess) };
     actor.tab.note({ tab: session.tab.id, database: db.name, ...details });
-    const freed = db.locks.remove(this);
-    if (session.hasEnded) db.finish(this, actor);
     session.post(() => {
       this.state = "finished";
       this.error = error;
-      db.finish(this, session, () => this.fire(this.isAborted ? new Event("abort", { bubbles: true }) : new Event("complete")));
+      db.finish(this, () => this.fire(this.isAborted ? new Event("abort", { bubbles: true }) : new Event("complete")));
     });
-    return freed;
+    for (const next of db.locks.remove(this)) if (!next.isStarted) next.start();
   }
 
-  /** A loop and no recursion, since a tab may have left thousands of commits behind. */
-  private startAll(freed: Transaction[], actor: Session): void {
-    for (const next of freed) {
-      if (next.isStarted || next.isSettled) continue;
-      next.isStarted = true;
-      for (const operation of next.pending) next.session.post(() => next.deliver(operation));
-      if (next.state !== "committing") continue;
-      if (next.session.hasEnded) freed.push(...next.settleCommit(actor));
-      else next.queueCommit();
-    }
+  private start(): void {
+    this.isStarted = true;
+    for (const operation of this.pending) this.session.post(() => this.deliver(operation));
+    if (this.state === "committing") this.queueCommit();
   }
 }
