@@ -192,6 +192,10 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/journal/input-state.ts": "files",
   "harness/campaign/journal/journal.ts": "files",
   "harness/run/failure/outside-reads.ts": "watches what protocol code reads from outside",
+  "harness/sim/ambient/ambient.ts": "imitates Node's functions",
+  "harness/sim/ambient/timer-promises.ts": "imitates Node's functions",
+  "harness/sim/ambient/timers.ts": "imitates Node's functions",
+  "harness/sim/contract/guards.ts": "replaces Node's functions",
   "harness/sim/contract/engine-jobs.ts": "watches what protocol code waits for",
   "harness/sim/tasks/drain.ts": "Node's queue of promise callbacks",
   "harness/sim/tasks/escapes.ts": "watches what protocol code waits for",
@@ -206,7 +210,7 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
   {
     what: /\bMath\.random\b/,
     instead: "chance.ts, or ctx.random in a protocol",
-    allowed: ["harness/sim/contract/guards.ts", "harness/protocol/node.ts"],
+    allowed: ["harness/protocol/node.ts"],
   },
   {
     what: /\bMath\.(log|exp|pow|sin|cos|tan|cbrt|hypot)\w*\(/,
@@ -226,24 +230,23 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
     instead: "virtual time",
     // PromQL uses it as a calendar.
     allowed: [
-      "harness/sim/contract/guards.ts",
       "harness/sim/contract/locale.ts",
       "harness/protocol/node.ts",
       "harness/alerts/promql/functions.ts",
       "harness/alerts/promql/template-functions.ts",
     ],
   },
-  { what: /\bperformance\b/, instead: "virtual time", allowed: ["harness/sim/contract/guards.ts"] },
+  { what: /\bperformance\b/, instead: "virtual time", allowed: [] },
   {
     what: /\b(setTimeout|setInterval|setImmediate|queueMicrotask)\b/,
     instead: "the event queue, or ctx.setTimer",
     // A reader's browser has real time.
-    allowed: ["harness/sim/contract/guards.ts", "harness/report/page/ui/use-address.ts"],
+    allowed: ["harness/report/page/ui/use-address.ts"],
   },
   {
     what: /\brandomUUID\b/,
     instead: "ctx.random, or a counter",
-    allowed: ["harness/sim/contract/guards.ts", "harness/protocol/node.ts"],
+    allowed: ["harness/protocol/node.ts"],
   },
   // These files only hash and decode texts.
   {

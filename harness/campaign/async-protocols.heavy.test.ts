@@ -1,6 +1,5 @@
 /** Protocols with async handlers from end to end: their verdicts, stories, counterexamples and mutations. */
 
-import { setTimeout as realSleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { faults } from "../faults/index.ts";
 import type { Context, Node, Protocol, Request } from "../protocol.ts";
@@ -16,6 +15,10 @@ import { MutationSiteCollector } from "../sim/index.ts";
 import { inMacrotask } from "../sim/tasks/drain.ts";
 import { workloads } from "../workloads/index.ts";
 import { runInProcess } from "./in-process.ts";
+
+/** It was taken before any trap was set. */
+const realTimeout = setTimeout;
+const realSleep = (ms: number) => new Promise((resolve) => realTimeout(resolve, ms));
 
 type Op = { readonly f: "read" } | { readonly f: "add"; readonly value: number };
 type Bug = "race" | "no-await" | "leak" | "real-timer" | "webassembly" | undefined;

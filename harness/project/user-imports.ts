@@ -1,12 +1,13 @@
 /** Imports the bundle of the user's files, and checks what they export. */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeSync } from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { isMainThread } from "node:worker_threads";
 import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Selector } from "../protocol.ts";
 import { type Catalogue, type OwnFiles, withOwn } from "../scenario/index.ts";
-import { importing } from "../sim/index.ts";
+import { importing, takeImportTimers } from "../sim/index.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { System } from "../worlds/world.ts";
 import { finishedImport } from "./foreign-code.ts";
@@ -58,6 +59,7 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles, mak
   let modules: Readonly<Record<string, OwnModule>>;
   try {
     modules = await importBundle(own.url);
+    warnOfImportTimers(own.url, Object.values(modules));
     if (makesRuns) await loadSystems(Object.values(modules));
   } catch (error) {
     if (error instanceof UserModuleError) throw error;
@@ -88,6 +90,17 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles, mak
     );
   }
   return whole;
+}
+
+/** Such a timer never fires during a run, so the code behind it is not tested. Every worker imports the same files. */
+function warnOfImportTimers(url: string, modules: readonly OwnModule[]): void {
+  const timers = takeImportTimers(url);
+  if (!isMainThread || !modules.some(({ protocol }) => protocol !== undefined && protocol.world === undefined)) return;
+  const lines = timers.map(
+    ({ call, site = "a module" }) =>
+      `warning: ${site} calls ${call} while it is imported. That timer belongs to no node, and never fires during a run; set it in the node's constructor or in a handler\n`,
+  );
+  for (const line of new Set(lines)) writeSync(2, line);
 }
 
 async function loadSystems(modules: readonly OwnModule[]): Promise<void> {

@@ -30,8 +30,9 @@
  *
  * ## Data
  * Messages, disk records, facts, timer data and results are plain data: null, booleans, finite numbers, strings, bigints, arrays and
- * plain objects of these. A field that is undefined counts as absent. Anything else (a Map, a class instance, a typed array, a function)
- * is an error that names the field. Data is frozen when you pass it, so changing it afterwards throws: send a copy.
+ * plain objects of these. A field that is undefined counts as absent. Anything else (a Map, a class instance, a function) is an error
+ * that names the field. Data is frozen when you pass it, so changing it afterwards throws: send a copy. All but results may also contain
+ * a Uint8Array or a Buffer, which is copied when you pass it and again for each receiver and each read.
  *
  * ## Messages
  * A protocol chooses its `transport`:
@@ -74,10 +75,14 @@
  * your protocol limits the difference. When a paused node resumes, it first handles the messages in order of arrival, then the timers
  * that are overdue.
  *
+ * The standard functions are simulated too, also in the constructor. Date reads the wall clock, and performance.now and process.hrtime
+ * the stopwatch. The callback of setTimeout, setInterval or setImmediate is a handler of the node that set it, and a crash discards it.
+ * Ticks and microtasks run at the end of their handler. The console writes to the log of the run.
+ *
  * ## Randomness
- * Use ctx.random, which gives the same values each time a seed is replayed. Date, Math.random, setTimeout, randomUUID and similar
- * functions throw inside a handler, with a message that names the replacement. Keep all state in the node object: a variable of the
- * module would carry state from one run into the next, and the digest check reports that.
+ * ctx.random, Math.random and the random numbers of crypto give the same values each time a seed is replayed. What cannot be simulated,
+ * such as fetch, throws inside a handler; if the node catches that error, the run has no verdict. Keep all state in the node object: a
+ * variable of the module would carry state from one run into the next, and the digest check reports that.
  *
  * ## Facts, invariants, goals
  * ctx.fact("leader", { term }) states that something happened. **Invariants check facts**, never the fields of nodes. Write the fact

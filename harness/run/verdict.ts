@@ -32,7 +32,7 @@ export function decideVerdict(recorded: Recorded<Prepared>, known: KnownViolatio
 function checkSafety({ prepared, recording }: Recorded<Prepared>, known: KnownViolations, ask: Ask): Finding | undefined {
   const { kind } = prepared;
   const { stop } = recording;
-  const code = stop?.check === "cannot-host" ? "cannot-host" : "run-too-long";
+  const code = stop?.check === "cannot-host" || stop?.check === "ambient" ? stop.check : "run-too-long";
   let unknown: Finding | undefined = stop && { verdict: "unknown", sentence: stop.sentence, code };
   for (const checker of [contract, invariants, ...kind.checkers(prepared)]) {
     const finding = known.pass(kind.review(ask(checker), recording));

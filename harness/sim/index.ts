@@ -4,6 +4,7 @@ export type { ClientOperation } from "./clients/operations.ts";
 export { Cluster } from "./cluster.ts";
 export { type Effects, effectKind } from "./contract/effects.ts";
 export { importing, setGuards } from "./contract/guards.ts";
+export { takeImportTimers } from "./contract/importing.ts";
 export type { Observer } from "./contract/observer.ts";
 export { filesOfPaths } from "./contract/sites.ts";
 export { ContractError, type ContractViolation, isLate, lateViolations } from "./contract/violation.ts";

@@ -82,7 +82,7 @@ beforeAll(() => {
         onMessage() {}
         onRequest(request) {
           this.ctx.reply(request, 1);
-          if (request.serial === 2) process.getBuiltinModule("node:timers").setImmediate(() => { try { this.ctx.log("later"); } catch {} });
+          if (request.serial === 2) process.getBuiltinModule("node:fs").stat(".", () => { try { this.ctx.log("later"); } catch {} });
         }
       }
       class Unreplicated {
@@ -213,10 +213,13 @@ describe("protocols that break the contract", () => {
     expect(campaign.failures[0]!.violation.sentence).toMatch(/used ctx\.log outside a handler/);
   });
 
+  it.each(["captured-random", "captured-now", "date-in-a-helper"])("repeats the runs of %s", async (name) => {
+    const { own, scenario } = await load(name);
+    const campaign = await runCampaign(poolOf(1, toys), scenario, own, { baseSeed: 1 });
+    expect(campaign).toMatchObject({ runs: 3, failures: [] });
+  });
+
   it.each([
-    ["captured-random", /Math\.random was used inside a handler.*use ctx\.random \(.*protocols\.mjs:\d+\)/],
-    ["captured-now", /Date was used inside a handler.*use ctx\.now/],
-    ["date-in-a-helper", /Date was used inside a handler/],
     ["locale-sort", /String\.localeCompare without a locale was used inside a handler/],
     ["module-map", /gave a different run when it was repeated in the same process\. .*The first difference is event/],
   ])("detects %s", async (name, sentence) => {

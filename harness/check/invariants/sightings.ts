@@ -20,6 +20,7 @@ export function textOf(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value !== "object" || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(textOf).join(", ")}]`;
+  if (value instanceof Uint8Array) return `bytes:${Array.from(value, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
   if (value instanceof Set) return `[${[...value].map(textOf).sort().join(", ")}]`;
   const fields = entriesOf(value).flatMap(([key, inner]) => (inner === undefined ? [] : [`${key}: ${textOf(inner)}`]));
   return `{ ${fields.sort().join(", ")} }`;

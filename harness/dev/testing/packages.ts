@@ -57,6 +57,7 @@ export const packageSets = {
   libraries: fromNpm("dev/testing/fixtures/packages/libraries", ...requiredOnly),
   liveDrivers: fromNpm("hosts/live/databases/testing", "--omit=optional"),
   oldestDrivers: fromNpm("hosts/clients/testing/oldest-drivers", ...requiredOnly),
+  promises: fromNpm("dev/testing/fixtures/packages/promises"),
   publishedBugs: fromNpm("dev/corpus/systems"),
   raceShop: fromNpm("dev/testing/fixtures/race-shop", "--legacy-peer-deps"),
   sqliteDrivers: fromNpm("hosts/simulated-databases/sqlite/testing", "--legacy-peer-deps"),

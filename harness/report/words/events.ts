@@ -148,7 +148,7 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
 function timerText({ name, data, settles }: RecordOf<"timer">): string {
   // A process of an app has one timer without a name, for whatever it waits for.
   if (!settles) return name === "" ? "continues" : `acts on its ${visible(name)} timer`;
-  if (name !== "timeout") return name === "sleep" ? "ends a sleep" : "ends a flush";
+  if (name !== "timeout") return name === "flushed" ? "ends a flush" : "ends a sleep";
   const { type, to } = data as { readonly type: string; readonly to: string };
   return `times out on its call ${visible(type)} to ${to}`;
 }

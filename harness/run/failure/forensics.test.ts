@@ -1,6 +1,6 @@
 /** Unrepeatable runs: the report shows where they diverge, and what they read outside the run. */
 
-import { randomBytes } from "node:crypto";
+import { generateKeySync } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { faults } from "../../faults/index.ts";
 import type { Context, Node, Protocol, Request } from "../../protocol.ts";
@@ -54,8 +54,8 @@ describe("a seed that does not repeat", () => {
   });
 
   it("is reported with the outside source that it read, however imported, and the line", () => {
-    expect(diagnose(() => randomBytes(4).readUInt32LE())).toMatch(
-      / The code reads something outside the run: crypto\.randomBytes at forensics\.test\.ts:\d+\.$/,
+    expect(diagnose(() => generateKeySync("hmac", { length: 32 }).export().readUInt32LE())).toMatch(
+      / The code reads something outside the run: crypto\.generateKeySync at forensics\.test\.ts:\d+\.$/,
     );
     expect(diagnose(() => process.memoryUsage().heapUsed)).toMatch(
       / The code reads something outside the run: process\.memoryUsage at forensics\.test\.ts:\d+\.$/,

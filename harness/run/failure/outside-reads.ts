@@ -1,13 +1,13 @@
 /**
- * While a run that gave two results is repeated, notes what it uses outside the simulation: files, the operating system, random bytes. The traps
- * of a run refuse all other sources.
+ * While a run that gave two results is repeated, notes what it uses outside the simulation: files, the operating system, new keys. The traps
+ * of a run simulate or refuse all other sources.
  */
 
 import { createRequire, syncBuiltinESMExports } from "node:module";
 
-/** What responds differently at another time or on another machine. The traps of a run refuse the rest (Date, Math.random, timers ...). */
+/** What responds differently at another time or on another machine. The traps of a run handle the rest (Date, Math.random, timers ...). */
 const functions: Readonly<Record<string, readonly string[]>> = {
-  "node:crypto": ["randomBytes", "randomUUID", "randomInt", "randomFillSync", "generateKeyPairSync", "generateKeySync"],
+  "node:crypto": ["generateKeyPairSync", "generateKeySync"],
   "node:os": [
     "hostname",
     "cpus",
@@ -32,7 +32,7 @@ const functions: Readonly<Record<string, readonly string[]>> = {
   ],
   "node:v8": ["getHeapStatistics"],
 };
-const ofProcess = ["uptime", "memoryUsage", "cpuUsage", "resourceUsage", "cwd"] as const;
+const ofProcess = ["memoryUsage", "cpuUsage", "resourceUsage", "cwd"] as const;
 
 const ours = /node:internal|[\\/]harness[\\/]run[\\/]failure[\\/]outside-reads\./;
 

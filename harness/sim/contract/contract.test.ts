@@ -256,8 +256,8 @@ describe("data that is not plain is refused with its path", () => {
     ],
     [
       "a typed array on disk",
-      (ctx) => ctx.disk.write("b", { bytes: new Uint8Array(1) }),
-      'a Uint8Array to ctx.disk.write("b"), at value.bytes',
+      (ctx) => ctx.disk.write("b", { bytes: new Float32Array(1) }),
+      'a Float32Array to ctx.disk.write("b"), at value.bytes',
     ],
     [
       "a function in a log",

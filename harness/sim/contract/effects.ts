@@ -38,12 +38,16 @@ export interface SkippedEffect {
   readonly matters: boolean | undefined;
 }
 
-/** A call that a fault has refused. It is no effect, because crashes are placed by counting those. */
-export interface Refusal {
+/**
+ * A record that only the trace gets: a call that a fault has refused, or a line of the console. It is no effect, because crashes are
+ * placed by counting those.
+ */
+export interface TraceNote {
   /** How many effects precede it. */
   readonly after: number;
-  readonly by: string;
-  readonly says: string;
+  readonly record:
+    | { readonly kind: "disk"; readonly says: string; readonly by: string; readonly isRefusal: true }
+    | { readonly kind: "log"; readonly message: string };
   readonly site: string | undefined;
 }
 
@@ -53,7 +57,7 @@ export interface Refusal {
  *     kind         subject             detail               number                      hash
  *     send         receiver (SimNode)  message              channel                     of the message
  *     setTimer     name                data                 elapsed us at which due     of the data
- *     cancelTimer  name
+ *     cancelTimer  name                its OwnTimer, if any
  *     disk         DiskWrite                                1 if joined to the previous of the value
  *     sync         name                Cover
  *     fact         name                data                                             of the data
@@ -83,7 +87,7 @@ export class Effects {
   /** The line of source behind each effect; undefined without a trace. */
   sites: (string | undefined)[] | undefined = undefined;
   /** Those that the trace still lacks, in order. */
-  refusals: Refusal[] | undefined = undefined;
+  notes: TraceNote[] | undefined = undefined;
   count = 0;
   /** How many effects of the same handler came before the first of these. */
   base = 0;
@@ -107,8 +111,27 @@ export class Effects {
   }
 
   addRefusal(by: string, says: string): void {
-    this.refusals ??= [];
-    this.refusals.push({ after: this.count, by, says, site: this.sites && callSite() });
+    this.notes ??= [];
+    this.notes.push({ after: this.count, record: { kind: "disk", says, by, isRefusal: true }, site: this.sites && callSite() });
+  }
+
+  /** Keeps at most `max` lines of one handler. */
+  addPrinted(line: string, site: string | undefined, max: number): void {
+    this.notes ??= [];
+    if (this.notes.length > max) return;
+    const message = this.notes.length < max ? line : `(the handler printed more than ${max} lines; the others are left out)`;
+    this.notes.push({ after: this.count, record: { kind: "log", message }, site });
+  }
+
+  /** The lines of ctx.log and of the console, in the order written. */
+  logLines(): string[] {
+    const logged = this.kinds
+      .slice(0, this.count)
+      .flatMap((kind, i) => (kind === effectKind.log ? [{ at: i + 0.5, line: String(this.subjects[i]) }] : []));
+    const printed = (this.notes ?? []).flatMap(({ after, record }) =>
+      record.kind === "log" ? [{ at: after, line: record.message }] : [],
+    );
+    return [...logged, ...printed].sort((a, b) => a.at - b.at).map(({ line }) => line);
   }
 
   /** Keeps any fault from falling between a write to the disk and the effect before it. */
@@ -122,7 +145,7 @@ export class Effects {
 
   clear(): void {
     this.count = 0;
-    this.refusals = undefined;
+    this.notes = undefined;
   }
 
   /** Moves the effects at these places behind the one at `last`, which is none of them. They keep their order. */
@@ -145,7 +168,7 @@ export class Effects {
       copy.add(this.kinds[i]!, this.subjects[i], this.details[i], this.numbers[i]!, this.hashes[i]!);
     }
     copy.sites = this.sites?.slice(start, this.count);
-    copy.refusals = this.refusals?.map((refusal) => ({ ...refusal, after: refusal.after - start }));
+    copy.notes = this.notes?.map((note) => ({ ...note, after: note.after - start }));
     copy.base = this.base + start;
     copy.earlierKinds = this.earlierKinds.concat(this.kinds.slice(0, start));
     return copy;

@@ -1,4 +1,4 @@
-/** The guards: inside a handler, global randomness and time throw an error; outside, they behave exactly as before. */
+/** The guards: where no node takes the call, as around hosted programs, global randomness and time throw an error; outside, they behave exactly as before. */
 
 import { afterEach, describe, expect, it } from "vitest";
 import { boot, build, buildWith, type Handlers, listener, ms } from "../testing/world.ts";
@@ -45,14 +45,14 @@ const ambient: readonly (readonly [string, () => unknown, string])[] = [
   ["Date", () => Date(), "ctx.now() for the wall clock or ctx.elapsed() for durations"],
   ["Math.random", () => Math.random(), "ctx.random"],
   ["performance.now", () => performance.now(), "ctx.elapsed()"],
-  ["setTimeout", () => setTimeout(() => undefined, 1), "ctx.setTimer or ctx.sleep"],
+  ["setTimeout", () => setTimeout(() => undefined, 1), "ctx.setTimer"],
   ["setInterval", () => setInterval(() => undefined, 1), "ctx.setTimer, set again in onTimer"],
   ["setImmediate", () => setImmediate(() => undefined), "ctx.send to oneself, or do it at once"],
-  ["queueMicrotask", () => queueMicrotask(() => undefined), "a promise"],
+  ["queueMicrotask", () => queueMicrotask(() => undefined), "nothing: handlers are synchronous"],
   ["fetch", () => fetch("data:,x"), "ctx.send or ctx.rpc"],
   ["crypto.randomUUID", () => crypto.randomUUID(), "ctx.random, or a counter with ctx.id"],
   ["crypto.getRandomValues", () => crypto.getRandomValues(new Uint8Array(1)), "ctx.random"],
-  ["process.nextTick", () => process.nextTick(() => undefined), "a promise"],
+  ["process.nextTick", () => process.nextTick(() => undefined), "nothing: handlers are synchronous"],
   ["process.hrtime", () => process.hrtime(), "ctx.elapsed()"],
   ["process.hrtime", () => process.hrtime.bigint(), "ctx.elapsed()"],
 ];

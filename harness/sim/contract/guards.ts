@@ -1,10 +1,17 @@
 /**
- * Guards against sources of nondeterminism such as Math.random and Date. Inside a handler they throw an error that names the replacement.
- * While a user's modules are imported they return the same values in every process. The time zone and the locale are fixed throughout.
+ * Traps for the sources of nondeterminism, such as Math.random, Date and the timers. Inside a handler of a protocol, a trap passes its
+ * call to the node (see ambient/), or throws an error that names the replacement. While a user's modules are imported, clocks and random
+ * numbers are the same in every process. The time zone and the locale are fixed throughout.
  */
 
+import { AsyncLocalStorage } from "node:async_hooks";
+import crypto from "node:crypto";
+import { syncBuiltinESMExports } from "node:module";
+import timers from "node:timers";
+import timerPromises from "node:timers/promises";
+import { promisify } from "node:util";
 import { engineTraps } from "./engine-jobs.ts";
-import { createReplacements, type GlobalReplacements } from "./importing.ts";
+import { createReplacements, type GlobalReplacements, noteImportTimer } from "./importing.ts";
 import { fixLocale } from "./locale.ts";
 
 /** Thrown when protocol code uses a source of nondeterminism. */
@@ -23,12 +30,10 @@ export class AmbientError extends Error {
 
 /** Takes the place of `instead` in the message. Baselines store the words of `instead`, so those stay. */
 const withPromises: Readonly<Record<string, string>> = {
-  setTimeout: "ctx.setTimer or ctx.sleep",
   fetch: "ctx.send or ctx.rpc",
-  queueMicrotask: "a promise",
-  "process.nextTick": "a promise",
 };
 
+/** What is refused where no node takes the call. A protocol's node takes all but `fetch` and the last. */
 const instead: Readonly<Record<string, string>> = {
   Date: "ctx.now() for the wall clock or ctx.elapsed() for durations",
   "Math.random": "ctx.random",
@@ -55,8 +60,28 @@ const byLocale: readonly (readonly [string, readonly string[]])[] = [
   ["Date", ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"]],
 ];
 
+export type RealCall = (...args: unknown[]) => unknown;
+
+/** What takes the calls of the traps for one node. */
+export interface StandardCalls {
+  /** `real` is the guarded function, bound to `self`. */
+  call(name: string, args: unknown[], real: RealCall, self: unknown): unknown;
+  /** The error is about to be thrown into the node's code, which may catch it. */
+  refuses(error: AmbientError): void;
+}
+
+/** The ctx of the node whose code runs. That of a hosted program has no `ambient`, since its host has globals of its own. */
+export interface GuardedContext {
+  readonly ambient?: StandardCalls | undefined;
+}
+
+/** What a simulated timer returns. Node's own functions must not get one: clearImmediate would miscount the real immediates. */
+export class SimulatedHandle {}
+
 function refuse(name: string, use = instead[name]!): never {
-  throw new AmbientError(name, use);
+  const error = new AmbientError(name, use);
+  current()?.ambient?.refuses(error);
+  throw error;
 }
 
 type Holder = Record<string, unknown>;
@@ -64,12 +89,13 @@ type Holder = Record<string, unknown>;
 interface Trap {
   readonly holder: Holder;
   readonly key: string;
-  readonly trap: unknown;
+  readonly trap: PropertyDescriptor;
   /** The property before the guard was set; often undefined, as many methods are inherited. */
   readonly before: PropertyDescriptor | undefined;
 }
 
-const isInside = (): boolean => inside;
+const current = (): GuardedContext | undefined => running ?? findRunning?.();
+const isInside = (): boolean => current() !== undefined;
 
 /** A handler must name the locale of a method that takes one. */
 function trapOfMethod(real: unknown, type: string, method: string): unknown {
@@ -83,54 +109,88 @@ function trapOfMethod(real: unknown, type: string, method: string): unknown {
 
 const jobTraps = engineTraps(isInside);
 
-/** The last trap of each path, with the function that it guards. Without a worker around it, each run sets the guards again. */
+/** The last trap of each function, with what it guards. Without a worker around it, each run sets the guards again. */
 const made = new Map<string, { readonly real: unknown; readonly trap: unknown }>();
 
-function traps(): Trap[] {
-  const world = globalThis as unknown as Holder;
-  const found: Trap[] = [];
-  const put = (holder: Holder, key: string, trap: unknown): void => {
-    found.push({ holder, key, trap, before: Object.getOwnPropertyDescriptor(holder, key) });
+/** `name` is that of a refusal, and `path` that under which a node takes the call. */
+function trapOf(real: unknown, name: string, path = name.replace("node:", "")): unknown {
+  if (typeof real !== "function") return real;
+  const known = made.get(`${name} ${path}`);
+  if (known?.real === real) return known.trap;
+  const trap = function (this: unknown, ...args: unknown[]): unknown {
+    const context = current();
+    if (context !== undefined) {
+      const ambient = name === "fetch" ? undefined : context.ambient;
+      if (ambient !== undefined) return ambient.call(path, args, real.bind(this) as RealCall, this);
+      if (name in instead) refuse(name);
+    }
+    if (args[0] instanceof SimulatedHandle && path.startsWith("clear")) return undefined;
+    if (fixed === undefined) return real.apply(this, args);
+    const result: unknown = (fixed[path] ?? real).apply(this, args);
+    if (path === "setTimeout" || path === "setInterval") noteImportTimer(path, result);
+    return result;
   };
-  const wrapWithTrap = (real: unknown, name: string, path = name): unknown => {
-    if (typeof real !== "function") return real;
-    if (made.get(path)?.real === real) return made.get(path)!.trap;
-    const call = real as (...args: unknown[]) => unknown;
-    const trap = function (this: unknown, ...args: unknown[]): unknown {
-      if (isInside()) refuse(name);
-      const replacement = fixed?.[path];
-      return replacement === undefined ? call.apply(this, args) : replacement(...args);
-    };
-    // A method of the function (process.hrtime.bigint) is guarded as well. Other properties stay as they are.
-    const own = Object.entries(real).map(([key, value]) => [key, wrapWithTrap(value, name, `${path}.${key}`)]);
-    made.set(path, { real, trap });
-    return Object.assign(trap, real, Object.fromEntries(own));
-  };
-  const add = (holder: unknown, key: string, name: string): void => {
-    const real = (holder as Holder | undefined)?.[key];
-    if (typeof real === "function") put(holder as Holder, key, wrapWithTrap(real, name));
-  };
-  const RealDate = world["Date"] as DateConstructor;
-  const now = wrapWithTrap(RealDate.now, "Date", "now");
-  const TrapDate = new Proxy(RealDate, {
-    apply: (target, self, args) => (isInside() ? refuse("Date") : Reflect.apply(target as unknown as () => string, self, args)),
+  // A method of the function (process.hrtime.bigint) is guarded as well. Other properties stay as they are.
+  const own = Object.entries(real).map(([key, value]) => [key, trapOf(value, name, `${path}.${key}`)]);
+  const promised: unknown = Reflect.get(real, promisify.custom);
+  if (promised !== undefined) own.push([promisify.custom, trapOf(promised, `node:timers.${path}`)]);
+  made.set(`${name} ${path}`, { real, trap });
+  return Object.assign(trap, Object.fromEntries(own));
+}
+
+function trapOfDate(RealDate: DateConstructor): unknown {
+  const now = trapOf(RealDate.now, "Date", "now") as () => number;
+  return new Proxy(RealDate, {
+    apply: (target) => (isInside() ? new target(now()).toString() : target()),
     construct: (target, args, self) => {
       // A date made of one given number is plain arithmetic. Without arguments it reads the clock, with several the time zone.
-      if (isInside() && args.length !== 1) refuse(args.length === 0 ? "Date" : "new Date(year, month, ...)");
-      if (args.length === 0 && fixed !== undefined) return Reflect.construct(target, [fixed["now"]!()], self) as object;
-      return Reflect.construct(target, args, self) as object;
+      if (args.length > 1 && isInside()) refuse("new Date(year, month, ...)");
+      const readsClock = args.length === 0 && (fixed !== undefined || isInside());
+      return Reflect.construct(target, readsClock ? [now()] : args, self) as object;
     },
     // The guarded function: code that stores `Date.now` before the run must not keep the real one.
     get: (target, key, self) => (key === "now" ? now : (Reflect.get(target, key, self) as unknown)),
   });
-  put(world, "Date", TrapDate);
-  add(Math, "random", "Math.random");
-  add(world["performance"], "now", "performance.now");
-  for (const name of ["setTimeout", "setInterval", "setImmediate", "queueMicrotask", "fetch"]) add(world, name, name);
-  add(world["crypto"], "randomUUID", "crypto.randomUUID");
-  add(world["crypto"], "getRandomValues", "crypto.getRandomValues");
-  add(world["process"], "nextTick", "process.nextTick");
-  add(world["process"], "hrtime", "process.hrtime");
+}
+
+const timerFunctions = ["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"];
+
+/** The guarded functions: what holds them, the prefix of their names, and their keys. No name that begins with "node:" is refused. */
+function guardedFunctions(world: Holder): readonly (readonly [holder: unknown, prefix: string, keys: readonly string[]])[] {
+  return [
+    [Math, "Math.", ["random"]],
+    [world["performance"], "performance.", ["now"]],
+    [world["process"], "process.", ["nextTick", "hrtime", "uptime"]],
+    [world["crypto"], "crypto.", ["randomUUID", "getRandomValues"]],
+    // Its getRandomValues calls that of the global.
+    [crypto, "node:crypto.", ["randomUUID", "randomBytes", "randomInt", "randomFill", "randomFillSync"]],
+    [world, "", [...timerFunctions, "queueMicrotask", "fetch"]],
+    [timers, "node:", timerFunctions],
+    [timerPromises, "node:timers.", ["setTimeout", "setInterval", "setImmediate"]],
+    [timerPromises.scheduler, "scheduler.", ["wait", "yield"]],
+    [world["AbortSignal"], "AbortSignal.", ["timeout"]],
+    [AsyncLocalStorage.prototype, "AsyncLocalStorage.", ["enterWith"]],
+    [world["console"], "console.", ["log", "info", "warn", "error", "debug"]],
+  ];
+}
+
+function traps(): Trap[] {
+  const world = globalThis as unknown as Holder;
+  const found: Trap[] = [];
+  const define = (holder: Holder, key: string, trap: PropertyDescriptor): void => {
+    found.push({ holder, key, trap, before: Object.getOwnPropertyDescriptor(holder, key) });
+  };
+  const put = (holder: Holder, key: string, value: unknown): void => define(holder, key, { value, writable: true });
+  put(world, "Date", trapOfDate(world["Date"] as DateConstructor));
+  for (const [holder, prefix, keys] of guardedFunctions(world)) {
+    for (const key of keys) {
+      const real = (holder as Holder | undefined)?.[key];
+      if (typeof real === "function") put(holder as Holder, key, trapOf(real, prefix + key));
+    }
+  }
+  const { timeOrigin } = performance;
+  const get = (): unknown => current()?.ambient?.call("performance.timeOrigin", [], () => timeOrigin, undefined) ?? timeOrigin;
+  define(world["performance"] as Holder, "timeOrigin", { get });
   for (const [holder, key, trap] of jobTraps) put(holder, key, trap);
   for (const [type, methods] of byLocale) {
     const { prototype } = world[type] as { readonly prototype: Holder };
@@ -139,18 +199,24 @@ function traps(): Trap[] {
   return found;
 }
 
-let inside = false;
+/** Whose code is running. A plain variable, as it changes with every event. */
+let running: GuardedContext | undefined;
+let findRunning: (() => GuardedContext | undefined) | undefined;
 /** Set while user modules are imported. */
 let fixed: GlobalReplacements | undefined;
 let set: Trap[] = [];
 let depth = 0;
 
-/** Whether protocol code is running. A plain variable, as it changes with every event. */
-export function enterHandler(): void {
-  inside = true;
+export function enterHandler(context: GuardedContext = {}): void {
+  running = context;
 }
 export function leaveHandler(): void {
-  inside = false;
+  running = undefined;
+}
+
+/** For callbacks that begin without `enterHandler`: while `find` is set, it says whether a node's code is running all the same. */
+export function findRunningWith(find: typeof findRunning): void {
+  findRunning = find;
 }
 
 /** Sets the guards for one run, and returns a function that removes them. Outside of handlers the guarded functions work as usual. */
@@ -158,20 +224,17 @@ export function setGuards(): () => void {
   const releaseLocale = fixLocale();
   if (depth++ === 0) {
     set = traps();
-    for (const { holder, key, trap, before } of set) {
-      Object.defineProperty(holder, key, {
-        configurable: true,
-        enumerable: before?.enumerable ?? false,
-        writable: true,
-        value: trap,
-      });
-    }
+    for (const { holder, key, trap, before } of set)
+      Object.defineProperty(holder, key, { configurable: true, enumerable: before?.enumerable ?? false, ...trap });
+    // For functions that are imported by name. Those names keep their traps afterwards, which saves time and does no harm.
+    syncBuiltinESMExports();
   }
   let released = false;
   return () => {
     if (released) return;
     released = true;
-    inside = false;
+    running = undefined;
+    findRunning = undefined;
     for (const { holder, key, before } of --depth > 0 ? [] : set) {
       if (before === undefined) Reflect.deleteProperty(holder, key);
       else Object.defineProperty(holder, key, before);

@@ -194,7 +194,7 @@ describe("what is not plain data is refused with its path", () => {
     ["a Set", [1, new Set()], "a Set at [1]"],
     ["a class instance", { log: [{ entry: new Entry() }] }, "an Entry at .log[0].entry"],
     ["an array of a class of its own", { log: new Entries() }, "an Entries at .log"],
-    ["a typed array", { bytes: new Uint8Array(2) }, "a Uint8Array at .bytes"],
+    ["a typed array", { bytes: new Float32Array(2) }, "a Float32Array at .bytes"],
     ["a Date", { at: new Date(0) }, "a Date at .at"],
     ["a function", { f: () => 1 }, "a function at .f"],
     ["a symbol", [Symbol("x")], "a symbol at [0]"],

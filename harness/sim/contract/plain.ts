@@ -19,23 +19,39 @@ let reached = 0;
 
 /**
  * Caches the hashes of frozen values, such as log entries that are sent repeatedly. The number of their levels is stored above the 32
- * bits of the hash, as a cached value may make an outer one too deep. The cache never changes a result, and is emptied when it is full.
+ * bits of the hash, as a cached value may make an outer one too deep. It has no value with a byte array, so it never changes a result, and is emptied when it is full.
  */
 const seen = new Map<object, number>();
 const maxSeen = 200_000;
 
+/** How many byte arrays this run has hashed, and whether the current pass accepts them. */
+let byteArrays = 0;
+let acceptsBytes = true;
+
+/** Whether any data of this run has had a byte array. Until then, none needs to be searched for one. */
+export const hasHashedBytes = (): boolean => byteArrays > 0;
+
 /** Empties the cache, so that it keeps no value of a finished run in memory. */
 export function forgetHashes(): void {
   seen.clear();
+  byteArrays = 0;
 }
 
 /**
  * Freezes `value` deeply and returns a 32-bit hash of its contents. The order of an object's fields does not matter, as two nodes may
  * build the same message differently. Fields that are undefined count as absent.
- * @throws NotPlain for anything but null, booleans, finite numbers, strings, bigints, arrays and plain objects
+ * Byte arrays stay changeable: see bytes.ts.
+ * @throws NotPlain for anything but null, booleans, finite numbers, strings, bigints, arrays, plain objects and, with `allowsBytes`, Uint8Arrays
  */
-export function freezeAndHash(value: unknown): number {
+export function freezeAndHash(value: unknown, allowsBytes = true): number {
+  acceptsBytes = allowsBytes;
   return walk(value, 0);
+}
+
+export function hashBytes(bytes: Uint8Array): number {
+  let hash = mix(0x57, bytes.length);
+  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ bytes[i]!, 0x01000193);
+  return hash;
 }
 
 function walk(value: unknown, depth: number): number {
@@ -74,6 +90,7 @@ function walkObject(value: object, depth: number): number {
   }
   if (depth > deepest) throw tooDeep();
   const before = reached;
+  const byteArraysBefore = byteArrays;
   reached = depth;
   let hash: number;
   if (Array.isArray(value)) {
@@ -85,7 +102,10 @@ function walkObject(value: object, depth: number): number {
     }
   } else {
     const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype !== Object.prototype && prototype !== null) throw new NotPlain("", instanceOf(value));
+    if (prototype !== Object.prototype && prototype !== null) {
+      reached = Math.max(before, depth);
+      return walkInstance(value);
+    }
     hash = 0x55;
     for (const key in value) {
       const field = (value as Record<string, unknown>)[key];
@@ -100,12 +120,19 @@ function walkObject(value: object, depth: number): number {
     }
     hash = mix(0x56, hash);
   }
-  if (frozen) {
+  if (!frozen) Object.freeze(value);
+  else if (byteArrays === byteArraysBefore) {
     if (seen.size >= maxSeen) seen.clear();
     seen.set(value, (hash >>> 0) + (reached - depth) * 4294967296);
-  } else Object.freeze(value);
+  }
   if (before > reached) reached = before;
   return hash;
+}
+
+function walkInstance(value: object): number {
+  if (!(acceptsBytes && value instanceof Uint8Array)) throw new NotPlain("", instanceOf(value));
+  byteArrays++;
+  return hashBytes(value);
 }
 
 /** Names of fields come again and again, and are found faster than hashed. Each has one place, by its length and its outer letters. */

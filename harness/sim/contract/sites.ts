@@ -1,7 +1,8 @@
 /** Finds the line of protocol code behind an effect or an error: "protocols/raft/raft.ts:214". Effects have it only beside a trace. */
 
 /** The files that a call on ctx passes before it gets here. */
-const onTheWay = /\/harness\/sim\/(?:contract\/(?:sites|effects)|mutation\/[a-z]+|node\/context(?:-[a-z]+)?)\.[jt]s$/;
+const onTheWay =
+  /\/harness\/sim\/(?:contract\/(?:sites|effects|guards)|ambient\/[a-z-]+|mutation\/[a-z]+|node\/context(?:-[a-z]+)?)\.[jt]s$/;
 const simulator = /^node:|\/harness\/sim\/(?!testing\/)(?:[a-z]+\/)?[\w-]+\.[jt]s$/;
 
 type Format = NonNullable<typeof Error.prepareStackTrace>;
@@ -90,6 +91,27 @@ export function builtinCall(): {
     site: frame && formatLine(frame),
     isPrinting: calls.some(({ file }) => file.startsWith("node:internal/console/")),
   };
+}
+
+const knownUsers = new Map<string, string | undefined>();
+
+/** The line that has called a standard function such as setTimeout. Behind a package, it is the line of the user's that called that. */
+export function userSite(): string | undefined {
+  const place = captureStack(userSite, deepest, (_error, frames) =>
+    frames.map((frame) => `${frame.getFileName()}:${frame.getPosition()}`),
+  ).join(" ");
+  if (knownUsers.has(place)) return knownUsers.get(place);
+  const frames = writtenFrames(userSite, deepest).filter(({ file }) => !file.startsWith("node:"));
+  const from = frames.findIndex(({ file }) => !simulator.test(file));
+  const to = frames.findIndex(({ file }, i) => i > from && simulator.test(file));
+  const frame = from < 0 ? undefined : preferOwn(frames.slice(from, to < 0 ? undefined : to));
+  knownUsers.set(place, frame && formatLine(frame));
+  return knownUsers.get(place);
+}
+
+/** The files on the stack, as V8 names them. */
+export function callingFiles(): readonly string[] {
+  return captureStack(callingFiles, deepest, (_error, frames) => frames.map((frame) => frame.getFileName() ?? ""));
 }
 
 function preferOwn(frames: readonly Frame[]): Frame | undefined {

@@ -2,7 +2,7 @@
 
 import type { ViolationData } from "../../protocol.ts";
 import { AmbientError } from "./guards.ts";
-import { siteOf } from "./sites.ts";
+import { siteOf, userSite } from "./sites.ts";
 
 /** Thrown into protocol code that breaks the contract. The message is the violation's sentence. */
 export class ContractError extends Error {}
@@ -68,6 +68,12 @@ export function violationFromError(
     data: { node, handler, error: named },
     ...where,
   };
+}
+
+/** Why a run has no verdict after `error` was thrown into a handler, and did not come out of it. */
+export function describeCaughtRefusal(node: string, handler: string, error: AmbientError): string {
+  const site = userSite();
+  return `${node} caught the error of a refused call${site === undefined ? "" : ` at ${site}`}, in ${handler}, so the code behind it was not tested: ${error.message}`;
 }
 
 /** A handler returned `result`, which is not undefined. */

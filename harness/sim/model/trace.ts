@@ -226,7 +226,7 @@ export type TraceRecord = RecordBase &
         readonly name: string;
         readonly data?: unknown;
         readonly scheduledBy?: number;
-        /** It settles a promise. Its name is "sleep", "flushed" or "timeout", and the data of a timeout is the call's `to` and `type`. */
+        /** It settles a promise. Its name is "sleep", "flushed", "timeout" or that of a standard timer, and the data of a timeout is the call's `to` and `type`. */
         readonly settles?: true;
       }
     /** `change`: for a directory of a machine, what the program did. */

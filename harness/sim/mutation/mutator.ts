@@ -7,7 +7,7 @@ import { channelNumber, eventKind, type ScheduledEvent } from "../model/events.t
 import { Damaged, type DiskWrite } from "../node/disk.ts";
 import type { MutationHooks } from "../node/hooks.ts";
 import type { SimNode } from "../node/node.ts";
-import type { Flush } from "../node/wakeups.ts";
+import { type Flush, OwnTimer } from "../node/wakeups.ts";
 import { typeOf } from "../trace/moments.ts";
 import type { Recorder } from "../trace/recorder.ts";
 import { type ActWord, actOf, actOfOperator, type Mutation, matchesAct } from "./mutation.ts";
@@ -287,9 +287,9 @@ function describeSkipped({ kind, subject }: SkippedEffect): string {
 }
 
 /** Whether the effect would have changed something now. */
-function mattersNow(node: SimNode, { kind, subject, number, hash }: SkippedEffect): boolean {
+function mattersNow(node: SimNode, { kind, subject, detail, number, hash }: SkippedEffect): boolean {
   if (kind === effectKind.sync || kind === effectKind.flush) return node.disk.unsynced > 0;
-  const timer = node.timers.get(subject as string);
+  const timer = node.timers.get(detail instanceof OwnTimer ? detail.key : (subject as string));
   if (kind === effectKind.cancelTimer) return timer?.armed === true;
   return !(timer?.armed === true && timer.dueElapsedUs === number && timer.hash === hash);
 }

@@ -1,10 +1,10 @@
-/** Changes one field of plain data: one bit of a number, a boolean, or one letter of a text. */
+/** Changes one field of plain data: one bit of a number or a byte array, a boolean, or one letter of a text. */
 
 import { freezeAndHash } from "../contract/plain.ts";
 import { below, finish, mix } from "../core/chance.ts";
 
 type Path = readonly (string | number)[];
-type Leaf = number | bigint | boolean | string;
+type Leaf = number | bigint | boolean | string | Uint8Array;
 
 /** A changed copy, frozen, and its hash. */
 export interface Forgery {
@@ -29,6 +29,7 @@ export function falsifyMessage(message: unknown, random: number, bits: number, f
 function leaves(value: unknown, path: Path): readonly { readonly path: Path; readonly leaf: Leaf }[] {
   if (typeof value !== "object") return value === undefined ? [] : [{ path, leaf: value as Leaf }];
   if (value === null) return [];
+  if (value instanceof Uint8Array) return value.length === 0 ? [] : [{ path, leaf: value }];
   if (Array.isArray(value)) return value.flatMap((item, i) => leaves(item, [...path, i]));
   const fields = value as Readonly<Record<string, unknown>>;
   return Object.keys(fields)
@@ -38,6 +39,11 @@ function leaves(value: unknown, path: Path): readonly { readonly path: Path; rea
 
 function changeLeaf(leaf: Leaf, random: number, bits: number): Leaf {
   switch (typeof leaf) {
+    case "object": {
+      const copy = Uint8Array.prototype.slice.call(leaf);
+      copy[below(random, copy.length)]! ^= 1 << (random & 7);
+      return copy;
+    }
     case "boolean":
       return !leaf;
     case "bigint":

@@ -2,12 +2,13 @@
 
 import { DiskError, type NodeId, type ViolationData } from "../../protocol.ts";
 import { type Effects, effectKind } from "../contract/effects.ts";
-import { enterHandler, leaveHandler } from "../contract/guards.ts";
+import { type AmbientError, enterHandler, leaveHandler } from "../contract/guards.ts";
 import { handlerLabel } from "../contract/handler-kinds.ts";
 import {
   CannotHostError,
   ContractError,
   type ContractViolation,
+  describeCaughtRefusal,
   describeOwnError,
   recordLateViolation,
   violationFromError,
@@ -45,6 +46,8 @@ export class ActiveHandler {
   task: Task | undefined = undefined;
   /** The ctx of the node whose constructor is running. */
   constructing: { readonly id: NodeId } | undefined = undefined;
+  /** Describes the first call that the traps have refused during this handler. */
+  refusal: string | undefined = undefined;
   private readonly deps: Dependencies;
   private closed = false;
 
@@ -74,7 +77,7 @@ export class ActiveHandler {
     if (mutation !== undefined) mutation.handlerBegins(node);
     if (survey !== undefined) survey.enter(kind, subject);
     this.context = node.context;
-    enterHandler();
+    enterHandler(node.context);
   }
 
   /** The handler threw. A disk error makes the process die once its effects so far are applied; anything else ends the run. */
@@ -117,8 +120,19 @@ export class ActiveHandler {
     return new CannotHostError(sentence);
   }
 
+  noteRefusal(node: SimNode, error: AmbientError): void {
+    this.refusal ??= describeCaughtRefusal(node.id, this.taskLabel(), error);
+  }
+
+  /** Unless the refusal has ended the run as a violation, the node has caught it. What it does then says nothing about its real behaviour. */
+  endAfterRefusal(): void {
+    this.deps.recorder.halt("budget", "ambient", this.refusal!);
+    this.refusal = undefined;
+  }
+
   /** Ends the run, and returns the error to throw. */
   reportViolation(violation: ContractViolation): ContractError {
+    if (this.refusal !== undefined && violation.code !== "ambient") this.endAfterRefusal();
     const { sentence, invariant, check = "contract", ...details } = violation;
     // If the run has already failed by waiting for something outside, that is the better explanation.
     if (this.closed && this.deps.loop.stop?.code !== "async") recordLateViolation(violation);
@@ -134,11 +148,10 @@ export class ActiveHandler {
   /** The effects of a handler that ends the run are never applied, so its log lines would be lost. */
   private lastLogLines(): string {
     if (this.context === undefined) return "";
-    const { kinds, subjects, count } = this.effects;
-    const lines = subjects.filter((_, i) => i < count && kinds[i] === effectKind.log);
-    return lines
+    return this.effects
+      .logLines()
       .slice(-lastLines.count)
-      .map((line) => String(line).slice(0, lastLines.length))
+      .map((line) => line.slice(0, lastLines.length))
       .join("\n");
   }
 

@@ -16,6 +16,8 @@ function progress(us: number, ratePpm: number): number {
 }
 
 export class NodeClock {
+  /** What the wall clock showed at the last boot. */
+  bootWallUs = epochUs;
   private sinceUs = 0;
   private elapsedThenUs = 0;
   private wallAheadUs = epochUs;
@@ -55,6 +57,7 @@ export class NodeClock {
     if (this.own === undefined) this.wallAheadUs += elapsed;
     this.elapsedThenUs = 0;
     this.sinceUs = trueUs;
+    this.bootWallUs = this.wallUs(trueUs);
   }
 
   /** Sets the drift of both clocks, or a separate one for the wall clock. */

@@ -55,12 +55,12 @@ export class ContextChecks {
   }
 
   /**
-   * Freezes and hashes what a handler passes to `call`.
+   * Freezes and hashes what a handler passes to `call`. With `allowsBytes`, the caller must keep a copy: see `withOwnBytes`.
    * @throws ContractError that names the place which is not plain data
    */
-  plain(value: unknown, call: string, what: string): number {
+  plain(value: unknown, call: string, what: string, allowsBytes = false): number {
     try {
-      return freezeAndHash(value);
+      return freezeAndHash(value, allowsBytes);
     } catch (error) {
       if (!(error instanceof NotPlain)) throw error;
       return this.refuse(

@@ -1,6 +1,7 @@
 /** ctx.disk: reads are immediate, writes are effects. */
 
 import type { Disk, DiskError, Log, Torn } from "../../protocol.ts";
+import { withOwnBytes } from "../contract/bytes.ts";
 import { effectKind } from "../contract/effects.ts";
 import type { Cover } from "../contract/write-order.ts";
 import { hashText } from "../core/chance.ts";
@@ -38,13 +39,13 @@ export class ContextDisk implements Disk {
       this.touched.add(name);
       this.faults.traceRead(this.node.id, name, value);
     }
-    return value as T | undefined;
+    return withOwnBytes(value) as T | undefined;
   }
 
   write(name: string, value: unknown): void {
     this.context.check("disk.write");
-    const hash = this.context.plain(value, `ctx.disk.write("${name}")`, "value");
-    this.record({ kind: "write", name, value }, hash);
+    const hash = this.context.plain(value, `ctx.disk.write("${name}")`, "value", true);
+    this.record({ kind: "write", name, value: withOwnBytes(value) }, hash);
     this.touched?.add(name);
   }
 
@@ -170,23 +171,24 @@ class ContextLog implements Log {
   get(index: number): unknown | Torn | undefined {
     this.context.check("disk.log.get");
     const { disk } = this.node;
-    if (disk.sound) return disk.log(this.name)[index];
+    if (disk.sound) return withOwnBytes(disk.log(this.name)[index]);
     this.faults.checkRead(this.node, this.name);
-    return this.faults.checkValue(this.node, disk.log(this.name)[index], this.name, index);
+    return withOwnBytes(this.faults.checkValue(this.node, disk.log(this.name)[index], this.name, index));
   }
 
   entries(): (unknown | Torn)[] {
     this.context.check("disk.log.entries");
     const { disk } = this.node;
-    if (disk.sound) return disk.log(this.name).slice();
+    if (disk.sound) return disk.log(this.name).map(withOwnBytes);
     this.faults.checkRead(this.node, this.name);
-    return disk.log(this.name).map((entry, i) => this.faults.checkValue(this.node, entry, this.name, i));
+    return disk.log(this.name).map((entry, i) => withOwnBytes(this.faults.checkValue(this.node, entry, this.name, i)));
   }
 
   append(entry: unknown): void {
     this.context.check("disk.log.append");
-    const hash = this.context.plain(entry, `ctx.disk.log("${this.name}").append`, "entry");
-    this.disk.record({ kind: "append", name: this.name, index: this.node.disk.log(this.name).length, value: entry }, hash);
+    const hash = this.context.plain(entry, `ctx.disk.log("${this.name}").append`, "entry", true);
+    const value = withOwnBytes(entry);
+    this.disk.record({ kind: "append", name: this.name, index: this.node.disk.log(this.name).length, value }, hash);
   }
 
   truncate(length: number): void {

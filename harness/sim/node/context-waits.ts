@@ -1,6 +1,7 @@
 /** The methods of ctx that return a promise: rpc, sleep and disk.flush. A timer or a message of the same incarnation settles each. */
 
 import { type Ms, type NodeId, type RpcOptions, RpcTimeoutError } from "../../protocol.ts";
+import { withOwnBytes } from "../contract/bytes.ts";
 import { effectKind } from "../contract/effects.ts";
 import { below, finish, mix } from "../core/chance.ts";
 import { channelNumber } from "../model/events.ts";
@@ -24,7 +25,7 @@ export interface WaitDependencies extends RandomSource {
   readonly diskFaults: DiskFaults;
 }
 
-export type WaitingContext = ContextChecks & { readonly waits: ContextWaits };
+export type WaitingContext = ContextChecks & { readonly waits: ContextWaits; started(): void };
 
 /** How long a flush takes on a healthy disk. */
 const flushUs = { min: 500, max: 5_000 } as const;
@@ -73,7 +74,7 @@ export class ContextWaits {
     const { context, node } = this;
     const deferred = defer();
     if (!this.mayWait("rpc")) return deferred.promise;
-    const hash = context.plain(message, "ctx.rpc", "message");
+    const hash = context.plain(message, "ctx.rpc", "message", true);
     const { type } = Object(message) as { readonly type?: unknown };
     const timeoutMs = options?.timeoutMs as number;
     if (typeof type !== "string") {
@@ -93,7 +94,13 @@ export class ContextWaits {
     };
     const timeout = new Wakeup("timeout", id, expire, { to, type });
     this.calls.set(id, { deferred, timeout });
-    this.deps.handler.effects.add(effectKind.send, find(), wrapCall(id, message as object), channelNumber.message, hash);
+    this.deps.handler.effects.add(
+      effectKind.send,
+      find(),
+      wrapCall(id, withOwnBytes(message as object)),
+      channelNumber.message,
+      hash,
+    );
     if (timeoutMs !== Number.POSITIVE_INFINITY) this.setTimer(timeout, timeoutMs);
     return deferred.promise;
   }
@@ -103,8 +110,8 @@ export class ContextWaits {
     const { handler, promises } = this.deps;
     const { record } = handler;
     const send = (value: unknown): void => {
-      const hash = value === undefined ? 0 : this.context.plain(value, "the caller of ctx.rpc", "response");
-      const response = wrapResponse(id, (call as { readonly type: string }).type, value);
+      const hash = value === undefined ? 0 : this.context.plain(value, "the caller of ctx.rpc", "response", true);
+      const response = wrapResponse(id, (call as { readonly type: string }).type, withOwnBytes(value));
       handler.effects.add(effectKind.send, caller, response, channelNumber.message, mix(hash, id));
       promises.trace?.responds(record);
     };
@@ -120,7 +127,7 @@ export class ContextWaits {
     if (call === undefined) return;
     this.calls.delete(envelope.id);
     timers.remove(this.node, call.timeout.key);
-    call.deferred.resolve(unwrap(response, envelope));
+    call.deferred.resolve(withOwnBytes(unwrap(response, envelope)));
   }
 
   /** A disk completes its flushes in order. */

@@ -3,6 +3,9 @@
 import { type Legacy, legacyOf } from "../../compat/formats.ts";
 import type { Disk, Labels, Ms, NodeId, Random, Request, RpcOptions } from "../../protocol.ts";
 import { describeEnd, type ProcessEnd } from "../../text/exits.ts";
+import { Ambient } from "../ambient/ambient.ts";
+import { Incarnation } from "../ambient/incarnation.ts";
+import { withOwnBytes } from "../contract/bytes.ts";
 import type { AskingContext, NodeResponse } from "../contract/client-context.ts";
 import { effectKind, logKind } from "../contract/effects.ts";
 import { below, finish, mix } from "../core/chance.ts";
@@ -53,6 +56,7 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   private readonly deps: ContextDependencies;
   private ownDelays: NodeDelays | undefined;
   #waits: ContextWaits | undefined;
+  #ambient: Ambient | undefined;
 
   constructor(deps: ContextDependencies, node: SimNode) {
     super(deps.handler, node);
@@ -127,23 +131,35 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   send(to: NodeId, message: unknown): void {
     this.check("send");
-    const hash = this.plain(message, "ctx.send", "message");
-    this.handler.effects.add(effectKind.send, this.server(to, "ctx.send"), message, channelNumber.message, hash);
+    const hash = this.plain(message, "ctx.send", "message", true);
+    this.handler.effects.add(effectKind.send, this.server(to, "ctx.send"), withOwnBytes(message), channelNumber.message, hash);
   }
 
   broadcast(message: unknown, to: readonly NodeId[] = this.peers): void {
     this.check("broadcast");
-    const hash = this.plain(message, "ctx.broadcast", "message");
+    const hash = this.plain(message, "ctx.broadcast", "message", true);
+    const sent = withOwnBytes(message);
     const { effects } = this.handler;
     const order = this.randomOrder(to);
     for (const receiver of order) {
-      effects.add(effectKind.send, this.server(receiver, "ctx.broadcast"), message, channelNumber.message, hash);
+      effects.add(effectKind.send, this.server(receiver, "ctx.broadcast"), sent, channelNumber.message, hash);
     }
   }
 
   get waits(): ContextWaits {
     this.#waits ??= new ContextWaits(this, this.deps, this.node);
     return this.#waits;
+  }
+
+  /** What takes the node's calls of Date, setTimeout and the like. Undefined for a hosted program. */
+  get ambient(): Ambient | undefined {
+    if (this.deps.promises.servesProtocol) this.#ambient ??= new Ambient(new Incarnation(this, this.deps, this.node));
+    return this.#ambient;
+  }
+
+  /** The constructor has returned, and onStart is about to be called. */
+  started(): void {
+    this.#ambient?.incarnation.start();
   }
 
   rpc<Response>(to: NodeId, message: unknown, options: RpcOptions): Promise<Response> {
@@ -199,9 +215,9 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
       const sentence = `called ctx.setTimer("${name}", ${afterMs}); expected a number of ms, 0 or more`;
       this.refuse(sentence, "wrong-call", { call: "ctx.setTimer", timer: name, afterMs });
     }
-    const hash = data === undefined ? 0 : this.plain(data, "ctx.setTimer", "data");
+    const hash = data === undefined ? 0 : this.plain(data, "ctx.setTimer", "data", true);
     const dueElapsedUs = this.deps.clockFaults.readElapsed(this.node) + Math.round(afterMs * 1000);
-    this.handler.effects.add(effectKind.setTimer, name, data, dueElapsedUs, hash);
+    this.handler.effects.add(effectKind.setTimer, name, withOwnBytes(data), dueElapsedUs, hash);
   }
 
   cancelTimer(name: string): void {
@@ -211,8 +227,8 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   log(message: string, data?: unknown): void {
     this.check("log");
-    const hash = data === undefined ? 0 : this.plain(data, "ctx.log", "data");
-    this.handler.effects.add(effectKind.log, message, data, logKind.plain, hash);
+    const hash = data === undefined ? 0 : this.plain(data, "ctx.log", "data", true);
+    this.handler.effects.add(effectKind.log, message, withOwnBytes(data), logKind.plain, hash);
   }
 
   logInFlood(line: string, source?: ContainerOutput): void {
@@ -339,8 +355,8 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   private state(fact: StatedFact, data: object): void {
     this.check("fact");
-    const hash = this.plain(data, `ctx.fact("${fact.name}")`, "data");
-    this.handler.effects.add(effectKind.fact, fact, data, 0, hash);
+    const hash = this.plain(data, `ctx.fact("${fact.name}")`, "data", true);
+    this.handler.effects.add(effectKind.fact, fact, withOwnBytes(data), 0, hash);
   }
 
   sometimes(goal: string): void {

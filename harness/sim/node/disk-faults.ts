@@ -1,6 +1,7 @@
 /** Disk faults: errors, syncs that lie or take long, what a crash or an old copy destroys, and on how many servers that may happen. */
 
 import { DiskError, type NodeId, type Tolerance } from "../../protocol.ts";
+import { withBytesAsText } from "../contract/bytes.ts";
 import type { Cover } from "../contract/write-order.ts";
 import { type CurrentRoots, finish, mix, randomForFault } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
@@ -62,7 +63,7 @@ export class DiskFaults {
   /** Keeps what a restarted node has read, for the story. */
   traceRead(node: NodeId, record: string, value: unknown): void {
     const { recorder, loop } = this.deps;
-    recorder.diskReads.push({ n: recorder.trace.length, atUs: loop.nowUs, node, record, value });
+    recorder.diskReads.push({ n: recorder.trace.length, atUs: loop.nowUs, node, record, value: withBytesAsText(value) });
   }
 
   get isTraced(): boolean {

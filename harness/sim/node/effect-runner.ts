@@ -2,7 +2,7 @@
 
 import type { DiskError, MembershipChange } from "../../protocol.ts";
 import type { NodeResponse } from "../contract/client-context.ts";
-import { type Effects, effectKind, logKind, type Refusal, type SkippedEffect } from "../contract/effects.ts";
+import { type Effects, effectKind, logKind, type SkippedEffect, type TraceNote } from "../contract/effects.ts";
 import type { ContractViolation } from "../contract/violation.ts";
 import type { Cover } from "../contract/write-order.ts";
 import { type CurrentRoots, hashText, mix, randomForFault } from "../core/chance.ts";
@@ -83,7 +83,7 @@ export class EffectRunner {
   /** `cause`: the trace record of the handler call. `isKernel`: the effects are a kernel's, and no fault waits for them. */
   apply(node: SimNode, effects: Effects, cause: number, isKernel = false): void {
     const count = effects.count;
-    if (count === 0 && effects.refusals === undefined) return;
+    if (count === 0 && effects.notes === undefined) return;
     const { deps } = this;
     const armed = node.armed.length === 0 || isKernel ? undefined : this.findArmedCrash(node, effects);
     let crashAt = armed === undefined ? -1 : armed.after;
@@ -92,7 +92,7 @@ export class EffectRunner {
     const isWatched = !deps.watches.none && !isKernel;
     for (let i = 0; i < count; i++) {
       const site = sites === undefined ? undefined : sites[i];
-      if (effects.refusals !== undefined) this.traceRefusals(node, effects.refusals, i, cause);
+      if (effects.notes !== undefined) this.traceNotes(node, effects.notes, i, cause);
       if (i === crashAt) {
         this.crashBetween(node, armed!, { after: base + i, of: base + count, cause, site });
         return;
@@ -106,11 +106,9 @@ export class EffectRunner {
         case effectKind.setTimer:
           deps.timers.set(node, subjects[i] as string, details[i], numbers[i]!, hash, cause, site);
           break;
-        case effectKind.cancelTimer: {
-          const timer = node.timers.get(subjects[i] as string);
-          if (timer !== undefined) timer.armed = false;
+        case effectKind.cancelTimer:
+          deps.timers.cancel(node, subjects[i] as string, details[i]);
           break;
-        }
         case effectKind.disk:
           this.write(node, subjects[i] as DiskWrite, hash, cause, site);
           break;
@@ -182,7 +180,7 @@ export class EffectRunner {
       }
       if (isWatched && !this.passMoment(node, effects, i, "after", cause)) return;
     }
-    if (effects.refusals !== undefined) this.traceRefusals(node, effects.refusals, count, cause);
+    if (effects.notes !== undefined) this.traceNotes(node, effects.notes, count, cause);
   }
 
   /** Applies the effect `i`. Returns false if a monitor has ended the run. */
@@ -199,10 +197,10 @@ export class EffectRunner {
     return numbers[i] !== channelNumber.answer || this.observeResponse(details[i] as NodeResponse, node, receiver);
   }
 
-  private traceRefusals(node: SimNode, refusals: Refusal[], applied: number, cause: number): void {
-    while (refusals.length > 0 && refusals[0]!.after <= applied) {
-      const { by, says, site } = refusals.shift()!;
-      this.deps.recorder.record(node.id, cause, { kind: "disk", says, by, isRefusal: true }, site);
+  private traceNotes(node: SimNode, notes: TraceNote[], applied: number, cause: number): void {
+    while (notes.length > 0 && notes[0]!.after <= applied) {
+      const { record, site } = notes.shift()!;
+      this.deps.recorder.record(node.id, cause, record, site);
     }
   }
 
@@ -270,6 +268,7 @@ export class EffectRunner {
     if (!node.isHalted) return true;
     // It continues with the next effect when it is resumed.
     if (next < effects.count) this.postpone(node, effects.rest(next), cause, 0);
+    else if (effects.notes !== undefined) this.traceNotes(node, effects.notes, next, cause);
     return false;
   }
 

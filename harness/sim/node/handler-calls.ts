@@ -2,6 +2,7 @@
 
 import { handleCustomRequest, isCustomRequest } from "../../protocol/edits.ts";
 import type { Context, Request } from "../../protocol.ts";
+import { withOwnBytes } from "../contract/bytes.ts";
 import { effectKind } from "../contract/effects.ts";
 import { leaveHandler } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
@@ -147,7 +148,9 @@ export class HandlerCalls {
       let result: unknown;
       try {
         if (this.deps.promises.isUsed && envelopeOf(subject) !== undefined) this.handleRpc(node, from as SimNode, subject);
-        else result = code.onMessage === undefined ? this.missing(node, "onMessage") : code.onMessage(from.id, subject);
+        else
+          result =
+            code.onMessage === undefined ? this.missing(node, "onMessage") : code.onMessage(from.id, withOwnBytes(subject));
       } catch (error) {
         handler.threw(node, error);
       }
@@ -194,7 +197,7 @@ export class HandlerCalls {
     const code = node.code!;
     if (envelope.form !== "call") waits.receive(message, envelope);
     else if (code.onMessage === undefined) this.missing(node, "onMessage");
-    else waits.respond(from, message, envelope, code.onMessage(from.id, unwrap(message, envelope)));
+    else waits.respond(from, message, envelope, code.onMessage(from.id, withOwnBytes(unwrap(message, envelope))));
   }
 
   /** Shows monitors what the node is about to handle. */
@@ -310,10 +313,15 @@ export class HandlerCalls {
     this.end(node, result, cause);
   }
 
-  private wake(node: SimNode, timer: Timer, { name, call, settle }: Wakeup): void {
+  private wake(node: SimNode, timer: Timer, { name, call, settle, settles }: Wakeup): void {
     const { recorder } = this.deps;
     const cause = recorder.tracing
-      ? recorder.record(node.id, timer.cause, { kind: "timer", name, ...(call && { data: call }), settles: true }, timer.site)
+      ? recorder.record(
+          node.id,
+          timer.cause,
+          { kind: "timer", name, ...(call && { data: call }), ...(settles && { settles }) },
+          timer.site,
+        )
       : 0;
     this.call(node, handlerKind.timer, name, cause, () => settle());
   }
@@ -331,7 +339,10 @@ export class HandlerCalls {
 
   start(node: SimNode, cause: number): void {
     node.punctualSinceUs = node.clock.elapsedUs(this.deps.loop.nowUs);
-    this.call(node, handlerKind.start, undefined, cause, (code) => code.onStart?.());
+    this.call(node, handlerKind.start, undefined, cause, (code) => {
+      (node.context as WaitingContext).started();
+      return code.onStart?.();
+    });
   }
 
   /** One call from its beginning to its end. Messages and timers spell it out, as it happens for each event. */
@@ -368,6 +379,7 @@ export class HandlerCalls {
     leaveHandler();
     handler.context = undefined;
     if (result !== undefined) handler.reportViolation(violationFromResult(node.id, handler.label(), result));
+    if (handler.refusal !== undefined) handler.endAfterRefusal();
     if (loop.stop !== undefined) return;
     if (mutation !== undefined) mutation.handlerReturned();
     if (states !== undefined) states.record(node, () => inspect(node, loop.nowUs, toDisplayValue));

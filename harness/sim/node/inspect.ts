@@ -8,7 +8,7 @@ import type { SimNode } from "./node.ts";
 export function inspect<T>(node: SimNode, atUs: number, read: (state: unknown) => T): T {
   node.inspectingAtUs = atUs;
   node.inspectReadClock = false;
-  enterHandler();
+  enterHandler(node.context);
   try {
     return read(stateOf(node.code!));
   } finally {

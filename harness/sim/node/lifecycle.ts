@@ -101,7 +101,7 @@ export class Lifecycle {
     handler.record = cause;
     handler.task = undefined;
     handler.constructing = context;
-    enterHandler();
+    enterHandler(context);
     try {
       node.code = create(context, node);
     } catch (error) {

@@ -2,6 +2,7 @@
 
 import type { MembershipChange, NodeId, Request } from "../../protocol.ts";
 import type { Effects } from "../contract/effects.ts";
+import type { GuardedContext } from "../contract/guards.ts";
 import { hashText } from "../core/chance.ts";
 import type { ScheduledEvent } from "../model/events.ts";
 import type { ActionPlace, Clocks, CutCondition, CutPlace, FaultId, ProcessOnly } from "../model/fault-target.ts";
@@ -81,7 +82,7 @@ export class SimNode implements NodeIdentity {
   /** The running protocol code; undefined while the node is down. */
   code: MachineNode | undefined = undefined;
   /** The ctx of this incarnation. */
-  context: { readonly id: NodeId } | undefined = undefined;
+  context: (GuardedContext & { readonly id: NodeId }) | undefined = undefined;
   /** While its `inspect()` runs: the true time at which it reads the clocks. A method of ctx that has an effect throws, but does not end the run. */
   inspectingAtUs: number | undefined = undefined;
   /** Whether its last `inspect()` has read a clock. */
@@ -105,7 +106,7 @@ export class SimNode implements NodeIdentity {
   /** Counts the random numbers of one millisecond, for the keys of ctx.random. */
   drawMs = -1;
   draws = 0;
-  /** Counts its calls, sleeps and flushes over all incarnations, so that each has a number of its own. */
+  /** Counts its calls, sleeps, flushes and standard timers over all incarnations, so that each has a number of its own. */
   waits = 0;
   crashes = 0;
   /** A machine of an app whose process was killed, and not started since. */

@@ -3,10 +3,12 @@
 import type { EventLoop } from "../core/loop.ts";
 import { eventKind, type ScheduledEvent } from "../model/events.ts";
 import type { SimNode, Timer } from "./node.ts";
-import { Flush, OwnTimer } from "./wakeups.ts";
+import { OwnTimer } from "./wakeups.ts";
 
 /** Timers are set less than this far ahead. */
 export const farthestMs = 1e9;
+
+const endOf = (data: unknown): number | undefined => (data instanceof OwnTimer ? data.endsUs : undefined);
 
 export class Timers {
   private readonly loop: EventLoop;
@@ -28,7 +30,7 @@ export class Timers {
     const { loop } = this;
     const key = data instanceof OwnTimer ? data.key : name;
     let timer = node.timers.get(key);
-    const dueUs = Math.max(loop.nowUs, data instanceof Flush ? data.endsUs : node.clock.trueAt(dueElapsedUs));
+    const dueUs = Math.max(loop.nowUs, endOf(data) ?? node.clock.trueAt(dueElapsedUs));
     const order = loop.nextOrder();
     if (timer === undefined) {
       timer = { name, key, data, armed: true, dueElapsedUs, dueUs, order, queuedUs: -1, queuedOrder: -1, cause, hash, site };
@@ -47,6 +49,13 @@ export class Timers {
     // An earlier event of this timer moves itself on when it comes out of the queue.
     if (timer.queuedUs < 0 || timer.queuedUs > dueUs) this.enqueue(node, timer);
     if (node.overdue.length > 0) node.overdue = node.overdue.filter((other) => other !== timer);
+  }
+
+  /** Cancels the timer of this name, or else the `OwnTimer` that is given as `data`. */
+  cancel(node: SimNode, name: string, data: unknown): void {
+    const timer = node.timers.get(name);
+    if (data instanceof OwnTimer) this.remove(node, data.key);
+    else if (timer !== undefined) timer.armed = false;
   }
 
   /** Cancels a timer whose key is never used again. */
@@ -73,7 +82,7 @@ export class Timers {
   rateChanged(node: SimNode): void {
     const { nowUs } = this.loop;
     for (const timer of node.timers.values()) {
-      if (!timer.armed || timer.data instanceof Flush || node.overdue.includes(timer)) continue;
+      if (!timer.armed || endOf(timer.data) !== undefined || node.overdue.includes(timer)) continue;
       timer.dueUs = Math.max(nowUs, node.clock.trueAt(timer.dueElapsedUs));
       if (timer.queuedUs < 0 || timer.queuedUs > timer.dueUs) this.enqueue(node, timer);
     }

@@ -33,7 +33,7 @@ export function wrapCall(id: number, message: object): object {
 
 /** `type` is that of the call. */
 export function wrapResponse(id: number, type: string, result: unknown): object {
-  const hasFields = typeof result === "object" && result !== null && !Array.isArray(result);
+  const hasFields = typeof result === "object" && result !== null && !Array.isArray(result) && !(result instanceof Uint8Array);
   if (hasFields && typeof (result as Fields)["type"] === "string") return seal(Object.assign({}, result), id, "typed", result);
   const named = { type: `${type}-response` };
   if (hasFields && !("type" in result)) return seal(Object.assign(named, result), id, "fields", result);

@@ -1,13 +1,14 @@
 /**
  * Runs the promise callbacks of a node as part of its handler. After each handler the microtask queue is drained, so a callback runs
  * in the event that resolved its promise, and none is left for another node or a later run. All this begins with the first promise
- * that a node creates, so a synchronous protocol pays nothing for it.
+ * that a node creates, or its first tick or microtask, so a synchronous protocol pays nothing for it.
  */
 
+import { type AsyncLocalStorage, AsyncResource, executionAsyncId, executionAsyncResource } from "node:async_hooks";
 import { promiseHooks } from "node:v8";
 import { isNoResponseError } from "../../protocol.ts";
 import { effectKind, logKind } from "../contract/effects.ts";
-import { enterHandler, leaveHandler } from "../contract/guards.ts";
+import { enterHandler, findRunningWith, type GuardedContext, leaveHandler, type RealCall } from "../contract/guards.ts";
 import { handlerKind, handlerLabel } from "../contract/handler-kinds.ts";
 import { awaitSite } from "../contract/sites.ts";
 import { asyncCheck, ContractError, violationFromResult } from "../contract/violation.ts";
@@ -25,6 +26,8 @@ const misplaced =
 export class Promises {
   /** Whether a node has created a promise in this run. */
   isUsed = false;
+  /** False in the world of hosted programs, which run their own callbacks. */
+  servesProtocol = false;
   /** Only in a traced run. */
   readonly trace: TaskTrace | undefined;
   private readonly handler: ActiveHandler;
@@ -42,6 +45,10 @@ export class Promises {
   private watchesResources = true;
   /** Set at the first promise, if resources are only counted. */
   private firstResourceId: number | undefined;
+  /** The asynchronous context in which the run was started. */
+  private outerScope: AsyncResource | undefined;
+  /** Those whose `enterWith` the running handler has called, each with its store before the run. */
+  private readonly entered = new Map<AsyncLocalStorage<unknown>, unknown>();
 
   constructor(handler: ActiveHandler, trace: TaskTrace | undefined) {
     this.handler = handler;
@@ -54,6 +61,8 @@ export class Promises {
    */
   watch(watchesResources: boolean): () => boolean {
     this.watchesResources = watchesResources;
+    this.servesProtocol = true;
+    this.outerScope = this.captureScope();
     this.releases.push(promiseHooks.onInit(this.created) as () => void);
     return () => {
       const hasMissedResources = this.firstResourceId !== undefined && nextResourceId() > this.firstResourceId + 1;
@@ -79,12 +88,16 @@ export class Promises {
     if (!this.isUsed) return rest;
     this.node = node;
     this.leaveCallback();
+    findRunningWith(this.findMicrotaskOwner);
     if (this.hasDrained) drain();
     else this.drainFirst();
-    this.isOutside = false;
+    findRunningWith(undefined);
+    if (this.entered.size > 0) this.leaveStores();
     this.node = undefined;
     if (this.isMisplaced && this.hasCallbacks) throw new Error(misplaced);
+    // It may start jobs of its own, which are not the node's.
     const escaped = this.escapes.take();
+    this.isOutside = false;
     if (escaped !== undefined) handler.reportViolation(escaped);
     this.trace?.settled(handler.record);
     handler.task = undefined;
@@ -103,11 +116,66 @@ export class Promises {
     Promise.resolve(result).then(onValue, (error: unknown) => this.rejected(task, error));
   }
 
+  /** Wraps the callback of a tick or a microtask, so that it runs as part of the current task. The drain keeps Node's order. */
+  asCallback(callback: RealCall): RealCall {
+    const task = this.currentTask()!;
+    if (!this.isUsed) this.begin();
+    this.hasCallbacks = true;
+    this.skipResource();
+    return (...args) => {
+      const { node, handler } = this;
+      // The run has ended before the drain.
+      if (node === undefined || task.context !== handler.context) return;
+      this.enterTask(task);
+      try {
+        callback(...args);
+      } catch (error) {
+        this.rejected(task, error);
+      }
+      this.leaveCallback();
+    };
+  }
+
+  /** The current asynchronous context, for a callback that runs in a later event. */
+  captureScope(): AsyncResource {
+    this.skipResource();
+    return new AsyncResource("seedquake.scope", { requireManualDestroy: true });
+  }
+
+  /** `enterWith` lasts for the rest of the synchronous execution, which is the whole run. It must end with the handler. */
+  entersStore(storage: AsyncLocalStorage<unknown>): void {
+    if (!this.isUsed) this.begin();
+    if (this.entered.has(storage)) return;
+    this.entered.set(
+      storage,
+      this.outerScope!.runInAsyncScope(() => storage.getStore()),
+    );
+  }
+
+  private leaveStores(): void {
+    for (const [storage, store] of this.entered) storage.enterWith(store);
+    this.entered.clear();
+  }
+
+  /** The next resource of Node is ours, so it is no reason to repeat the run. */
+  private skipResource(): void {
+    if (this.firstResourceId !== undefined) this.firstResourceId++;
+  }
+
+  /**
+   * Node's own modules, such as its web streams, queue microtasks that pass neither a trap nor a promise hook, and call the user's code
+   * from them. Those are the node's if they were queued during the run.
+   */
+  private readonly findMicrotaskOwner = (): GuardedContext | undefined =>
+    executionAsyncId() > this.outerScope!.asyncId() && executionAsyncResource() instanceof AsyncResource
+      ? this.node?.context
+      : undefined;
+
   /** Undefined if no code of a node is running. */
   private currentTask(): Task | undefined {
     const { handler } = this;
     const context = handler.context ?? handler.constructing;
-    if (context === undefined || this.isOutside) return undefined;
+    if (context === undefined || (this.isOutside && this.findMicrotaskOwner() === undefined)) return undefined;
     handler.task ??= { context, kind: handler.kind, subject: handler.subject, record: handler.record };
     return handler.task;
   }
@@ -162,11 +230,15 @@ export class Promises {
       const sentence = `${node}, in ${handler.label()}, resolved a promise for which ${whose} was waiting; nodes share no memory, so keep promises in the node object and not in a module`;
       handler.breakContract(sentence, "async", { node, why: "shared promise" });
     }
-    this.isOutside = false;
-    handler.task = task;
-    enterHandler();
+    this.enterTask(task);
     this.escapes.continues(promise);
     this.trace?.continues(promise, task);
+  }
+
+  private enterTask(task: Task): void {
+    this.isOutside = false;
+    this.handler.task = task;
+    enterHandler(this.node?.context);
   }
 
   private leaveCallback(): void {

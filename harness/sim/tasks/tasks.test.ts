@@ -2,34 +2,16 @@
 
 import { diffieHellman, generateKeyPairSync, pbkdf2, pbkdf2Sync, sign } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { setTimeout as realSleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { createGzip, gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { type Context, DiskError, type Node, quorum, RpcTimeoutError } from "../../protocol.ts";
+import { type Context, DiskError, quorum, RpcTimeoutError } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
-import { setGuards } from "../contract/guards.ts";
-import { at, buildWith, ms, records, type Setup, traceLines } from "../testing/world.ts";
+import { alone, logs, type Nodes, run, runNow } from "../testing/async-world.ts";
+import { at, ms, records, traceLines } from "../testing/world.ts";
 import { inMacrotask } from "./drain.ts";
 
-type Nodes = Record<string, (ctx: Context) => Partial<Node<{ type: string; [field: string]: unknown }>>>;
-
-function runNow(nodes: Nodes, plan: (cluster: Cluster) => void = () => {}, setup: Setup = {}): Cluster {
-  const cluster = buildWith((ctx, id) => nodes[id]!(ctx) as Node, Object.keys(nodes), setup);
-  const releases = [setGuards(), cluster.watchPromises()];
-  try {
-    plan(cluster);
-    cluster.boot();
-    cluster.runUntil(ms(1_000));
-  } finally {
-    for (const release of releases) release();
-  }
-  return cluster;
-}
-
-const run = (...args: Parameters<typeof runNow>): Promise<Cluster> => inMacrotask(() => runNow(...args));
-const alone = (onStart: (ctx: Context) => unknown) => run({ n1: (ctx) => ({ onStart: () => onStart(ctx) }) });
-const logs = (cluster: Cluster) => records(cluster, "log").map(({ atUs, message }) => `${atUs / 1000} ${message}`);
+const realTimeout = setTimeout;
 const silent = () => ({ onMessage: () => new Promise(() => {}) });
 const options = { timeoutMs: 50 };
 const lineHere = () => Number(/:(\d+):\d+\)?$/.exec(new Error().stack!.split("\n")[2]!)![1]);
@@ -306,8 +288,8 @@ describe("an error after an await", () => {
     ]);
   });
 
-  it("is also the use of the real clock, or a result", async () => {
-    expect((await alone((ctx) => ctx.sleep(1).then(() => Date.now()))).stop?.code).toBe("ambient");
+  it("is also a refused call, or a result", async () => {
+    expect((await alone((ctx) => ctx.sleep(1).then(() => fetch("data:,x")))).stop?.code).toBe("ambient");
     expect((await alone((ctx) => ctx.sleep(1).then(() => 7))).stop?.sentence).toMatch(/^n1 returned a number from start;/);
   });
 });
@@ -322,7 +304,7 @@ describe("waiting for something outside the simulation", () => {
   const waitAsync = (value: number) => Object(Atomics).waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, value, 1).value;
 
   it.each([
-    ["a real timer (setTimeout)", () => realSleep(1)],
+    ["a real timer (setTimeout)", () => new Promise((resolve) => realTimeout(resolve, 1))],
     ["the real file system (readFile)", () => readFile(import.meta.filename)],
     ["Node's thread pool", () => promisify(pbkdf2)("a", "b", 1, 8, "sha1")],
     ["a promise that it has not created", () => pending],

@@ -1,6 +1,7 @@
 /** Records what happens in a run: always into the digest, and as a readable trace when one is kept. */
 
 import type { Labels, NodeId } from "../../protocol.ts";
+import { withBytesAsText } from "../contract/bytes.ts";
 import { Digest } from "../core/digest.ts";
 import type { EventLoop } from "../core/loop.ts";
 import type { Stop } from "../model/budgets.ts";
@@ -81,7 +82,8 @@ export class Recorder {
     if (this.hidden !== undefined && [node, Object(bare).from, Object(bare).to].includes(this.hidden)) return 0;
     const n = this.trace.length + 1;
     const common = { n, atUs: this.loop.nowUs, node, cause };
-    this.trace.push((site === undefined ? { ...common, ...bare } : { ...common, ...bare, site }) as TraceRecord);
+    const fields = withBytesAsText(bare);
+    this.trace.push((site === undefined ? { ...common, ...fields } : { ...common, ...fields, site }) as TraceRecord);
     return n;
   }
 

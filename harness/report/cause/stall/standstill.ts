@@ -71,7 +71,7 @@ function stoppedTimers({ records, calmUs, endUs, changes }: Activity, node: stri
   const isPrompted = records.some(
     (record) => record.kind === "deliver" && record.node === node && record.n > last.n && record.atUs > calmUs,
   );
-  if (isPrompted || (last.settles && last.name !== "sleep")) return [];
+  if (isPrompted || (last.settles && (last.name === "timeout" || last.name === "flushed"))) return [];
   return [`no timer has fired since its ${visible(last.name)} timer at ${ms(last.atUs)} ms`];
 }
 

@@ -1,0 +1,53 @@
+/**
+ * The standard random numbers of a node. They have the keys of ctx.random: the seed, the node, the millisecond and a counter. But code
+ * makes unique ids of them, and among 10,000 hashes of 32 bits two are equal in every hundredth run. So their state is wider.
+ */
+
+import { uuidOf } from "../contract/importing.ts";
+import { finish, mix, stream } from "../core/chance.ts";
+import { randomKey } from "../node/context-random.ts";
+import type { Incarnation } from "./incarnation.ts";
+
+export class AmbientRandom {
+  private readonly incarnation: Incarnation;
+  /** Counts the numbers of `inspect()`, which must not change those of the handlers. */
+  private inspections = 0;
+
+  constructor(incarnation: Incarnation) {
+    this.incarnation = incarnation;
+  }
+
+  /** Uniform in [0, 1), with 52 bits. */
+  fraction(): number {
+    const [key, ms, count] = this.nextKey();
+    const low = finish(mix(finish(mix(finish(mix(key, count)), ms)), this.incarnation.node.key));
+    return (finish(key) * 2 ** 20 + (low >>> 12)) / 2 ** 52;
+  }
+
+  uuid(): string {
+    return uuidOf([...this.fill(new Uint8Array(16))]);
+  }
+
+  /** Overwrites an ArrayBuffer or a view of one. `offset` and `size` count its elements, as in `randomFillSync`. */
+  fill<Target>(target: Target, offset: unknown = 0, size?: unknown): Target {
+    const all = ArrayBuffer.isView(target)
+      ? new Uint8Array(target.buffer, target.byteOffset, target.byteLength)
+      : new Uint8Array(target as ArrayBuffer);
+    const width = (target as Partial<Uint8Array>).BYTES_PER_ELEMENT ?? 1;
+    const from = (offset as number) * width;
+    const bytes = all.subarray(from, size === undefined ? undefined : from + (size as number) * width);
+    const next = stream("bytes", this.incarnation.node.id, ...this.nextKey());
+    for (let i = 0, word = 0; i < bytes.length; i++, word >>>= 8) {
+      if (i % 4 === 0) word = next();
+      bytes[i] = word;
+    }
+    return target;
+  }
+
+  /** The key of ctx.random, and the millisecond and the counter that it is a hash of. */
+  private nextKey(): [key: number, ms: number, count: number] {
+    const { deps, node, isInspected } = this.incarnation;
+    if (isInspected) return [mix(node.key, this.inspections++), -1, 0];
+    return [randomKey(deps, node), node.drawMs, node.draws];
+  }
+}
