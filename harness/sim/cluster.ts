@@ -369,7 +369,10 @@ export class Cluster extends FaultableCluster {
 
   /** Closes the connections of a server whose process has ended by itself, on a machine that stays up. */
   resetConnections(server: NodeId): void {
-    this.parts.transport.resetConnections(this.parts.membership.find(server, "resetConnections"));
+    const { transport, crashes, membership } = this.parts;
+    const node = membership.find(server, "resetConnections");
+    transport.resetConnections(node);
+    crashes.dropUnread(node);
   }
 
   /** Shuts down the removed servers whose faults ask for that. They first get `graceUs` to hand over what only they know. */

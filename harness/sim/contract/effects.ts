@@ -161,6 +161,18 @@ export class Effects {
     }
   }
 
+  /** Returns a function that puts the present effects back into the same arrays, after another handler has used them. */
+  save(): () => void {
+    const { count, refusals } = this;
+    const columns: unknown[][] = [this.kinds, this.subjects, this.details, this.numbers, this.hashes];
+    if (this.sites !== undefined) columns.push(this.sites);
+    const copies = columns.map((column) => column.slice(0, count));
+    return () => {
+      for (const [i, copy] of copies.entries()) for (const [at, value] of copy.entries()) columns[i]![at] = value;
+      Object.assign(this, { count, refusals });
+    };
+  }
+
   /** Copies the effects from `start` on, so that they can be applied later. */
   rest(start: number): Effects {
     const copy = new Effects();

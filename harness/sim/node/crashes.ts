@@ -110,6 +110,8 @@ export class Crashes {
   /** Kills the process on a machine that stays up, after `applied` effects of its last handler: what it has written is still there. */
   endProcess(node: SimNode, reason: CrashReason, applied = reason.place?.after ?? Number.POSITIVE_INFINITY): void {
     if (applied < Number.POSITIVE_INFINITY) node.disk.withdraw();
+    // A paused machine may not have carried out its last restart yet, which this kill overtakes.
+    node.waiting = node.waiting.filter(({ kind, subject }) => kind !== eventKind.order || (subject as Order).meaning !== "start");
     const record = this.recordEnd(node, "kill", reason);
     this.deps.deliverOrder(node, { order: "kill", meaning: { killAfter: applied }, by: undefined }, record);
     node.terminating?.ended(reason.by);
@@ -142,8 +144,19 @@ export class Crashes {
       ? recorder.record(node.id, cause, { kind: "crash", how, lost: 0, torn: 0, by, ...more }, site)
       : 0;
     if (!node.isClient) this.deps.transport.nodeCrashed(node, by, record);
+    this.dropUnread(node);
     this.announce(node);
     return record;
+  }
+
+  /** What has arrived over the connections of a process is lost with them, and never reaches the next process. */
+  dropUnread(node: SimNode): void {
+    const { transport } = this.deps;
+    node.waiting = node.waiting.filter((event) => {
+      const isLost = event.kind === eventKind.deliver && transport.isOnStream(event.from!, node, event.channel);
+      if (isLost) transport.drop(event, "down");
+      return !isLost;
+    });
   }
 
   /** The node's code did not catch a disk error: its process dies, and is started again after a while. */

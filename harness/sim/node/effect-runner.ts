@@ -221,6 +221,20 @@ export class EffectRunner {
     });
   }
 
+  /** Calls `work`, which may run the handlers of other nodes, although the effects of one node are being applied. */
+  betweenEffects(work: () => void): void {
+    const { position } = this;
+    if (position === undefined) return void work();
+    const { handler } = this.deps;
+    const { kind, subject, record } = handler;
+    const restore = handler.effects.save();
+    this.position = undefined;
+    work();
+    restore();
+    Object.assign(handler, { kind, subject, record });
+    this.position = position;
+  }
+
   /** Applies the effects that were postponed. */
   resume(node: SimNode): void {
     const { handler } = this.deps;

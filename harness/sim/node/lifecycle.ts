@@ -150,12 +150,13 @@ export class Lifecycle {
     if (!this.hasProcess(node)) return false;
     const { crashes, effectRunner, faultEffects, inbox } = this.deps;
     if (effectRunner.position?.node === node) node.killedBy = id;
-    else {
-      const { busy } = node;
-      node.busy = undefined;
-      crashes.endProcess(node, { by: id }, busy?.effects.base);
-      if (busy !== undefined) inbox.nodeResumed(node);
-    }
+    else
+      effectRunner.betweenEffects(() => {
+        const { busy } = node;
+        node.busy = undefined;
+        crashes.endProcess(node, { by: id }, busy?.effects.base);
+        if (busy !== undefined) inbox.nodeResumed(node);
+      });
     faultEffects.count(id);
     return true;
   }

@@ -97,7 +97,7 @@ export function faultLists(
 
 export type TracedRun = ReturnType<typeof runTraced>;
 
-/** Runs the scenario `keys` with each generated list and a generated seed. The run must be valid, and `check` must not throw. */
+/** Runs the scenario `keys` with each generated list and a generated seed. The run must be valid, and `check` must not throw. `examples` run first, with seed 1. */
 export async function assertForAll(
   catalogue: Catalogue,
   file: string,
@@ -105,6 +105,7 @@ export async function assertForAll(
   lists: fc.Arbitrary<object[]>,
   numRuns: number,
   check: (run: TracedRun) => void,
+  examples: object[][] = [],
 ): Promise<void> {
   const property = fc.asyncProperty(lists, fc.integer({ min: 1, max: 1_000 }), async (list, seed) => {
     const text = stringify({ ...keys, strategy: "random", faults: list }, { aliasDuplicateObjects: false });
@@ -114,5 +115,10 @@ export async function assertForAll(
     check(run);
   });
   const times = process.env["SEEDQUAKE_ALL"] === undefined ? 1 : 20;
-  await fc.assert(property, { seed: 1, unbiased: true, numRuns: numRuns * times });
+  await fc.assert(property, {
+    seed: 1,
+    unbiased: true,
+    numRuns: numRuns * times,
+    examples: examples.map((list): [object[], number] => [list, 1]),
+  });
 }

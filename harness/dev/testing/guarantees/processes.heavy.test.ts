@@ -52,6 +52,15 @@ const program = (startMs: number) => `
     };
   });`;
 
+/** Two kills during one pause, and a kill between the effects of another node. Fewer than 1 in 200 generated lists have these. */
+const rareLists = [
+  [
+    { kill: "n1", every: "100ms..700ms", for: "1ms" },
+    { pause: "n1", every: "100ms..700ms", for: "900ms" },
+  ],
+  [{ kill: "n3", before: { send: "any", by: "n1", nth: 21 }, for: "1ms" }],
+];
+
 it.each([0, 700])("a reliable link delivers once and in order to a program that takes %i ms to start", async (startMs) => {
   writeFiles(folder, { [`node-${startMs}.mjs`]: program(startMs) });
   const nodes = ["n1", "n2", "n3"];
@@ -63,9 +72,8 @@ it.each([0, 700])("a reliable link delivers once and in order to a program that 
     workload: { echo: { operations: 2, within: "2s" } },
   });
   const templates = [...ofLinks, ...ofNodes, ...ofConnections, ...ofConnections, ...ofProcesses, { "half-open": target }];
-  await assertForAll(...scenario, faultLists(templates, nodes, ["send", "timer"]), 40, ({ trace }) =>
-    assertIdleWhileStopped(trace, ["connect", "disconnect"]),
-  );
+  const lists = faultLists(templates, nodes, ["send", "timer"]);
+  await assertForAll(...scenario, lists, 40, ({ trace }) => assertIdleWhileStopped(trace, ["connect", "disconnect"]), rareLists);
 });
 
 const app = (entry: string) => `
