@@ -47,6 +47,8 @@ export interface Cluster {
   readonly clients: readonly NodeId[];
   /** Servers that targets such as "any" and "all" leave out, because they are jobs or part of the test. */
   readonly unharmed?: readonly NodeId[] | undefined;
+  /** The servers that get their operations locally. Absent if unknown. */
+  readonly devices?: readonly NodeId[];
   /** Servers that only stand for a route of the clients, such as a ClusterIP. A partition puts them on the first client's side. */
   readonly relays?: readonly NodeId[] | undefined;
   /** The monitor of `observe`. It is neither server nor client, so only its name chooses it. */

@@ -35,6 +35,7 @@ import { rollingRestart } from "./rolling-restart.ts";
 import { delayGoroutine, delayThread } from "./servers/delay-thread.ts";
 import { failOver } from "./servers/fail-over.ts";
 import { kill } from "./servers/kill.ts";
+import { lateStart } from "./servers/late-start.ts";
 import { powerCut } from "./servers/power-cut.ts";
 import { recreate } from "./servers/recreate.ts";
 import { syncError } from "./servers/sync-error.ts";
@@ -72,6 +73,7 @@ export const faults: readonly Fault[] = [
   hold,
   jam,
   kill,
+  lateStart,
   loss,
   lostSync,
   oldDisk,

@@ -125,13 +125,14 @@ export class Plans implements SeedPlans {
   protected createContext(reruns: Reruns): PlanContext {
     const { prepared, catalogue } = this;
     const { scenario, system, workload } = prepared;
-    const { survivesWithout = {}, unharmed } = clusterOf(scenario, catalogue);
+    const { survivesWithout = {}, unharmed, devices } = clusterOf(scenario, catalogue);
     return {
       scenario,
       source: planSource(scenario, catalogue, reruns),
       traits: (fault) => prepared.faults.get(fault)?.traits ?? {},
       survivesWithout,
       unharmed,
+      devices,
       needsOverlap: workload.needsOverlap === true,
       allowsReordering: transportOf(system, scenario) === "datagram",
       ignoresWallClock: system.ignoresWallClock === true,

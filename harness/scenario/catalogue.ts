@@ -86,6 +86,9 @@ export function clusterOf(
   return {
     servers: scenario.servers,
     clients: scenario.clients,
+    devices: scenario.servers.flatMap(({ id, role }) =>
+      protocol.hasLocalRequests && role === protocol.roles[0]!.name ? id : [],
+    ),
     unharmed: testers.length === 0 ? unharmed : [...(unharmed ?? []), ...testers],
     ...(scenario.observe && { monitor: scenario.observe.node }),
     ...(scenario.zones === undefined ? {} : { zones: scenario.zones }),

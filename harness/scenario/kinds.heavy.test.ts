@@ -23,6 +23,7 @@ const all: Protocol = { ...paxos!, name: "all", survivesWithout: () => ({ server
 /** As paxos, on streams. */
 const piped: Protocol = { ...all, name: "piped", transport: "stream" };
 const hosted = { ...all, name: "hosted", world: hostedWorld };
+const local = { ...hosted, name: "local", hasLocalRequests: true };
 const container = { names: ["db"], longestStopUs: 10_000_000, hasVolume: true, isReplacedAtStop: false };
 const contained = { ...all, name: "contained", world: { ...hostedWorld, containers: new Map([["server1", container]]) } };
 const talking = {
@@ -31,7 +32,7 @@ const talking = {
   world: { ...hostedWorld, runs: "program" as const, goRoles: ["server"], hasCompleteServers: true as const },
 };
 const catalogue: Catalogue = {
-  protocols: [all, piped, small.protocols[1]!, hosted, talking, contained],
+  protocols: [all, piped, small.protocols[1]!, hosted, talking, contained, local],
   workloads: small.workloads,
   faults,
   own: {
@@ -98,7 +99,7 @@ const explicit = ["format: 1", "seed: 1", "plan: []"];
 const lines = (...texts: string[]): string => of("all", ...texts);
 
 const keys: Readonly<Record<string, Kind>> = {
-  format: [lines(...explicit), lines("format: 11", "seed: 1", "plan: []"), lines("format: 1"), lines("format: yes")],
+  format: [lines(...explicit), lines("format: 12", "seed: 1", "plan: []"), lines("format: 1"), lines("format: yes")],
   description: [lines("description: of leaders"), lines("description: 5"), lines("description: [a]"), lines("descripton: a")],
   aliases: [
     lines("aliases: [old-name]"),
@@ -345,10 +346,10 @@ test("every key of a file", () => {
   expect(messagesOf(keys)).toMatchInlineSnapshot(`
     "
     format
-      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, found the number 11.
+      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, found the number 12.
       3:1: format: an explicit scenario (format: 1) needs the key "seed"; add it, or remove "format".
       3:1: format: an explicit scenario (format: 1) needs the key "plan"; add it, or remove "format".
-      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, found the text "yes".
+      3:9: format: expected one of 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, found the text "yes".
     description
       3:14: description: expected text, found the number 5.
       3:14: description: expected text, found a list.
@@ -363,13 +364,13 @@ test("every key of a file", () => {
       3:62: claim.only-if: every case expects valid, so the claim has no condition; remove the key, or add a case for the other outcome.
     protocol
       1:11: protocol: unknown value "alll"; did you mean "all"?
-      1:1: protocol: missing; write "app" with the path of your app's file, or "protocol" with one of all, piped, commit, hosted, talking, contained.
-      1:11: protocol: expected one of all, piped, commit, hosted, talking, contained, found a list.
+      1:1: protocol: missing; write "app" with the path of your app's file, or "protocol" with one of all, piped, commit, hosted, talking, contained, local.
+      1:11: protocol: expected one of all, piped, commit, hosted, talking, contained, local, found a list.
     app
       3:1: app: a scenario has either a protocol or an app, found both; remove one of the two.
       1:1: app: all is a protocol; write protocol: all.
       1:1: protocol: hosted is an app; write app: hosted.
-      1:6: app: expected one of all, piped, commit, hosted, talking, contained, found the text "./none.ts".
+      1:6: app: expected one of all, piped, commit, hosted, talking, contained, local, found the text "./none.ts".
     compose
       3:1: compose: a scenario has either "compose" or "protocol", found both; an app has "compose" in its own file.
       1:10: compose: expected the path of a compose file, a list of them, or a map with file, variables, profiles, services, unharmed, rolling, readable, install, ignore, found the number 3.
@@ -726,6 +727,12 @@ const words: Readonly<Record<string, Kind>> = {
     ofApp("faults: [{ kill: nobody }]"),
     ofApp("faults: [{ kill: any, back-after: soon }]"),
   ],
+  "late-start": [
+    `app: local\n${work}\nfaults: [{ late-start: server, for: 1s }]\n`,
+    item("late-start: n1"),
+    item("late-start: n9"),
+    `app: local\n${work}\nfaults: [{ late-start: c1 }]\n`,
+  ],
   loss: [
     item("loss: all, share: 5%..20%"),
     item("loss: all, share: 120%"),
@@ -968,6 +975,10 @@ test("every fault", () => {
       3:12: faults[0].kill: kill is for apps, whose processes run on machines; write crash.
       3:18: faults[0].kill: "nobody" is not a node, role or selector of this cluster; expected one of server1, server2, server3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       3:35: faults[0].back-after: expected a duration such as 500ms, or a range such as 1s..3s, found the text "soon".
+    late-start
+      3:12: faults[0].late-start: late-start is for apps, whose processes run on machines; write crash, with at: 0s.
+      3:12: faults[0].late-start: late-start is for apps, whose processes run on machines; write crash, with at: 0s.
+      3:24: faults[0].late-start: only a device can start late; name their role, or one of server1, server2, server3.
     loss
       3:30: faults[0].share: expected a percentage such as 20% (0% to 100%), or a range such as 5%..40%, found the text "120%".
       3:18: faults[0].loss: there is no node "sever" in this cluster; did you mean "server"?
@@ -1193,7 +1204,7 @@ test("every kind of user module", () => {
     "
     protocol
       1:11: protocol: unknown value "../my/protocl.ts"; did you mean "./my/protocol.ts"?
-      1:11: protocol: expected one of all, piped, commit, hosted, talking, contained, ./my/protocol.ts, found the text "./my/workload.ts".
+      1:11: protocol: expected one of all, piped, commit, hosted, talking, contained, local, ./my/protocol.ts, found the text "./my/workload.ts".
       3:8: nodes: ./my/protocol.ts needs at least 3 nodes, found 2.
     workload
       2:13: workload[../my/workload.ts]: all does not support the workload ./my/workload.ts; expected one of key-value, log.

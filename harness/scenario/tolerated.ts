@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { Cluster } from "../faults/fault.ts";
 import { notTested } from "../text/notes.ts";
 import { didYouMean } from "../text/suggest.ts";
+import type { System } from "../worlds/world.ts";
 import { type Catalogue, protocolOf, worldOf } from "./catalogue.ts";
 import { type ReadItem, readItem } from "./items.ts";
 import type { Report } from "./problems/problems.ts";
@@ -91,7 +92,7 @@ export function readTolerated(
     words.includes(wordOf(item)) && system.roles.every(({ name }) => worldOf(system).refuses(wordOf(item), name) === undefined);
   // A partition of a single server does not fit, for example.
   const fitsCluster = (item: Item): boolean => {
-    const { name: _name, every: _every, for: _for, ...own } = item;
+    const { name: _name, at: _at, every: _every, for: _for, ...own } = item;
     const fault = catalogue.faults.find(({ word }) => word === wordOf(item))!;
     return fault.check(fault.schema.parse(own), cluster).length === 0;
   };
@@ -127,7 +128,13 @@ export function readTolerated(
   ];
   const notes = parts.length === 0 ? [] : [notTested(`faults that \`tolerated\` adds only if declared: ${parts.join("; ")}`)];
   if (sparesStorage && file.supports?.includes("persistence") && !isListed("power-cut")) notes.unshift(storageNote);
-  return { items, notes };
+  return { items, notes: [...notes, ...notesOnVolatileRoles(system, file)] };
+}
+
+function notesOnVolatileRoles(system: System, { supports }: ScenarioFile): string[] {
+  const { volatileRoles = [] } = worldOf(system);
+  if (volatileRoles.length === 0 || !supports?.includes("persistence")) return [];
+  return [notTested(`restarts of ${volatileRoles.join(" and ")}, because of \`persistent: false\``)];
 }
 
 function wordOf(item: Item): string {

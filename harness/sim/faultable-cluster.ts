@@ -46,6 +46,8 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   orchestrator: Orchestrator | undefined = undefined;
   /** Whether a server that is up takes requests. A world whose servers take time to start replaces it. */
   takesRequests: (node: NodeId) => boolean = () => true;
+  /** By device: the faults of the plan that still keep it from starting. Its world fills this before the plan begins. */
+  readonly lateStarts = new Map<NodeId, Set<FaultId>>();
   /** A world with files replaces it. */
   hasDamagedFiles: (node: NodeId) => boolean = () => false;
   readonly monitor: NodeId | undefined;
@@ -166,6 +168,12 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   isUp(node: NodeId): boolean {
     const { up, killed } = this.find(node);
     return up && !killed;
+  }
+
+  delayStart(id: FaultId, node: NodeId): () => void {
+    const faults = this.lateStarts.get(node);
+    if (faults?.has(id) === true) this.parts.faultEffects.count(id);
+    return () => void faults?.delete(id);
   }
 
   isReady(node: NodeId): boolean {

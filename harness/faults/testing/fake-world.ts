@@ -188,6 +188,10 @@ export class FakeWorld extends EarlierFaultNames implements FaultTarget {
     this.disarm(id, node);
     this.calls.push(`disarmCrash ${node}`);
   }
+  delayStart(id: FaultId, node: NodeId): () => void {
+    this.pause(id, node);
+    return () => this.resume(id, node);
+  }
   pause(id: FaultId, node: NodeId): void {
     this.paused.add(node);
     this.note("pause", id, node);

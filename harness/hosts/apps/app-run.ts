@@ -26,6 +26,7 @@ import type { BundledApp, Environment } from "./bundled-app.ts";
 import { ClientMachine, type ForApi } from "./client.ts";
 import { CommandClient } from "./commands/client.ts";
 import { CommandRun } from "./commands/command-run.ts";
+import { Devices } from "./devices/devices.ts";
 import { visibleFilesOf } from "./executables/visible.ts";
 import { NativeClientMachine } from "./native/client.ts";
 import type { NativeLaunch } from "./native/node.ts";
@@ -56,6 +57,7 @@ export class AppRun {
   readonly deployment: AppDeployment | undefined;
   /** Under the workload `commands`. */
   readonly commands: CommandRun | undefined;
+  readonly devices: Devices | undefined;
   readonly status: StatusRun;
   private readonly app: BundledApp;
   private readonly roles: Roles;
@@ -80,14 +82,15 @@ export class AppRun {
     cluster.orchestrator = this.containers;
     this.machineOptions = { ...app.machineOptions, ...(app.hasContainers && { addressing: this.containers.addressing }) };
     this.readiness = new Readiness(scenario.clients, app.hasContainers ? this.containers : undefined, app.platform?.relays);
-    const needsStart = isAwaited(app.definition) || app.nativePrograms.length > 0;
+    this.devices = app.hosted.hasDevices && new Devices(app.firstRole, cluster, this.readiness);
+    const needsStart = this.devices !== undefined || isAwaited(app.definition) || app.nativePrograms.length > 0;
     this.waits = needsStart && (instruments?.directedStarts.size ?? 0) === 0 && workload.runsToEnd !== true;
     this.clients = { workload: workload.name, names: scenario.clients, asked: new Map(), committed: new Map() };
     this.deployment = setup.old && new AppDeployment(setup, cluster);
     this.commands = workload.runsCommands && this.createCommandRun();
     this.status = this.createStatusRun();
     const wakeClient = app.definition.ready && (() => cluster.wake(scenario.clients[0]!));
-    cluster.takesRequests = (node) => this.readiness.restarts.isReady(node, wakeClient);
+    cluster.takesRequests = (node) => this.devices?.isLoaded(node) !== false && this.readiness.restarts.isReady(node, wakeClient);
   }
 
   /** The plan of a program that ends begins when that starts, which in a container may be long after the boot. */
@@ -108,7 +111,7 @@ export class AppRun {
     readiness.restarts.servers.set(ctx.id, { isAsked, isFinished: () => machine.isFinished, isUp: () => machine.isUp });
     readiness.watch(machine);
     // Without clients that send requests, no container has to listen.
-    const mustListen = isAsked && (this.app.hosted.operates || !this.app.hasContainers);
+    const mustListen = isAsked && this.devices === undefined && (this.app.hosted.operates || !this.app.hasContainers);
     if (mustListen && !ctx.spares.includes(ctx.id)) readiness.servers.set(ctx.id, () => machine.isUp);
     return machine;
   }
@@ -214,6 +217,7 @@ export class AppRun {
         this.readiness.restarts.started(node, process);
         this.commands?.onProcess(node, process);
       },
+      ...(ctx.role === this.devices?.role && { isHeld: () => this.devices!.isHeld(ctx.id) }),
       containers: this.containers,
       awaitsClients: () => this.waits && !this.readiness.areClientsReady,
     };

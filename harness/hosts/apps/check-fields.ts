@@ -73,6 +73,7 @@ export const roleFields = [
   "setup",
   "hosts",
   "envFile",
+  "persistent",
 ] as const satisfies (keyof AppRole)[];
 
 /** @throws BundleError */

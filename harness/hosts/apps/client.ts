@@ -124,7 +124,7 @@ export class ClientMachine extends Machine<NodeProcess> {
     return { ...app, ready };
   }
 
-  onRequest(request: Request): void {
+  override onRequest(request: Request): void {
     this.attend(() => this.deliver(() => this.operate(request)));
   }
 

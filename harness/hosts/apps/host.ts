@@ -42,7 +42,9 @@ export function hostApp(hosted: HostedApp, folder: string): System {
       return enterRun(app);
     },
     create: (ctx, env) => run.createServer(ctx, env),
-    createClient: (ctx, env, _settings, policy) => run.createClient(ctx, env, policy),
+    ...(hosted.hasDevices
+      ? { hasLocalRequests: true }
+      : { createClient: (ctx, env, _settings, policy) => run.createClient(ctx, env, policy) }),
   });
   return Object.assign(system, { release: roles });
 }
@@ -65,6 +67,8 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
     scanProject: (loadedFiles) => scanProject(app.root, app.from, loadedFiles),
     refuses: (fault, role) => refusalOf(app, fault, role) ?? world.refuses(fault, role),
     nodeJsRoles: app.hosted.roles.flatMap((role) => ("entry" in role ? role.name : [])),
+    stateRoles: app.hosted.roles.flatMap((role) => ("nodeUse" in role ? role.name : [])),
+    volatileRoles: app.hosted.volatileRoles,
     serviceRoles: Object.keys(roles.services),
     secrets: app.secrets,
     publicNames: app.platform?.publicNames,
@@ -83,7 +87,8 @@ function refusalOf({ hosted }: BundledApp, fault: string, role: string): string 
 function describe(hosted: HostedApp, { hasCompleteServers }: World): Parameters<typeof programsIn>[1] {
   const { name, description, roles, facts, maintenance, doesNotTolerate, timeoutMs } = hosted;
   // A fact named like a role gets no selector, so that the name still targets the role.
-  const selectable = facts.filter((fact) => !roles.some((role) => role.name === fact));
+  const recorded = roles.flatMap((role) => ("nodeUse" in role ? role.nodeUse!.facts : []));
+  const selectable = [...facts, ...recorded].filter((fact) => !roles.some((role) => role.name === fact));
   return {
     name,
     description,
@@ -94,7 +99,7 @@ function describe(hosted: HostedApp, { hasCompleteServers }: World): Parameters<
       ...("names" in role && { min: role.nodes, max: role.nodes }),
     })),
     client: { target: hosted.nativeClient === undefined ? "any" : "sticky", tryMs: timeoutMs, timeoutMs, retry: false },
-    workloads: hosted.operates ? [] : ["api", "commands", "exit-status"],
+    workloads: hosted.operates || hosted.hasDevices ? [] : ["api", "commands", "exit-status"],
     invariants: [starts],
     goals: [...new Set([...facts, ...maintenance])],
     maintenance,

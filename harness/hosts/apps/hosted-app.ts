@@ -4,6 +4,7 @@ import type { PlatformSettings, WrittenConnect } from "../../scenario/servers/pl
 import type { PlainTarget } from "../clients/attach.ts";
 import type { HostName } from "../common/hosts.ts";
 import type { ListedImage } from "../images/archive.ts";
+import type { NodeUse } from "../nodejs/modules/node-use.ts";
 import type { BuiltMigrations } from "../simulated-databases/service.ts";
 import type { HostedGoProgram } from "./go/prepare.ts";
 
@@ -17,6 +18,10 @@ export interface HostedApp {
   readonly timeoutMs: number;
   /** Whether its file has `operate`. */
   readonly operates: boolean;
+  /** Whether the operations go to `runNode` in its first role instead. */
+  readonly hasDevices?: true;
+  /** The roles with `persistent: false`. */
+  readonly volatileRoles?: readonly string[];
   /** Whether its file has `status`. */
   readonly hasStatus?: boolean;
   /** The bundle of the app's definition file. It is in the same folder as the module that contains this data. */
@@ -60,6 +65,8 @@ export interface HostedRole {
   /** Paths from the project's folder: its `envFile`, and that one together with the .env files among its `files`. */
   readonly envFile?: string;
   readonly secretFiles: readonly string[];
+  /** Present if the program uses `seedquake/node`. */
+  readonly nodeUse?: NodeUse;
   /** The program that prepares that disk. */
   readonly setup?: {
     readonly program: string;

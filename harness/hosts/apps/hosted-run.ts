@@ -310,8 +310,10 @@ export class HostedRun {
     app?.awaitTest?.();
     if (app !== undefined && this.purpose.kind === "form") {
       app.readiness.mayFail = true;
+      app.devices?.release(plan);
       runUntilReady(cluster, { readiness: app.readiness, waits: false }, () => app.readiness.backoff?.reset());
     } else if (app?.commands !== undefined) this.readyAtUs = app.commands.start(plan, this.seed);
+    else if (app?.devices !== undefined) this.readyAtUs = app.devices.start(plan);
     else if (app !== undefined && (app.waits || endsWhenReady(this.purpose)))
       this.readyAtUs = runUntilReady(cluster, app, () => this.onListening(cluster));
     if (this.readyAtUs !== undefined && activity?.fitsTape === true) this.reusableBootUs = activity.result(cluster.events).workUs;

@@ -7,6 +7,7 @@ import type { Setup } from "../../worlds/world.ts";
 import type { Mask } from "../common/env-files.ts";
 import type { ContainerRun } from "../containers/common/platform.ts";
 import type { CommandRun } from "./commands/command-run.ts";
+import type { Devices } from "./devices/devices.ts";
 import type { AppInstruments } from "./instruments/instruments.ts";
 import type { ProgramEnds } from "./program-ends.ts";
 import type { Readiness } from "./startup/readiness.ts";
@@ -21,6 +22,7 @@ export interface StartedApp {
   readonly deployment?: AppDeployment | undefined;
   readonly ends?: ProgramEnds;
   readonly commands?: CommandRun | undefined;
+  readonly devices?: Devices | undefined;
   readonly containers?: ContainerRun;
   readonly status?: StatusRun | undefined;
   createStatusClient?(ctx: Context): Node;

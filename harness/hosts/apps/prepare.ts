@@ -34,6 +34,7 @@ import {
   rootOf,
   toSimulatedPath,
 } from "../nodejs/modules/bundle.ts";
+import { nodeUseOf } from "../nodejs/modules/node-use.ts";
 import { listRoleFiles } from "../nodejs/modules/role-files.ts";
 import { loadProgram } from "../nodejs/program.ts";
 import type { BundledRole, Service, UpgradeSite } from "../simulated-databases/service.ts";
@@ -50,6 +51,7 @@ import {
   warnOfOthers,
 } from "./check-fields.ts";
 import type { AppSite } from "./connect/prepare.ts";
+import { devicesOf } from "./devices/describe.ts";
 import { findMissing } from "./executables/availability.ts";
 import { type GoBuilds, prepareGoRole } from "./go/prepare.ts";
 import { defaultClientMs, type HostedApp, type HostedNative, type HostedRole } from "./hosted-app.ts";
@@ -160,17 +162,9 @@ export async function prepareApp(
       continue;
     }
     notes.push(...warnOfOthers(name, `the role ${role}`, fields, roleFields));
-    const { program, disk, entry, first } = await bundleRole(name, path, role, fields);
-    for (const one of [...(first === undefined ? [] : [first]), program, disk]) programs.set(one.name, one);
-    roles.push({
-      name: role,
-      nodes: fields.nodes ?? 1,
-      program: program.name,
-      entry,
-      files: disk.name,
-      ...envFilesOf(name, role, fields, { root, from }),
-      ...(first && { setup: setupOf({ program: first, disk, entry }, fields, root, upgrade !== undefined) }),
-    });
+    const { hosted, bundles } = await prepareNodeRole(name, path, role, fields, upgrade !== undefined);
+    for (const one of bundles) programs.set(one.name, one);
+    roles.push(hosted);
   }
   const order = [...listed.map(([role]) => role), ...containers.roles.map((role) => role.name)];
   const placeOf = (role: { readonly name: string }): number => order.indexOf(role.name);
@@ -182,6 +176,7 @@ export async function prepareApp(
     description: definition.description ?? "",
     timeoutMs: definition.timeoutMs ?? defaultClientMs,
     ...functionsOf(definition),
+    ...devicesOf(name, definition, roles),
     ...(definition.client && { nativeClient: await prepareNative("the client", { ...definition.client, cover: false }) }),
     client: client.name,
     platform: containers.platform,
@@ -195,6 +190,29 @@ export async function prepareApp(
   const system = { notes, unavailable: unavailable ?? containers.unavailable };
   const prepared = { hosted, system, programs: [...programs.values()], usedImages };
   return moduleOf(await withClient(prepared, connectOf(name, path, definition), { app: definition, path, root, settings }));
+}
+
+async function prepareNodeRole(
+  name: string,
+  path: string,
+  role: string,
+  fields: AppRole,
+  isUpgrade: boolean,
+): Promise<{ hosted: HostedRole; bundles: Bundle<string | Buffer>[] }> {
+  const [root, from] = [rootOf(path), dirname(path)];
+  const { program, disk, entry, first } = await bundleRole(name, path, role, fields);
+  const nodeUse = nodeUseOf(program);
+  const hosted = {
+    name: role,
+    nodes: fields.nodes ?? 1,
+    ...(nodeUse && { nodeUse }),
+    program: program.name,
+    entry,
+    files: disk.name,
+    ...envFilesOf(name, role, fields, { root, from }),
+    ...(first && { setup: setupOf({ program: first, disk, entry }, fields, root, isUpgrade) }),
+  };
+  return { hosted, bundles: [...(first === undefined ? [] : [first]), program, disk] };
 }
 
 function functionsOf({ operate, client, status }: App): Pick<HostedApp, "operates" | "hasStatus"> {

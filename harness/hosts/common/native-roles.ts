@@ -16,7 +16,7 @@ import type {
 } from "./define.ts";
 
 const programFields = ["args", "env", "files", "cpus", "readable", "config", "install"] as const;
-const roleFields = ["nodes", "ports", "empty", "hosts", "envFile", "expectedExits", "setup"] as const;
+const roleFields = ["persistent", "nodes", "ports", "empty", "hosts", "envFile", "expectedExits", "setup"] as const;
 
 export const goClientFields = ["go", ...programFields] as const satisfies (keyof GoClient)[];
 export const goRoleFields = [...goClientFields, ...roleFields, "cover"] as const satisfies (keyof GoRole)[];
@@ -27,7 +27,7 @@ export const executableRoleFields = [
   "commands",
 ] as const satisfies (keyof ExecutableRole)[];
 
-const containerFields = ["ports", "hosts", "cpus", "expectedExits"] as const;
+const containerFields = ["ports", "hosts", "cpus", "expectedExits", "persistent"] as const;
 export const composeRoleFields = ["services", ...containerFields] as const satisfies (keyof ComposeRole)[];
 export const imageRoleFields = [
   "image",

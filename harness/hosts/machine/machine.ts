@@ -3,7 +3,7 @@
  * language; `launch` of its options creates the process.
  */
 
-import type { Context, NodeId } from "../../protocol.ts";
+import type { Context, NodeId, Request } from "../../protocol.ts";
 import { leaveHandler } from "../../sim/contract/guards.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import { assertInvariant } from "../../sim/core/assert.ts";
@@ -45,7 +45,7 @@ import { appSupervisor, type Life, type Supervisor } from "./supervisor.ts";
 const restartMs = { min: 500, max: 1_000 };
 /** The timer that wakes the process. It has no name that reports could show. */
 const wakeTimer = "";
-/** How often a start that `startWhen` has put off is tried again. */
+/** How often a start that `startWhen` or `isHeld` has put off is tried again. */
 const startPollMs = 10;
 /** How often a start that waits for other containers is tried again. */
 const heldPollMs = 100;
@@ -251,6 +251,13 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     );
   }
 
+  /** A request of a client in a run with local requests. */
+  onRequest(request: Request): void {
+    const node = this.current?.node;
+    if (node?.isReady === true) this.attend(() => this.deliver(() => node.request(request)));
+    else this.ctx.fail(request, `${this.id} was not running`);
+  }
+
   /** Whether the machine wakes or restarts its process with this timer. */
   hasTimer(name: string): boolean {
     return name === wakeTimer || name === this.options.restartTimer;
@@ -304,6 +311,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   get mayBeBusy(): boolean {
     return !this.ctx.legacy.effectLimitIsViolation;
+  }
+
+  get isContainer(): boolean {
+    return this.options.control !== undefined;
   }
 
   get isSupervised(): boolean {
@@ -451,6 +462,11 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   }
 
   inspect(): unknown {
+    if (this.current?.node !== undefined) {
+      // The traps for ambient time and randomness apply only to protocols.
+      leaveHandler();
+      return this.current.node.inspect();
+    }
     return { process: this.current === undefined ? "down" : "up", connections: this.tcp.open };
   }
 
@@ -522,6 +538,10 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     }
     if (this.options.control?.isHeld?.() === true) {
       this.kernel.after(heldPollMs, () => this.restart());
+      return;
+    }
+    if (this.options.isHeld?.() === true) {
+      this.kernel.after(startPollMs, () => this.restart());
       return;
     }
     this.starts++;

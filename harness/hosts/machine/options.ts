@@ -51,6 +51,8 @@ export interface MachineOptions<P extends Process = Process> extends NameOptions
   readonly restartTimer?: string;
   /** Puts off the first start. It is polled until it has called `boot` and returned true. */
   readonly startWhen?: ((boot: () => void) => boolean) | undefined;
+  /** No process starts while it returns true. */
+  readonly isHeld?: (() => boolean) | undefined;
   /** Work that instruments want done inside a handler of this node. Called at each timer. */
   readonly takeWork?: (() => readonly (() => void)[]) | undefined;
   readonly onFileAccess?: Files["onAccess"];

@@ -1,6 +1,6 @@
 /** The interface between a simulated machine and its process. Each language implements `Process`, and uses a `ProcessHost`. */
 
-import type { NodeId } from "../../protocol.ts";
+import type { NodeId, Request } from "../../protocol.ts";
 import type { ContainerOutput } from "../../sim/model/trace.ts";
 import type { CallStack } from "../../sim/servers/activity.ts";
 import type { ContainerKill, MachineContext } from "../../sim/servers/machine.ts";
@@ -37,6 +37,8 @@ export interface Process {
   readonly nextMs: number | undefined;
   /** Set if it stands for several containers. */
   readonly containers?: ContainerGroup;
+  /** Set once its program has called `runNode`. */
+  readonly node?: LocalNode | undefined;
   /** Whether it only passes connections on to servers, on behalf of a platform. */
   readonly isProxy?: boolean;
   /** Begins to run the program. Called once, when the process has become that of its machine. */
@@ -61,6 +63,14 @@ export interface Process {
    * only if the host has `recordsStacks`, and must change nothing in the run. The same object may be returned again.
    */
   callStack?(which: "current" | "waiting"): CallStack | undefined;
+}
+
+/** The part of a process that takes requests without a network, and shows its state. */
+export interface LocalNode {
+  readonly isReady: boolean;
+  /** Called inside `deliver`, and only if it is ready. */
+  request(request: Request): void;
+  inspect(): object;
 }
 
 /** The containers of a process that stands for several, and supervises them. */

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { factNamesIn, readFact } from "./facts.ts";
+import { factNamesIn } from "../nodejs/modules/node-use.ts";
+import { readFact } from "./facts.ts";
 
 it.each([
   ["seedquake-fact leader", { name: "leader", data: {} }],

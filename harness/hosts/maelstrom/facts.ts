@@ -29,8 +29,3 @@ export function recordFact(ctx: MachineContext, line: string): void {
   const sentence = `${ctx.id} printed \`${shortened(line, 200)}\`, a fact that ${fact}; write for example seedquake-fact leader {"term": 3}`;
   ctx.breach({ sentence, code: "not-a-message", data: { node: ctx.id } });
 }
-
-/** The names in calls such as `ctx.fact("leader")`. A scenario can aim faults at these, which it must know before any run. */
-export function factNamesIn(code: string): string[] {
-  return [...code.matchAll(/\.fact\(\s*["'`]([A-Za-z][\w-]*)["'`]/g)].map(([, name]) => name!);
-}

@@ -45,7 +45,7 @@ export function javaScriptNode(optionsNow: () => NodeMachineOptions): NodeRuntim
           );
           return program.start(values);
         };
-        const node = new NodeProcess(host, { ...options, program: { ...program, start } });
+        const node = new NodeProcess(host, { ...options, program: { ...program, start }, hasWire: true });
         return node;
       },
       onExit({ code, thrown }, isTerminating, host) {

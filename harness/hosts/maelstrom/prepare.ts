@@ -10,10 +10,10 @@ import { reportInputs, reportPaths } from "../common/inputs.ts";
 import { type BuiltPackage, buildPackage, thisComputer } from "../go/build.ts";
 import { GoBuildError, GoMissingError } from "../go/toolchain.ts";
 import { encodeFiles, type StartFiles } from "../machine/disk/image.ts";
-import { BundleError, bundleProgram, type PackedProgram, type ProgramBundle, rootOf } from "../nodejs/modules/bundle.ts";
+import { BundleError, bundleProgram, rootOf } from "../nodejs/modules/bundle.ts";
+import { nodeUseOf } from "../nodejs/modules/node-use.ts";
 import { type ModuleDetails, wasip1 } from "../wasi/go/target.ts";
 import { findModuleProblem } from "../wasi/module.ts";
-import { factNamesIn } from "./facts.ts";
 import { filesBeside, filesOfPackage } from "./files-beside.ts";
 import type { HostedProgram } from "./host.ts";
 
@@ -59,17 +59,11 @@ export async function prepareProgram(name: string, path: string, mode: ProgramMo
 /** A real process may use what cannot be bundled. */
 async function findModuleUse(path: string): Promise<HostedProgram["module"]> {
   try {
-    return moduleUseOf(await bundleProgram(path, { root: rootOf(path), from: dirname(path) }));
+    return nodeUseOf(await bundleProgram(path, { root: rootOf(path), from: dirname(path) }));
   } catch (error) {
     if (error instanceof BundleError) return undefined;
     throw error;
   }
-}
-
-function moduleUseOf(program: ProgramBundle): HostedProgram["module"] {
-  const { sources, links } = JSON.parse(program.text) as PackedProgram;
-  const usesModule = Object.values(links).some((names) => Object.keys(names).some((key) => key.endsWith(" seedquake/node")));
-  return usesModule ? { facts: [...new Set(Object.values(sources).flatMap(({ code }) => factNamesIn(code)))].sort() } : undefined;
 }
 
 async function prepareJavaScript(name: string, path: string): Promise<PreparedApp> {
@@ -85,7 +79,7 @@ async function prepareJavaScript(name: string, path: string): Promise<PreparedAp
     entry,
     root: relative(process.cwd(), rootOf(path)),
   } as const;
-  return prepared({ name, form, module: moduleUseOf(bare.program) }, [program, disk]);
+  return prepared({ name, form, module: nodeUseOf(bare.program) }, [program, disk]);
 }
 
 async function preparePackage(name: string, directory: string, { isLive, compiles }: ProgramMode): Promise<PreparedApp> {

@@ -5,6 +5,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Legacy } from "../../compat/formats.ts";
 import type { MachineEvent, Statement } from "../../sim/model/trace.ts";
 import type { ApiResponse } from "../common/api-client/http.ts";
+import type { NodeHost } from "../common/maelstrom/node.ts";
 import type { Store } from "../common/store.ts";
 import type { Files } from "../machine/disk/files.ts";
 import type { EventLoop, Task } from "../machine/loop.ts";
@@ -148,6 +149,8 @@ export class AppProcess {
   private readonly pool = new Set<() => void>();
   /** The globals of the program, by name. */
   globals: Readonly<Record<string, unknown>> = {};
+  /** What `runNode` finds there. */
+  nodeHost: NodeHost | undefined = undefined;
   /** Own properties of its globalThis. */
   readonly published = new Map<PropertyKey, unknown>();
   /** Called with an uncaught error. Returns true if the program has a listener for it. */

@@ -23,6 +23,7 @@ import { blameAbsent, blameLack } from "./lacking.ts";
 import { lineOfError } from "./places.ts";
 import type { Program } from "./program.ts";
 import { asRequest } from "./request-context.ts";
+import { RoleNode } from "./role-node.ts";
 import { type ClusterPart, makeScope } from "./scope.ts";
 
 export interface NodeProcessOptions {
@@ -36,6 +37,8 @@ export interface NodeProcessOptions {
   readonly missed?: AppProcess["missed"];
   readonly instruments?: InstrumentHooks | undefined;
   readonly onStatement?: ((statement: Statement) => void) | undefined;
+  /** Whether `runNode` speaks on the standard input and output, as in a Maelstrom node. */
+  readonly hasWire?: boolean;
   /** Called in the process when its entry has been evaluated. */
   readonly onLoaded?: () => void;
   /** Gets the exit in place of the machine, and must stop the process. For a setup, whose result is its exit. */
@@ -80,6 +83,7 @@ export class NodeProcess implements Process, Host {
   readonly app: AppProcess;
   /** What the program's entry exports. */
   exports: object | undefined;
+  private readonly roleNode: RoleNode | undefined;
   private readonly machine: ProcessHost;
   private readonly options: NodeProcessOptions;
   /** The first error with which it has left the simulation. */
@@ -103,6 +107,8 @@ export class NodeProcess implements Process, Host {
     );
     this.app = new AppProcess(this, loop, Object.fromEntries(variables) as Record<string, string>, pid, options.program.sqlite);
     if (options.missed !== undefined) this.app.missed = options.missed;
+    this.roleNode = options.hasWire === true || this.isClient ? undefined : new RoleNode(this.app, machine.ctx);
+    this.app.nodeHost = this.roleNode;
     this.instruments?.started(this.app);
   }
 
@@ -116,6 +122,9 @@ export class NodeProcess implements Process, Host {
   }
   get isDead(): boolean {
     return this.app.dead;
+  }
+  get node(): Process["node"] {
+    return this.roleNode?.isUsed === true ? this.roleNode : undefined;
   }
   get nextMs(): number | undefined {
     return this.app.loop.next;
@@ -270,6 +279,7 @@ export class NodeProcess implements Process, Host {
       this.machine.isFirstStart &&
       !this.hasListened &&
       !this.isClient &&
+      this.node === undefined &&
       !((this.escape ?? error) instanceof CannotHostError) &&
       (error as NodeJS.ErrnoException | undefined)?.code !== "MODULE_NOT_FOUND" &&
       !("NODE_ENV" in this.options.env())

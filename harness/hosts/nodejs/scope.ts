@@ -2,6 +2,7 @@
 
 import { isBuiltin, Module } from "node:module";
 import nodeTimers from "node:timers";
+import { nodeHostKey } from "../common/node-host.ts";
 import type { AppProcess } from "./app-process.ts";
 import { withAbsentRest } from "./builtins/absent.ts";
 import { makeBroadcastChannel, makeMessageChannel } from "./builtins/channels.ts";
@@ -143,6 +144,7 @@ function ownGlobal(proc: AppProcess, globals: Readonly<Record<string, unknown>>,
     },
   });
   for (const name of ["globalThis", "global"]) Object.defineProperty(target, name, { value: world, configurable: true });
+  if (proc.nodeHost !== undefined) Object.defineProperty(target, nodeHostKey, { value: proc.nodeHost, configurable: true });
   return world;
 }
 

@@ -87,6 +87,8 @@ export interface PlanContext {
   readonly source: PlanSource;
   /** The servers at which no fault is aimed. */
   readonly unharmed?: readonly string[] | undefined;
+  /** See `devices` of Cluster. */
+  readonly devices?: readonly NodeId[] | undefined;
   /** The servers that run containers. */
   readonly containers?: ReadonlyMap<NodeId, ContainerTraits> | undefined;
   /** The maintenance operations that a built-in client performs. */

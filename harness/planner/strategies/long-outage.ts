@@ -1,5 +1,5 @@
 /**
- * Gives some runs of a protocol under `tolerated` one long outage. Its other faults last for a
+ * Gives some runs of a protocol, or of an app with devices, under `tolerated` one long outage. Its other faults last for a
  * part of the workload's time, which is too short for retries to run out or for state to expire.
  */
 
@@ -47,9 +47,9 @@ export function withLongOutages(context: PlanContext, usual: Transform): Transfo
 }
 
 /** Limits, alerts and rollouts are written for the durations that the scenario states. */
-function allowsLongOutages({ scenario, hasProcesses }: PlanContext): boolean {
+function allowsLongOutages({ scenario, hasProcesses, devices = [] }: PlanContext): boolean {
   const { limits, observe, old } = scenario;
-  return hasProcesses !== true && limits.length === 0 && (observe ?? old) === undefined;
+  return (hasProcesses !== true || devices.length > 0) && limits.length === 0 && (observe ?? old) === undefined;
 }
 
 /** Generates one occurrence of each tolerated item that takes servers out and destroys no data. */

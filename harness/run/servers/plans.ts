@@ -7,6 +7,7 @@ import { Chance } from "../../planner/common/chance.ts";
 import type { PlanContext, Replication } from "../../planner/common/context.ts";
 import { withoutTolerated } from "../../planner/common/groups.ts";
 import { replacesFaults, strategyRoot, type UsualStrategy } from "../../planner/index.ts";
+import { aimBreaks } from "../../planner/servers/aimed-breaks.ts";
 import { planApps, planByProfiles } from "../../planner/servers/by-profiles.ts";
 import { planCommands } from "../../planner/servers/commands.ts";
 import { fromStart } from "../../planner/servers/from-start.ts";
@@ -34,7 +35,8 @@ interface ServerDryRuns extends DryRuns {
 
 export class ServerPlans extends Plans {
   protected declare readonly dryRuns: ServerDryRuns;
-  private readonly hasServers = this.prepared.world.policy.kind === "servers";
+  /** The search of Linux servers looks for leaders and failovers among the nodes that clients use. Devices are neither. */
+  private readonly hasServers = this.prepared.world.policy.kind === "servers" && this.prepared.system.hasLocalRequests !== true;
   protected override readonly usualStrategy: UsualStrategy = this.hasServers ? planByProfiles : planApps;
   /** One dry run of Linux servers measures their start and counts their events. The strategy "random" needs no counts. */
   private readonly hasSingleDryRun = this.hasServers && strategyOf(this.prepared.scenario) !== "random";
@@ -90,6 +92,7 @@ export class ServerPlans extends Plans {
   protected override complete(given: Plan, seed: number): Plan {
     const { strategy, generators } = this;
     let plan = strategy === "exhaustive" ? given : spreadDelays(generators.context, given, strategyRoot(strategy, seed));
+    if (strategy === "mixture") plan = aimBreaks(generators.context, plan, new Chance("aimed breaks", seed));
     plan = this.applyExclusions(plan);
     plan = this.aimCommands(plan, seed);
     plan = super.complete(plan, seed);

@@ -98,8 +98,9 @@ export function compileInvariants(
   }
   const key = file.invariants === undefined ? "promises" : "invariants";
   const taken = new Set([...checks, ...protocol.invariants.map(({ name }) => name), "invariants", "liveness", "contract", "any"]);
+  const { nodeKind, stateRoles = [] } = worldOf(protocol);
   return (file[key] ?? []).flatMap((written, i) => {
-    const error = errorOf(written, worldOf(protocol).nodeKind === "machines", settles);
+    const error = errorOf(written, nodeKind === "machines" && stateRoles.length === 0, settles);
     if (error !== undefined) {
       report([key, i, ...error[0]], "wrong-value", error[1]);
       return [];

@@ -8,9 +8,10 @@ import type { System } from "../../worlds/world.ts";
 import { worldOf } from "../catalogue.ts";
 import type { ScenarioFile } from "../schema.ts";
 import { containersWhere, recreatable } from "../servers/recreation.ts";
+import { deviceItems } from "./tolerated-devices.ts";
+import { type Item, targetsOf } from "./tolerated-targets.ts";
 
-/** A fault item as a scenario would write it. The first key after `name` is the fault's word. */
-export type Item = Readonly<Record<string, unknown>> & { readonly name: string };
+export type { Item };
 
 export interface FaultKind {
   readonly items: readonly Item[];
@@ -43,7 +44,7 @@ export function faultKinds(
   const restart = { "back-after": percent(0, 15) };
   const quickRestart = { "back-after": percent(0, 3) };
 
-  const { runs, nodeKind, serviceRoles = [], goRoles = [], executableRoles = [], hasCompleteServers = false } = worldOf(system);
+  const { runs, nodeKind, goRoles = [], executableRoles = [], hasCompleteServers = false } = worldOf(system);
   const isProtocol = runs === "protocol";
   const { wiped, forgets, damaged } = completeTolerance(cluster.bears ?? { wiped: 0 });
   const losing = cluster.bears?.role ?? "any";
@@ -59,36 +60,19 @@ export function faultKinds(
       : optIn(name, supports.includes(word), `supports: [${word}]`, ...items);
   const ofProtocols = (...kinds: FaultKind[]): readonly FaultKind[] => (isProtocol ? kinds : []);
 
-  // `supports` describes the user's code. A service may lose its data in a restart, as Redis does without an append-only file.
-  const targets = cluster.servers.filter(({ id }) => !cluster.unharmed?.includes(id));
-  const own = targets.filter(({ role }) => !serviceRoles.includes(role));
-  const ownRoles = [...new Set(own.map(({ role }) => role))];
-  const hasServices = own.length < targets.length;
-  const allOwn = hasServices ? own.map(({ id }) => id) : "all";
-  const onAnyOwn = (name: string, word: string, options: object): Item[] =>
-    hasServices
-      ? ownRoles.map((role) => ({ name: `${name}-${role.replaceAll(".", "-")}`, [word]: role, ...options }))
-      : [{ name, [word]: "any", ...options }];
-  const onRoles =
-    (roles: readonly string[], word: string) =>
-    (name: string, target: "any" | "all", options: object): Item[] => {
-      const nodes = targets.flatMap(({ id, role }) => (roles.includes(role) ? id : []));
-      if (nodes.length === targets.length) return [{ name, [word]: target, ...options }];
-      if (target === "all") return [{ name, [word]: nodes, ...options }];
-      const spared = cluster.servers.flatMap((server) => (targets.some(({ role }) => role === server.role) ? [] : server.role));
-      return roles
-        .filter((role) => !spared.includes(role))
-        .map((role) => ({ name: `${name}-${role.replaceAll(".", "-")}`, [word]: role, ...options }));
-    };
+  const { onAnyOwn, onAnyDurable, allDurable, onRoles, durable, volatile } = targetsOf(system, cluster);
+  const restartsAll = supports.includes("persistence") && volatile.length === 0;
+  const onAllDurable = (word: string): Item[] =>
+    allDurable.length === 0 ? [] : [{ name: `${word}-all`, [word]: allDurable, ...rarely, ...quickRestart }];
   const onGo = onRoles(goRoles, "delay-goroutine");
   const onExecutables = onRoles(executableRoles, "delay-thread");
   const phase = { ...sometimes, for: percent(10, 40) };
   const lag = { threads: "any", extra: percent(1, 15), ...phase };
   const crashes = (word: string): Item[] => [
-    ...onAnyOwn(word, word, { ...sometimes, ...restart }),
-    ...onAnyOwn(`${word}-mid-write`, word, { between: "persists", ...often, ...quickRestart }),
-    ...onAnyOwn(`${word}-mid-send`, word, { between: "sends", ...sometimes, ...quickRestart }),
-    { name: `${word}-all`, [word]: allOwn, ...rarely, ...quickRestart },
+    ...onAnyDurable(word, word, { ...sometimes, ...restart }),
+    ...onAnyDurable(`${word}-mid-write`, word, { between: "persists", ...often, ...quickRestart }),
+    ...onAnyDurable(`${word}-mid-send`, word, { between: "sends", ...sometimes, ...quickRestart }),
+    ...onAllDurable(word),
   ];
 
   const breaks: Item[] = [
@@ -97,8 +81,8 @@ export function faultKinds(
   ];
 
   const graceful = { grace: percent(5, 20), ...sometimes, ...restart };
-  const stops = stopsBesidePods(cluster, own, graceful) ?? onAnyOwn("terminate", "terminate", graceful);
-  const ofContainers = containerItems(cluster, supports, { ...sometimes, ...restart }, { ...rarely, ...quickRestart });
+  const stops = stopsBesidePods(cluster, durable, graceful) ?? onAnyDurable("terminate", "terminate", graceful);
+  const ofContainers = containerItems(cluster, supports, volatile, { ...sometimes, ...restart }, { ...rarely, ...quickRestart });
 
   const firstRole = system.roles[0]!.name;
   const damagedFiles = optIn(
@@ -128,8 +112,8 @@ export function faultKinds(
           supports.includes("persistence"),
           "supports: [persistence]",
           ...crashes("power-cut"),
-          ...onAnyOwn("kill", "kill", { ...sometimes, ...restart }),
-          { name: "kill-all", kill: allOwn, ...rarely, ...quickRestart },
+          ...onAnyDurable("kill", "kill", { ...sometimes, ...restart }),
+          ...onAllDurable("kill"),
           ...(runs === "app" ? stops : []),
           ...ofContainers.persistence,
         ),
@@ -221,7 +205,7 @@ export function faultKinds(
         ? onGo("delay-often", "all", { count: 16, extra: "2ms..20ms", ...often, for: percent(10, 30) })
         : []),
       ...(["kill", "power-cut"] as const).flatMap((inside) =>
-        supports.includes("persistence") ? onGo(`${inside}-in-delay`, "any", { inside, ...sometimes, for: percent(10, 40) }) : [],
+        restartsAll ? onGo(`${inside}-in-delay`, "any", { inside, ...sometimes, for: percent(10, 40) }) : [],
       ),
     ),
     when(
@@ -230,7 +214,7 @@ export function faultKinds(
       ...onExecutables("thread-delay-all", "all", phase),
       ...onExecutables("thread-delay-spread", "all", { spread: 3, extra: "20ms..200ms", ...phase }),
       ...onExecutables("thread-lag", "all", lag),
-      ...(supports.includes("persistence")
+      ...(restartsAll
         ? [
             ...onExecutables("kill-in-thread-lag", "any", { inside: "kill", ...lag }),
             ...onExecutables("power-cut-in-thread-delay", "any", { inside: "power-cut", ...phase }),
@@ -241,6 +225,7 @@ export function faultKinds(
       hasCompleteServers && supports.includes("persistence"),
       ...onAnyOwn("slow-sync", "slow-sync", { extra: percent(1, 5), ...outage }),
     ),
+    when(system.hasLocalRequests === true, ...deviceItems(firstRole, percent)),
     // The note about what is not tested mentions it only to Linux servers whose members change.
     ...(cluster.membership && (hasCompleteServers || allowsOverlaps) ? [overlappingChanges] : []),
   ];
@@ -275,6 +260,7 @@ function stopsBesidePods(cluster: Cluster, servers: Cluster["servers"], options:
 function containerItems(
   cluster: Cluster,
   supports: readonly Feature[],
+  spared: readonly NodeId[],
   ofOne: object,
   ofAll: object,
 ): { readonly persistence: Item[]; readonly recreation: Item[] } {
@@ -282,11 +268,12 @@ function containerItems(
     ...onOneOf(cluster, nodes, name, "recreate", ofOne),
     ...(nodes.length > 1 ? [{ name: `${name}-all`, recreate: nodes, ...ofAll }] : []),
   ];
-  const pods = containersWhere(cluster, ({ isReplacedAtStop }) => isReplacedAtStop);
-  const withSeveral = containersWhere(cluster, ({ names }) => names.length > 1);
+  const mayStop = (node: NodeId): boolean => !spared.includes(node);
+  const pods = containersWhere(cluster, ({ isReplacedAtStop }) => isReplacedAtStop).filter(mayStop);
+  const withSeveral = containersWhere(cluster, ({ names }) => names.length > 1).filter(mayStop);
   // Pods belong to `persistence`, unless the scenario claims only recreation.
   const leavesPods = supports.includes("persistence") || !supports.includes("recreation");
-  const others = recreatable(cluster).filter((node) => !(leavesPods && pods.includes(node)));
+  const others = recreatable(cluster).filter((node) => mayStop(node) && !(leavesPods && pods.includes(node)));
   return {
     persistence: [
       ...recreating("recreate-pod", pods),

@@ -224,6 +224,8 @@ export interface FaultTarget extends Pick<EarlierFaultNames, "worsen" | "mend" |
   /** Crashes the node between two effects of the next handler that fits, and then calls `then`. */
   armCrash(id: FaultId, node: NodeId, where: CutCondition | CutPlace | ActionPlace, then: () => void, only?: ProcessOnly): void;
   disarmCrash(id: FaultId, node: NodeId): void;
+  /** Counts that this fault has kept a device from starting. The returned function lets it start. */
+  delayStart?(id: FaultId, node: NodeId): () => void;
   pause(id: FaultId, node: NodeId): void;
   resume(id: FaultId, node: NodeId): void;
   /**

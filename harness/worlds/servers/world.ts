@@ -36,6 +36,10 @@ export interface ServerWorld {
   readonly allowedFaults?: ReadonlyMap<string, readonly string[]> | undefined;
   /** Roles that only run test commands against the others. Their nodes are unharmed too. */
   readonly testerRoles?: readonly string[];
+  /** The roles of an app that call `runNode`, and so can show their state. */
+  readonly stateRoles?: readonly string[];
+  /** The roles that keep their data in memory, so that `tolerated` does not restart them. */
+  readonly volatileRoles?: readonly string[] | undefined;
   /** The roles whose servers seedquake provides, such as databases. */
   readonly serviceRoles?: readonly string[];
   /** Its nodes are Linux servers, such as etcd. This decides which faults and checks a scenario may name. */

@@ -69,7 +69,17 @@ const templates = [
 it("leaves out only the faults that are meant to break a guarantee, or that do not apply to streams", () => {
   const destroyData = ["bit-rot", "lost-sync", "old-disk", "gone", "corrupt", "equivocate", "replay"];
   const needMore = ["add-server", "remove-others", "remove-server", "replace-server", "operate", "upgrade", "downgrade"];
-  const ofOthers = ["delay-goroutine", "delay-thread", "fail-over", "kill", "power-cut", "recreate", "sync-error", "terminate"];
+  const ofOthers = [
+    "delay-goroutine",
+    "delay-thread",
+    "fail-over",
+    "kill",
+    "late-start",
+    "power-cut",
+    "recreate",
+    "sync-error",
+    "terminate",
+  ];
   const ofDatagrams = ["duplicate", "jam", "reorder", "resubmit"];
   const known = [...destroyData, ...needMore, ...ofOthers, ...ofDatagrams];
   const isOfStreams = (word: string) => tiny({}, "").catalogue.faults.some((fault) => fault.word === word);

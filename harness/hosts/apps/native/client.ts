@@ -55,7 +55,7 @@ export class NativeClientMachine extends Machine<LineProcess> {
     });
   }
 
-  onRequest(request: Request): void {
+  override onRequest(request: Request): void {
     this.contacts.route = this.ctx.beginRoute();
     this.attend(() => this.client.onRequest(request));
   }

@@ -19,7 +19,7 @@ import {
 
 /** What a run adds to the machines of all roles. */
 export interface RunOptions
-  extends Pick<NodeMachineOptions, "onBoot" | "onProcess" | "instruments" | "facts" | "discovery" | "addressing"> {
+  extends Pick<NodeMachineOptions, "onBoot" | "onProcess" | "instruments" | "facts" | "discovery" | "addressing" | "isHeld"> {
   /** Whether the run is still waiting for its clients to be ready. */
   readonly awaitsClients: () => boolean;
   readonly containers: ContainerRun;

@@ -34,6 +34,8 @@ export interface AppRole {
    * the one that is written, lead to the first port on which it listens. `https` and `tls` reach it without encryption.
    */
   readonly hosts?: readonly string[];
+  /** In an app with devices, `false` spares the role from the restarts of `supports: [persistence]`, as a server needs that keeps its data in memory. Default: true. */
+  readonly persistent?: boolean;
   /** Command-line arguments. */
   readonly args?: readonly string[];
   /** The number of nodes, unless the scenario overrides it. Default: 1. */
@@ -111,7 +113,7 @@ export interface NativeProgram extends Pick<AppRole, "files">, Pick<CommandRole,
 }
 
 /** The fields that they have only as roles. They run in the simulation on Linux with x86-64, and as real processes with `--live`. */
-export interface NativeRole extends NativeProgram, Pick<AppRole, "nodes" | "empty" | "hosts" | "envFile"> {
+export interface NativeRole extends NativeProgram, Pick<AppRole, "nodes" | "empty" | "hosts" | "envFile" | "persistent"> {
   /** Its ports by name, for `node.port` and `node.address`. Clients use the first. A live run needs them. */
   readonly ports?: Readonly<Record<string, number>>;
   /**
@@ -169,7 +171,10 @@ export interface TesterRole extends Omit<ExecutableRole, "executable" | "args" |
 
 /** A server in a container image. It runs only in the simulation. `args` replaces the command of the image. */
 export interface ImageRole
-  extends Pick<NativeRole, "args" | "env" | "envFile" | "config" | "nodes" | "ports" | "hosts" | "cpus" | "expectedExits"> {
+  extends Pick<
+    NativeRole,
+    "args" | "env" | "envFile" | "config" | "nodes" | "ports" | "hosts" | "cpus" | "expectedExits" | "persistent"
+  > {
   /** Its name in the app's `images`, or else in the local Docker or Podman: "redis:7". */
   readonly image: string;
   /** Replaces the entry point of the image, and discards its command. */
@@ -179,6 +184,6 @@ export interface ImageRole
 }
 
 /** Services of the app's compose file that form one role. */
-export interface ComposeRole extends Pick<NativeRole, "ports" | "hosts" | "cpus" | "expectedExits"> {
+export interface ComposeRole extends Pick<NativeRole, "ports" | "hosts" | "cpus" | "expectedExits" | "persistent"> {
   readonly services: readonly string[];
 }

@@ -1,15 +1,17 @@
 /**
  * `seedquake/node` runs a library that brings its own transport interface as a node of a cluster. The program keeps `setTimeout`,
  * `Date.now`, `node:fs` and the state of its modules, and gets handlers and a context that are named like those of a protocol.
+ * A role of an app may use it too, and then reaches other nodes through its own sockets.
  *
- * This module is loaded into the user's process, so it imports only protocol/calls.ts of seedquake, and types.
+ * This module is loaded into the user's process, which may be a page. So it imports only protocol/calls.ts and protocol/edits.ts, and types.
  */
 
-import { formatWithOptions } from "node:util";
 import { isNoResponseError, RpcTimeoutError } from "../../../protocol/calls.ts";
+import { type CustomEdits, handleCustomRequest, isCustomRequest } from "../../../protocol/edits.ts";
 import type { MembershipChange, Ms, NodeId, Request } from "../../../protocol.ts";
 
 export * from "../../../protocol/calls.ts";
+export type { Choices, CustomEdit, CustomEdits, EditOperation } from "../../../protocol/edits.ts";
 export type { MembershipChange, Ms, NodeId, Request };
 
 /** The event handlers of a node. Each may be async, and other handlers run during an `await`. An uncaught error is a violation. */
@@ -18,6 +20,8 @@ export interface NodeHandlers<Msg = unknown, Op = unknown> {
   onStart?(): unknown;
   /** A client asks for an operation of the workload. Respond with `ctx.reply`, `ctx.fail` or `ctx.redirect`, now or later. */
   onRequest?(request: Request<Op>): unknown;
+  /** For the workload `edits`: further kinds of edit, which choose from the node's current state. */
+  readonly customEdits?: CustomEdits;
   /** A message has arrived. If it was sent with `ctx.rpc`, the returned value is the response. */
   onMessage?(from: NodeId, message: Msg): unknown;
   /** The operator asks to add or remove a server. Respond as to a request. */
@@ -73,6 +77,12 @@ export interface NodeContext<Msg = unknown, Result = unknown, Responses = Unchec
 
 // biome-ignore lint/suspicious/noExplicitAny: with `unknown`, each result of a call would need a cast unless the user declares `Responses`
 type Unchecked = Record<string, any>;
+
+/** @internal What runs the node in a role of an app, where no standard input connects it to the cluster. */
+export interface NodeHost {
+  /** Calls `create`, and then gives the node's requests to the handlers that it returns. */
+  run(create: (ctx: NodeContext) => NodeHandlers | Promise<NodeHandlers>): void;
+}
 
 /** The body of a line. Its fields depend on its type, and come from JSON. */
 type Body = Readonly<Record<string, unknown>>;
@@ -182,7 +192,8 @@ class Connection {
       // The space separates the fact from whatever a library has printed without a line break.
       fact: (name, data = {}) =>
         void process.stderr.write(` seedquake-fact ${JSON.stringify(name)} ${JSON.stringify(data, replace)}\n`),
-      log: (...values) => void process.stderr.write(`${formatWithOptions(onOneLine, ...values)}\n`),
+      log: (...values) =>
+        void process.stderr.write(`${process.getBuiltinModule("node:util").formatWithOptions(onOneLine, ...values)}\n`),
     };
   }
 
@@ -222,10 +233,11 @@ class Connection {
 
   private async takeRequest(handler: "onRequest" | "onMembershipChange", request: Request): Promise<void> {
     if (!this.isStarted) await new Promise<void>((resume) => this.waitingForStart.push(resume));
-    await this.require(handler)(request);
+    if (isCustomRequest(request)) await handleCustomRequest(this.handlers.customEdits, request, this.ctx);
+    else await this.require(handler)(request);
   }
 
-  private require(name: keyof NodeHandlers): (...args: unknown[]) => unknown {
+  private require(name: "onMessage" | "onRequest" | "onMembershipChange"): (...args: unknown[]) => unknown {
     const handler = this.handlers[name] as ((...args: unknown[]) => unknown) | undefined;
     if (handler === undefined) throw new TypeError(`the node has no ${name}; add one to its handlers, or check its spelling`);
     return handler.bind(this.handlers);
@@ -277,8 +289,10 @@ class Connection {
 let isRunning = false;
 
 /**
- * Runs this process as a node of the scenario that names it under `program`. `create` is called once in each process. If it is async,
- * messages and requests wait for it, for at most 10 s.
+ * Runs this process as a node. `create` is called once in each process, and may be async.
+ *
+ * In the `program` of a scenario, messages and requests wait for it, for at most 10 s. In a role of an app, the node gets no requests
+ * until it has ended, and `ctx.send`, `ctx.broadcast` and `ctx.rpc` throw a TypeError.
  * @throws if it is called twice
  */
 export function runNode<Msg = unknown, Op = unknown, Result = unknown, Responses = Unchecked>(
@@ -287,6 +301,11 @@ export function runNode<Msg = unknown, Op = unknown, Result = unknown, Responses
   if (isRunning)
     throw new Error("runNode was called twice; each process is one node, and `nodes` in the scenario sets their number");
   isRunning = true;
+  const host = Reflect.get(globalThis, Symbol.for("seedquake.node")) as NodeHost | undefined;
+  (host ?? { run: runOnWire }).run(create as Parameters<NodeHost["run"]>[0]);
+}
+
+function runOnWire(create: Parameters<NodeHost["run"]>[0]): void {
   let connection: Connection | undefined;
   readLines(async (line) => {
     const { src, body } = JSON.parse(line, revive) as { src: NodeId; body: Body };
@@ -294,6 +313,6 @@ export function runNode<Msg = unknown, Op = unknown, Result = unknown, Responses
     if (body["incarnation"] === undefined)
       throw new Error('seedquake did not find the import of "seedquake/node"; import it by that name in one of your own files');
     connection = new Connection(body as Init);
-    await connection.start((await create(connection.ctx as NodeContext<Msg, Result, never>)) as NodeHandlers, src);
+    await connection.start(await create(connection.ctx), src);
   });
 }

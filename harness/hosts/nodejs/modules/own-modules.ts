@@ -11,4 +11,8 @@ export const ownModules: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The files of `seedquake/node`. They run in the user's process, but are not the user's code. */
-export const nodeModuleFiles: ReadonlySet<string> = new Set([ownModules.get("seedquake/node")!, fileOf("protocol/calls")]);
+export const nodeModuleFiles: ReadonlySet<string> = new Set([
+  ownModules.get("seedquake/node")!,
+  fileOf("protocol/calls"),
+  fileOf("protocol/edits"),
+]);

@@ -1,0 +1,31 @@
+/** Decides whether an app has devices, and checks the fields that only such an app may have, or may not. */
+
+import type { App, AppRole } from "../../common/define.ts";
+import { BundleError } from "../../nodejs/modules/bundle.ts";
+import type { HostedApp } from "../hosted-app.ts";
+
+/** They are called in the process of a client. */
+const fieldsOfClients = ["ready", "setup", "status", "maintenance"] as const;
+
+/** `name`: that of the app. @throws BundleError */
+export function devicesOf(name: string, app: App, roles: HostedApp["roles"]): Pick<HostedApp, "hasDevices" | "volatileRoles"> {
+  const first = roles[0]!;
+  const hasDevices = "nodeUse" in first && (app.operate ?? app.connect ?? app.client) === undefined;
+  const field = fieldsOfClients.find((one) => app[one] !== undefined);
+  if (hasDevices && field !== undefined)
+    throw new BundleError(
+      `${name}: \`${field}\` is for the clients of \`operate\`, but the operations of this app go to runNode in the role ${first.name}; remove it, and wait or log in inside the function that runNode gets`,
+    );
+  const volatileRoles = Object.entries(app.roles).flatMap(([role, fields]) => {
+    const { persistent = true } = fields as AppRole;
+    if (typeof persistent === "boolean") return persistent ? [] : role;
+    throw new BundleError(
+      `${name}: expected true or false as \`persistent\` of the role ${role}, found ${JSON.stringify(persistent)}; write persistent: false`,
+    );
+  });
+  if (!hasDevices && volatileRoles.length > 0)
+    throw new BundleError(
+      `${name}: the role ${volatileRoles[0]} has \`persistent\`, which is only for an app whose first role gets the operations through runNode; remove it, and list the restarts that you want under \`faults\``,
+    );
+  return { ...(hasDevices && { hasDevices }), ...(volatileRoles.length > 0 && { volatileRoles }) };
+}
