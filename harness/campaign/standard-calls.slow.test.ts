@@ -7,7 +7,7 @@ import { installSet, packageSets } from "../dev/testing/packages.ts";
 import { project } from "../hosts/live/testing/project.ts";
 import { protocolThat, scenarioOf } from "./testing/toys.ts";
 
-const { folder, write, run, read } = project();
+const { folder, write, run, start, read } = project();
 
 /** Servers that get unique numbers from n1, through a queue with a rate limit, with retries and a timeout. */
 const tickets = (concurrency: number): string => `import PQueue from "p-queue";
@@ -77,4 +77,10 @@ it("warns once of a timer that is still pending after the import", async () => {
     0,
     ["early.js:2 calls setInterval while it is imported"],
   ]);
+});
+
+it("a test for a feature of fetch, which makes Node load that, is no violation", async () => {
+  write("feature.js", protocolThat("ctx.sleep(1); ctx.log(typeof Response + typeof fetch)"));
+  const { status, said } = await start("replay", write("feature.yaml", scenarioOf("feature.js")), "--seed", "1").ended;
+  expect(status, said).toBe(0);
 });

@@ -184,6 +184,14 @@ describe("a timer", () => {
     expect(logs(cluster)).toEqual(["5 tick", "10 tick"]);
   });
 
+  it("fires if a mutation leaves out its clearTimeout", async () => {
+    const onStart = (ctx) => clearTimeout(setTimeout(() => ctx.log("late"), 1));
+    const [{ site }] = records(await alone((ctx) => ctx.log("the line after onStart")), "log");
+    const mutation = { operator: "no-cancel", name: "setTimeout", site: site.replace(/\d+$/, (line) => `${line - 1}`) };
+    const cluster = await alone(onStart, undefined, { mutation });
+    expect([logs(cluster).at(-1), cluster.mutationSeen.mattered]).toEqual(["1 late", 1]);
+  });
+
   it("counts as a sleep if it only resolves a promise", async () => {
     const cluster = await alone(async () => {
       await new Promise((resolve) => setTimeout(resolve, 1));

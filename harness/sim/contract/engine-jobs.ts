@@ -1,6 +1,7 @@
 /** Makes the background work of V8 visible to node:async_hooks, which otherwise reports only that of Node. */
 
 import { AsyncResource } from "node:async_hooks";
+import { captureStack } from "./sites.ts";
 
 /** The resource of each job has this prefix and the name of its function as its type. */
 export const engineJob = "seedquake: ";
@@ -14,6 +15,11 @@ const functions = {
 type Holder = Record<string, unknown>;
 type Call = (...args: unknown[]) => Promise<unknown> | { readonly async: boolean };
 
+/** Node compiles its HTTP parser when a global such as `Response` is first read. The reader does not wait for that. */
+function isCalledByNode(trap: (...args: never[]) => unknown): boolean {
+  return captureStack(trap, 1, (_error, [caller]) => caller?.getFileName()?.startsWith("node:") === true);
+}
+
 /** Returns a replacement for each of these functions, which creates a resource for its job while `isInside`. */
 export function engineTraps(isInside: () => boolean): [holder: Holder, key: string, trap: unknown][] {
   return Object.entries(functions).flatMap(([name, keys]) => {
@@ -25,7 +31,8 @@ export function engineTraps(isInside: () => boolean): [holder: Holder, key: stri
         const apply = (real: Call, self: unknown, args: unknown[]): unknown => {
           const result = real.apply(self, args);
           const waits = !("async" in result) || result.async;
-          if (waits && isInside()) new AsyncResource(`${engineJob}${name}.${key}`, { requireManualDestroy: true });
+          if (waits && isInside() && !isCalledByNode(apply))
+            new AsyncResource(`${engineJob}${name}.${key}`, { requireManualDestroy: true });
           return result;
         };
         return [holder, key, new Proxy(holder[key] as Call, { apply })];

@@ -206,8 +206,10 @@ function rawPath(_error: Error, frames: readonly NodeJS.CallSite[]): string {
     inside ||= !isOurs;
     text += `${file}:${frame.getPosition()} `;
   }
+  const last = frames.at(-1);
+  if (inside || (last !== undefined && onTheWay.test(writtenIn(last, last.getFileName() ?? "").file))) return text;
   // No user code: the default client called.
-  return inside ? text : ended;
+  return ended;
 }
 
 /** Our bundle holds the simulator and protocols. */
