@@ -1,8 +1,9 @@
 /** IDBCursor and IDBCursorWithValue. */
 
+import { clone } from "../clone.ts";
 import { Bound } from "./bindings.ts";
 import { compareTo, type Direction, type Entry, type Place } from "./entries.ts";
-import { clone, failure, maxCount, toInteger } from "./idl.ts";
+import { failure, maxCount, toInteger } from "./idl.ts";
 import { valueAt } from "./key-paths.ts";
 import { asKey, compare, fromKey, only, type Range, toKey } from "./keys.ts";
 import { Request } from "./request.ts";

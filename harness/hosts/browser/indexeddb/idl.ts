@@ -52,8 +52,3 @@ export function toTextOrList(value: unknown): string | string[] {
   const isList = Object(value) === value && (value as Iterable<unknown>)[Symbol.iterator] !== undefined;
   return isList ? Array.from(value as Iterable<unknown>, toText) : toText(value);
 }
-
-/** A structured clone. It throws a DataCloneError for a function, for example. */
-export function clone(value: unknown): unknown {
-  return Object(value) === value || typeof value === "symbol" ? structuredClone(value) : value;
-}

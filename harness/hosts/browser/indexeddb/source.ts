@@ -1,9 +1,10 @@
 /** What IDBObjectStore and IDBIndex have in common: a name, a key path, and the requests that read. */
 
+import { clone } from "../clone.ts";
 import { Bound } from "./bindings.ts";
 import { Cursor } from "./cursor.ts";
 import { directions, type Entry } from "./entries.ts";
-import { clone, failure, maxCount, toChoice, toDictionary, toInteger, toText } from "./idl.ts";
+import { failure, maxCount, toChoice, toDictionary, toInteger, toText } from "./idl.ts";
 import type { KeyPath } from "./key-paths.ts";
 import { isQuery, toRange, toRangeOrEverything } from "./key-range.ts";
 import { fromKey, type Range } from "./keys.ts";

@@ -14,10 +14,11 @@
  * Only a commit executes requests ahead of their events.
  */
 
+import { clone } from "../clone.ts";
 import type { Bound } from "./bindings.ts";
 import type { UndoLog } from "./entries.ts";
 import { Target } from "./events.ts";
-import { clone, failure } from "./idl.ts";
+import { failure } from "./idl.ts";
 import type { StoreLocks } from "./locks.ts";
 import { type Access, showAccess } from "./notes.ts";
 import { Request } from "./request.ts";

@@ -1,0 +1,28 @@
+/** The structured clone of a value, which is the same on every version of Node.js. */
+
+/** Node.js 20 turns a File into a Blob. */
+const losesFiles = !(structuredClone(new File([], "")) instanceof File);
+
+/** Throws a DataCloneError for a function, for example. */
+export function clone(value: unknown): unknown {
+  if (Object(value) !== value && typeof value !== "symbol") return value;
+  const copy: unknown = structuredClone(value);
+  return losesFiles ? restoreFiles(value, copy, new Map()) : copy;
+}
+
+/** Puts the files of `original` back into arrays, objects and the values of maps. It calls no getter a second time. */
+function restoreFiles(original: unknown, copy: unknown, restored: Map<unknown, unknown>): unknown {
+  if (typeof copy !== "object" || typeof original !== "object" || copy === null || original === null) return copy;
+  if (restored.has(copy)) return restored.get(copy);
+  const result = original instanceof File ? new File([original], original.name, original) : copy;
+  restored.set(copy, result);
+  if (copy instanceof Map && original instanceof Map) {
+    for (const [key, part] of copy) copy.set(key, restoreFiles(original.get(key), part, restored));
+  } else if (Array.isArray(copy) || Object.getPrototypeOf(copy) === Object.prototype) {
+    for (const [key, part] of Object.entries(copy)) {
+      if (typeof part === "object")
+        Reflect.set(copy, key, restoreFiles(Object.getOwnPropertyDescriptor(original, key)?.value, part, restored));
+    }
+  }
+  return result;
+}
