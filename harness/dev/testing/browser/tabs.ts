@@ -7,7 +7,7 @@ import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, vi } from "vitest";
 import { folder, listOfPages, pathOf } from "./examples.ts";
 
-const executable = process.env["SEEDQUAKE_CHROMIUM"] ?? "/usr/bin/chromium";
+export const executable = process.env["SEEDQUAKE_CHROMIUM"] ?? "/usr/bin/chromium";
 export const missing = existsSync(executable)
   ? undefined
   : `there is no ${executable} here (apt-get install chromium, or SEEDQUAKE_CHROMIUM)`;

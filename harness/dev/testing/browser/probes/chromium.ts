@@ -1,0 +1,140 @@
+/** Runs probes in Chromium, with a profile on disk. Pages come from loopback, and no name resolves. */
+
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Browser, type BrowserContext, type CDPSession, chromium, type Page } from "playwright-core";
+import { type Action, codeOf, isAction, outcomeOf, type Probe, pageScript, type TabName } from "./probe.ts";
+
+interface OpenTab {
+  readonly page: Page;
+  readonly session: CDPSession;
+  /** Resolves at the next load after the last step. */
+  nextLoad?: Promise<unknown>;
+}
+
+const flags = [
+  ...["--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--remote-debugging-port=0", "--password-store=basic"],
+  ...["--disable-background-networking", "--disable-component-update", "--disable-extensions", "--no-proxy-server"],
+  "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+];
+
+const blockingRequest = `{ const request = new XMLHttpRequest(); request.open("GET", "/block", false); request.send(); }`;
+
+export class ChromiumProfile {
+  private readonly folder = mkdtempSync(join(tmpdir(), "seedquake-probes-"));
+  private readonly code: readonly string[];
+  private readonly children: ChildProcess[] = [];
+  private readonly tabs = new Map<TabName, OpenTab>();
+  private browser: Browser | undefined;
+  private context!: BrowserContext;
+  private origin = "";
+  private runs = 0;
+
+  constructor(probes: readonly Probe[]) {
+    this.code = codeOf(probes);
+  }
+
+  async start(executable: string): Promise<void> {
+    const script = join(this.folder, "page.js");
+    writeFileSync(script, pageScript(this.code));
+    const env = { PORT: "0", HOST: "127.0.0.1", PAGE: script };
+    const server = spawn(process.execPath, [join(import.meta.dirname, "server.js")], {
+      env,
+      stdio: ["ignore", "pipe", "inherit"],
+    });
+    // Playwright's own launch would keep every tab visible, and switch off the throttling of timers.
+    this.children.push(
+      server,
+      spawn(executable, [...flags, `--user-data-dir=${this.folder}`, "about:blank"], { stdio: "ignore" }),
+    );
+    this.origin = `http://127.0.0.1:${Number(String(await once(server.stdout, "data")))}`;
+    this.browser = await chromium.connectOverCDP(`http://127.0.0.1:${await this.debuggingPort()}`, { noDefaults: true });
+    this.context = this.browser.contexts()[0]!;
+  }
+
+  async stop(): Promise<void> {
+    await this.browser?.close();
+    const running = this.children.filter((child) => child.exitCode === null && child.kill());
+    await Promise.all(running.map((child) => once(child, "exit")));
+    rmSync(this.folder, { recursive: true, force: true, maxRetries: 10 });
+  }
+
+  async run({ steps }: Probe): Promise<string> {
+    const key = `probe${++this.runs}.`;
+    const results: (string | undefined)[] = [];
+    for (const [name, text] of steps) {
+      const tab = this.tabs.get(name) ?? (await this.open(name));
+      if (isAction(text)) await this.perform(name, tab, text);
+      else {
+        tab.nextLoad = new Promise((resolve) => tab.page.once("load", resolve));
+        results.push(await tab.page.evaluate<string | undefined>(`runStep(${this.code.indexOf(text)}, "${key}")`));
+      }
+    }
+    // A new load takes less time than a new tab.
+    for (const name of new Set(steps.map(([tab]) => tab))) await this.tabs.get(name)?.page.reload();
+    return outcomeOf(results);
+  }
+
+  private async debuggingPort(): Promise<number> {
+    for (let tries = 0; ; tries++) {
+      try {
+        return Number(/^(\d+)\n/.exec(readFileSync(join(this.folder, "DevToolsActivePort"), "utf8"))![1]);
+      } catch (error) {
+        if (tries === 600) throw error;
+        await sleep(100);
+      }
+    }
+  }
+
+  /** Each tab has a window of its own, so that all are visible. */
+  private async open(name: TabName): Promise<OpenTab> {
+    const root = await this.browser!.newBrowserCDPSession();
+    const [page] = await Promise.all([
+      this.context.waitForEvent("page"),
+      root.send("Target.createTarget", { url: "about:blank", newWindow: true, width: 500, height: 300 }),
+    ]);
+    await root.detach();
+    await page.goto(this.origin);
+    const tab = { page, session: await this.context.newCDPSession(page) };
+    this.tabs.set(name, tab);
+    return tab;
+  }
+
+  private async perform(name: TabName, { page, session, nextLoad }: OpenTab, action: Action): Promise<unknown> {
+    if (action === "close" || action === "kill") this.tabs.delete(name);
+    switch (action) {
+      case "reload":
+        return page.reload();
+      case "await reload":
+        return nextLoad;
+      case "close":
+        return Promise.all([page.waitForEvent("close"), page.close({ runBeforeUnload: true })]);
+      case "kill":
+        // The command gets no response.
+        session.send("Page.crash").catch(() => {});
+        await page.waitForEvent("crash");
+        return page.close();
+      case "stop":
+        // A long task that costs no CPU time. A tab that the debugger has paused would drop broadcasts.
+        session.send("Runtime.evaluate", { expression: blockingRequest }).catch(() => {});
+        return fetch(`${this.origin}/blocked`);
+      case "resume":
+        return fetch(`${this.origin}/unblock`);
+      case "hide":
+      case "show": {
+        const { windowId } = await session.send("Browser.getWindowForTarget");
+        await session.send("Browser.setWindowBounds", {
+          windowId,
+          bounds: { windowState: action === "hide" ? "minimized" : "normal" },
+        });
+        return page.waitForFunction(`document.hidden === ${action === "hide"}`, undefined, { polling: 50 });
+      }
+      default:
+        return this.context.setOffline(action === "offline");
+    }
+  }
+}

@@ -1,0 +1,82 @@
+/** Probes of a page's timers, frames, events and errors. */
+
+import type { Probe } from "./probe.ts";
+
+const alone = (name: string, code: string): Probe => ({ name, steps: [["a", code]] });
+
+export const pageProbes: readonly Probe[] = [
+  alone(
+    "timers are numbers, and follow microtasks in the order of their delays",
+    `const id = setTimeout(() => see("cancelled"));
+     clearInterval(id);
+     setTimeout(see, 200, "late");
+     setTimeout(() => { see("first"); queueMicrotask(() => see("its microtask")); });
+     setTimeout(() => see("second"));
+     Promise.resolve().then(() => see("microtask"));
+     return [typeof id, await heard(5)];`,
+  ),
+  alone(
+    "deeply nested timers take 4 ms each",
+    `const start = performance.now(); for (let i = 0; i < 130; i++) await wait(0); return performance.now() - start >= 100`,
+  ),
+  alone(
+    "the callbacks of one frame share its time",
+    `cancelAnimationFrame(requestAnimationFrame(() => see("cancelled")));
+     requestAnimationFrame((time) => { see(time); requestAnimationFrame(see); });
+     requestAnimationFrame(see);
+     const [first, second, next, ...rest] = await heard(3);
+     return [first === second, next > first, rest];`,
+  ),
+  {
+    name: "a hidden tab gets no frames and few timers, but its broadcasts and transactions",
+    steps: [
+      [
+        "a",
+        `await connect(); document.addEventListener("visibilitychange", () => see([document.visibilityState, document.hidden]))`,
+      ],
+      ["a", "hide"],
+      [
+        "a",
+        `let ticks = 0;
+         requestAnimationFrame(() => see("frame"));
+         const interval = setInterval(() => ticks++, 20);
+         await wait(2000);
+         clearInterval(interval);
+         const channel = new BroadcastChannel(key);
+         new BroadcastChannel(key).postMessage(1);
+         await new Promise((resolve) => (channel.onmessage = resolve));
+         return [seen.splice(0), ticks <= 4, await ending(store().put(1, 1).transaction)];`,
+      ],
+      ["a", "show"],
+      ["a", "return heard(2)"],
+    ],
+  },
+  {
+    name: "a stopped tab runs an overdue interval once",
+    steps: [
+      ["a", "my.times = []; setInterval(() => my.times.push(performance.now()), 200)"],
+      ["a", "stop"],
+      ["b", "await wait(1200)"],
+      ["a", "resume"],
+      ["a", "await wait(300); return my.times.some((time, i) => time - my.times[i - 2] < 100)"],
+    ],
+  },
+  alone(
+    "uncaught errors and rejections reach listeners, and end no tab",
+    `addEventListener("error", (e) => { see([e.type, e.error.name, e.message]); e.preventDefault(); });
+     addEventListener("unhandledrejection", (e) => { see([e.type, e.reason]); e.preventDefault(); });
+     setTimeout(() => { throw new RangeError("timer"); });
+     await until(() => seen.length === 1);
+     Promise.reject("rejected");
+     await until(() => seen.length === 2);
+     const target = new EventTarget();
+     target.addEventListener("x", () => { throw new TypeError("listener"); });
+     target.dispatchEvent(new Event("x"));
+     return heard(3);`,
+  ),
+  alone(
+    "the globals of a page, and none of Node.js",
+    `return [window === globalThis, self === window, document.readyState, document.visibilityState, isSecureContext,
+       indexedDB instanceof IDBFactory, typeof process, typeof Buffer, typeof setImmediate, typeof global, typeof crypto.randomUUID()]`,
+  ),
+];
