@@ -435,7 +435,8 @@ function refuseUnservedWorkload(
     report(["workload", serving], "workload-not-served", message, "key");
   } else if (workload.isLocal === true && !takesLocalRequests(protocol)) {
     const message = `the workload ${serving} hands its operations to the nodes themselves; call runNode of seedquake/node in a program or in the first role of an app without \`operate\`, or use a protocol without \`createClient\``;
-    report(["workload", serving], "workload-not-served", message, "key");
+    const live = `the workload ${serving} runs only in the simulation; remove --live`;
+    report(["workload", serving], "workload-not-served", world.isLive === true ? live : message, "key");
   } else if (!protocol.workloads.includes(serving)) {
     report(
       ["workload", serving],

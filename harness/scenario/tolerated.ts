@@ -110,7 +110,7 @@ export function readTolerated(
 
   const isListed = (word: string): boolean => listed.some(({ fault }) => fault.word === word);
   const undeclared = kinds.flatMap((kind) => {
-    if (kind.isForStores === true && cluster.hasServices === true) return [];
+    if (kind.isForStores === true && (cluster.hasServices === true || system.hasLocalRequests === true)) return [];
     const all = [...new Set(kind.items.map(wordOf))];
     const absent = all.filter((word) => !isListed(word));
     if (kind.undeclared === undefined || absent.length === 0) return [];

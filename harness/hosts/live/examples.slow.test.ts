@@ -47,6 +47,11 @@ it("a simulated fail-over of Redis with Sentinel loses writes", async (context) 
   expect(await runCase(context, sentinel.file, sentinel.fails, "--runs", "1")).toEqual(found);
 });
 
+it("devices beside a simulated Redis lose saved edits unless it syncs before it responds", async (context) => {
+  expect(await runCase(context, "redis-sync/redis-sync.yaml", "always", "--runs", "3")).toEqual(passed);
+  expect(await runCase(context, "redis-sync/redis-sync.yaml", "every-second")).toEqual(found);
+});
+
 describe.each(examples)("$file", ({ file, holds, fails, build }) => {
   beforeAll(() => {
     if (build !== undefined) execSync(build, { cwd: join(folder, file, ".."), stdio: "pipe" });
