@@ -344,14 +344,17 @@ test("every fault has its effect shown in one of these tests, except those that 
   const isShown = (word: string): boolean => new RegExp(`\\{ "?${word}"?: `).test(texts);
   // hosts/simulated-databases/postgres/faults.slow.test.ts shows fail-over, dev/testing/fixtures/controls/kernel.yaml sync-error and terminate,
   // planner/servers/containers.heavy.test.ts recreate, run/versions.heavy.test.ts upgrade and downgrade,
-  // run/membership.heavy.test.ts the changes of members, and
+  // the tests of hosts/browser/ close, hide and offline, run/membership.heavy.test.ts the changes of members, and
   // maelstrom/goroutines.slow.test.ts delay-goroutine, and executables/delays/delays.slow.test.ts delay-thread.
   expect(faults.map(({ word }) => word).filter((word) => !isShown(word))).toEqual([
     "add-server",
+    "close",
     "delay-goroutine",
     "delay-thread",
     "downgrade",
     "fail-over",
+    "hide",
+    "offline",
     "recreate",
     "remove-others",
     "remove-server",

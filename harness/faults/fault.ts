@@ -55,6 +55,8 @@ export interface Cluster {
   readonly monitor?: NodeId | undefined;
   /** The nodes of each zone. They share a location, and so may fail together. */
   readonly zones?: Readonly<Record<string, readonly NodeId[]>>;
+  /** The tabs of each profile of a browser. Absent if unknown. */
+  readonly profiles?: Readonly<Record<string, readonly NodeId[]>>;
   /** Names of the protocol's selectors. */
   readonly selectors: readonly string[];
   /** The protocol's transport, if known. Some faults apply to only one transport. */
@@ -158,6 +160,8 @@ export interface Traits {
   readonly stopsNode?: "once" | "repeatedly";
   /** Nodes get new containers, which keep only their volumes. */
   readonly recreatesNode?: true;
+  /** It applies only to the tabs of a browser. */
+  readonly needsTabs?: true;
   /** Nodes change between the old and the new version. */
   readonly changesVersion?: true;
   /** The operator adds or removes servers. */

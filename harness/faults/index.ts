@@ -39,6 +39,7 @@ import { lateStart } from "./servers/late-start.ts";
 import { powerCut } from "./servers/power-cut.ts";
 import { recreate } from "./servers/recreate.ts";
 import { syncError } from "./servers/sync-error.ts";
+import { close, hide, offline } from "./servers/tabs.ts";
 import { terminate } from "./servers/terminate.ts";
 import { slow } from "./slow.ts";
 import { slowLane } from "./slow-lane.ts";
@@ -57,6 +58,7 @@ export const faults: readonly Fault[] = [
   clockFreeze,
   clockJump,
   clockOffset,
+  close,
   corrupt,
   crash,
   crashLoop,
@@ -70,12 +72,14 @@ export const faults: readonly Fault[] = [
   fullDisk,
   gone,
   halfOpen,
+  hide,
   hold,
   jam,
   kill,
   lateStart,
   loss,
   lostSync,
+  offline,
   oldDisk,
   operate,
   partition,

@@ -83,6 +83,8 @@ export function clusterOf(
   const testers = scenario.servers.filter((server) => testerRoles.includes(server.role)).map(({ id }) => id);
   const role = scenario.membership;
   const spares = scenario.servers.filter((server) => server.role === role && server.spare === true).map(({ id }) => id);
+  const profiles = profilesOf(worldOf(protocol), scenario.servers);
+  const zones = scenario.zones ?? (Object.keys(profiles).length > 0 ? profiles : undefined);
   return {
     servers: scenario.servers,
     clients: scenario.clients,
@@ -91,7 +93,8 @@ export function clusterOf(
     ),
     unharmed: testers.length === 0 ? unharmed : [...(unharmed ?? []), ...testers],
     ...(scenario.observe && { monitor: scenario.observe.node }),
-    ...(scenario.zones === undefined ? {} : { zones: scenario.zones }),
+    ...(zones && { zones }),
+    profiles,
     selectors: [
       ...Object.keys({ ...selectors, ...(role !== undefined && { leader: true }) }),
       ...(scenario.old ? ["old", "new"] : []),
@@ -119,6 +122,16 @@ export function clusterOf(
     byzantine: bears ?? [],
     asking: { ownClients: createClient !== undefined, once: client.retry || scenario.policy.retry },
   };
+}
+
+/** The tabs of each profile. */
+export function profilesOf(world: World, servers: Scenario["servers"]): Readonly<Record<string, readonly string[]>> {
+  const profiles: Record<string, string[]> = {};
+  for (const server of servers) {
+    const profile = world.profileOf?.(server);
+    if (profile !== undefined) profiles[profile] = [...(profiles[profile] ?? []), server.id];
+  }
+  return profiles;
 }
 
 /** By role: how many of these servers may stay away for good. */

@@ -26,13 +26,18 @@ const hosted = { ...all, name: "hosted", world: hostedWorld };
 const local = { ...hosted, name: "local", hasLocalRequests: true };
 const container = { names: ["db"], longestStopUs: 10_000_000, hasVolume: true, isReplacedAtStop: false };
 const contained = { ...all, name: "contained", world: { ...hostedWorld, containers: new Map([["server1", container]]) } };
+const paged = {
+  ...all,
+  name: "paged",
+  world: { ...hostedWorld, profileOf: ({ id }: { id: string }) => (id === "server3" ? undefined : "profile1") },
+};
 const talking = {
   ...all,
   name: "talking",
   world: { ...hostedWorld, runs: "program" as const, goRoles: ["server"], hasCompleteServers: true as const },
 };
 const catalogue: Catalogue = {
-  protocols: [all, piped, small.protocols[1]!, hosted, talking, contained, local],
+  protocols: [all, piped, small.protocols[1]!, hosted, talking, contained, local, paged],
   workloads: small.workloads,
   faults,
   own: {
@@ -364,13 +369,13 @@ test("every key of a file", () => {
       3:62: claim.only-if: every case expects valid, so the claim has no condition; remove the key, or add a case for the other outcome.
     protocol
       1:11: protocol: unknown value "alll"; did you mean "all"?
-      1:1: protocol: missing; write "app" with the path of your app's file, or "protocol" with one of all, piped, commit, hosted, talking, contained, local.
-      1:11: protocol: expected one of all, piped, commit, hosted, talking, contained, local, found a list.
+      1:1: protocol: missing; write "app" with the path of your app's file, or "protocol" with one of all, piped, commit, hosted, talking, contained, local, paged.
+      1:11: protocol: expected one of all, piped, commit, hosted, talking, contained, local, paged, found a list.
     app
       3:1: app: a scenario has either a protocol or an app, found both; remove one of the two.
       1:1: app: all is a protocol; write protocol: all.
       1:1: protocol: hosted is an app; write app: hosted.
-      1:6: app: expected one of all, piped, commit, hosted, talking, contained, local, found the text "./none.ts".
+      1:6: app: expected one of all, piped, commit, hosted, talking, contained, local, paged, found the text "./none.ts".
     compose
       3:1: compose: a scenario has either "compose" or "protocol", found both; an app has "compose" in its own file.
       1:10: compose: expected the path of a compose file, a list of them, or a map with file, variables, profiles, services, unharmed, rolling, readable, install, ignore, found the number 3.
@@ -641,6 +646,12 @@ const words: Readonly<Record<string, Kind>> = {
     item("clock-offset: { n9: 1s }"),
     item("clock-offset: n1, to: 1s"),
   ],
+  close: [
+    `app: paged\n${work}\nfaults: [{ close: profile1 }]\n`,
+    item("close: any"),
+    `app: paged\n${work}\nfaults: [{ close: server3 }]\n`,
+    `app: paged\n${work}\nfaults: [{ close: any, reopen: never }]\n`,
+  ],
   corrupt: [
     item("corrupt: any, share: 5%, field: value, beyond: true"),
     item("corrupt: any, share: 5%"),
@@ -714,6 +725,12 @@ const words: Readonly<Record<string, Kind>> = {
     item("half-open: c1", "piped"),
     item("half-open: leader, for: 1s", "piped"),
   ],
+  hide: [
+    `app: paged\n${work}\nfaults: [{ hide: profile1 }]\n`,
+    item("hide: any"),
+    `app: paged\n${work}\nfaults: [{ hide: profile2 }]\n`,
+    `app: paged\n${work}\nfaults: [{ hide: any, grace: 1s }]\n`,
+  ],
   hold: [item("hold: server -> c1"), item("hold: n1 -> n1"), item("hold: [n1 -> n2, n3]"), item("hold: any, clients: split")],
   jam: [
     item("jam: n1 -> n2, keeps: 1..5, drops: any"),
@@ -744,6 +761,12 @@ const words: Readonly<Record<string, Kind>> = {
     item("lost-sync: any, for: 1s"),
     item("lost-sync: any, beyond: yes"),
     item("lost-sync: n9, beyond: true"),
+  ],
+  offline: [
+    `app: paged\n${work}\nfaults: [{ offline: profile1 }]\n`,
+    item("offline: any"),
+    `app: paged\n${work}\nfaults: [{ offline: c1 }]\n`,
+    `app: paged\n${work}\nfaults: [{ offline: any, direction: in }]\n`,
   ],
   "old-disk": [
     item("old-disk: leader, age: 1s, back-after: 5ms..50ms, beyond: true"),
@@ -911,6 +934,10 @@ test("every fault", () => {
       3:34: faults[0].by: the range 2s..1s is reversed; did you mean 1s..2s?
       3:26: faults[0].clock-offset: there is no node "n9" in this cluster; expected one of n1, n2, n3, c1, c2, c3.
       3:30: faults[0].to: unknown key; clock-offset has the option "by" instead.
+    close
+      3:19: faults[0].close: close applies only to the tabs of a role with \`page\`, and this system has none; write another fault, such as pause or partition.
+      3:19: faults[0].close: close applies only to the tabs of a role with \`page\`, and server3 is none; write another fault, such as pause or partition.
+      3:32: faults[0].reopen: expected true or false, found the text "never".
     corrupt
       3:21: faults[0].corrupt: this protocol does not claim to tolerate corrupt (it tolerates no Byzantine faults); remove the item, or write "beyond: true" to inject it anyway.
       3:21: faults[0].corrupt: c1 is a client, and the requests of clients are never forged; name a server.
@@ -963,6 +990,10 @@ test("every fault", () => {
       3:23: faults[0].half-open: this protocol uses datagrams, which have no connections: half-open does not apply; cut or hold links instead, with partition or hold.
       3:23: faults[0].half-open: c1 is a client, and connections are between servers; name a server.
       3:31: faults[0].for: half-open happens at a single moment and has no duration; remove the key.
+    hide
+      3:18: faults[0].hide: hide applies only to the tabs of a role with \`page\`, and this system has none; write another fault, such as pause or partition.
+      3:18: faults[0].hide: "profile2" is not a node, role or selector of this cluster; did you mean "profile1"?
+      3:23: faults[0].grace: unknown key; hide has no such option; remove it.
     hold
       3:18: faults[0].hold: a link from "n1" to itself is never cut; name two nodes.
       3:18: faults[0].hold: "n3" is not a link; write all of them as n1 -> n2.
@@ -987,6 +1018,10 @@ test("every fault", () => {
       3:23: faults[0].lost-sync: this protocol states that it tolerates no server that loses durable writes, so this would never happen; add "beyond: true" to the fault, or remove it.
       3:36: faults[0].beyond: expected true or false, found the text "yes".
       3:23: faults[0].lost-sync: "n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+    offline
+      3:21: faults[0].offline: offline applies only to the tabs of a role with \`page\`, and this system has none; write another fault, such as pause or partition.
+      3:21: faults[0].offline: offline applies only to the tabs of a role with \`page\`, and c1 is none; write another fault, such as pause or partition.
+      3:26: faults[0].direction: unknown key; offline has no such option; remove it.
     old-disk
       3:22: faults[0].old-disk: this protocol states that it tolerates no server that loses durable writes, so this would never happen; add "beyond: true" to the fault, or remove it.
       3:35: faults[0].age: the range 2s..1s is reversed; did you mean 1s..2s?
@@ -1204,7 +1239,7 @@ test("every kind of user module", () => {
     "
     protocol
       1:11: protocol: unknown value "../my/protocl.ts"; did you mean "./my/protocol.ts"?
-      1:11: protocol: expected one of all, piped, commit, hosted, talking, contained, local, ./my/protocol.ts, found the text "./my/workload.ts".
+      1:11: protocol: expected one of all, piped, commit, hosted, talking, contained, local, paged, ./my/protocol.ts, found the text "./my/workload.ts".
       3:8: nodes: ./my/protocol.ts needs at least 3 nodes, found 2.
     workload
       2:13: workload[../my/workload.ts]: all does not support the workload ./my/workload.ts; expected one of key-value, log.

@@ -92,7 +92,7 @@ export function readTolerated(
     words.includes(wordOf(item)) && system.roles.every(({ name }) => worldOf(system).refuses(wordOf(item), name) === undefined);
   // A partition of a single server does not fit, for example.
   const fitsCluster = (item: Item): boolean => {
-    const { name: _name, at: _at, every: _every, for: _for, ...own } = item;
+    const { name: _name, at: _at, every: _every, when: _when, for: _for, ...own } = item;
     const fault = catalogue.faults.find(({ word }) => word === wordOf(item))!;
     return fault.check(fault.schema.parse(own), cluster).length === 0;
   };

@@ -23,6 +23,7 @@ import type {
   Versions,
 } from "./model/fault-target.ts";
 import { EarlierFaultNames, minStallUs } from "./model/fault-target.ts";
+import type { Browsers } from "./model/pages.ts";
 import type { Lives } from "./node/lives.ts";
 import type { SimNode } from "./node/node.ts";
 import type { ClusterOptions } from "./options.ts";
@@ -44,6 +45,7 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   suppressedFaults = 0;
   versions: Versions | undefined = undefined;
   orchestrator: Orchestrator | undefined = undefined;
+  browsers: Browsers | undefined = undefined;
   /** Whether a server that is up takes requests. A world whose servers take time to start replaces it. */
   takesRequests: (node: NodeId) => boolean = () => true;
   /** By device: the faults of the plan that still keep it from starting. Its world fills this before the plan begins. */
@@ -58,7 +60,7 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   protected readonly parts: ClusterParts;
   protected readonly loop: EventLoop;
   /** Servers that stay away after the heal. */
-  protected readonly abandoned = new Map<NodeId, { readonly by: FaultId; readonly how: "down" | "cut-off" }>();
+  protected readonly abandoned = new Map<NodeId, { readonly by: FaultId; readonly how: "down" | "cut-off" | "stopped" }>();
   private readonly hasStreams: boolean;
   private readonly stalls: { readonly id: FaultId; readonly node: NodeId; readonly extraUs: number; untilUs: number }[] = [];
 
@@ -196,11 +198,12 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
     return !this.isUp(peer) || other.paused || transport.isBlocked(own, other) || transport.isBlocked(other, own);
   }
 
-  abandon(id: FaultId, node: NodeId, how: "down" | "cut-off", beyond = false): void {
+  abandon(id: FaultId, node: NodeId, how: "down" | "cut-off" | "stopped", beyond = false): void {
     if (this.abandoned.has(node) || this.operator?.tryToLose(node, beyond) === false) return;
     this.abandoned.set(node, { by: id, how });
     this.find(node).isGone = true;
     if (how === "down") this.stopForGood(id, node);
+    else if (how === "stopped") this.find(node).stoppedForGood = true;
     else this.isolate(id, node);
   }
 

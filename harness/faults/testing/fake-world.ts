@@ -18,6 +18,7 @@ import type {
 } from "../../sim/model/fault-target.ts";
 import { EarlierFaultNames } from "../../sim/model/fault-target.ts";
 import type { MembershipTarget } from "../../sim/model/membership.ts";
+import type { Browsers } from "../../sim/model/pages.ts";
 import type { DelayRule } from "../../sim/servers/delays.ts";
 import type { Cluster } from "../fault.ts";
 
@@ -42,6 +43,8 @@ const ends: Readonly<Record<string, string>> = {
   thaw: "freeze",
   disarmCrash: "armCrash",
   restart: "crash",
+  show: "hide",
+  "go online": "go offline",
 };
 
 export class FakeWorld extends EarlierFaultNames implements FaultTarget {
@@ -65,6 +68,13 @@ export class FakeWorld extends EarlierFaultNames implements FaultTarget {
     standingOf: () => "member",
     request: (_id, { kind, server }) => void this.calls.push(`${kind} ${server}`),
     waitFor: (occasion) => void this.calls.push(`wait for ${occasion}`),
+  };
+  /** Each node is the only tab of its profile. */
+  readonly browsers: Browsers = {
+    tabsBeside: (node) => [node],
+    setHidden: (id, node, isHidden) => this.note(isHidden ? "hide" : "show", id, node),
+    setOffline: (id, node, isOffline) => this.note(isOffline ? "go offline" : "go online", id, node),
+    close: (node) => void this.calls.push(`close ${node}`),
   };
   private readonly roles: ReadonlyMap<NodeId, string>;
   private readonly open = new Map<string, number>();
@@ -154,7 +164,7 @@ export class FakeWorld extends EarlierFaultNames implements FaultTarget {
   isPaused(node: NodeId): boolean {
     return this.paused.has(node);
   }
-  abandon(_id: FaultId, node: NodeId, how: "down" | "cut-off"): void {
+  abandon(_id: FaultId, node: NodeId, how: string): void {
     this.calls.push(`abandon ${node} ${how}`);
   }
 

@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { isFinalRequest } from "../../check/final-requests.ts";
 import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { ClientContext, ClientPolicy, Context, NodeId, Options } from "../../protocol.ts";
+import { profilesOf, worldOf } from "../../scenario/catalogue.ts";
 import { type Cluster, defaultEpochMs } from "../../sim/index.ts";
 import type { MachineContext } from "../../sim/servers/machine.ts";
 import type { CommandSettings } from "../../workloads/servers/commands.ts";
@@ -64,6 +65,7 @@ export class AppRun {
   private readonly options: AppRunOptions;
   private readonly clients: Clients;
   readonly containers: ContainerRun;
+  private readonly browsers: RunOptions["browsers"];
   private readonly info: RunInfo;
   /** The options that all its machines have. */
   private readonly machineOptions: BundledApp["machineOptions"];
@@ -90,7 +92,11 @@ export class AppRun {
     this.commands = workload.runsCommands && this.createCommandRun();
     this.status = this.createStatusRun();
     const wakeClient = app.definition.ready && (() => cluster.wake(scenario.clients[0]!));
-    cluster.takesRequests = (node) => this.devices?.isLoaded(node) !== false && this.readiness.restarts.isReady(node, wakeClient);
+    this.browsers = roles.openBrowsers?.(cluster, options.seed, profilesOf(worldOf(setup.protocol), scenario.servers));
+    cluster.takesRequests = (node) =>
+      this.browsers?.isInUse(node) !== false &&
+      this.devices?.isLoaded(node) !== false &&
+      this.readiness.restarts.isReady(node, wakeClient);
   }
 
   /** The plan of a program that ends begins when that starts, which in a container may be long after the boot. */
@@ -219,6 +225,7 @@ export class AppRun {
       },
       ...(ctx.role === this.devices?.role && { isHeld: () => this.devices!.isHeld(ctx.id) }),
       containers: this.containers,
+      browsers: this.browsers,
       awaitsClients: () => this.waits && !this.readiness.areClientsReady,
     };
     if (this.deployment !== undefined) return this.deployment.machineOf(ctx, ofRun);

@@ -29,11 +29,18 @@ export function maintenanceOf(name: string, { maintenance = [] }: Pick<App, "mai
   );
 }
 
+/** The host of a page without `url`. It leads to the first role that is neither a page nor a service, unless `hosts` gives it to another. */
+export const defaultPageHost = "app.test";
+
 /** @throws BundleError */
 export function hostsOf(name: string, { roles }: App): HostName[] {
   const listOf = (fields: App["roles"][string]) => (("service" in fields ? fields.options : fields) as Partial<AppRole>).hosts;
+  const isPage = (role: string): boolean => "page" in roles[role]!;
+  const names = Object.keys(roles);
+  const site = names.some(isPage) ? names.find((role) => !isPage(role) && !("service" in roles[role]!)) : undefined;
   try {
-    return readHosts(Object.fromEntries(Object.entries(roles).map(([role, fields]) => [role, listOf(fields)])));
+    const hosts = readHosts(Object.fromEntries(Object.entries(roles).map(([role, fields]) => [role, listOf(fields)])));
+    return site === undefined ? hosts : [...hosts, { name: defaultPageHost, role: site }];
   } catch (error) {
     throw new BundleError(`${name}: ${(error as Error).message}`);
   }

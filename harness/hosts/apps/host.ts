@@ -16,6 +16,7 @@ import { BundledApp } from "./bundled-app.ts";
 import type { HostedApp } from "./hosted-app.ts";
 import type { Hosting } from "./hosting.ts";
 import { nativeCapabilities } from "./native/capabilities.ts";
+import { pageCapabilities, pageSelectors } from "./pages.ts";
 import { Roles } from "./roles/index.ts";
 import { compareReleases } from "./upgrades/release.ts";
 import { worldOfApp } from "./world.ts";
@@ -63,6 +64,7 @@ function worldOf(app: BundledApp, roles: Roles, begin: Hosting["begin"]): World 
   return {
     ...world,
     ...nativeCapabilities(app),
+    ...pageCapabilities(app.hosted),
     cache: () => app.resultCache(),
     scanProject: (loadedFiles) => scanProject(app.root, app.from, loadedFiles),
     refuses: (fault, role) => refusalOf(app, fault, role) ?? world.refuses(fault, role),
@@ -106,6 +108,7 @@ function describe(hosted: HostedApp, { hasCompleteServers }: World): Parameters<
     doesNotTolerate,
     selectors: {
       ...(hasCompleteServers && { [likelyLeaderName]: likelyLeaderOfServers }),
+      ...pageSelectors(hosted),
       ...Object.fromEntries(selectable.map((fact) => [fact, selectorOf(fact)])),
     },
   };

@@ -67,6 +67,8 @@ export interface HostedRole {
   readonly secretFiles: readonly string[];
   /** Present if the program uses `seedquake/node`. */
   readonly nodeUse?: NodeUse;
+  /** Set if the program is a page. `tabs`: how many nodes in a row form a profile. */
+  readonly page?: { readonly tabs: number; readonly url: string };
   /** The program that prepares that disk. */
   readonly setup?: {
     readonly program: string;

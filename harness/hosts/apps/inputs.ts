@@ -9,7 +9,7 @@ import { findExecutable } from "../executables/files/locate.ts";
 /** `from`: the folder of the app's file. */
 export function reportPrograms(app: App, from: string): void {
   const roles = [...Object.values(app.roles), app.client ?? {}];
-  if (roles.some((role) => "entry" in role)) reportInputs({ kinds: ["node-app"] });
+  if (roles.some((role) => "entry" in role || "page" in role)) reportInputs({ kinds: ["node-app"] });
   const needs = needsOf(app);
   const names = [...new Set(needs.flatMap(({ possible }) => possible))];
   // A function may choose the executable only when a node starts.

@@ -6,7 +6,7 @@ import { dirname, join, posix, relative } from "node:path";
 import { installCommandOf, mainFileOf, type PlatformApp } from "../../scenario/servers/platform.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { System } from "../../worlds/world.ts";
-import type { App, AppRole, ComposeRole, ExecutableRole, GoRole, ImageRole, ServiceRole } from "../common/define.ts";
+import type { App, AppRole, ComposeRole, ExecutableRole, GoRole, ImageRole, PageRole, ServiceRole } from "../common/define.ts";
 import { forgetPathsIn, reportPaths } from "../common/inputs.ts";
 import {
   composeRoleFields,
@@ -105,7 +105,7 @@ export async function prepareApp(
   }));
   notes.push(...containers.notes);
   const listed = Object.entries(
-    definition.roles as Record<string, AppRole | GoRole | ExecutableRole | ImageRole | ComposeRole | ServiceRole>,
+    definition.roles as Record<string, AppRole | PageRole | GoRole | ExecutableRole | ImageRole | ComposeRole | ServiceRole>,
   );
   const prepareNative = async (whose: string, fields: GoRole | ExecutableRole): Promise<HostedNative> => {
     const { files = [], empty = [] } = fields;
@@ -149,6 +149,13 @@ export async function prepareApp(
       for (const file of files) programs.set(file.name, file);
       notes.push(...more);
       roles.push({ name: role, service: fields.service, built, hasReplica, migrations });
+      continue;
+    }
+    if ("page" in fields) {
+      const page = await (await import("./prepare-page.ts")).preparePage(name, path, role, fields);
+      for (const one of page.bundles) programs.set(one.name, one);
+      notes.push(...page.notes);
+      roles.push(page.hosted);
       continue;
     }
     if (isContainer(fields)) {

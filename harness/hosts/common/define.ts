@@ -44,6 +44,7 @@ import {
 
 export type * from "./definitions/app.ts";
 export type * from "./definitions/contexts.ts";
+export type * from "./definitions/pages.ts";
 export type * from "./definitions/platforms.ts";
 export type * from "./definitions/roles.ts";
 export type * from "./definitions/services.ts";

@@ -146,7 +146,9 @@ function isolationOf(name: string, { isolation: value, roles = {} }: Outline, pa
   return { project: relative(from, project), readable: [...readable, ...folders.map((one) => relative(from, one))] };
 }
 
-function checkRole(whose: string, { entry, command, go, executable, ports, service, options }: RoleOutline): void {
+function checkRole(whose: string, { entry, command, go, executable, ports, service, options, ...rest }: RoleOutline): void {
+  if ("page" in rest)
+    throw new BundleError(`${whose} is a page, which runs only in the simulation; run it without --live and without \`command\``);
   if (service === "mongodb" && (options?.replicas || "replicaSet" in Object(options)))
     throw new BundleError(`${whose} asks for a replica set, but ${standaloneOnly}`);
   if (service !== undefined && options?.replicas)

@@ -340,6 +340,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   onPowerCut(): void {
     this.options.control?.onPowerCut?.();
+    this.options.onPowerCut?.();
   }
 
   get isExternal(): boolean {
@@ -439,7 +440,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     const { min, max } = restartMs;
     const { restartTimer } = this.options;
     const backoff = this.life?.backoff ?? 1;
-    const delayMs = this.life?.restartDelayMs;
+    const delayMs = this.life?.restartDelayMs ?? this.options.restartDelayMs;
     if (delayMs !== undefined) this.kernel.after(delayMs, () => this.restart());
     else if (restartTimer === undefined) this.kernel.after(backoff * (min + (this.draw() % (max - min))), () => this.restart());
     else this.ctx.setTimer(restartTimer, this.ctx.random.integer(min, max));

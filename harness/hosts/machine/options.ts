@@ -49,6 +49,10 @@ export interface MachineOptions<P extends Process = Process> extends NameOptions
   readonly onTransmit?: (to: NodeId, segment: Segment) => void;
   /** Makes the wait for a restart a timer with this name, which reports show. */
   readonly restartTimer?: string;
+  /** How long it waits before it restarts a process that has ended by itself. Default: 500 to 1000. */
+  readonly restartDelayMs?: number;
+  /** Called when the machine loses power. It is no handler, so it may have no effects. */
+  readonly onPowerCut?: () => void;
   /** Puts off the first start. It is polled until it has called `boot` and returned true. */
   readonly startWhen?: ((boot: () => void) => boolean) | undefined;
   /** No process starts while it returns true. */

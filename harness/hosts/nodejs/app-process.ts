@@ -155,6 +155,8 @@ export class AppProcess {
   readonly published = new Map<PropertyKey, unknown>();
   /** Called with an uncaught error. Returns true if the program has a listener for it. */
   uncaught: (error: unknown, isRejection: boolean) => boolean = () => false;
+  /** Called after each piece of program code, once its ticks and microtasks have run. */
+  afterAct: (() => void) | undefined = undefined;
   /** The user's source line that scheduled the current work, if the work was deferred. */
   origin: string | undefined = undefined;
   /** Where the program opened the socket that has failed or ended in the current turn. */
@@ -291,6 +293,7 @@ export class AppProcess {
     try {
       this.attempt(work);
       drain();
+      this.afterAct?.();
     } finally {
       current = before;
     }

@@ -312,7 +312,7 @@ export function lineOfError(error: unknown): string | undefined {
 }
 
 const ours =
-  /\/harness\/(?:hosts\/(?:common|machine|maelstrom|nodejs|apps|containers|simulated-databases)|sim|worlds)\/(?!.*\.test\.)/;
+  /\/harness\/(?:hosts\/(?:browser|common|machine|maelstrom|nodejs|apps|containers|simulated-databases)|sim|worlds)\/(?!.*\.test\.)/;
 
 /** Under a debugger, the first line of a module has seedquake's wrapper, then this comment, and then the user's code. */
 export const endOfWrapper = "/* end of wrapper */";

@@ -191,7 +191,8 @@ function logText(record: RecordOf<"log">): string {
 }
 
 function factText(record: RecordOf<"fact">): string {
-  const { name, data, request = name } = record;
+  const { name, data, request = name, page } = record;
+  if (page !== undefined) return visible(page.text);
   const container = containerOf(record);
   if (container !== undefined) return `the container ${visible(container)} ${visible(name)}`;
   const shown = formatData(data ?? {});

@@ -35,5 +35,6 @@ function appliesTo(system: System, { word, traits = {} }: Fault): boolean {
   const { goRoles = [], executableRoles = [], containers } = world;
   if (traits.delaysGoroutines === true && goRoles.length + executableRoles.length === 0) return false;
   if (traits.recreatesNode === true && containers === undefined) return false;
+  if (traits.needsTabs === true && world.profileOf === undefined) return false;
   return system.roles.some(({ name }) => world.refuses(word, name) === undefined);
 }

@@ -9,6 +9,7 @@ import { worldOf } from "../catalogue.ts";
 import type { ScenarioFile } from "../schema.ts";
 import { containersWhere, recreatable } from "../servers/recreation.ts";
 import { deviceItems } from "./tolerated-devices.ts";
+import { pageItems } from "./tolerated-pages.ts";
 import { type Item, targetsOf } from "./tolerated-targets.ts";
 
 export type { Item };
@@ -226,6 +227,7 @@ export function faultKinds(
       ...onAnyOwn("slow-sync", "slow-sync", { extra: percent(1, 5), ...outage }),
     ),
     when(system.hasLocalRequests === true, ...deviceItems(firstRole, percent)),
+    { items: pageItems(cluster, percent) },
     // The note about what is not tested mentions it only to Linux servers whose members change.
     ...(cluster.membership && (hasCompleteServers || allowsOverlaps) ? [overlappingChanges] : []),
   ];

@@ -23,11 +23,13 @@ export interface Targets {
   onRoles(roles: readonly string[], word: string): (name: string, target: "any" | "all", options: object) => Item[];
 }
 
-export function targetsOf(system: System, { servers, unharmed }: Cluster): Targets {
+export function targetsOf(system: System, { servers, unharmed, profiles = {} }: Cluster): Targets {
   const { serviceRoles = [], volatileRoles = [] } = worldOf(system);
   const targets = servers.filter(({ id }) => !unharmed?.includes(id));
   const own = targets.filter(({ role }) => !serviceRoles.includes(role));
-  const durable = own.filter(({ role }) => !volatileRoles.includes(role));
+  // Tabs have items of their own.
+  const processes = own.filter(({ id }) => !Object.values(profiles).flat().includes(id));
+  const durable = processes.filter(({ role }) => !volatileRoles.includes(role));
   const onEach = (roles: readonly string[], name: string, word: string, options: object): Item[] =>
     roles.map((role) => ({ name: `${name}-${role.replaceAll(".", "-")}`, [word]: role, ...options }));
   const onAnyOf =
@@ -39,7 +41,7 @@ export function targetsOf(system: System, { servers, unharmed }: Cluster): Targe
   return {
     onAnyOwn: onAnyOf(own),
     durable,
-    volatile: own.flatMap((server) => (durable.includes(server) ? [] : server.id)),
+    volatile: processes.flatMap((server) => (durable.includes(server) ? [] : server.id)),
     onAnyDurable: onAnyOf(durable),
     allDurable: durable.length < targets.length ? durable.map(({ id }) => id) : "all",
     onRoles: (roles, word) => (name, target, options) => {

@@ -4,6 +4,7 @@ import type { NodeId } from "../../protocol.ts";
 import type { DelayRule } from "../servers/delays.ts";
 import type { Orchestrator } from "../servers/orchestrator.ts";
 import type { MembershipTarget } from "./membership.ts";
+import type { Browsers } from "./pages.ts";
 import type { Rollout, Version } from "./rollout.ts";
 
 /** Identifies one planned fault. Its effects are counted under this id. */
@@ -166,9 +167,11 @@ export interface FaultTarget extends Pick<EarlierFaultNames, "worsen" | "mend" |
 
   /**
    * The server goes down, or is cut off from all other nodes, and stays so: no fault and no heal brings it back. It is spared
-   * if membership changes have left too few members to do without it, unless `beyond` is set.
+   * if membership changes have left too few members to do without it, unless `beyond` is set. "stopped": its process is ending, and is not started again.
    */
-  abandon(id: FaultId, node: NodeId, how: "down" | "cut-off", beyond?: boolean): void;
+  abandon(id: FaultId, node: NodeId, how: "down" | "cut-off" | "stopped", beyond?: boolean): void;
+  /** Whether the server has been abandoned. */
+  isGone?(node: NodeId): boolean;
 
   isUp(node: NodeId): boolean;
   isPaused(node: NodeId): boolean;
@@ -178,6 +181,8 @@ export interface FaultTarget extends Pick<EarlierFaultNames, "worsen" | "mend" |
   isReady?(node: NodeId): boolean;
   /** Only in a run of an app. */
   readonly orchestrator?: Orchestrator | undefined;
+  /** Only in a run of an app with pages. */
+  readonly browsers?: Browsers | undefined;
   /** Only in a scenario whose members change. */
   readonly operator?: MembershipTarget | undefined;
   /** Only in a scenario with `old`. */

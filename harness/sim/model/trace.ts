@@ -6,6 +6,7 @@ import type { FaultItem } from "../../text/fault-words.ts";
 import type { CallStack, NameChange, PathLoss } from "../servers/activity.ts";
 import type { Delay } from "../servers/delays.ts";
 import type { StepPass } from "../servers/disk-steps.ts";
+import type { PageEvent } from "./pages.ts";
 
 /** The fields of every record. `n` counts the records of a run from 1. `cause` is the `n` of the record that led to this one, or 0. */
 interface RecordBase {
@@ -116,6 +117,8 @@ export interface StatedFact {
   readonly isFileCall?: true;
   /** The node's process has ended by itself. */
   readonly exit?: ProcessEnd;
+  /** A tab has stated it by itself. */
+  readonly page?: PageEvent;
 }
 
 /** What a line of the log says as data, if the machine has logged it and no program has printed it. */

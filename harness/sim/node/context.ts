@@ -12,6 +12,7 @@ import { below, finish, mix } from "../core/chance.ts";
 import { channelNumber } from "../model/events.ts";
 import type { LifeNote } from "../model/lives.ts";
 import { operatorName } from "../model/membership.ts";
+import type { PageEvent, PageFact } from "../model/pages.ts";
 import type { ContainerOutput, MachineEvent, StatedFact, Statement } from "../model/trace.ts";
 import type { NodeDelays } from "../servers/delays.ts";
 import type { DiskUse } from "../servers/disk-steps.ts";
@@ -251,6 +252,10 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   calledOnFile(what: string): void {
     this.state({ name: what, isFileCall: true }, nothing);
+  }
+
+  pageFact(name: PageFact, page: PageEvent | undefined, data: object = nothing): void {
+    this.state(page === undefined ? { name } : { name, page }, data);
   }
 
   exited(exit: ProcessEnd, data: object = nothing): void {

@@ -210,7 +210,7 @@ export class Lifecycle {
 
   /** Starts the process again that was killed. False when none was. */
   startProcess(node: SimNode): boolean {
-    if (!node.up || !node.killed) return false;
+    if (!node.up || !node.killed || node.stoppedForGood) return false;
     if (this.waitsForTurn(node, () => this.startProcess(node))) return true;
     const { recorder, monitors } = this.deps;
     node.killed = false;

@@ -8,6 +8,7 @@ import type { Cover, DiskModelName, DiskWrite } from "../contract/write-order.ts
 import type { FileDamage } from "../model/fault-target.ts";
 import type { LifeNote } from "../model/lives.ts";
 import type { RosterView } from "../model/membership.ts";
+import type { PageEvent, PageFact } from "../model/pages.ts";
 import type { ConnectionBreak, ContainerOutput, MachineEvent, Statement } from "../model/trace.ts";
 import type { KnownFindings } from "../trace/known-findings.ts";
 import type { PathLoss } from "./activity.ts";
@@ -198,6 +199,8 @@ export interface MachineContext extends Context {
   answered(request: string, status: number, body?: object): void;
   /** States a fact such as "syncs log", at which faults can be aimed. */
   calledOnFile(what: string): void;
+  /** States a fact of a tab. `event` is not part of the digest, and only a run with a trace needs it. */
+  pageFact(name: PageFact, event: PageEvent | undefined, data?: object): void;
   /** States the fact that the process has ended by itself. */
   exited(exit: ProcessEnd, data?: object): void;
   /** The process has exited with a code other than 0. Unless a fault has begun, that ends the run with a violation. */

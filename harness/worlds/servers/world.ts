@@ -26,6 +26,8 @@ export interface ServerWorld {
   readonly inspectableRoles?: readonly string[];
   /** By role: the names of its nodes, where a compose file fixes them. */
   readonly nodeNames?: ReadonlyMap<string, readonly string[]>;
+  /** The profile of a server that is a tab of a browser, such as "profile1". Absent without pages. */
+  profileOf?(server: { readonly id: string; readonly role: string }): string | undefined;
   /** The servers that run containers. */
   readonly containers?: ReadonlyMap<string, ContainerTraits> | undefined;
   /** See `unharmed` of Cluster in faults/fault.ts. */

@@ -27,6 +27,7 @@ async function loadRole(app: BundledApp, role: HostedApp["roles"][number]): Prom
   if ("service" in role) return loadDatabaseRole(app, role);
   if ("isContainer" in role) return loadContainerRole(app, role);
   if ("directory" in role) return loadNativeRole(app, role, loadNativeProgram(app, role, app.secretFilesOf(role)));
+  if (role.page !== undefined) return (await import("./page.ts")).loadPageRole(app, role);
   return loadNodeRole(app, role);
 }
 
@@ -59,6 +60,15 @@ export class Roles implements Release {
     const { platform, roles } = this.app.hosted;
     const ofRoles = roles.flatMap((role) => ("image" in role ? [[role.name, role.image!] as const] : []));
     return new Map([...Object.entries(platform?.images ?? {}), ...ofRoles].map(([name, { digest }]) => [name, digest]));
+  }
+
+  get pageRoles(): readonly string[] {
+    return this.app.hosted.roles.flatMap((role) => ("page" in role ? role.name : []));
+  }
+
+  /** Undefined without pages. */
+  get openBrowsers(): RoleHost["openBrowsers"] {
+    return [...this.hosts.values()].find((host) => host.openBrowsers)?.openBrowsers;
   }
 
   define(): void {

@@ -41,7 +41,7 @@ export function loadNodeRole(app: BundledApp, role: HostedRole): RoleHost {
   };
 }
 
-function nodeOf(ctx: MachineContext): AppNode {
+export function nodeOf(ctx: MachineContext): AppNode {
   const index = indexOfNode(ctx.id, [...ctx.nodes(ctx.role), ...ctx.spares]);
   return { id: ctx.id, role: ctx.role, index, ...peersOf(ctx), nodes: (role) => ctx.nodes(role) };
 }

@@ -4,6 +4,7 @@ import type { Context, Options } from "../../../protocol.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
 import { notTested } from "../../../text/notes.ts";
 import type { System, VersionComparison, VersionContext } from "../../../worlds/world.ts";
+import type { BrowserRun } from "../../browser/browser-run.ts";
 import type { ContainerRun, Platform } from "../../containers/common/platform.ts";
 import type { Image } from "../../machine/disk/image.ts";
 import type { MachineOptions } from "../../machine/options.ts";
@@ -23,6 +24,7 @@ export interface RunOptions
   /** Whether the run is still waiting for its clients to be ready. */
   readonly awaitsClients: () => boolean;
   readonly containers: ContainerRun;
+  readonly browsers?: BrowserRun | undefined;
 }
 
 /** How one version of a role runs on one node, whatever its language. */
@@ -45,6 +47,7 @@ export interface DatabaseRelease extends SchemaSource {
 export interface Release {
   /** The kind of each role that is a service, such as "postgres". */
   readonly services: Readonly<Record<string, string>>;
+  readonly pageRoles: readonly string[];
   /** The digest of each image, by its role or service. */
   readonly images: ReadonlyMap<string, string>;
   readonly platform?: Platform | undefined;
@@ -84,6 +87,9 @@ export function compareReleases(system: System, current: Release, context: Versi
   const changed = system.roles.find(({ name }) => old.services[name] !== current.services[name]);
   if (changed !== undefined)
     return `the role ${changed.name} is another kind of server in the old version; give the new one another name`;
+  const isPageIn = (release: Release, role: string): boolean => release.pageRoles.includes(role);
+  const moved = system.roles.find(({ name }) => isPageIn(old, name) !== isPageIn(current, name));
+  if (moved !== undefined) return `the role ${moved.name} is a page in only one of the two versions; give it \`page\` in both`;
   const comparison = comparisonOf(Object.keys(current.services), pendingMigrations(old, current));
   const hasSameImages = current.images.size > 0 && [...current.images].every(([name, digest]) => old.images.get(name) === digest);
   if (typeof comparison === "string") return comparison;

@@ -2,6 +2,7 @@
 
 import type { ServerStatus } from "../../../sim/servers/roles.ts";
 import type { Asked, Operation, OperationContext, StatusContext, UnsignedRequest, Visit } from "./contexts.ts";
+import type { PageRole } from "./pages.ts";
 import type { ComposeOptions, KubernetesOptions } from "./platforms.ts";
 import type {
   AppRole,
@@ -31,7 +32,10 @@ export interface AppOptions<Op = Operation, Session = unknown, Connection = unkn
   readonly description?: string;
   /** The processes of the app. Clients send their requests to the servers of the first role. */
   readonly roles?: Readonly<
-    Record<string, AppRole | GoRole | ExecutableRole | TesterRole | ImageRole | ComposeRole | ServiceRole | CommandRole>
+    Record<
+      string,
+      AppRole | PageRole | GoRole | ExecutableRole | TesterRole | ImageRole | ComposeRole | ServiceRole | CommandRole
+    >
   >;
   /** A compose file. Each service is a node, and those that `roles` does not list form further roles, the largest first. */
   readonly compose?: ComposeOptions["file"] | ComposeOptions | undefined;

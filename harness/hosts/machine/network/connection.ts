@@ -89,6 +89,8 @@ export class Connection {
   failure: Failure | undefined;
   /** True once an HTTP response has upgraded the connection to WebSocket. */
   isUpgraded = false;
+  /** Set if it stays open when the process ends, as a browser keeps that of a beacon. */
+  outlivesProcess = false;
   /** Set once the program has shut down both directions. Further data then breaks the connection. */
   refusesData = false;
   /** The `timeoutMs` of the stack shortens each. */

@@ -237,6 +237,7 @@ export class TcpStack implements Stack {
     this.listeners.clear();
     this.former = undefined;
     for (const connection of [...this.connections.values()]) {
+      if (connection.outlivesProcess) continue;
       if (resets || this.unaccepted.has(connection)) connection.reset();
       else connection.close();
     }

@@ -1,11 +1,12 @@
 /** Checks a role's `replace`, and finds the files that it names. */
 
 import { isBuiltin } from "node:module";
+import { BrowserResolver } from "../modules/browser.ts";
 import { BundleError } from "../modules/bundle.ts";
 import { isPath, Resolver } from "../modules/resolve.ts";
 
 /** `whose` begins each message. `path`: the app's file. The result is what the bundler takes. @throws BundleError */
-export function findReplacements(whose: string, replace: unknown, path: string): Record<string, string> {
+export function findReplacements(whose: string, replace: unknown, path: string, isPage = false): Record<string, string> {
   if (replace === undefined) return {};
   const isObject = typeof replace === "object" && replace !== null && !Array.isArray(replace);
   if (!isObject || Object.values(replace).some((one) => typeof one !== "string")) {
@@ -13,7 +14,7 @@ export function findReplacements(whose: string, replace: unknown, path: string):
       `${whose}: expected names of modules with a path for each as \`replace\`, found ${JSON.stringify(replace)}; write it as in { sharp: "./fake-sharp.ts" }`,
     );
   }
-  const resolver = new Resolver();
+  const resolver = isPage ? new BrowserResolver() : new Resolver();
   const find = (name: string): string => {
     const file = resolver.find(name, path, "import");
     if (file !== undefined) return file;
@@ -23,7 +24,7 @@ export function findReplacements(whose: string, replace: unknown, path: string):
   };
   return Object.fromEntries(
     Object.entries(replace as Record<string, string>).map(([name, other]) => {
-      if (isBuiltin(name) || name.startsWith("node:"))
+      if (!isPage && (isBuiltin(name) || name.startsWith("node:")))
         throw new BundleError(
           `${whose}: \`replace\` names "${name}", which is a Node built-in module; replace the file or package that uses it`,
         );

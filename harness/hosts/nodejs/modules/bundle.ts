@@ -6,11 +6,13 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { isBuiltin } from "node:module";
 import { dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { reportPaths } from "../../common/inputs.ts";
+import { emptyModule } from "./browser.ts";
 import { type Outline, OutlineCache, outlineOf, type Trait, wayOf } from "./outline.ts";
-import { isInPackage, splitName } from "./resolve.ts";
+import { isInPackage, type LoadKind, splitName } from "./resolve.ts";
 import { codeOfProject, filesOfPackages } from "./shown.ts";
 import { isProvided, type Packed, readCode, Sources } from "./sources.ts";
 import { statelessPackages } from "./stateless.ts";
@@ -55,6 +57,8 @@ export interface BundleOptions {
   readonly shares?: boolean;
   /** The text of an ES module that starts the program in place of the entry file. It counts as a file in the same folder. */
   readonly entryText?: string;
+  /** See `Packed`. */
+  readonly pageGlobals?: readonly string[];
 }
 
 /** The user's files cannot be bundled. The message is a sentence that begins with the source location. */
@@ -65,9 +69,9 @@ export class MissingEntry extends BundleError {}
 
 /** `entry`: the path of the program's first file, or the name of a package. @throws BundleError */
 export async function bundleProgram(entry: string, options: BundleOptions): Promise<ProgramBundle> {
-  const { from, modules = [], replace = {} } = options;
+  const { from, modules = [], replace = {}, pageGlobals } = options;
   const root = realpathSync.native(options.root);
-  const sources = new Sources({ root, replace, sources: {}, packageFiles: {}, links: {} });
+  const sources = new Sources({ root, replace, ...(pageGlobals && { pageGlobals }), sources: {}, packageFiles: {}, links: {} });
   const find = (name: string): string | undefined => sources.resolver.find(name, join(resolve(from), "app.ts"), "import");
   const file = sources.resolver.findEntry(entry, join(resolve(from), "app.ts"), "import");
   if (file === undefined) throw new MissingEntry(`${entry}: there is no such file or package`);
@@ -109,10 +113,10 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
 
   // Frameworks only read the tables of the stateless packages, but an app may add to them.
   const ownCodeShares = all().some((one) => !isInPackage(one.file) && one.names.some(([name]) => statelessPackages.has(name)));
-  const shares = options.shares !== false && !ownCodeShares;
+  const shares = options.shares !== false && !ownCodeShares && pageGlobals === undefined;
   const packed: PackedProgram = { ...sources.packed, entry: main, shares, listed: Object.fromEntries(listed) };
   // The hash leaves out real paths, so that it is the same on every machine.
-  const hash = createHash("sha256").update(JSON.stringify([main, shares, listed, packed.links]));
+  const hash = createHash("sha256").update(JSON.stringify([main, shares, listed, packed.links, ...(pageGlobals ?? [])]));
   for (const [path, outline] of outlines) hash.update(`${path}\0${outline.hash}`);
   // A module that is imported by a computed name may be missing from the bundle. So the hash then covers all code of the project.
   if (!own && all().some((one) => !isInPackage(one.file) && one.traits.includes("computes a name")))
@@ -141,11 +145,11 @@ function follow(sources: Sources, paths: readonly string[], seen: Set<string>, a
   for (const path of waiting) {
     if (seen.has(path)) continue;
     seen.add(path);
-    const { file, names } = add(path);
-    for (const [name, way] of names) {
-      if (isProvided(name) || (!isInPackage(file) && skips(splitName(name)[0]))) continue;
-      const found = sources.find(name, path, way);
-      if (found !== undefined) waiting.push(found);
+    const outline = add(path);
+    for (const [name, way] of outline.names) {
+      if (isProvided(name, sources.packed) || (!isInPackage(outline.file) && skips(splitName(name)[0]))) continue;
+      const found = sources.find(name, path, way, resolvedAs(sources, outline, name, way));
+      if (found !== undefined && found !== emptyModule) waiting.push(found);
     }
   }
 }
@@ -158,12 +162,24 @@ function checkImports(sources: Sources, entry: string, add: Add): void {
     const place = relative(process.cwd(), source.file).replaceAll("\\", "/");
     if (source.kind === "broken") throw new BundleError(place + sources.read(path).code);
     for (const name of source.imports ?? []) {
-      if (isProvided(name)) continue;
-      const found = sources.find(name, path, wayOf(source));
-      if (found !== undefined) certain.add(found);
-      else throw new BundleError(`${place}${positionOf(name, source.file)}: this cannot be bundled: could not resolve "${name}"`);
+      if (isProvided(name, sources.packed)) continue;
+      const found = sources.find(name, path, wayOf(source), resolvedAs(sources, source, name, wayOf(source)));
+      if (found === undefined) throw new BundleError(`${place}${positionOf(name, source.file)}: ${unresolved(name)}`);
+      if (found !== emptyModule) certain.add(found);
     }
   }
+}
+
+/** A bundler for browsers resolves an import statement as one, even in a file that a compiler for Node.js would turn into CommonJS. */
+function resolvedAs({ packed }: Sources, { imports = [] }: Outline, name: string, way: LoadKind): LoadKind {
+  return packed.pageGlobals !== undefined && imports.includes(name) ? "import" : way;
+}
+
+function unresolved(name: string): string {
+  const sentence = `this cannot be bundled: could not resolve "${name}"`;
+  return isBuiltin(name)
+    ? `${sentence}, since a page has no modules of Node.js; install a package of that name, or name a file for it in the role's \`replace\``
+    : sentence;
 }
 
 /** ":3:20", where a file has this name in quotes. */

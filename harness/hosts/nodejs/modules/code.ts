@@ -7,11 +7,12 @@ import { compileFunction } from "node:vm";
 import { type AddedFiles, addedFiles } from "../../machine/disk/added.ts";
 import { outsideProcess } from "../app-process.ts";
 import { endOfWrapper, mapComment, noteSource } from "../places.ts";
+import { withPageEnv } from "./browser.ts";
 import type { PackedProgram } from "./bundle.ts";
 import { areUnchanged, type LateLoad, type Lookup, lateLoadOf } from "./late-loads.ts";
 import { hashOfCode } from "./outline.ts";
 import type { LoadKind } from "./resolve.ts";
-import { type Source, Sources } from "./sources.ts";
+import { isProvided, type Source, Sources } from "./sources.ts";
 
 /** Reassigns one of a module's global variables. */
 export type Rebind = (name: PropertyKey, value: unknown) => void;
@@ -49,7 +50,12 @@ export class Code {
   constructor(packed: PackedProgram, globals: readonly string[]) {
     this.packed = packed;
     this.sources = new Sources({ ...this.packed, links: {} });
-    this.globals = new RegExp(`\\b(?:${globals.join("|")})\\b`, "g");
+    this.globals = new RegExp(`\\b(?:${(packed.pageGlobals ?? globals).join("|")})\\b`, "g");
+  }
+
+  /** Whether the simulation makes the module of this name. */
+  provides(name: string): boolean {
+    return isProvided(name, this.packed);
   }
 
   /** Whether the name stands in the file's text. */
@@ -156,7 +162,8 @@ export class Code {
   compile(source: Source): Compiled {
     const known = this.compiled.get(source);
     if (known !== undefined) return known;
-    const { file, kind, code, isNative, map } = source;
+    const { file, kind, isNative, map } = source;
+    const code = this.packed.pageGlobals === undefined ? source.code : withPageEnv(source.code);
     const names = [...new Set(code.match(this.globals))];
     const own = ["__import", "__importMeta", "__link", "__mark", "__module", "require", "__filename", "__dirname"];
     if (isNative !== true) own.push("module", "exports");

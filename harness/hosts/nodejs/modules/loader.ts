@@ -18,7 +18,7 @@ import { ChangedPackageError, type Code, type Rebind } from "./code.ts";
 import { DataFiles } from "./data-files.ts";
 import { laterWayOf, wayOf } from "./outline.ts";
 import { isInPackage, isPath, type LoadKind, splitName } from "./resolve.ts";
-import { isProvided, type Source } from "./sources.ts";
+import type { Source } from "./sources.ts";
 import { statelessPackages } from "./stateless.ts";
 
 /** What a loader needs of its process: see scope.ts. */
@@ -26,6 +26,8 @@ export interface Runtime {
   readonly proc: AppProcess;
   /** The program's global variables, as they are now. */
   readonly variables: object;
+  /** Further members of `import.meta`. */
+  readonly meta?: object;
   builtin(name: string): unknown;
   /** Takes `node:module`, and what import() does in code that is made from a string. */
   offer(module: object, importLater: (name: unknown) => Promise<unknown>): void;
@@ -96,7 +98,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     >,
     _load(name: string, parent?: Module | null, isMain = false): unknown {
       const path = api._resolveFilename(name, parent, isMain);
-      if (isProvided(path)) return runtime.builtin(path.replace(/^node:/, ""));
+      if (code.provides(path)) return runtime.builtin(path.replace(/^node:/, ""));
       if (code.packed.shares && statelessPackages.has(name) && isInPackage(path) && sourceAt(path).kind === "script")
         return code.shared(sourceAt(path));
       const module = start(path, parent);
@@ -178,7 +180,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   });
 
   function find(name: string, from: string, loadKind: LoadKind): string | undefined {
-    if (isProvided(name)) return name;
+    if (code.provides(name)) return name;
     const path = code.find(name, from, loadKind);
     if (path !== undefined && (!isPath(name) || name.includes("node_modules"))) dataFiles.onResolved(path);
     // A JSON file with a computed name is often data, which the program may have changed.
@@ -301,9 +303,9 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     isStatement = true,
   ): Linked | Promise<Linked> {
     const path = findImport(name, parent.filename!, loadKind);
-    const isOurs = isProvided(path) || statelessPackages.has(name);
+    const isOurs = code.provides(path) || statelessPackages.has(name);
     if (isOurs || (loadKind === "require" && !path.endsWith(".json") && sourceAt(path).kind === "script")) {
-      const exports = loadKind === "require" ? parent.require(name) : api._load(isProvided(path) ? path : name, parent);
+      const exports = loadKind === "require" ? parent.require(name) : api._load(code.provides(path) ? path : name, parent);
       return [isWhole ? namespaceOf(exports, loadKind) : exports];
     }
     const module = start(path, parent);
@@ -358,7 +360,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
       const found = isPath(name) || /^\w+:/.test(name) ? name : findImport(name, toPath(from), "import");
       return isBuiltin(found) ? found.replace(/^(?:node:)?/, "node:") : new URL(found, from).href;
     };
-    return { url, dirname: posix.dirname(path), filename: path, main: path === code.packed.entry, resolve };
+    return { url, dirname: posix.dirname(path), filename: path, main: path === code.packed.entry, resolve, ...runtime.meta };
   }
 
   const { entry } = code.packed;

@@ -10,6 +10,7 @@ import { dirname, join, relative } from "node:path";
 import { withLf } from "../../../text/line-ends.ts";
 import { hasStandIn, withStandIns } from "../add-ons/rewrites.ts";
 import { withoutAlias } from "./aliases.ts";
+import { BrowserResolver, emptyModule, translateAsset } from "./browser.ts";
 import { type Outline, type OutlineCache, outlineOf } from "./outline.ts";
 import { ownModules } from "./own-modules.ts";
 import { isInPackage, isPath, type LoadKind, Resolver } from "./resolve.ts";
@@ -27,6 +28,8 @@ export interface Packed {
   readonly root: string;
   /** Names of packages and real paths of files, with the real paths of the files that are loaded in their place. */
   readonly replace: Readonly<Record<string, string>>;
+  /** Set for a page: the global variables that each of its loads has to itself. Names are then resolved as for a browser. */
+  readonly pageGlobals?: readonly string[];
   readonly sources: Record<string, Source>;
   /** The package files that the program names, by their real paths. Their code is not in `sources` until it is read. */
   readonly packageFiles: Record<string, Pick<Outline, "file" | "hash">>;
@@ -35,28 +38,31 @@ export interface Packed {
 }
 
 /** Node's own modules, and those that the simulation adds for stand-ins. modules.ts makes both. */
-export const isProvided = (name: string): boolean => isBuiltin(name) || /^(?:node|seedquake):/.test(name);
+export function isProvided(name: string, { pageGlobals }: Pick<Packed, "pageGlobals">): boolean {
+  return name.startsWith("seedquake:") || (pageGlobals === undefined && (isBuiltin(name) || name.startsWith("node:")));
+}
 
 export class Sources {
   readonly packed: Packed;
-  readonly resolver = new Resolver();
+  readonly resolver: Resolver;
   /** Real paths, by simulated ones. */
   private readonly files = new Map<string, string>();
 
   constructor(packed: Packed) {
     this.packed = packed;
+    this.resolver = packed.pageGlobals === undefined ? new Resolver() : new BrowserResolver();
     for (const [path, { file }] of Object.entries(packed.sources)) this.files.set(path, file);
     for (const [path, { file }] of Object.entries(packed.packageFiles)) this.files.set(path, file);
   }
 
   /** The path of the module that `name` means in the file at `from`; undefined if the project has none. */
-  find(name: string, from: string, loadKind: LoadKind): string | undefined {
+  find(name: string, from: string, loadKind: LoadKind, resolvedAs = loadKind): string | undefined {
     this.packed.links[from] ??= {};
     const links = this.packed.links[from];
     const key = `${loadKind} ${name}`;
     if (links[key] === undefined) {
-      const file = this.findFile(name, this.fileAt(from), loadKind);
-      links[key] = file === undefined ? null : this.pathOf(file);
+      const file = this.findFile(name, this.fileAt(from), resolvedAs);
+      links[key] = file === undefined ? null : file === emptyModule ? file : this.pathOf(file);
     }
     return links[key] ?? undefined;
   }
@@ -74,6 +80,7 @@ export class Sources {
 
   /** Whether a computed name may lead to this file. Other files of the real machine are not there for the program. */
   isInReach(path: string, name: string, from: string): boolean {
+    if (path === emptyModule) return true;
     const file = this.files.get(path)!;
     const own = this.resolver.manifestAbove(dirname(this.fileAt(from) ?? this.packed.root))?.folder;
     const isBelow = (folder: string | undefined): boolean => folder !== undefined && !relative(folder, file).startsWith("..");
@@ -98,6 +105,8 @@ export class Sources {
   }
 
   private load(file: string): Source {
+    const asset = this.packed.pageGlobals && translateAsset(file);
+    if (asset !== undefined) return { file, ...asset };
     return file.endsWith(".node") ? { file, kind: "add-on", code: "" } : this.translate(file, readWithStandIns(file));
   }
 

@@ -1,0 +1,66 @@
+/** Checks a role with `page`, and bundles its script. */
+
+import { dirname, resolve } from "node:path";
+import { pageGlobals } from "../browser/global-names.ts";
+import type { PageRole } from "../common/define.ts";
+import { findReplacements } from "../nodejs/add-ons/replace.ts";
+import { type Bundle, BundleError, bundleProgram, MissingEntry, rootOf, toSimulatedPath } from "../nodejs/modules/bundle.ts";
+import { nodeUseOf } from "../nodejs/modules/node-use.ts";
+import { packFiles } from "./bundle-role.ts";
+import { defaultPageHost, warnOfOthers } from "./check-fields.ts";
+import type { HostedRole } from "./hosted-app.ts";
+
+const pageFields = ["page", "profiles", "tabs", "url", "env", "replace"] as const satisfies (keyof PageRole)[];
+/** As many as a scenario may give a role. */
+const maxTabs = 100;
+
+/** `whose` begins each message. @throws BundleError */
+function checkPage(whose: string, fields: PageRole): void {
+  const { page, profiles = 1, tabs = 1, url, env } = fields;
+  const refuse = (expected: string, found: unknown, advice: string): never => {
+    const shown = typeof found === "number" || typeof found === "bigint" ? String(found) : JSON.stringify(found);
+    throw new BundleError(`${whose}: expected ${expected}, found ${shown}; write ${advice}`);
+  };
+  const other = ["entry", "go", "executable", "command", "image", "services"].find((field) => field in fields);
+  if (other !== undefined) throw new BundleError(`${whose} has \`page\` and also \`${other}\`; remove one of them`);
+  if ("nodes" in fields)
+    throw new BundleError(`${whose} has \`page\` and also \`nodes\`; write \`profiles\` and \`tabs\` instead`);
+  if (typeof page !== "string" || page === "" || /\.html?$/.test(page)) refuse("a script as `page`", page, 'page: "./page.ts"');
+  for (const [field, count] of Object.entries({ profiles, tabs }))
+    if (!Number.isInteger(count) || count < 1) refuse(`a whole number above 0 as \`${field}\``, count, `${field}: 2`);
+  if (profiles * tabs > maxTabs) refuse(`at most ${maxTabs} tabs in all`, profiles * tabs, "fewer `profiles` or `tabs`");
+  if (url !== undefined && !(typeof url === "string" && /^https?:\/\//i.test(url) && URL.canParse(url)))
+    refuse("an http or https URL as `url`", url, 'url: "http://server:3000/"');
+  if (env !== undefined && typeof env !== "function" && (typeof env !== "object" || Array.isArray(env)))
+    refuse("an object or a function as `env`", env, '{ NAME: "value" }');
+}
+
+export interface PreparedPage {
+  readonly hosted: HostedRole;
+  readonly bundles: readonly Bundle<string | Buffer>[];
+  readonly notes: readonly string[];
+}
+
+/** `name` and `path`: those of the app's file. @throws BundleError */
+export async function preparePage(name: string, path: string, role: string, fields: PageRole): Promise<PreparedPage> {
+  const whose = `${name}: the role ${role}`;
+  checkPage(whose, fields);
+  const notes = warnOfOthers(name, `the role ${role}`, fields, pageFields);
+  const { page, profiles = 1, tabs = 1, url = `https://${defaultPageHost}/` } = fields;
+  const [root, from] = [rootOf(path), dirname(path)];
+  const options = { root, from, pageGlobals, replace: findReplacements(whose, fields.replace, path, true) };
+  const program = await bundleProgram(/^[./]/.test(page) ? resolve(from, page) : page, options).catch((error: unknown) => {
+    const advice = 'write its path relative to this file, such as "./page.ts"';
+    throw error instanceof MissingEntry
+      ? new BundleError(`${whose} has the page "${page}", and there is no such file; ${advice}`)
+      : error;
+  });
+  const nodeUse = nodeUseOf(program);
+  const disk = packFiles([], root, []);
+  const files = { program: program.name, entry: toSimulatedPath(program.entry, root), files: disk.name, secretFiles: [] };
+  return {
+    hosted: { name: role, nodes: profiles * tabs, ...files, ...(nodeUse && { nodeUse }), page: { tabs, url } },
+    bundles: [program, disk],
+    notes,
+  };
+}

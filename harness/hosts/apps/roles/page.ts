@@ -1,0 +1,33 @@
+/** A role that is a page in a simulated browser. Only an app that has one loads this file. */
+
+import { BrowserRun } from "../../browser/browser-run.ts";
+import { withPage } from "../../browser/page-process.ts";
+import type { PageRole } from "../../common/define.ts";
+import type { BundledApp } from "../bundled-app.ts";
+import type { HostedRole } from "../hosted-app.ts";
+import { nodeOf } from "./node.ts";
+import type { RoleHost } from "./role-host.ts";
+
+export function loadPageRole(app: BundledApp, role: HostedRole): RoleHost {
+  const image = app.emptyDisk;
+  return {
+    openBrowsers: (cluster, seed, profiles) => new BrowserRun(cluster, seed, profiles),
+    releaseOn(ctx, fromScenario) {
+      const { env } = app.definition.roles[role.name] as PageRole;
+      const options = {
+        ...app.machineOptions,
+        program: app.programOf(role.program),
+        env: () => ({ ...(typeof env === "function" ? env(nodeOf(ctx)) : env), ...fromScenario }),
+        image,
+        entry: role.entry,
+        url: role.page!.url,
+      };
+      return {
+        image,
+        machineOptions: (ofRun) => withPage(ofRun.browsers!, { ...options, ...ofRun }),
+        setup: undefined,
+        firstDisk: () => image,
+      };
+    },
+  };
+}

@@ -1,0 +1,72 @@
+/** `document`, `location` and `navigator`, as far as they do not need a DOM. */
+
+import type { MissingApis } from "../missing-apis.ts";
+import { type PageFetch, userAgent } from "../network/fetch.ts";
+import type { PageLoad } from "../page-load.ts";
+import { defineHandlers, PageTarget } from "./events.ts";
+import { createLocks } from "./locks.ts";
+
+const quotaBytes = 10 * 1024 ** 3;
+
+export class PageDocument extends PageTarget {
+  readyState = "interactive";
+  title = "";
+  readonly referrer = "";
+  readonly characterSet = "UTF-8";
+  readonly nodeType = 9;
+  readonly prerendering = false;
+  readonly wasDiscarded = false;
+}
+
+defineHandlers(PageDocument, ["visibilitychange", "readystatechange", "freeze", "resume"]);
+
+export function createDocument(load: PageLoad, missing: MissingApis, window: object, location: object): PageDocument {
+  const { url, profile, app } = load;
+  const document = Object.defineProperties(new PageDocument(), {
+    hidden: { get: () => load.isHidden, configurable: true },
+    visibilityState: { get: () => (load.isHidden ? "hidden" : "visible"), configurable: true },
+    cookie: {
+      get: () => profile.cookies.textFor(url, app.host.now(), "visible"),
+      set: (field: unknown) => profile.cookies.add(url, [String(field)], app.host.now()),
+    },
+  });
+  const members = { hasFocus: () => !load.isHidden, defaultView: window, location, URL: url.href, baseURI: url.href };
+  return missing.watch("document", Object.assign(document, members));
+}
+
+export function createLocation({ url }: PageLoad, missing: MissingApis, reload: () => void): object {
+  const { href, origin, protocol, host, hostname, port, pathname, search, hash } = url;
+  const parts = { href, origin, protocol, host, hostname, port, pathname, search, hash };
+  return missing.watch("location", { ...parts, reload, toString: () => href });
+}
+
+export function createNavigator(load: PageLoad, missing: MissingApis, fetch: PageFetch): object {
+  const later =
+    <T>(value: T) =>
+    (): Promise<T> =>
+      new Promise((resolve) => load.post("page", () => resolve(value), load.hopMs()));
+  const storage = { estimate: later({ quota: quotaBytes, usage: 0 }), persist: later(true), persisted: later(true) };
+  return missing.watch("navigator", {
+    userAgent,
+    appName: "Netscape",
+    appVersion: userAgent.replace("Mozilla/", ""),
+    platform: "Linux x86_64",
+    product: "Gecko",
+    vendor: "Google Inc.",
+    language: "en-US",
+    languages: ["en-US", "en"],
+    hardwareConcurrency: 4,
+    maxTouchPoints: 0,
+    cookieEnabled: true,
+    webdriver: false,
+    get onLine(): boolean {
+      return load.isOnline;
+    },
+    locks: createLocks(load),
+    storage: missing.watch("navigator.storage", storage),
+    sendBeacon(url: unknown, body: RequestInit["body"] = null): boolean {
+      fetch(url, { method: "POST", body, keepalive: true, credentials: "include" }).catch(() => {});
+      return true;
+    },
+  });
+}

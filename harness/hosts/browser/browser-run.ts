@@ -1,0 +1,96 @@
+/** The browsers of one run: their profiles, and what faults and workloads do to their tabs. */
+
+import type { NodeId } from "../../protocol.ts";
+import { finish, hashText, mix } from "../../sim/core/chance.ts";
+import type { Cluster } from "../../sim/index.ts";
+import type { Browsers } from "../../sim/model/pages.ts";
+import { watchMissingGlobals } from "./missing-apis.ts";
+import { Profile, type TabSlot } from "./profile.ts";
+
+/** How long a person takes to turn away from a tab, in µs. A page may need an animation frame to save an edit. */
+const turnAwayUs = 100_000;
+/** The timer with which one tab wakes another. A machine's own timer could be replaced by the effects of a paused handler. */
+const wakeTimer = "task";
+/** Long enough for any page to leave, in µs. */
+const closingUs = 100_000;
+
+export class BrowserRun implements Browsers {
+  readonly cluster: Cluster;
+  readonly seed: number;
+  private readonly tabs = new Map<NodeId, { readonly profile: Profile; readonly slot: TabSlot }>();
+
+  /** `profiles`: the tabs of each profile, by its name. */
+  constructor(cluster: Cluster, seed: number, profiles: Readonly<Record<string, readonly NodeId[]>>) {
+    this.cluster = cluster;
+    this.seed = seed;
+    for (const [name, nodes] of Object.entries(profiles)) {
+      const profile = new Profile(name, nodes, finish(mix(hashText(name), seed)));
+      for (const slot of profile.slots) this.tabs.set(slot.id, { profile, slot });
+    }
+    cluster.browsers = this;
+    watchMissingGlobals();
+    if (cluster.lives === undefined) return;
+    cluster.lives.profileOf = (node) => this.tabs.get(node)?.profile.name;
+    cluster.lives.reopen = () => this.reopen();
+  }
+
+  placeOf(node: NodeId): { readonly profile: Profile; readonly slot: TabSlot } {
+    return this.tabs.get(node)!;
+  }
+
+  /** Whether a person can act in this tab. True for a node that is no tab. */
+  isInUse(node: NodeId): boolean {
+    const slot = this.tabs.get(node)?.slot;
+    return slot === undefined || (slot.load?.isLeaving === false && slot.hiddenBy.size === 0);
+  }
+
+  wake(node: NodeId): void {
+    this.cluster.wake(node, wakeTimer);
+  }
+
+  /** How far the profile's wall clock is from that of this tab's machine, in ms. A fault of one tab's clock moves that of them all. */
+  clockOffsetMs(node: NodeId): number {
+    const { cluster } = this;
+    const errorsUs = this.placeOf(node).profile.slots.map(({ id }) => cluster.wallClockUs(id) - cluster.nowUs);
+    const largestUs = errorsUs.reduce((largest, one) => (Math.abs(one) > Math.abs(largest) ? one : largest));
+    return (largestUs - (cluster.wallClockUs(node) - cluster.nowUs)) / 1_000;
+  }
+
+  tabsBeside(node: NodeId): readonly NodeId[] {
+    return this.tabs.get(node)?.profile.slots.map(({ id }) => id) ?? [];
+  }
+
+  setHidden(id: string, node: NodeId, isHidden: boolean, onEffect?: () => void): void {
+    const { slot } = this.placeOf(node);
+    if (!isHidden) {
+      if (slot.hiddenBy.delete(id)) slot.load?.refresh();
+      return;
+    }
+    slot.hiddenBy.set(id, false);
+    this.cluster.later(turnAwayUs, () => {
+      if (!slot.hiddenBy.has(id)) return;
+      slot.hiddenBy.set(id, true);
+      slot.load?.refresh();
+      onEffect?.();
+    });
+  }
+
+  setOffline(id: string, node: NodeId, isOffline: boolean): void {
+    const { slot } = this.placeOf(node);
+    if (isOffline) slot.offlineBy.add(id);
+    else slot.offlineBy.delete(id);
+    slot.load?.refresh();
+  }
+
+  close(node: NodeId): void {
+    this.placeOf(node).slot.departure = { how: "close" };
+  }
+
+  /** After the heal, a terminated process starts again at once. So all pages take equally long to leave, and none loads beside an old one. */
+  private reopen(): void {
+    const { cluster } = this;
+    for (const [node, { slot }] of this.tabs)
+      if (cluster.terminate("", node, undefined, () => {})) slot.departure = { how: "close", isTimed: true };
+    cluster.runUntil(cluster.nowUs + closingUs);
+  }
+}

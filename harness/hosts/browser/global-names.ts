@@ -1,0 +1,47 @@
+/** The global variables that each load of a page has to itself. A module reads them once, and is told when the page assigns one. */
+
+import { pageEnv } from "../nodejs/modules/browser.ts";
+import { indexedDbGlobals } from "./indexeddb/databases.ts";
+
+/** The same as in a Node.js process, where they follow the simulated clock and the seed. */
+export const sharedWithNode = [
+  "console",
+  "Date",
+  "Math",
+  "Intl",
+  "Reflect",
+  "performance",
+  "crypto",
+  "AbortSignal",
+  "WeakRef",
+  "FinalizationRegistry",
+];
+
+/** What some version of Node.js has, and a simulated page does not. */
+export const hiddenGlobals = [
+  "process",
+  "Buffer",
+  "setImmediate",
+  "clearImmediate",
+  "Navigator",
+  "PerformanceObserver",
+  "URLPattern",
+];
+
+export const pageGlobals: readonly string[] = [
+  ...sharedWithNode,
+  ...hiddenGlobals,
+  ...indexedDbGlobals,
+  ...["globalThis", "global", "window", "self", "top", "parent", "opener", "Window", pageEnv],
+  ...["document", "location", "navigator", "origin", "isSecureContext", "crossOriginIsolated", "devicePixelRatio"],
+  ...["addEventListener", "removeEventListener", "dispatchEvent", "reportError"],
+  ...["setTimeout", "setInterval", "clearTimeout", "clearInterval"],
+  ...["requestAnimationFrame", "cancelAnimationFrame", "requestIdleCallback", "cancelIdleCallback"],
+  ...["Storage", "localStorage", "sessionStorage", "Lock", "LockManager"],
+  ...["BroadcastChannel", "MessageChannel", "MessagePort", "postMessage"],
+  ...["fetch", "Request", "WebSocket", "EventSource"],
+  ...["BeforeUnloadEvent", "CloseEvent", "ErrorEvent", "FocusEvent", "MessageEvent", "PageTransitionEvent"],
+  ...["PromiseRejectionEvent", "StorageEvent"],
+  // Dexie and Zone.js replace it.
+  "Promise",
+];

@@ -1,0 +1,112 @@
+/**
+ * Decides whether a page has failed for lack of a standard API. Such an API is really absent, so that a feature test can choose a fallback.
+ * Its use then causes an ordinary error. If the page catches that, it may have a fallback, so the run goes on, and only a violation loses its
+ * verdict: see `readAbsent`. If it does not, the run ends. The error is known by the API's name, or by its place just after a read of the API.
+ */
+
+import { CannotHostError } from "../../sim/contract/violation.ts";
+import { type AppProcess, currentProcess } from "../nodejs/app-process.ts";
+import { type AbsentApi, readAbsent } from "../nodejs/lacking.ts";
+import { afterRun } from "../nodejs/leftovers.ts";
+import { lineOfError } from "../nodejs/places.ts";
+import { commonGlobals, isStandard } from "./standard-names.ts";
+
+/** A chain of calls may continue on the next lines. */
+const maxLineDistance = 3;
+const ofUndefined = /\bundefined\b|is not (?:a function|a constructor|an object|iterable)/;
+
+/** Whether an error was thrown on the line of a read, or just below it. */
+function isJustAfter(error: Error, read: Error): boolean {
+  const [thrownAt, readAt] = [error, read].map((one) => /^(.*):(\d+)$/.exec(lineOfError(one) ?? ""));
+  if (!thrownAt || !readAt || thrownAt[1] !== readAt[1]) return false;
+  const distance = Number(thrownAt[2]) - Number(readAt[2]);
+  return distance >= 0 && distance <= maxLineDistance;
+}
+
+function sentenceFor(api: string, line?: string): string {
+  const advice = "choose the library's mode that does without it, or give the page a substitute";
+  return `the page needs ${api}${line === undefined ? "" : ` (${line})`}, which the simulated browser does not have; ${advice}`;
+}
+
+const described = new Map<string, AbsentApi>();
+const ofProcess = new WeakMap<AppProcess, MissingApis>();
+
+/** Until the run ends, the common ones among the missing globals are variables without a value, whose reads can be seen. */
+export function watchMissingGlobals(): void {
+  const names = commonGlobals.filter((name) => !(name in globalThis));
+  for (const name of names) {
+    const get = (): unknown => {
+      const proc = currentProcess();
+      const own = proc?.published.get(name);
+      if (proc !== undefined && own === undefined) ofProcess.get(proc)?.noteRead("window", name);
+      return own;
+    };
+    const set = (value: unknown): void => void currentProcess()?.published.set(name, value);
+    Object.defineProperty(globalThis, name, { configurable: true, get, set });
+  }
+  afterRun(() => {
+    for (const name of names) Reflect.deleteProperty(globalThis, name);
+  });
+}
+
+export class MissingApis {
+  private readonly app: AppProcess;
+  /** By the full name of an absent API: its last name, and an error with the stack of its latest read. The latest comes last. */
+  private readonly reads = new Map<string, { readonly name: string; readonly place: Error }>();
+
+  constructor(app: AppProcess) {
+    this.app = app;
+    ofProcess.set(app, this);
+  }
+
+  /** The page has read a member that `owner` lacks. */
+  noteRead(owner: string, name: PropertyKey): void {
+    if (typeof name !== "string" || !isStandard(owner, name)) return;
+    const api = owner === "window" ? name : `${owner}.${name}`;
+    this.reads.delete(api);
+    this.reads.set(api, { name, place: new Error(api) });
+    if (!described.has(api)) described.set(api, { name, sentence: sentenceFor(api), mayPass: true });
+    readAbsent(described.get(api)!);
+  }
+
+  /** Returns `target` behind a proxy that notes such reads. */
+  watch<T extends object>(owner: string, target: T): T {
+    return new Proxy(target, {
+      get: (_, name, receiver) => {
+        if (!(name in target)) this.noteRead(owner, name);
+        return Reflect.get(target, name, receiver);
+      },
+    });
+  }
+
+  /** For an error that the page has not caught. Ends the run without a verdict if a missing API is its cause, and returns whether it is. */
+  blameUncaught(error: unknown): boolean {
+    const sentence = this.explain(error);
+    if (sentence !== undefined) this.app.host.escaped(new CannotHostError(sentence));
+    return sentence !== undefined;
+  }
+
+  private explain(error: unknown): string | undefined {
+    const seen = new Set<unknown>();
+    for (let cause = error; cause instanceof Error && !seen.has(cause); cause = cause.cause) {
+      seen.add(cause);
+      const api = this.apiBehind(cause);
+      if (api === undefined) continue;
+      return sentenceFor(api, lineOfError(cause));
+    }
+    return undefined;
+  }
+
+  private apiBehind(error: Error): string | undefined {
+    const message = String(error.message);
+    // A library may quote the error in one of its own.
+    const [, global] = /(?<![.\w$])(\w+) is not (?:defined|a constructor)/.exec(message) ?? [];
+    if (global !== undefined && isStandard("window", global)) return global;
+    const reads = [...this.reads].reverse();
+    const words = message.split(/[^\w$]+/);
+    const [named] = reads.find(([, { name, place }]) => words.includes(name) && isJustAfter(error, place)) ?? [];
+    if (named !== undefined || !ofUndefined.test(message)) return named;
+    const [, used] = /\.(\w+) is not a (?:function|constructor)/.exec(message) ?? [];
+    return reads.find(([, { name, place }]) => name === used || (error instanceof TypeError && isJustAfter(error, place)))?.[0];
+  }
+}

@@ -1,0 +1,141 @@
+/** A page as the process of a tab's machine, from its load to its end. It neither exits when it is idle, nor dies of an error. */
+
+import type { MachineOptions } from "../machine/options.ts";
+import type { ProcessHost } from "../machine/process.ts";
+import type { Runtime } from "../nodejs/modules/loader.ts";
+import { type NodeMachineOptions, NodeProcess } from "../nodejs/node-process.ts";
+import type { Program } from "../nodejs/program.ts";
+import type { BrowserRun } from "./browser-run.ts";
+import { PageLoad } from "./page-load.ts";
+import type { Departure } from "./profile.ts";
+import type { TabEnding } from "./tab.ts";
+import { openWindow, type PageWindow } from "./window.ts";
+
+export interface PageOptions extends NodeMachineOptions {
+  /** The page's address, which decides its origin. */
+  readonly url: string;
+}
+
+/** How long tasks go on after `beforeunload` or `location.reload()`, in ms. Chromium always finished a short transaction in that time. */
+const noticeMs = { min: 30, max: 60 };
+/** How long a closed tab may still work on its transactions, in ms. Chromium usually kept a write in `pagehide` then, but never at a reload. */
+const maxLingerMs = 3;
+/** How long `location.reload()` leaves the tab empty, in ms. */
+const reloadMs = 20;
+
+/** The options of the machine of a tab. */
+export function withPage(run: BrowserRun, options: PageOptions): MachineOptions<PageProcess> {
+  let current: PageProcess | undefined;
+  return {
+    ...options,
+    launch(machine) {
+      current = new PageProcess(run, machine, options);
+      return current;
+    },
+    restartDelayMs: reloadMs,
+    onPowerCut: () => current?.end("kill", false),
+    supervisor({ wasTerminating }, { ctx }) {
+      if (wasTerminating) return "restart";
+      // Invariants learn from an exit that the page no longer holds what it has stated.
+      ctx.exited({ code: 0 });
+      ctx.noteLife("left");
+      return "restart";
+    },
+  };
+}
+
+export class PageProcess extends NodeProcess {
+  private readonly run: BrowserRun;
+  private readonly load: PageLoad;
+  private window: PageWindow | undefined;
+  private ending: TabEnding = "kill";
+
+  constructor(run: BrowserRun, machine: ProcessHost, options: PageOptions) {
+    const { program } = options;
+    super(machine, { ...options, program: { ...program, start: ([runtime]) => this.evaluate(program, runtime as Runtime) } });
+    this.run = run;
+    this.load = new PageLoad(run, machine, this.app, new URL(options.url));
+  }
+
+  override now(): number {
+    return super.now() + this.run.clockOffsetMs(this.id);
+  }
+
+  override runDue(): boolean {
+    const { load } = this;
+    load.emptyInbox();
+    if (!load.mustYield) return super.runDue();
+    load.mustYield = false;
+    return false;
+  }
+
+  override exitIfIdle(): void {}
+
+  override terminate(): boolean {
+    this.leave(this.load.slot.departure ?? { how: "reload" }, false);
+    return true;
+  }
+
+  override kill(): void {
+    this.end(this.ending, true);
+  }
+
+  /** `hasContext`: whether this happens in a handler of the tab's machine. */
+  end(how: TabEnding, hasContext: boolean): void {
+    if (this.isDead) return;
+    super.kill();
+    this.load.end(how, hasContext);
+  }
+
+  /** Runs the page's modules with the globals of a window. Those of Node.js remain for the simulation's own use. */
+  private evaluate(program: Program, node: Runtime): unknown {
+    const { load } = this;
+    const { slot } = load;
+    slot.load = load;
+    slot.departure = undefined;
+    const window = openWindow(load, node, () => this.leave({ how: "reload" }, true));
+    this.window = window;
+    load.machine.ctx.noteLife(load.isHidden ? "hidden" : "shown");
+    load.state("page-load", () => ({ text: `loads the page${slot.isOpen ? " again" : ""}${load.isHidden ? ", hidden" : ""}` }));
+    slot.isOpen = true;
+    window.finishLoading();
+    return program.start([window.runtime]);
+  }
+
+  /**
+   * Fires `beforeunload`, and later the events of unloading. A page without a listener for the former cannot tell when the person pressed the
+   * key, so it unloads at once, and a reload can be aimed between two of its tasks.
+   */
+  private leave(departure: Departure, isByScript: boolean): void {
+    const { load, app, window } = this;
+    if (load.isLeaving) return;
+    load.isLeaving = true;
+    const isWarned = isByScript || window?.hasListener("beforeunload") === true;
+    const share = departure.isTimed ? 1 : load.random();
+    const unload = (): void => this.unload(departure, share);
+    if (isByScript) load.post("page", () => window?.fire("beforeunload"));
+    else if (isWarned) app.act(() => window?.fire("beforeunload"));
+    if (isWarned || departure.isTimed) app.loop.after(noticeMs.min + share * (noticeMs.max - noticeMs.min), unload);
+    // An operation that is on its way must not arrive after `pagehide`, while the tab lingers.
+    else if (departure.how === "close") app.loop.after(1, unload);
+    else unload();
+  }
+
+  private unload(departure: Departure, share: number): void {
+    const { load, app, window } = this;
+    // A tab may be closed while it reloads itself.
+    const { how } = load.slot.departure ?? departure;
+    load.state("page-unload", () => ({ text: how === "close" ? "is closed" : "is reloaded", ending: how }));
+    app.act(() => window?.fire("pagehide"));
+    app.act(() => load.setHidden(true));
+    app.act(() => window?.fire("unload"));
+    app.act(() => window?.closeSockets());
+    load.isUnloaded = true;
+    const exit = (): void => {
+      this.ending = how;
+      load.machine.exited(this, { code: 0 });
+    };
+    if (how === "close") app.loop.after(share * maxLingerMs, exit);
+    else exit();
+  }
+}

@@ -1,0 +1,58 @@
+/** Pages in files, bundled and hosted as a user's are, under the faults of an explicit plan. */
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { runOnce, runTraced } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../nodejs/drain.ts";
+import { prepareFile, writeFiles } from "../../nodejs/testing/project.ts";
+
+export interface PageRun {
+  /** The page's script. `process.env.HOSTNAME` is the name of its tab. */
+  readonly page: string;
+  /** Further fields of the role `tab`. */
+  readonly role?: object;
+  /** The program of the role `server`. */
+  readonly server?: string;
+  readonly files?: Readonly<Record<string, string>>;
+  /** Items of a scenario, each with its time. */
+  readonly faults?: readonly object[];
+  readonly forMs?: number;
+  readonly seeds?: number;
+  /** Further keys of the scenario. */
+  readonly scenario?: object;
+}
+
+/** Runs a page with each seed. Each result has the lines that a node has printed, and is the same without a trace. */
+export async function runPages({ page, role, server, files, faults = [], forMs = 3_000, seeds = 1, scenario }: PageRun) {
+  const folder = mkdtempSync(join(tmpdir(), "seedquake-page-"));
+  const roles = { tab: { page: "./page.js", ...role }, ...(server !== undefined && { server: { entry: "./server.js" } }) };
+  const workload = { counter: { operations: 1, within: `${forMs}ms` } };
+  const keys = { app: "./test.app.js", clients: 1, workload, check: "invariants", strategy: "random", faults, ...scenario };
+  writeFiles(folder, {
+    "package.json": '{ "type": "module" }',
+    "page.js": page,
+    "server.js": server ?? "",
+    "test.app.js": `import { defineApp } from "seedquake/app";\nexport default defineApp({ roles: ${JSON.stringify(roles)}, operate: () => 0 });`,
+    "test.yaml": JSON.stringify(keys),
+    ...files,
+  });
+  try {
+    const prepared = await prepareFile(join(folder, "test.yaml"));
+    const results = [];
+    for (let seed = 1; seed <= seeds; seed++) {
+      const run = await inMacrotask(() => runTraced(prepared, seed));
+      if ((await inMacrotask(() => runOnce(prepared, seed))).digest !== run.digest) throw new Error("two runs of a page differ");
+      const logs = run.trace.filter((record) => record.kind === "log").filter(({ event }) => event === undefined);
+      const of = (node: string) => logs.filter((record) => record.node === node);
+      const lines = (node: string): string[] => of(node).map(({ message }) => message);
+      const timed = (node: string): string[] => of(node).map(({ atUs, message }) => `${Math.round(atUs / 1_000)} ${message}`);
+      results.push({ run, lines, timed });
+    }
+    return results;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+export const runPage = async (options: PageRun) => (await runPages(options))[0]!;

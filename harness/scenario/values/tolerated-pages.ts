@@ -1,0 +1,72 @@
+/** What `tolerated` does to the tabs of a browser. A page cannot refuse any of it, so none of it needs a declaration. */
+
+import type { Cluster } from "../../faults/fault.ts";
+import type { pageMoments } from "../../sim/model/pages.ts";
+import type { Item } from "./tolerated-targets.ts";
+
+/** A range of shares of the time in which clients work, as a scenario writes it. */
+type Percent = (min: number, max: number) => string;
+
+/** A reload leaves its tab empty only while the page is fetched. */
+const reloading = { "back-after": "5ms..200ms" };
+
+/**
+ * Each of these strikes the tab that has just had its moment. An item strikes once, so there are several, which begin to count at different
+ * times. Most go to commits, since a page has far more of them, and must survive its end between any two.
+ */
+function aimedItems(percent: Percent): Item[] {
+  const aim = (
+    word: string,
+    fact: (typeof pageMoments)[number],
+    shares: readonly number[],
+    moment: object,
+    options: object,
+  ): Item[] =>
+    shares.map((share) => ({
+      name: `${word === "terminate" ? "reload" : word}-at-${fact}-${share}`,
+      [word]: fact,
+      when: { fact, from: percent(share, share).split("..")[0], ...moment },
+      ...options,
+    }));
+  const stopping = { for: percent(2, 20) };
+  return [
+    ...aim("terminate", "storage-commit", [5, 15, 25, 35, 45, 55, 65, 75], { nth: "1..12" }, reloading),
+    ...aim("kill", "storage-commit", [10, 40, 70], { nth: "1..12" }, reloading),
+    ...aim("pause", "storage-commit", [20, 60], { nth: "1..12" }, stopping),
+    ...aim("terminate", "page-load", [0], { nth: "1..3", delay: "3ms" }, reloading),
+    ...aim("kill", "page-load", [30], { delay: "10ms" }, reloading),
+    ...aim("pause", "page-load", [10], { delay: "5ms" }, stopping),
+    ...aim("close", "lock-grant", [0, 50], { nth: "1..3" }, { "back-after": percent(1, 20) }),
+    ...aim("pause", "lock-grant", [20], { nth: "1..3" }, stopping),
+  ];
+}
+
+/** Empty without tabs. The generic items of `tolerated` add pauses and the faults of single connections. */
+export function pageItems({ profiles = {}, servers }: Cluster, percent: Percent): Item[] {
+  const tabs = Object.values(profiles).flat();
+  if (tabs.length === 0) return [];
+  const sometimes = { every: percent(15, 40) };
+  const rarely = { every: percent(30, 70) };
+  const roles = [...new Set(servers.filter(({ id }) => tabs.includes(id)).map(({ role }) => role))];
+  const ofRoles = roles.flatMap((role): Item[] => {
+    const named = (name: string): string => `${name}-${role.replaceAll(".", "-")}`;
+    return [
+      { name: named("reload"), terminate: role, ...sometimes, ...reloading },
+      { name: named("reload-often"), terminate: role, every: percent(5, 15), ...reloading },
+      { name: named("close"), close: role, ...sometimes, "back-after": percent(1, 25) },
+      { name: named("leave-closed"), close: role, reopen: false, every: percent(35, 95), ...reloading },
+      { name: named("crash"), kill: role, between: "handlers", ...sometimes, "back-after": percent(0, 15) },
+      { name: named("hide"), hide: role, ...sometimes, for: percent(5, 40) },
+      { name: named("go-offline"), offline: role, ...sometimes, for: percent(2, 40) },
+    ];
+  });
+  const ofProfiles = Object.entries(profiles).flatMap(([profile, own]): Item[] => {
+    const once = { every: percent(50, 95), "back-after": percent(1, 10) };
+    return [
+      { name: `restart-${profile}`, close: own, ...once },
+      { name: `crash-${profile}`, kill: own, between: "handlers", ...once },
+      ...(own.length < servers.length ? [{ name: `cut-off-${profile}`, partition: own, ...rarely, for: percent(5, 50) }] : []),
+    ];
+  });
+  return [...ofRoles, ...ofProfiles, ...aimedItems(percent)];
+}

@@ -1,0 +1,47 @@
+/** The simulated browsers of a run, as faults and reports see them. Each tab is a server, and a profile is a group of tabs. */
+
+import type { NodeId } from "../../protocol.ts";
+
+/** What faults can do to tabs. A change that is made under a fault's `id` lasts as long as any fault wants it. */
+export interface Browsers {
+  /** The tabs of this node's profile, including itself. Empty if it is no tab. */
+  tabsBeside(node: NodeId): readonly NodeId[];
+  /** The person turns away from the tab, or comes back. `onEffect` is called if the tab becomes hidden. */
+  setHidden(id: string, node: NodeId, isHidden: boolean, onEffect?: () => void): void;
+  /** The browser of this tab notices that it has lost its network, or has it again. The caller cuts the links. */
+  setOffline(id: string, node: NodeId, isOffline: boolean): void;
+  /** The tab has just been told to terminate, and is to close instead of reloading. */
+  close(node: NodeId): void;
+}
+
+/** The facts at which faults can be aimed. Each is also a selector, for the tab that has stated it last. */
+export const pageMoments = ["page-load", "storage-commit", "lock-grant"] as const;
+
+/** The names of the facts that a tab states by itself. */
+export type PageFact =
+  | (typeof pageMoments)[number]
+  | "page-unload"
+  | "page-visibility"
+  | "page-network"
+  | "storage-read"
+  | "storage-abort"
+  | "channel-post"
+  | "channel-miss"
+  | "uncaught-error";
+
+/** What only a trace has of such a fact. */
+export interface PageEvent {
+  readonly profile: string;
+  /** A sentence without the name of the tab: "is hidden". */
+  readonly text: string;
+  /** The line that began the transaction or the call. */
+  readonly line?: string | undefined;
+  /** For a transaction: the stores that it has read or written. */
+  readonly stores?: readonly string[];
+  /** The channel or the lock. */
+  readonly subject?: string;
+  /** For a broadcast: the tabs of the profile that had no such channel open. */
+  readonly missedBy?: readonly NodeId[];
+  /** For the end of a page. */
+  readonly ending?: "reload" | "close";
+}
