@@ -136,6 +136,7 @@ const doors: Readonly<Record<string, string>> = {
   // With harness/cli/, the files of its commands.
   "harness/cli.ts": "process and terminal",
   "harness/vitest.ts": "vitest's own",
+  "harness/campaign/executors/memory.ts": "the limits of the process",
   "harness/campaign/executors/pool.ts": "threads",
   "harness/campaign/run-campaign.ts": "time-outs of campaigns",
   "harness/campaign/unfinished-runs.ts": "waits for threads",

@@ -199,6 +199,8 @@ const lastFormatWith = {
 
   /** A reliable link keeps what is sent between two connections, and delivers it on the next one. */
   keptMessages: 10,
+  /** A run that exhausts its memory has the violation `out-of-memory`. */
+  memoryIsViolation: 10,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

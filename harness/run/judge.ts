@@ -65,6 +65,7 @@ function activityOf(recorded: Recorded<Prepared>, finding: Finding): RunActivity
   const alerts = prepared.assess?.(recording)?.scoresOf(recorded.seed);
   return {
     events: recording.events,
+    ...(recording.excessWork !== undefined && { excessWork: recording.excessWork }),
     messages: messages.sent,
     post: messages,
     virtualUs: recording.endUs,

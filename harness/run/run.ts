@@ -59,6 +59,8 @@ export interface RunActivity {
   /** The run has ended before its workload, as planned. */
   readonly skipsWorkload?: true;
   readonly events: number;
+  /** For a run with oversized handlers: its effects and promises beyond those that so many events usually have. Budgets count each as an event. */
+  readonly excessWork?: number;
   readonly messages: number;
   /** What became of the messages. */
   readonly post: MessageFates;

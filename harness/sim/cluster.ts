@@ -9,6 +9,7 @@ import type { DiskWrite } from "./contract/write-order.ts";
 import { hashText, type Roots } from "./core/chance.ts";
 import { FaultableCluster } from "./faultable-cluster.ts";
 import type { Stop } from "./model/budgets.ts";
+import { usualWorkOfEvent } from "./model/budgets.ts";
 import type { ClockError } from "./model/clock-errors.ts";
 import type { DiskRead } from "./model/disk-reads.ts";
 import type { FaultId } from "./model/fault-target.ts";
@@ -281,6 +282,11 @@ export class Cluster extends FaultableCluster {
   }
   get events(): number {
     return this.loop.events;
+  }
+  /** See `RunActivity.excessWork`. */
+  get excessWork(): number {
+    const { handler, promises } = this.parts;
+    return Math.max(0, handler.effects.total + promises.total - usualWorkOfEvent * this.events);
   }
   get messages(): number {
     return this.parts.transport.messages;

@@ -37,6 +37,7 @@ export function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled:
     firstEffectsUs: cluster.firstEffectsUs,
     digest: settled?.digest ?? cluster.digestText(),
     events: cluster.events,
+    ...(cluster.excessWork > 0 && { excessWork: cluster.excessWork }),
     messages: { sent: cluster.messages, ...cluster.fates },
     healAtUs: plan.healAtUs,
     ...(settled?.failing && { faultsEndUs: endOfLastFault(plan, cluster) }),

@@ -16,6 +16,7 @@ import {
   UnfinishedRunError,
 } from "./executor.ts";
 import { beatAt, positionOf, waitOf } from "./heartbeat.ts";
+import { isMemoryShort } from "./memory.ts";
 import type { Suspicion } from "./task-observer.ts";
 import { type ResultOf, runsSeeds, type Task } from "./tasks.ts";
 import { type Thread, takeThread } from "./threads.ts";
@@ -123,6 +124,8 @@ export class Pool implements Executor {
   readonly workers: number;
   private readonly options: PoolOptions & { readonly watchdogMs: number; readonly hurriedMs: number };
   private readonly slots: WorkerSlot[] = [];
+  /** How many retired workers still hold their memory. */
+  private endingWorkers = 0;
   private readonly queue: Job[] = [];
   private readonly waiting = new WaitingTimes();
   private next = 0;
@@ -350,7 +353,8 @@ export class Pool implements Executor {
     this.slots.splice(place, 1);
     const { job } = slot;
     slot.job = undefined;
-    void slot.worker.terminate();
+    this.endingWorkers++;
+    void slot.worker.terminate().finally(() => this.endingWorkers--);
     job?.reject(error);
     this.assignJobs();
   }
@@ -376,8 +380,17 @@ export class Pool implements Executor {
     return hangs ? new UnfinishedRunError("endless", positionOf(slot)) : undefined;
   }
 
+  /** Which worker holds the memory is unknown, so the one with the oldest run ends. Its seed is blamed only if that happens twice. */
+  private checkMemory(now: ClockReading): void {
+    if (this.endingWorkers > 0 || !isMemoryShort(now.bytes)) return;
+    const busy = this.slots.filter(({ job, beats }) => job !== undefined && beats[beatAt.busy] === 1);
+    const [oldest] = busy.sort((a, b) => (a.run?.sinceMs ?? 0) - (b.run?.sinceMs ?? 0));
+    if (oldest !== undefined) this.retire(oldest, new UnfinishedRunError("out-of-memory", positionOf(oldest)));
+  }
+
   private checkWatchdog(): void {
     const now = readClocks();
+    this.checkMemory(now);
     for (const slot of [...this.slots]) {
       // A search stops between two tries, but a single start of a large app may take much longer.
       const task = slot.job?.task;

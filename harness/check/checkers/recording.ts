@@ -123,6 +123,8 @@ export interface Recording extends ServerRecording {
   /** 16 hex digits over everything that happened, in order. */
   readonly digest: string;
   readonly events: number;
+  /** See `RunActivity`. */
+  readonly excessWork?: number;
   readonly messages?: MessageFates;
   /** Only in a scenario whose members change. */
   readonly membership?: ChangeCounts;

@@ -18,7 +18,7 @@ import { withExample } from "../../report/words/sentences.ts";
 import { visible } from "../../report/words/text.ts";
 import { usualWidth } from "../../report/words/wrap.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
-import { isUnfinished } from "../../run/failure/unfinished.ts";
+import { isUnfinished, withoutTrace } from "../../run/failure/unfinished.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
 import { rootSeed } from "../../run/seeds.ts";
@@ -158,6 +158,8 @@ async function runAgain(
   if (first !== undefined && first.digest === recorded?.digest && first.violation?.check === check)
     return { bare: first, traced: first };
   const [bare] = (repeats && (await runBatch(executor, { kind: "batch", scenario, firstSeed: seed, count: 1, once }))) || [];
+  if (bare?.unknownCode === "out-of-memory")
+    return { bare, traced: withoutTrace(bare, { operations: [], faults: [], healAtUs: 0 }) };
   if (bare !== undefined && isUnfinished(bare)) {
     const { run, scenario: halted } = await failureOfUnfinished(executor, scenario, bare, catalogue);
     return { bare: run, traced: run, halted };

@@ -19,6 +19,8 @@ export interface FailureAnalysis {
 
 /** The work that one analysis may take in a world that counts work, in µs. */
 const maxWorkUs = 15_000_000;
+/** The same for a run with oversized handlers, as a sum of `excessWork`. */
+const maxExcessWork = 2_000_000;
 
 /**
  * `run` is the run of this prepared explicit scenario. `futures` replaces the usual number of continuations that are played from
@@ -36,7 +38,10 @@ export function analyse(
   // An alert goes wrong over minutes of traffic, so no single operation or moment decides it.
   if (violation === undefined || !repeats || violation.check === alertsCheck) return {};
   const isLimited = policy.shrinkWorkUs !== undefined && futures === undefined;
-  const withinLimit = limitRuns(isLimited ? maxWorkUs / (run.activity?.workUs ?? 0) : Number.POSITIVE_INFINITY, isOverdue);
+  const withinLimit = limitRuns(
+    isLimited ? maxWorkUs / (run.activity?.workUs ?? 0) : maxExcessWork / (run.excessWork ?? 0),
+    isOverdue,
+  );
   const needs = withinLimit(() => necessity(prepared, catalogue, violation));
   const usual = policy.analysisRuns === "few" ? futuresOfApps : fewFutures;
   const point = seeksNoReturn(prepared, run, futures)

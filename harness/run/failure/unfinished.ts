@@ -18,8 +18,8 @@ export interface UnfinishedTask {
 /** Each is the check and the code of its violation. */
 const checks: readonly string[] = ["endless", "out-of-memory", "code-threw"];
 
-export function isUnfinished({ violation }: Run): boolean {
-  return violation?.family === "contract" && checks.includes(violation.check);
+export function isUnfinished({ violation, unknownCode }: Run): boolean {
+  return unknownCode === "out-of-memory" || (violation?.family === "contract" && checks.includes(violation.check));
 }
 
 interface Begun {
@@ -73,7 +73,7 @@ export function emptyRun(seed: number, violation: Violation): Run {
   };
 }
 
-function withoutTrace({ slow: _slow, corrections: _corrections, ...run }: Run, plan: Plan): TracedRun {
+export function withoutTrace({ slow: _slow, corrections: _corrections, ...run }: Run, plan: Plan): TracedRun {
   return { ...run, plan, history: [], trace: [], samples: [], states: [] };
 }
 

@@ -89,6 +89,8 @@ export class Effects {
   /** Those that the trace still lacks, in order. */
   notes: TraceNote[] | undefined = undefined;
   count = 0;
+  /** How many were added in the whole run. */
+  total = 0;
   /** How many effects of the same handler came before the first of these. */
   base = 0;
   private earlierKinds: readonly number[] = [];
@@ -101,6 +103,7 @@ export class Effects {
   /** False when a mutation left the effect out. */
   add(kind: number, subject: unknown, detail: unknown, number: number, hash: number): boolean {
     const at = this.count++;
+    this.total++;
     this.kinds[at] = kind;
     this.subjects[at] = subject;
     this.details[at] = detail;

@@ -13,6 +13,9 @@ export interface Budgets {
 
 export const defaultBudgets: Budgets = { events: 2_000_000, pending: 200_000, effects: 10_000 };
 
+/** An ordinary event has fewer effects and promises than this, on average. */
+export const usualWorkOfEvent = 100;
+
 /** How many of the lines that a node printed last are reported when it fails, and how many characters of each. */
 export const lastLines = { count: 5, length: 300 } as const;
 

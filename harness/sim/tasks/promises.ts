@@ -23,11 +23,16 @@ import type { TaskTrace } from "./task-trace.ts";
 const misplaced =
   'a protocol that uses promises was run inside a promise callback (after an await, in a test, or at the top level of a module), where Node cannot run the protocol\'s own promises; write `await inMacrotask(() => ...)` around the call, with inMacrotask from "seedquake", or use runScenarios';
 
+/** For each handler. Finding the line of a wait takes a hundred times as long as the wait, so the rest of an oversized handler has none. */
+const maxTracedPromises = 50_000;
+
 export class Promises {
   /** Whether a node has created a promise in this run. */
   isUsed = false;
   /** False in the world of hosted programs, which run their own callbacks. */
   servesProtocol = false;
+  /** How many promises the nodes have created. */
+  total = 0;
   /** Only in a traced run. */
   readonly trace: TaskTrace | undefined;
   private readonly handler: ActiveHandler;
@@ -38,6 +43,8 @@ export class Promises {
   private node: SimNode | undefined = undefined;
   /** The queue may also hold callbacks of the program around the simulator. This is set while no callback of a node runs. */
   private isOutside = false;
+  /** `total` before the running handler. */
+  private totalBefore = 0;
   private hasDrained = false;
   /** Whether the run was started inside a microtask. That matters only once a promise of a node has a callback. */
   private isMisplaced = false;
@@ -100,6 +107,7 @@ export class Promises {
     this.isOutside = false;
     if (escaped !== undefined) handler.reportViolation(escaped);
     this.trace?.settled(handler.record);
+    this.totalBefore = this.total;
     handler.task = undefined;
     return rest;
   }
@@ -188,11 +196,12 @@ export class Promises {
       this.begin();
       this.escapes.checkFirstPromise(task);
     }
+    this.total++;
     assign(promise, task);
     if (parent === undefined) return;
     this.hasCallbacks = true;
     if (taskOf(parent)?.context !== task.context) this.escapes.waitsForOther(promise, task, awaitSite(this.created)?.site);
-    this.trace?.waits(promise, parent, task, awaitSite(this.created));
+    if (this.total - this.totalBefore <= maxTracedPromises) this.trace?.waits(promise, parent, task, awaitSite(this.created));
   };
 
   private begin(): void {

@@ -235,7 +235,7 @@ export class Search implements Best {
     for (let left = repeats ? 1 : tries; ; ) {
       const run = runOnce(preparedFor(this.prepared, candidate), candidate.networkSeed, options);
       this.runs++;
-      this.work += (this.countsTime ? run.activity?.workUs : undefined) ?? run.events;
+      this.work += (this.countsTime ? run.activity?.workUs : undefined) ?? run.events + (run.excessWork ?? 0);
       this.watch.judged?.(run);
       if (--left === 0 || this.over || sameKind(run.violation, this.first.violation)) return run;
     }
@@ -342,7 +342,7 @@ export class Search implements Best {
     if (!this.prepared.world.repeats) return tracedOf(this.prepared, this.run).trace;
     if (this.traced?.candidate === this.best) return this.traced.trace;
     this.runs++;
-    if (this.countsTime) this.work += this.run.activity?.workUs ?? 0;
+    this.work += (this.countsTime ? this.run.activity?.workUs : this.run.excessWork) ?? 0;
     const { best, skipsWatch } = this;
     const { trace } = record(preparedFor(this.prepared, best), best.networkSeed, { ...bareTrace, plan: best.plan, skipsWatch });
     if (this.countsTime) this.keepTrace(best, trace);
