@@ -91,6 +91,15 @@ export function leadGlobals({ warns = true, hasUserCode = true } = {}): () => vo
   };
 }
 
+function redirectedDate(RealDate: DateConstructor): DateConstructor {
+  const now = (): number => ((currentProcess()?.globals["Date"] as DateConstructor | undefined) ?? RealDate).now();
+  return new Proxy(RealDate, {
+    apply: () => new RealDate(now()).toString(),
+    construct: (target, args, type) => Reflect.construct(target, args.length === 0 ? [now()] : args, type) as object,
+    get: (target, name, self) => (name === "now" ? now : (Reflect.get(target, name, self) as unknown)),
+  });
+}
+
 function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
   // Node makes these on first use, which `pipe` causes. In a run that would count as an escape.
   void [process.stdout, process.stderr];
@@ -144,17 +153,7 @@ function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
 
   for (const [name, call] of Object.entries(compileHere(() => currentProcess() !== undefined))) put(webAssembly, name, call);
 
-  const RealDate = globalThis.Date;
-  const now = (): number => ((currentProcess()?.globals["Date"] as DateConstructor | undefined) ?? RealDate).now();
-  put(
-    globalThis,
-    "Date",
-    new Proxy(RealDate, {
-      apply: () => new RealDate(now()).toString(),
-      construct: (target, args, type) => Reflect.construct(target, args.length === 0 ? [now()] : args, type) as object,
-      get: (target, name, self) => (name === "now" ? now : (Reflect.get(target, name, self) as unknown)),
-    }),
-  );
+  put(globalThis, "Date", redirectedDate(globalThis.Date));
 
   // An exception in a program's tick must not end the real process.
   const tick = process.nextTick.bind(process);

@@ -103,18 +103,24 @@ export function makeCrypto(proc: AppProcess): { module(): object; readonly web: 
           (...args) =>
             typeof args.at(-1) === "function" ? here(work)(...args) : permit(() => work(...args)),
       ),
-      ...each(
-        ["encapsulate", "generateKey", "generateKeySync", "generatePrime", "generatePrimeSync"],
-        (_, name) => () => refuseRandomness(`crypto.${name}`),
-      ),
-      ...each(
-        ["createECDH", "createDiffieHellman", "getDiffieHellman"],
-        (create) =>
-          (...args) =>
-            Object.assign(create(...args) as object, { generateKeys: () => refuseRandomness("generateKeys") }),
-      ),
+      ...refusedFunctions(),
     });
   return { module, web };
+}
+
+function refusedFunctions(): object {
+  return {
+    ...each(
+      ["encapsulate", "generateKey", "generateKeySync", "generatePrime", "generatePrimeSync"],
+      (_, name) => () => refuseRandomness(`crypto.${name}`),
+    ),
+    ...each(
+      ["createECDH", "createDiffieHellman", "getDiffieHellman"],
+      (create) =>
+        (...args) =>
+          Object.assign(create(...args) as object, { generateKeys: () => refuseRandomness("generateKeys") }),
+    ),
+  };
 }
 
 /** Turns a random UUID into one of version 7 (RFC 9562). */

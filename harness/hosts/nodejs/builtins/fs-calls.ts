@@ -61,6 +61,11 @@ function shortName(path: string): string {
 /** The calls that succeed only if their path exists, before or afterwards. */
 const namingCalls = new Set(["open", "mkdir", "rename", "unlink", "rmdir", "symlink"]);
 
+function lookingUp<T>(proc: AppProcess, path: string | undefined, work: () => T): T {
+  if (path !== undefined) proc.beforeFileCall(path);
+  return work();
+}
+
 export function makeFileCalls(proc: AppProcess) {
   const { host } = proc;
   const { files } = host;
@@ -73,9 +78,8 @@ export function makeFileCalls(proc: AppProcess) {
     // A dead process must neither write nor see a call succeed.
     if (proc.dead) throw fileError("EIO", syscall, path, dest);
     if (path === "") throw fileError("ENOENT", syscall, path, dest);
-    if (path !== undefined) proc.beforeFileCall(path);
     try {
-      const result = work();
+      const result = lookingUp(proc, path, work);
       if (path !== undefined && namingCalls.has(syscall)) recordExistingFile(proc, path);
       if (dest !== undefined) recordExistingFile(proc, dest);
       return result;

@@ -1,16 +1,16 @@
 /** The global `process` of a hosted program, and its console. */
 
-import { Console } from "node:console";
 import { EventEmitter } from "node:events";
 import process from "node:process";
 import { Writable } from "node:stream";
-import { format, inspect, parseEnv } from "node:util";
+import { parseEnv } from "node:util";
 import { refuseAddOn } from "../add-ons/refusal.ts";
 import { type AppProcess, exit } from "../app-process.ts";
 import { isObserving, observe } from "../diagnostics/observations.ts";
 import { type AbsentApi, readAbsent } from "../lacking.ts";
 import { packagesNow } from "../places.ts";
 import { checkFunction } from "./arguments.ts";
+import { makeConsole } from "./console.ts";
 import { fileError } from "./fs-values.ts";
 import { RefusedError, refuse } from "./refused.ts";
 
@@ -208,33 +208,5 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
     };
   }
 
-  const print = (...args: unknown[]): void => say(format(...args));
-  const times = new Map<string, number>();
-  const counts = new Map<string, number>();
-  const console: Record<string, unknown> = {
-    dir: (value: unknown, options?: object) => say(inspect(value, options)),
-    groupEnd() {},
-    // Without a debugger, these do nothing in Node either.
-    profile() {},
-    profileEnd() {},
-    timeStamp() {},
-    createTask: () => ({ run: (work: () => unknown) => work() }),
-    context: () => console,
-    clear() {},
-    assert: (condition: unknown, ...args: unknown[]) => {
-      if (!condition) say(`Assertion failed${args.length === 0 ? "" : `: ${format(...args)}`}`);
-    },
-    time: (label = "default") => void times.set(label, host.elapsed()),
-    timeEnd: (label = "default") => say(`${label}: ${(host.elapsed() - (times.get(label) ?? 0)).toFixed(3)}ms`),
-    timeLog: (label = "default") => say(`${label}: ${(host.elapsed() - (times.get(label) ?? 0)).toFixed(3)}ms`),
-    count: (label = "default") => {
-      counts.set(label, (counts.get(label) ?? 0) + 1);
-      say(`${label}: ${counts.get(label)}`);
-    },
-    countReset: (label = "default") => void counts.delete(label),
-  };
-  for (const name of ["log", "info", "debug", "warn", "error", "trace", "group", "groupCollapsed", "table", "dirxml"])
-    console[name] = print;
-  console["Console"] = Console;
-  return { process: simulated, console };
+  return { process: simulated, console: makeConsole(proc) };
 }

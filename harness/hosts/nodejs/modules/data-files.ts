@@ -5,9 +5,18 @@
  */
 
 import type { Files } from "../../machine/disk/files.ts";
+import type { AppProcess } from "../app-process.ts";
 import type { Code } from "./code.ts";
+import { isInPackage } from "./resolve.ts";
 
-export class DataFiles {
+export function watchDataFiles(proc: AppProcess, code: Code): DataFiles {
+  const dataFiles = new DataFiles(code, proc.host.files);
+  proc.beforeFileCall = (path) => dataFiles.showFor(path);
+  if (isInPackage(code.packed.entry)) dataFiles.onResolved(code.packed.entry);
+  return dataFiles;
+}
+
+class DataFiles {
   private readonly code: Code;
   private readonly files: Files;
   /** Modules whose packages are not in `folders` yet. Most processes never open a file, so that is left until one does. */

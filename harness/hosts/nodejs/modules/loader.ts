@@ -15,7 +15,7 @@ import { notice } from "../diagnostics/notices.ts";
 import { isObserving, observe } from "../diagnostics/observations.ts";
 import { callingFile } from "../places.ts";
 import { ChangedPackageError, type Code, type Rebind } from "./code.ts";
-import { DataFiles } from "./data-files.ts";
+import { watchDataFiles } from "./data-files.ts";
 import { laterWayOf, wayOf } from "./outline.ts";
 import { isInPackage, isPath, type LoadKind, splitName } from "./resolve.ts";
 import type { Source } from "./sources.ts";
@@ -63,6 +63,13 @@ type Linked = readonly [unknown];
 const errorWith = (code: string, message: string, Type = Error): Error => Object.assign(new Type(message), { code });
 const toPath = (name: unknown): string => (String(name).startsWith("file:") ? fileURLToPath(String(name)) : String(name));
 
+const nodeModulePaths = (folder: string): string[] =>
+  [...folder.matchAll(/\/|$/g)]
+    .map(({ index }) => folder.slice(0, index))
+    .filter((above) => !/\/(?:node_modules)?$/.test(above))
+    .map((above) => `${above}/node_modules`)
+    .reverse();
+
 /** Runs the program's entry. Returns a promise if that has to wait. */
 export function runProgram(code: Code, runtime: Runtime): unknown {
   const { proc } = runtime;
@@ -73,8 +80,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   /** Paths that are read from the simulated disk, and not from the project. */
   const onDisk = new Set<string>();
   let main: Module | undefined;
-  const dataFiles = new DataFiles(code, proc.host.files);
-  proc.beforeFileCall = (path) => dataFiles.showFor(path);
+  const dataFiles = watchDataFiles(proc, code);
 
   // A function and no class, as packages call it without `new` and copy its members.
   function construct(this: Module, id = "", parent?: Module | null): void {
@@ -132,12 +138,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     },
     _findPath: (name: string, folders: readonly string[] = []): string | false =>
       folders.map((folder) => find(name, `${folder}/index.js`, "require")).find(Boolean) ?? false,
-    _nodeModulePaths: (folder: string): string[] =>
-      [...folder.matchAll(/\/|$/g)]
-        .map(({ index }) => folder.slice(0, index))
-        .filter((above) => !/\/(?:node_modules)?$/.test(above))
-        .map((above) => `${above}/node_modules`)
-        .reverse(),
+    _nodeModulePaths: nodeModulePaths,
     _resolveLookupPaths: (name: string, parent?: Module) => (isBuiltin(name) ? null : (parent?.paths ?? [])),
     _initPaths() {},
     createRequire: (place: unknown) => requireOf(create(toPath(place).replace(/\/$/, "/index.js"))),
@@ -364,7 +365,6 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   }
 
   const { entry } = code.packed;
-  if (isInPackage(entry)) dataFiles.onResolved(entry);
   const first = Object.assign(create(entry, null), { id: "." });
   if (readCode(entry).isNative !== true) main = first;
   Object.assign(proc.globals["process"] as object, { mainModule: main });
