@@ -1,13 +1,15 @@
 /** A user's protocols in the built package that use standard timers, the console and refused calls, also through packages from npm. */
 
+import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect, it } from "vitest";
 import { installSet, packageSets } from "../dev/testing/packages.ts";
 import { project } from "../hosts/live/testing/project.ts";
 import { protocolThat, scenarioOf } from "./testing/toys.ts";
 
-const { folder, write, run, start, read } = project();
+const { folder, write, run, read } = project();
 
 /** Servers that get unique numbers from n1, through a queue with a rate limit, with retries and a timeout. */
 const tickets = (concurrency: number): string => `import PQueue from "p-queue";
@@ -79,8 +81,11 @@ it("warns once of a timer that is still pending after the import", async () => {
   ]);
 });
 
-it("a test for a feature of fetch, which makes Node load that, is no violation", async () => {
-  write("feature.js", protocolThat("ctx.sleep(1); ctx.log(typeof Response + typeof fetch)"));
-  const { status, said } = await start("replay", write("feature.yaml", scenarioOf("feature.js")), "--seed", "1").ended;
-  expect(status, said).toBe(0);
+it("a test for a feature of fetch, which makes Node load that, is no violation", () => {
+  const built = pathToFileURL(join(import.meta.dirname, "../../dist/harness/sim/testing/async-world.js")).href;
+  // The first reading in a process is the one that matters.
+  const code = `import { alone } from ${JSON.stringify(built)};
+    console.log((await alone(async () => void typeof Response)).stop?.sentence ?? "no violation");`;
+  const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module", "--eval", code], { encoding: "utf8" });
+  expect(stdout, stderr).toBe("no violation\n");
 });
