@@ -79,11 +79,11 @@ describe("a correct engine", () => {
 
 describe("a bug", () => {
   it.each([
-    ["sends-once", /^diverged: n\d added \w+ at \S+, but n\d has it and n\d lacks it 2m after the faults had ended\.$/],
+    ["sends-once", /^diverged: n\d added \w+ at \S+, but n\d lacks it 2m after the faults had ended, unlike n\d\.$/],
     ["forgets-removals", /^revived: n\d removed \w+ at \S+, but every replica has it .* \(saved: on-reply\)/],
     ["shows-twice", /^repeated: n\d added \w+ at \S+, but n\d has it twice/],
-    ["invents", /^invented: n\d has "welcome" after 2m more, in a run without faults, but no edit added it/],
-    ["never-sends", /^diverged: .* in a run without faults\. n\d never synchronized/],
+    ["invents", /^invented: n\d has "welcome" 2m after the edits had ended without any fault, but no edit added it/],
+    ["never-sends", /^diverged: .* without any fault, unlike n\d\. n\d never synchronized/],
     ["n2-is-silent", /^unresponsive: n2 did not respond to a read/],
   ] as const)("%s is found, shrunk, and replayed from its file", (bug, sentence) => {
     const { run, scenario } = campaign({ bug }).failures[0]!;

@@ -44,7 +44,7 @@ function describeWait({ comparison: { atUs, sinceUs, isAfterReopening }, hasFaul
   const waitedUs = atUs - sinceUs;
   const waited = waitedUs < 1_000_000 ? formatTime(waitedUs) : formatUs(Math.floor(waitedUs / 1_000_000) * 1_000_000);
   if (isAfterReopening) return `${waited} after all replicas were closed and reopened`;
-  return hasFaults ? `${waited} after the faults had ended` : `after ${waited} more, in a run without faults`;
+  return hasFaults ? `${waited} after the faults had ended` : `${waited} after the edits had ended without any fault`;
 }
 
 export function describeProblem(problem: Exclude<Problem, { name: "malformed" }>, circumstances: Circumstances): Description {
@@ -76,9 +76,10 @@ export function describeProblem(problem: Exclude<Problem, { name: "malformed" }>
       return describeSurplus(problem, waited);
     case "diverged": {
       const { item, having, lacking, edit } = problem;
-      const found = `${withVerb(having, "has", "have")} it and ${withVerb(lacking, "lacks", "lack")} it`;
+      const found = edit.input.f === "add" ? withVerb(lacking, "lacks", "lack") : withVerb(having, "has", "have");
       const [behind, ahead] = edit.input.f === "add" ? [lacking, having] : [having, lacking];
-      const sentence = `${describeEdit(edit)}, but ${found} ${waited}.${describeIsolated(behind, circumstances)}`;
+      const unlike = listed(ahead.map(({ replica }) => replica));
+      const sentence = `${describeEdit(edit)}, but ${found} it ${waited}, unlike ${unlike}.${describeIsolated(behind, circumstances)}`;
       const operations = [behind[0]!.read, ahead[0]!.read, edit];
       return { code: "diverged", sentence, operations, data: { item, node: behind[0]!.replica } };
     }
