@@ -82,8 +82,8 @@ describe("a bug", () => {
     ["sends-once", /^diverged: n\d added \w+ at \S+, but n\d lacks it 2m after the faults had ended, unlike n\d\.$/],
     ["forgets-removals", /^revived: n\d removed \w+ at \S+, but every replica has it .* \(saved: on-reply\)/],
     ["shows-twice", /^repeated: n\d added \w+ at \S+, but n\d has it twice/],
-    ["invents", /^invented: n\d has "welcome" 2m after the edits had ended without any fault, but no edit added it/],
-    ["never-sends", /^diverged: .* without any fault, unlike n\d\. n\d never synchronized/],
+    ["invents", /^invented: n\d has "welcome" 2m after the edits had ended \(there was no fault\), but no edit added it/],
+    ["never-sends", /^diverged: .* \(there was no fault\), unlike n\d\. n\d never synchronized/],
     ["n2-is-silent", /^unresponsive: n2 did not respond to a read/],
   ] as const)("%s is found, shrunk, and replayed from its file", (bug, sentence) => {
     const { run, scenario } = campaign({ bug }).failures[0]!;
@@ -122,7 +122,8 @@ describe("custom edits", () => {
 });
 
 it.each([
-  ["saved: later", 'expected on-reply, at-close, or "after" and a duration'],
+  ["saved: later", 'expected on-reply, at-close, or "after" and a time'],
+  ["saved: 1s", /such as after 1s, found the text "1s"\.$/m],
   ["saved: after 1h", 'expected at most "after 10m"'],
   ["mix: { remove: 1, custom: 1 }", "there are no items to remove"],
 ])("refuses the setting %s", (settings, message) => {

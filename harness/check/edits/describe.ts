@@ -44,7 +44,7 @@ function describeWait({ comparison: { atUs, sinceUs, isAfterReopening }, hasFaul
   const waitedUs = atUs - sinceUs;
   const waited = waitedUs < 1_000_000 ? formatTime(waitedUs) : formatUs(Math.floor(waitedUs / 1_000_000) * 1_000_000);
   if (isAfterReopening) return `${waited} after all replicas were closed and reopened`;
-  return hasFaults ? `${waited} after the faults had ended` : `${waited} after the edits had ended without any fault`;
+  return hasFaults ? `${waited} after the faults had ended` : `${waited} after the edits had ended (there was no fault)`;
 }
 
 export function describeProblem(problem: Exclude<Problem, { name: "malformed" }>, circumstances: Circumstances): Description {

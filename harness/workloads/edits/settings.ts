@@ -16,7 +16,7 @@ export interface EditSettings extends Timed {
 /** The end of a run waits until every edit can count as saved. */
 const maxSavedAfterUs = 600_000_000;
 
-const expectedRule = 'expected on-reply, at-close, or "after" and a duration, such as after 1s';
+const expectedRule = 'expected on-reply, at-close, or "after" and a time, such as after 1s';
 
 export const schema = z.strictObject({
   ...timed,
