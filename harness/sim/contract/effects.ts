@@ -166,13 +166,13 @@ export class Effects {
 
   /** Returns a function that puts the present effects back into the same arrays, after another handler has used them. */
   save(): () => void {
-    const { count, refusals } = this;
+    const { count, notes } = this;
     const columns: unknown[][] = [this.kinds, this.subjects, this.details, this.numbers, this.hashes];
     if (this.sites !== undefined) columns.push(this.sites);
     const copies = columns.map((column) => column.slice(0, count));
     return () => {
       for (const [i, copy] of copies.entries()) for (const [at, value] of copy.entries()) columns[i]![at] = value;
-      Object.assign(this, { count, refusals });
+      Object.assign(this, { count, notes });
     };
   }
 
