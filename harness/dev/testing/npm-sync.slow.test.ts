@@ -42,6 +42,7 @@ it.each([
   ["sharedb", "faulty"],
   ["rxdb", "faulty"],
   ["rxdb", "latest"],
+  ["rxdb", "overlapping"],
   ["mqtt", "faulty"],
 ])("finds the bug in %s %s", (file, name) => run(file, "--case", name), 3_600_000);
 
