@@ -132,7 +132,8 @@ it.runIf(process.platform === "linux")("gzip writes the bytes that it writes on 
     const stream = zlib.createGzip({ chunkSize: 64, level: 0 });
     const pieces = stream.toArray();
     await new Promise((done) => stream.write("a".repeat(200), done));
-    Object(stream).reset();
+    // Later versions refuse this in the middle of a member.
+    if (process.versions.node.startsWith("20.")) Object(stream).reset();
     stream.end("b".repeat(200));
     return [Buffer.concat(await pieces), zlib.gzipSync("a"), zlib.gzipSync("a", { info: true }).buffer];
   }),

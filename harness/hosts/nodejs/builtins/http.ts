@@ -46,8 +46,11 @@ function orderConnections(server: object): void {
 interface Parser {
   /** Called when a message begins. */
   0?: (() => void) | null;
-  headersCompleted(): boolean;
+  /** The last request whose headers have arrived. */
+  readonly incoming?: { readonly complete: boolean } | null;
 }
+
+const awaitsHeaders = ({ incoming }: Parser): boolean => incoming?.complete !== false;
 
 /** Node's list of a server's connections. `active` are those in the middle of a request. */
 interface Connections {
@@ -69,7 +72,7 @@ function timeRequests(proc: AppProcess, server: http.Server): (parser: Parser) =
   connections.expired = (headersMs, requestMs) =>
     connections.active().filter((parser) => {
       const ms = host.elapsed() - (begunMs.get(parser) ?? Number.POSITIVE_INFINITY);
-      const isLate = (headersMs > 0 && ms > headersMs && !parser.headersCompleted()) || (requestMs > 0 && ms > requestMs);
+      const isLate = (headersMs > 0 && ms > headersMs && awaitsHeaders(parser)) || (requestMs > 0 && ms > requestMs);
       return isLate && begunMs.delete(parser);
     });
   let isPlanned = false;
