@@ -27,21 +27,30 @@ export function withoutExit<T>(work: () => T): T {
   }
 }
 
-/** How long the import of the user's files may wait. */
+/** How long the import of one of the user's files may wait. */
 const importMs = 30_000;
 
-/** The result of an import, during which `process.exit` throws. Undefined when it waits for what cannot come, or for too long. */
-export async function finishedImport<T>(begin: () => Promise<T>): Promise<T | undefined> {
+/**
+ * The result of an import, during which `process.exit` throws. Undefined when it waits for what cannot come, or for too long.
+ * The time counts from the last call of `startClock`, so that loading seedquake's own modules on a busy machine is never blamed on the user.
+ */
+export async function finishedImport<T>(begin: (startClock: () => void) => Promise<T>): Promise<T | undefined> {
   const release = trapExit();
   let giveUp = (): void => {};
   const never = new Promise<undefined>((resolve) => {
     giveUp = () => resolve(undefined);
   });
-  const timer = setTimeout(giveUp, importMs).unref();
+  // One timer is set beforehand, because any that is set during the import counts as the user's.
+  let isStarted = false;
+  const timer = setTimeout(() => isStarted && giveUp(), importMs).unref();
+  const startClock = (): void => {
+    isStarted = true;
+    timer.refresh();
+  };
   // Node has nothing left to do, and would exit with status 0.
   process.once("beforeExit", giveUp);
   try {
-    return await Promise.race([begin(), never]);
+    return await Promise.race([begin(startClock), never]);
   } finally {
     clearTimeout(timer);
     process.off("beforeExit", giveUp);

@@ -92,7 +92,7 @@ export async function bundleFiles(
   }
 }
 
-/** Under this key of globalThis a bundle notes each file before it is evaluated. */
+/** A bundle calls the function under this key of globalThis with the name of each file, before it evaluates that file. */
 export const nextFile = Symbol.for("seedquake.importing");
 
 /** In the place of an app's file: the module that makes a protocol of it. In that of a file of data: one that exports it. */
@@ -135,9 +135,13 @@ const ourselves: Plugin = {
     onLoad({ filter: /./, namespace: "seedquake" }, () => ({
       contents: 'import { importing } from "seedquake:guards"; importing(true);',
     }));
-    onResolve({ filter: /^seedquake:next / }, ({ path }) => ({ path: path.slice(path.indexOf(" ") + 1), namespace: "next" }));
-    onLoad({ filter: /./, namespace: "next" }, ({ path }) => ({
-      contents: `globalThis[Symbol.for(${JSON.stringify(nextFile.description)})] = ${JSON.stringify(path)};`,
+    // With the name of the user's file as its path, this module would be a second file of that name in a coverage report.
+    onResolve({ filter: /^seedquake:next / }, ({ path }) => {
+      const name = path.slice(path.indexOf(" ") + 1);
+      return { path: `${name} begins`, namespace: "next", pluginData: name };
+    });
+    onLoad({ filter: /./, namespace: "next" }, ({ pluginData }) => ({
+      contents: `globalThis[Symbol.for(${JSON.stringify(nextFile.description)})]?.(${JSON.stringify(pluginData)});`,
     }));
     onResolve({ filter: /^(zod|fast-check)$/ }, ({ path }) => ({ path: import.meta.resolve(path), external: true }));
   },

@@ -36,11 +36,19 @@ export async function importBundled(path: string): Promise<Readonly<Record<strin
 
 /** What the files of a bundle export, by their names. @throws UserModuleError when the import does not finish, else what it throws */
 async function importBundle<Exports>(url: string): Promise<Readonly<Record<string, Exports>>> {
+  let current = "a file that a scenario names";
   try {
-    const bundled = (await finishedImport(() => importModule(url))) as { readonly own: Record<string, Exports> } | undefined;
+    const bundled = await finishedImport((startClock) => {
+      // The bundle loads seedquake's modules before the first of these calls.
+      Reflect.set(globalThis, nextFile, (name: string): void => {
+        current = name;
+        startClock();
+      });
+      return importModule(url) as Promise<{ readonly own: Record<string, Exports> }>;
+    });
     if (bundled !== undefined) return bundled.own;
     throw new UserModuleError(
-      `${Reflect.get(globalThis, nextFile)}: its import did not finish: a top-level await in this file or one of its imports never resolves; remove that await`,
+      `${current}: its import did not finish: a top-level await in this file or one of its imports never resolves; remove that await`,
       "own-file",
     );
   } finally {
