@@ -77,7 +77,7 @@ export const shrinkOption = (
 export const workersOption = (): Option =>
   new Option("--workers <n>", "the number of worker threads; it does not change the results")
     .argParser(count(1))
-    .default(availableParallelism());
+    .default(availableParallelism(), "one for each core");
 
 export function failOnSkipOption(): Option {
   return new Option("--fail-on-skip", "exit with 3 if this computer cannot run a scenario, instead of only warning");

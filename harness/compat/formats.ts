@@ -6,7 +6,7 @@
 /** The format of new counterexamples of apps and programs. */
 export const latestFormat = 11;
 
-/** Each earlier behaviour, with the last format that has it. `npm run docs` copies the comments of the last change into docs/reference/formats.md. */
+/** Each earlier behaviour, with the last format that has it. `npm run docs` copies the comments into docs/reference/formats.md. */
 const lastFormatWith = {
   /** A kill resets every connection, a power cut tears no write, and a full disk refuses every change. */
   plainFaults: 1,

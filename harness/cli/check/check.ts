@@ -46,7 +46,7 @@ export const add: Add = (cli, end) => {
     .argument("<files...>", "histories: JSON, CSV, or Jepsen's files; - is standard input")
     .option(
       "--model <name>",
-      "what a correct object does: a name listed below, or ./model.ts that exports a model (default: the workload that a path in Maelstrom's store/ names)",
+      "what a correct object does: the name of a built-in model, or ./model.ts that exports a model (default: the workload that a path in Maelstrom's store/ names)",
     )
     .option("--consistency <level>", "the consistency level, such as snapshot-isolation (default: linearizable)")
     .addOption(new Option("--bound <duration>", "for bounded-staleness: how old a read may be").argParser(duration))

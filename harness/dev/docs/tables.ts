@@ -94,16 +94,19 @@ export function kubernetesTables(): string {
   ].join("\n");
 }
 
-/** Lists what the latest format has changed. The text of each item is the comment on its switch. @throws Error if a switch has none */
+/** Lists how each earlier format differs from the next. The text of each item is the comment on its switch. @throws Error if a switch has none */
 export function formatsTable(): string {
   const source = readFileSync(new URL("../../compat/formats.ts", import.meta.url), "utf8");
   const documented = source.matchAll(/\/\*\*((?:(?!\*\/).)*)\*\/\s*(\w+): \d+,/gs);
   const comments = new Map([...documented].map(([, text, name]) => [name, text!.replace(/\s*\n\s*\*?\s*/g, " ").trim()]));
   const undocumented = Object.keys(legacyOf(1)).find((name) => !comments.has(name));
   if (undocumented !== undefined) throw new Error(`compat/formats.ts: expected a comment on ${undocumented}, found none`);
-  const changed = Object.entries(legacyOf(latestFormat - 1)).flatMap(([name, isSet]) =>
-    isSet ? `- ${comments.get(name)}\n` : [],
-  );
-  const intro = `New counterexamples of apps and programs have \`format: ${latestFormat}\`. Format ${latestFormat - 1} and all earlier ones differ in these ways:`;
-  return `${intro}\n\n${changed.join("")}`;
+  const sections = [`New counterexamples of apps and programs have \`format: ${latestFormat}\`.\n`];
+  for (let format = latestFormat - 1; format >= 1; format--) {
+    const next: Readonly<Record<string, boolean>> = legacyOf(format + 1);
+    const ending = Object.entries(legacyOf(format)).filter(([name, isSet]) => isSet && !next[name]);
+    const items = ending.map(([name]) => `- ${comments.get(name)}\n`);
+    sections.push(`## Format ${format}${format > 1 ? " and earlier" : ""}\n\n${items.join("")}`);
+  }
+  return sections.join("\n");
 }
