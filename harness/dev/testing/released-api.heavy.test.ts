@@ -9,6 +9,7 @@ import type { Scenario, Suite } from "../../index.ts";
 import { type } from "./command.ts";
 import { everything } from "./released/program.ts";
 import { useAdditions } from "./released/program-0.3.0.ts";
+import { useHandWrittenContexts } from "./released/program-0.12.0.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-released-"));
@@ -36,6 +37,7 @@ describe.each([
   // These files have only what their release added. 0.10.0 added no export and no flag.
   ["0.9.0 and 0.10.0", "names-0.9.0.json"],
   ["0.11.0", "names-0.11.0.json"],
+  ["0.12.0", "names-0.12.0.json"],
 ])("release %s:", (_version, file) => {
   const released = JSON.parse(readFileSync(join(import.meta.dirname, "released", file), "utf8")) as Names;
 
@@ -52,6 +54,10 @@ describe.each([
 });
 
 describe("a program written against", () => {
+  it("0.12.0 runs, with contexts of its own", async () => {
+    expect(await useHandWrittenContexts()).toEqual(["fact elected", "reply 2 to c1", "log echoing", "reply hello to c1"]);
+  });
+
   it("0.3.0 runs", () => {
     expect(useAdditions()).toEqual({
       campaigns: ["as expected", "violation", "violation"],

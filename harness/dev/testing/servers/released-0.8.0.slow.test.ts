@@ -1,5 +1,5 @@
 /**
- * The counterexamples and the baseline that 0.8.0 to 0.11.0 wrote for servers that do not recover. The C server is rebuilt, so its runs
+ * The counterexamples and the baseline that 0.8.0 to 0.12.0 wrote for servers that do not recover. The C server is rebuilt, so its runs
  * may have other digests than they had then.
  */
 
@@ -14,7 +14,7 @@ import { type } from "../command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-released-"));
 // The folder of 0.11.0 also has a protocol's baseline.json, which that of 0.8.0 must replace.
-for (const version of ["0.11.0", "0.10.0", "0.9.0", "0.8.0"])
+for (const version of ["0.12.0", "0.11.0", "0.10.0", "0.9.0", "0.8.0"])
   cpSync(join(import.meta.dirname, "../released", version), folder, { recursive: true });
 mkdirSync(join(folder, "node_modules"));
 symlinkSync(join(import.meta.dirname, "../../../.."), join(folder, "node_modules/seedquake"), "junction");
@@ -64,14 +64,13 @@ describe("the files of 0.9.0 for the same Node.js server:", () => {
     expectCommand("run node.yaml --case errors --baseline baseline-0.9.0.json --workers 1 --futures 1", 0, "1 known"));
 });
 
-describe.each(["0.10.0", "0.11.0"])("the files of %s for the same Node.js server:", { tags: "gate" }, (version) => {
+describe.each([
+  ["0.10.0", "5087a96509535ff4"],
+  ["0.11.0", "5087a96509535ff4"],
+  ["0.12.0", "0f4c17c27cea9825"],
+])("the files of %s for the same Node.js server:", { tags: "gate" }, (version, digest) => {
   it("the counterexample has its digest", () =>
-    expectCommand(
-      `replay counterexamples-${version}/node.errors.yaml --futures 1`,
-      1,
-      "liveness is violated",
-      "5087a96509535ff4",
-    ));
+    expectCommand(`replay counterexamples-${version}/node.errors.yaml --futures 1`, 1, "liveness is violated", digest));
 
   it("the baseline still matches", () =>
     expectCommand(`run node.yaml --case errors --baseline baseline-${version}.json --workers 1 --futures 1`, 0, "1 known"));
