@@ -1,4 +1,52 @@
-/** Searches for an ordering of operations that satisfies both the model and real time. */
+/**
+ * Searches for an ordering of operations that satisfies both the model and real time. This is the search of Wing and Gong, with Lowe's memo.
+ *
+ * ## The problem
+ *
+ * A history is linearizable if each operation can be given one instant between its invocation and its return, so that the model, executing
+ * them in that order, gives every recorded response. Deciding this is NP-complete, and trying all orders is hopeless beyond a dozen
+ * operations. But few operations overlap at any time, and many orders lead to the same state of the model. The search uses both facts.
+ *
+ * ## Terms
+ *
+ * - To *linearize* an operation is to append it to the order, and to let the model execute it.
+ * - A *window* is the time between two consecutive returns (windows.ts). An operation is *open* in it if it has been invoked and has not
+ *   returned. The one that returns at its end is *blocking*: the search can *pass* the window only once that one is linearized.
+ * - A *crashed* operation got no response. It stays open for ever, so it may take effect at any later time, or never.
+ * - An *observer* can never change the state, like a read.
+ * - A *configuration* is (window, state, mask). All that returned before the window is linearized, and the mask says which of the open
+ *   operations are. The *memo* (memo.ts) has the configurations that were visited, and the *agenda* is the stack of choices left to try.
+ * - A *patient* search first tries all orders without a crashed operation, then those with one, and so on. The other kind treats them as the
+ *   last choice at each configuration. frontier.ts tries the cheaper options first.
+ * - The *horizon* is the number of windows to pass, so a short one checks a prefix of the history. *Foresight* is the number of windows
+ *   whose responses are used to rule out choices early. A window is *doomed* if those show that no order can pass it.
+ *
+ * ## Invariants
+ *
+ * 1. What can still happen depends only on the configuration, and not on the order that led to it. So none is explored twice.
+ * 2. An observer is linearized as soon as it fits, without a choice. In any order that works it could be moved there.
+ * 3. No pruning changes a verdict. Each drops a choice only if an equal one is tried (classes.ts), or if it makes a later response
+ *    impossible (demand.ts, growth.ts). brute-force.ts is the simple twin with which the tests compare all of this.
+ * 4. "invalid" means that no order exists. If a budget runs out, the verdict is "unknown".
+ *
+ * ## An example
+ *
+ * A register holds 0. A, B and C overlap, and D begins after all have returned.
+ *
+ *     A  |------ write 1 ------|
+ *     B     |------ write 2 ------|
+ *     C        |------ read: 2 ------|
+ *     D                                |-- read: 1 --|
+ *        <----- window 0 ------><-1-><2><---- 3 ----->
+ *
+ * 1. In window 0, C does not fit the state 0. The blocking A is tried first, and the choice of B goes onto the agenda. The state is 1.
+ * 2. In window 1, B is blocking, and makes the state 2. C fits now, so window 2 is passed without a choice.
+ * 3. In window 3, D does not fit the state 2, and nothing else is open. The search goes back to the latest configuration with a choice left.
+ * 4. That is window 0. B is linearized, C fits at once, and the blocking A makes the state 1. Windows 1 and 2 are passed, and D fits.
+ *
+ * The order is B, C, A, D. Had D read 0, step 4 would have failed too, and the empty agenda would have proved the history invalid. The
+ * furthest window that was reached, here 3, tells the report which response has no explanation.
+ */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
@@ -38,13 +86,8 @@ const NO_OPERATIONS: readonly Operation[] = [];
 export const NONE_OPTIONAL: ReadonlySet<Operation> = new Set();
 
 /**
- * The frontier search (Wing and Gong's, with Lowe's memo, over windows).
- *
- * A configuration is (window, state, mask): everything that returned before the window is linearized, of what is open the
- * mask says what is, nothing else is. `#settle` moves on as long as nothing has to be decided; then the configuration is
- * remembered, and the operation that must return next is tried first, the others that are open when that fails.
- *
- * Each pruning names its reason; none changes a verdict. Instances are scratch: `prepare` starts from nothing.
+ * `#settle` moves on as long as nothing has to be decided. Then the configuration is remembered, and the blocking operation is tried first.
+ * An instance is reused for many histories, to save allocations: `prepare` starts from nothing.
  */
 export class Search {
   /** Model steps tried, windows passed and memo entries looked at, in this run and those before it since `prepare`. */

@@ -1,4 +1,52 @@
-/** Decides what follows when a process ends by itself: a restart, as under systemd or Kubernetes, or a violation. */
+/**
+ * Decides what follows when a process ends by itself: a restart, as under systemd or Kubernetes, or a violation.
+ *
+ * ## The problem
+ *
+ * Correct programs exit under faults: on a failed fsync, on damaged files, or because a peer is not up yet. They rely on being started again.
+ * Incorrect ones exit too, and a restart would hide their bug. An exit code does not tell the two apart, so the supervisor must use what the
+ * run has done to the process. A fault that kills a process is not handled here, because that fault also starts the next one.
+ *
+ * ## Terms
+ *
+ * - A *crash* is an end by a signal, a panic or an uncaught error. It is *accidental* if the program did not choose it, as with a segmentation
+ *   fault. A process *gives up* if it ends with a code other than 0 in any other way.
+ * - A run is *calm* until its first fault begins.
+ * - A *failed start* is a process that ends within `startingMs`. Several in a row are a *crash loop*.
+ * - A *job* exits with code 0 and has never listened, like a migration.
+ * - For each exit, machine.ts first asks its `Life`, which Linux servers have, and which knows their system calls and restart policy. If that
+ *   does not decide, it asks its `Supervisor`, which is `appSupervisor` unless the host brings its own. Both use `judgeExit` in exit-rule.ts.
+ *
+ * ## Invariants
+ *
+ * 1. Every exit is recorded in the trace, whatever follows it.
+ * 2. Without an excuse, a code other than 0 in a calm run is a violation. Each excuse is a fact about the run.
+ * 3. The excuses that could hide a crash loop are limited: `maxEarlyExits` while the app starts, and `maxFailedStarts` after damage.
+ * 4. A process that got SIGTERM is started by the fault that sent the signal, and not here, so that a machine never has two.
+ *
+ * `appSupervisor` takes the first of these that applies. The faults that explain an exit come first, so that it is never judged.
+ *
+ * | the process                                          | what follows                                              |
+ * |------------------------------------------------------|-----------------------------------------------------------|
+ * | gave up after a disk error                           | a restart                                                 |
+ * | failed with damaged files                            | a restart; the third time it is left down                 |
+ * | was removed from its cluster, and had no accident    | it is left down                                           |
+ * | has a code other than 0 that `judgeExit` cannot excuse | a violation, which ends the run                         |
+ * | waits for a peer, or got SIGTERM                     | a restart, which does not count as a failed start         |
+ * | is a job                                             | it is left down                                           |
+ * | anything else                                        | a restart; the third failed start in a row is a violation |
+ *
+ * ## An example
+ *
+ * A Node.js server reads its state with `JSON.parse` when it starts, and writes that file in place.
+ *
+ * 1. At 0 ms it exits with code 1, because its peer refuses the connection. The app is still starting, so it is restarted, and then listens.
+ * 2. At 900 ms a power cut leaves the file empty. The fault starts the next process.
+ * 3. That process throws a SyntaxError. It is not the first on its machine, so a fault may have caused the error, and it is restarted.
+ * 4. The next two throw as quickly. That is a crash loop, and the violation says that the server cannot start, with the error and its line.
+ *
+ * Had the first process thrown after it had begun to listen, in the calm run, that exit alone would have been the violation.
+ */
 
 import type { MachineContext } from "../../sim/servers/machine.ts";
 import { shortened } from "../../text/data.ts";

@@ -1,4 +1,50 @@
-/** The state of shrinking: keeps the best candidate, tests new ones, and enforces the budgets of runs and events. */
+/**
+ * The state of shrinking: it keeps the best candidate, tests new ones, and enforces the budgets. passes.ts proposes the candidates.
+ *
+ * ## The problem
+ *
+ * A seed fails with hundreds of operations and dozens of faults, of which a few matter. The user needs the smallest run that shows *the same
+ * bug*. Nothing says which parts matter, so the shrinker removes some, runs the rest, and looks. Two things make that hard. A removal can change
+ * the timing of everything after it, and so lose the failure by chance. And a smaller run may fail for another reason, which is then
+ * reported in the place of the bug that was found.
+ *
+ * ## Terms
+ *
+ * - A *candidate* is the whole input of a run: the cluster and the network conditions, the plan, and the seed of the network.
+ * - A *part* is an operation or a fault of its plan. The *best* candidate is the last one that was accepted.
+ * - A *pass* makes candidates from the best one, and offers each to `accepts`. Passes remove parts, servers, clients and network noise, or
+ *   make a part simpler or earlier.
+ * - To *pin* is to write into the plan what the failing run has decided, such as the time at which a fault struck. Each part then has an id
+ *   and an absolute time. Randomness is keyed by name and time, so removing one part leaves nearly all other messages as they were.
+ * - A *local minimum* is a candidate that no pass can reduce. A *detour* tries to leave it through a larger candidate or another seed.
+ * - The *budget* is counted in runs and in their events, or for Linux servers in their counted work.
+ *
+ * ## Invariants
+ *
+ * 1. The best candidate has been run, and has failed like the original. So shrinking can stop at any time with a true counterexample.
+ * 2. Only `accepts` decides what "like the original" means, so a pass may propose anything. The violation must be of the same kind
+ *    (`sameKind`), and the candidate must not have gained another reason to fail: more lost servers or data than the protocol tolerates, less
+ *    time to recover, a cluster too small to work, or another error. If the bug was planted, the candidate must not fail so without it.
+ * 3. No candidate is run twice within a phase, so passes that undo each other cannot cycle.
+ * 4. `accepts` does not compare sizes. A pass that may enlarge the candidate runs inside `detour`, which goes back unless the result is smaller.
+ * 5. Unless a time limit or an interrupt ends it, the result depends only on the failing run, and not on the machine.
+ * 6. If the result is called minimal, removing any single part loses the failure. A share of the budget is reserved to check that last.
+ *
+ * Invariant 2 has a limit: two bugs that violate one check look alike, and shrinking can slide from one to the other. A caller that knows the
+ * other bug's symptoms prevents that by listing them in the scenario's `knownFindings`, so that those no longer fail a run.
+ *
+ * ## An example
+ *
+ * A store acknowledges a write before it syncs. Its failing run has 5 servers, 60 operations, a partition, a pause and two crashes.
+ *
+ * 1. The times of the faults are pinned, and that candidate is run to see that it still fails.
+ * 2. Without the partition and the pause it fails too, so that candidate becomes the best. Without the crashes it passes, and is refused.
+ * 3. The operations are removed in ever smaller chunks, until a write and a later read of its key are left.
+ * 4. With 3 servers, one crash is enough. That removal had been refused before, so the passes repeat until none has an effect.
+ * 5. Idle time is cut, the network is made calm, and times are rounded. At last each of the three parts is removed in turn, and each run passes.
+ *
+ * The story is "write, crash, read". If a second bug had returned stale reads without any crash, step 2 could have ended at that one.
+ */
 
 import { alertsCheck } from "../../../alerts/monitoring/settings.ts";
 import type { PlannedFault } from "../../../faults/fault.ts";

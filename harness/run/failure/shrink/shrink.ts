@@ -3,9 +3,8 @@
  * is 1-minimal (no single operation or fault can be removed) unless the budget runs out. The budget is counted in runs, and part
  * of it is reserved for the final minimality check.
  *
- * Removing one part leaves the others in place, because each has an id and an absolute time, and randomness is keyed by name and
- * time. Numbers shrink along fast-check's shrink streams. The result is an ordinary explicit scenario, so shrinking it again
- * continues a search that was cut short.
+ * search.ts explains the method. Numbers shrink along fast-check's shrink streams. The result is an ordinary explicit scenario, so
+ * shrinking it again continues a search that was cut short.
  */
 
 import { alertsCheck } from "../../../alerts/monitoring/settings.ts";
