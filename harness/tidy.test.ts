@@ -111,7 +111,7 @@ const knowServers: Readonly<Record<string, string>> = {
   scenario: `docs/json-schema docs/reference explicit judge load outline schema strategies text/write user-files
     values/moments values/tolerated-kinds values/versions`,
   run: `alerts failure/fingerprint failure/necessity failure/shrink/leaps failure/shrink/lists failure/shrink/shrink
-    failure/shrink/simpler failure/shrink/times failure/signature failure/violation-shape kinds metrics/figures
+    failure/shrink/simpler failure/shrink/times failure/signature failure/identity kinds metrics/figures
     metrics/holders metrics/kinds prepare reruns reruns/caches run seeds`,
   project: "inputs user-bundle user-modules",
   campaign: `campaign dispatch executors/executor executors/masked-results executors/pool executors/tasks executors/this-thread

@@ -13,7 +13,7 @@ import type { SimulationCosts } from "../worlds/reasons.ts";
 import type { Scenario, ScenarioHead } from "../worlds/scenario.ts";
 import type { Discoveries } from "./discoveries.ts";
 import type { Distinct } from "./distinct.ts";
-import type { Evidence, Example, Finding, FindingNote } from "./findings/evidence.ts";
+import type { Example, FailureEvidence, FindingNote, SampledFinding } from "./findings/evidence.ts";
 import type { CoveredFile } from "./servers/coverage.ts";
 
 export type { Failure };
@@ -55,9 +55,9 @@ export interface Campaign {
   /** Only under a time limit. */
   readonly discoveries?: Discoveries;
   /** With a baseline: how the failures compare with its known bugs, by their seeds. Absent for those that were not compared. */
-  readonly evidence?: ReadonlyMap<number | string, Evidence>;
+  readonly evidence?: ReadonlyMap<number | string, FailureEvidence>;
   /** With a baseline: all that its failing runs violate. */
-  readonly findings?: readonly Finding[];
+  readonly findings?: readonly SampledFinding[];
   /** With a baseline: the ids of the faults that had an effect once the failing runs went on. */
   readonly laterEffects?: ReadonlySet<string>;
   /** With a baseline: its counterexamples that still fail, although no seed of the scenario has ever shown their bugs. */
@@ -105,7 +105,7 @@ export interface Campaign {
   };
 }
 
-export type ExaminedCampaign = Campaign & { readonly findings: readonly Finding[] };
+export type ExaminedCampaign = Campaign & { readonly findings: readonly SampledFinding[] };
 
 /** What the seeds of a baseline give on the current system, as far as they were run again. */
 interface Remeasured {

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { faults } from "../faults/index.ts";
-import { kindOf, shapeKey } from "../run/failure/violation-shape.ts";
+import { qualifiedCheck, shapeKey } from "../run/failure/identity.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
@@ -69,7 +69,9 @@ runs: 40
 `;
     const campaign = runInProcess(loadScenario(text, "many.yaml", catalogue), catalogue);
     expect(campaign.invalid).toBeGreaterThan(20);
-    expect(new Set(campaign.failures.map(({ violation: found }) => kindOf(found)))).toEqual(new Set(["invariant/promises bind"]));
+    expect(new Set(campaign.failures.map(({ violation: found }) => qualifiedCheck(found)))).toEqual(
+      new Set(["invariant/promises bind"]),
+    );
     expect(campaign.failures.length).toBeLessThanOrEqual(2);
     expect(campaign.failures.reduce((sum, one) => sum + seedsOf(one), 0)).toBe(campaign.invalid);
   });

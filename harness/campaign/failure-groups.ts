@@ -2,7 +2,7 @@
 
 import { findingOf } from "../check/coverage.ts";
 import type { FailureTask, FoundFailure } from "../run/failure/failure.ts";
-import { causesOf, crashSite, exitCause, kindOf, shapeKey } from "../run/failure/violation-shape.ts";
+import { causesOf, crashSite, exitCause, qualifiedCheck, shapeKey } from "../run/failure/identity.ts";
 import type { Run } from "../run/run.ts";
 import type { SavedRun } from "../scenario/saved-runs.ts";
 import type { Failure } from "./campaign.ts";
@@ -64,7 +64,7 @@ export function failuresToShrink(groups: ReadonlyMap<string, FailureGroup>): Fai
   const all = [...groups.values()].sort((a, b) => a.first.seed - b.first.seed);
   const byCheck = new Map<string, FailureGroup[]>();
   for (const group of all) {
-    const check = kindOf(group.first.violation!);
+    const check = qualifiedCheck(group.first.violation!);
     const list = byCheck.get(check) ?? [];
     byCheck.set(check, list);
     if (list.length < maxShrunk || causesOf(group.first.violation!).length > 0) {

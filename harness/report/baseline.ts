@@ -3,7 +3,7 @@
 import type { Campaign, Failure } from "../campaign/campaign.ts";
 import { idOf } from "../campaign/failure-groups.ts";
 import { type FailureRate, failedRunsOf, hasFailureRates, isWorse } from "../campaign/failure-rates.ts";
-import { type BaselineStatus, type Evidence, type Match, matches, type Ruling } from "../campaign/findings/evidence.ts";
+import { type BaselineStatus, type FailureEvidence, type Match, matches, type Ruling } from "../campaign/findings/evidence.ts";
 import {
   compareGaps,
   compareLimits,
@@ -19,7 +19,7 @@ import {
 import { fixedExits, isEntryOf, isHiddenByExits } from "../campaign/findings/known-seeds.ts";
 import { passedAt } from "../campaign/findings/recorded-seeds.ts";
 import { isExpected } from "../campaign/verdict.ts";
-import { causesOf, coversCause, findingIdOf, kindOf } from "../run/failure/violation-shape.ts";
+import { causesOf, coversCause, findingIdOf, qualifiedCheck } from "../run/failure/identity.ts";
 import { changesNote, describeSearch } from "../run/servers/failure/nearby.ts";
 import { limitName } from "../scenario/index.ts";
 import { fullName } from "../worlds/scenario.ts";
@@ -65,7 +65,7 @@ export function failuresOf(campaign: Campaign): readonly BaselineEntry[] {
 }
 
 /** What a campaign found, as an entry. A violation also has its failure, and the evidence on it. */
-type CurrentEntry = BaselineEntry & { readonly failure?: Failure; readonly evidence?: Evidence | undefined };
+type CurrentEntry = BaselineEntry & { readonly failure?: Failure; readonly evidence?: FailureEvidence | undefined };
 
 function findingsOf(campaign: Campaign): readonly CurrentEntry[] {
   const { scenario, verdict, failures, code, moreCodes: [unjudged] = [] } = campaign;
@@ -80,7 +80,7 @@ function findingsOf(campaign: Campaign): readonly CurrentEntry[] {
         .map((failure) => ({
           ...own,
           verdict,
-          check: kindOf(failure.violation),
+          check: qualifiedCheck(failure.violation),
           ...serviceField(failure),
           ...signatureField(failure),
           failure,
@@ -169,7 +169,12 @@ function unlessUnchanged(ruling: Ruling, seed: number, campaign: Campaign, entri
 /** The status of a violation, with the reason if its check is listed. A known one has a remark where the evidence is weak. */
 function rulingOn(found: CurrentEntry, campaign: Campaign, entries: readonly BaselineEntry[], file: string): Ruling {
   const { ruling: ofSeeds, ...evidence } = found.evidence ?? {};
-  const ofEntries = rulingOfEntries({ ...found, evidence: found.evidence && (evidence as Evidence) }, campaign, entries, file);
+  const ofEntries = rulingOfEntries(
+    { ...found, evidence: found.evidence && (evidence as FailureEvidence) },
+    campaign,
+    entries,
+    file,
+  );
   // The seeds cannot excuse a failure that differs from every entry of its check.
   const differs = ofEntries.status === "new" && entries.some((entry) => hasSameCheck(entry, found));
   const ruling = ofSeeds === undefined || differs ? ofEntries : ofSeeds;
@@ -269,7 +274,10 @@ function rateOf(
 ): FailureRate | undefined {
   if (verdict !== "violation" || campaign.scenario.testCommand !== undefined || !hasFailureRates(campaign)) return undefined;
   const failed = campaign.failures
-    .filter((failure) => kindOf(failure.violation) === check && (isWholeCheck || signatureField(failure).signature === signature))
+    .filter(
+      (failure) =>
+        qualifiedCheck(failure.violation) === check && (isWholeCheck || signatureField(failure).signature === signature),
+    )
     .filter((failure) => isWholeCheck || coversCause(cause, signatureField(failure).cause))
     .reduce((sum, failure) => sum + failedRunsOf(failure, campaign), 0);
   // A run that goes on after a known assertion may fail twice.

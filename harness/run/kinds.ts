@@ -41,7 +41,7 @@ const reactiveProtocols: Kind<Prepared> = {
 };
 
 /** Programs, apps and Linux servers share the functions in servers/. */
-export function kindOf(world: World, scenario: Scenario): Choice {
+export function runKindOf(world: World, scenario: Scenario): Choice {
   if (world.policy.kind !== "protocol") return { kind: servers, Plans: ServerPlans };
   return strategyOf(scenario) === "reactive" ? { kind: reactiveProtocols, Plans: ServerPlans } : { kind: protocols, Plans };
 }

@@ -15,7 +15,7 @@ import { assertions } from "../workloads/servers/commands.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import { assessor } from "./alerts.ts";
 import type { SeedPlans } from "./kind.ts";
-import { kindOf } from "./kinds.ts";
+import { runKindOf } from "./kinds.ts";
 import type { DryRuns } from "./plans.ts";
 import type { Prepared } from "./prepared.ts";
 import { scenarioOfSeed } from "./seeds.ts";
@@ -41,7 +41,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
   const protocol = withBuiltInMaintenance(protocolOf(scenario, catalogue), scenario);
   const workload = workloadOf(scenario, catalogue);
   const world = worldOf(protocol);
-  const { kind, Plans } = kindOf(world, scenario);
+  const { kind, Plans } = runKindOf(world, scenario);
   const checkers = checkersFor(scenario, workload, world);
   const assess = scenario.observe && assessor(scenario.observe, () => prepared, catalogue);
   if (assess !== undefined) checkers.push(alertChecker(assess));

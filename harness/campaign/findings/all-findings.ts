@@ -4,9 +4,9 @@
  */
 
 import { itemOf } from "../../planner/common/groups.ts";
+import { qualifiedCheck } from "../../run/failure/identity.ts";
 import { symptomOf } from "../../run/failure/symptom.ts";
 import { isUnfinished } from "../../run/failure/unfinished.ts";
-import { kindOf } from "../../run/failure/violation-shape.ts";
 import { type KnownViolation, withKnown } from "../../run/known-findings.ts";
 import type { Run, Violation } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/index.ts";
@@ -16,7 +16,7 @@ import type { Campaign, Failure } from "../campaign.ts";
 import type { Executor } from "../executors/executor.ts";
 import { isExpected } from "../expectation.ts";
 import { runBatch } from "../unfinished-runs.ts";
-import type { Finding, Occurrence, Sample } from "./evidence.ts";
+import type { Occurrence, Sample, SampledFinding } from "./evidence.ts";
 import { seedsOf } from "./known-figures.ts";
 
 /** So many seeds are run at a time, which bounds the memory for their results. */
@@ -70,7 +70,7 @@ async function addSeeds(
   runner: SeedRunner,
   seeds: readonly number[],
   settled: ReadonlyMap<number, Violation>,
-): Promise<Finding[] | undefined> {
+): Promise<SampledFinding[] | undefined> {
   for (let from = 0; from < seeds.length; from += windowSize) {
     const window = seeds.slice(from, from + windowSize);
     const runs = await runner.runToEnd(window.filter((seed) => !settled.has(seed)));
@@ -150,14 +150,14 @@ function isPassedBy(scenario: Scenario, violation: Violation): boolean {
 
 class FindingList {
   private readonly scenario: Scenario;
-  private readonly byKey = new Map<string, Finding & { readonly seeds: Map<number, Occurrence> }>();
+  private readonly byKey = new Map<string, SampledFinding & { readonly seeds: Map<number, Occurrence> }>();
 
-  constructor(scenario: Scenario, earlier: readonly Finding[] = []) {
+  constructor(scenario: Scenario, earlier: readonly SampledFinding[] = []) {
     this.scenario = scenario;
     for (const finding of earlier) this.byKey.set(findingKey(finding.id), { ...finding, seeds: new Map(finding.seeds) });
   }
 
-  get all(): Finding[] {
+  get all(): SampledFinding[] {
     return [...this.byKey.values()];
   }
 
@@ -167,7 +167,7 @@ class FindingList {
     if (isExpected(scenario, violation) || isPassedBy(scenario, violation)) return;
     const id = findingIdOf(violation, scenario.servers);
     const key = findingKey(id);
-    if (!byKey.has(key)) byKey.set(key, { id, kind: kindOf(violation), violation, seeds: new Map() });
+    if (!byKey.has(key)) byKey.set(key, { id, kind: qualifiedCheck(violation), violation, seeds: new Map() });
     byKey.get(key)!.seeds.set(seed, { symptom, atUs });
   }
 }

@@ -10,13 +10,13 @@ import { unexpectedFailures } from "./all-findings.ts";
 import type { Comparer } from "./comparer.ts";
 import {
   type BaselineStatus,
-  type Evidence,
-  type Finding,
+  type FailureEvidence,
   type FindingNote,
   type KnownBug,
   matches,
   type Ruling,
   type Sample,
+  type SampledFinding,
 } from "./evidence.ts";
 import { type FurtherFailures, followsKnown, isFailureOf, isSameFinding } from "./further-failures.ts";
 import { ownSample } from "./further-seeds.ts";
@@ -41,10 +41,10 @@ export class Attribution {
   private readonly further: FurtherFailures;
   private readonly comparer: Comparer;
   private readonly failures: Failure[];
-  private readonly evidence = new Map<number | string, Evidence>();
+  private readonly evidence = new Map<number | string, FailureEvidence>();
   private readonly notes: FindingNote[] = [];
   /** The unlisted findings that have been reported. */
-  private readonly unlisted: Finding[] = [];
+  private readonly unlisted: SampledFinding[] = [];
   /** The campaign's own seeds, and all that have run. */
   private readonly own: KnownSeeds;
   private readonly all: KnownSeeds;
@@ -87,17 +87,17 @@ export class Attribution {
     return this.unlisted.length > 0 || [...this.evidence.values()].some(({ ruling }) => ruling !== undefined);
   }
 
-  private isReported(finding: Finding): boolean {
+  private isReported(finding: SampledFinding): boolean {
     return this.campaign.failures.some((failure) => isFailureOf(failure, finding));
   }
 
   /** The finding with only the campaign's own seeds. Undefined if only further seeds show it. */
-  private ownOf(finding: Finding): Finding | undefined {
+  private ownOf(finding: SampledFinding): SampledFinding | undefined {
     return this.campaign.findings.find((one) => isSameFinding(one, finding));
   }
 
   /** Returns a doubt if all seeds that have run show this finding to be worse. */
-  private worseningOf(finding: Finding): Doubt | undefined {
+  private worseningOf(finding: SampledFinding): Doubt | undefined {
     // The user may have deleted the counts, to accept any rate.
     if (hasFailureRates(this.campaign) && this.all.entriesOf(finding).some(({ runs }) => runs === undefined)) return undefined;
     const comparison = this.all.comparisonOf(finding);
@@ -118,7 +118,7 @@ export class Attribution {
   }
 
   private note(
-    { kind, seeds }: Finding,
+    { kind, seeds }: SampledFinding,
     status: BaselineStatus,
     remark: string,
     seed: number = seeds.keys().next().value!,
@@ -127,7 +127,7 @@ export class Attribution {
   }
 
   /** No entry has this finding, and it is the first violation of none of the campaign's own runs. */
-  private async attributeUnlisted(finding: Finding): Promise<void> {
+  private async attributeUnlisted(finding: SampledFinding): Promise<void> {
     const seeds = [...finding.seeds.keys()];
     if (this.hasObjection && this.ownOf(finding) === undefined) return;
     // What always comes with a new finding would only repeat its report.
@@ -160,7 +160,7 @@ export class Attribution {
   }
 
   /** Other seeds or other timing may show a further consequence of a bug that is recorded with several. */
-  private mayBeConsequence(finding: Finding, beside: readonly Finding[]): boolean {
+  private mayBeConsequence(finding: SampledFinding, beside: readonly SampledFinding[]): boolean {
     const failing = new Set(this.all.sample.findings.flatMap(({ seeds }) => [...seeds.keys()]));
     if ((this.ownOf(finding)?.seeds.size ?? 0) > rare.seeds || finding.seeds.size > rare.share * failing.size) return false;
     if (this.worseningOf(finding) !== undefined) return false;
@@ -169,14 +169,14 @@ export class Attribution {
   }
 
   /** Whether a recorded seed of this finding has violated another check too. */
-  private breaksOtherChecks(finding: Finding): boolean {
+  private breaksOtherChecks(finding: SampledFinding): boolean {
     const seedsIn = (entries: readonly KnownBug[]) => occurrencesIn(entries.flatMap((entry) => entry.seeds ?? []));
     const ofOtherChecks = seedsIn(this.known.filter(({ check }) => check !== finding.kind));
     return [...seedsIn(this.own.entriesOf(finding)).keys()].some((seed) => ofOtherChecks.has(seed));
   }
 
   /** All seeds count for whether it has got worse. Only the campaign's own are examined one by one. */
-  private async attributeListed(whole: Finding): Promise<void> {
+  private async attributeListed(whole: SampledFinding): Promise<void> {
     const finding = this.ownOf(whole) ?? { ...whole, seeds: new Map() };
     if (finding.seeds.size > 0 && !this.isReported(finding)) await this.checkExamples(finding);
     const comparison = this.own.comparisonOf(finding);
@@ -194,7 +194,7 @@ export class Attribution {
   }
 
   /** A commit may fix the known bug, and add one with the same story. Other seeds then fail, although the timing is the same. */
-  private async checkReplaced(finding: Finding, comparison: SeedComparison): Promise<void> {
+  private async checkReplaced(finding: SampledFinding, comparison: SeedComparison): Promise<void> {
     const doubt = comparison.replacedSeeds();
     if (doubt === undefined || !(await this.comparer.passUnchanged(this.own.entriesOf(finding)))) return;
     const why = `${doubt.why}, and the known counterexample passes with no sign of other timing`;
@@ -202,7 +202,7 @@ export class Attribution {
   }
 
   /** Another bug may have taken the place of a known one that only ever follows another finding. */
-  private async checkExamples(finding: Finding): Promise<void> {
+  private async checkExamples(finding: SampledFinding): Promise<void> {
     // The counterexample of a consequence adds nothing to that of its cause.
     const standsAlone = ({ example }: KnownBug): boolean =>
       example !== undefined && (example.run["known-findings"] ?? example.run["known-assertions"]) === undefined;
@@ -213,12 +213,17 @@ export class Attribution {
   }
 
   /** Returns undefined once the effort for this scenario is used up. */
-  private async shrink(seed: number, finding: Finding, recorded: readonly string[]): Promise<Failure | undefined> {
+  private async shrink(seed: number, finding: SampledFinding, recorded: readonly string[]): Promise<Failure | undefined> {
     return this.shrunk++ < maxShrunk ? this.further.at(seed, finding, recorded) : undefined;
   }
 
   /** Chance does not explain `firm`, so no story can clear it. The most novel of all `doubts` may show the second bug. */
-  private async object(firm: Doubt, doubts: readonly Doubt[], finding: Finding, recorded: readonly string[]): Promise<void> {
+  private async object(
+    firm: Doubt,
+    doubts: readonly Doubt[],
+    finding: SampledFinding,
+    recorded: readonly string[],
+  ): Promise<void> {
     let first: Failure | undefined;
     for (const seed of [...new Set(doubts.map((doubt) => doubt.seed))].slice(0, maxSuspects)) {
       const failure = await this.shrink(seed, finding, recorded);
@@ -230,7 +235,7 @@ export class Attribution {
   }
 
   /** Chance explains the doubt, so a story like the known one clears it. */
-  private async settle(doubt: Doubt, finding: Finding, recorded: readonly string[]): Promise<void> {
+  private async settle(doubt: Doubt, finding: SampledFinding, recorded: readonly string[]): Promise<void> {
     const { symptom, atUs = 0 } = finding.seeds.get(doubt.seed)!;
     const earlier = this.campaign.findings.filter(({ seeds }) => (seeds.get(doubt.seed)?.atUs ?? atUs) < atUs);
     // What follows a harmful bug takes many forms. Only the loss of a write then points to another.
@@ -240,13 +245,13 @@ export class Attribution {
       await this.reportInconclusive(doubt, finding, failure);
   }
 
-  private async reportInconclusive({ seed, why }: Doubt, finding: Finding, failure: Failure | undefined): Promise<void> {
+  private async reportInconclusive({ seed, why }: Doubt, finding: SampledFinding, failure: Failure | undefined): Promise<void> {
     if (failure === undefined) return this.note(finding, "inconclusive", `${why}; ${advice}`, seed);
     const next = failure.shrinkRuns > 0 ? advice : matches["not-shrunk"].remark;
     return this.report(failure, { status: "inconclusive", remark: `${why}; ${next}` });
   }
 
-  private async isKnownStory(failure: Failure, finding: Finding, recorded: readonly string[]): Promise<boolean> {
+  private async isKnownStory(failure: Failure, finding: SampledFinding, recorded: readonly string[]): Promise<boolean> {
     // A bug that usually needs a fault may now and then do without.
     const calm = [...finding.seeds.values()].filter(({ symptom }) => isBeforeFaults(symptom));
     const isCalmer = 2 * calm.length > finding.seeds.size && !recorded.some(isBeforeFaults);

@@ -8,10 +8,10 @@
 
 import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import { type Fingerprint, missingShare, type Recurrence } from "../../run/failure/fingerprint.ts";
+import { causesOf, coversCause, exitCause, qualifiedCheck, violationShape } from "../../run/failure/identity.ts";
 import { sameKind } from "../../run/failure/shrink/search.ts";
 import { shapeIn } from "../../run/failure/signature.ts";
 import { shapeInSymptom } from "../../run/failure/symptom.ts";
-import { causesOf, coversCause, exitCause, kindOf, violationShape } from "../../run/failure/violation-shape.ts";
 import { withKnown } from "../../run/known-findings.ts";
 import type { Violation } from "../../run/run.ts";
 import type { Catalogue, Scenario } from "../../scenario/index.ts";
@@ -146,7 +146,7 @@ export class Comparer {
   private candidatesFor(failure: Failure): Recorded[] {
     return this.known
       .filter(isRecorded)
-      .filter((known) => known.check === kindOf(failure.violation) && hasOrigin(known, failure));
+      .filter((known) => known.check === qualifiedCheck(failure.violation) && hasOrigin(known, failure));
   }
 
   /** Releases up to 0.10.0 did not save how Linux servers had started, so `start` is the default. */

@@ -56,9 +56,9 @@ export interface Occurrence {
 }
 
 /** A check, service and cause that some runs of a campaign violate, whether or not that is the first violation of those runs. */
-export interface Finding {
+export interface SampledFinding {
   readonly id: FindingId;
-  /** See `kindOf`. */
+  /** See `qualifiedCheck`. */
   readonly kind: string;
   /** That of its lowest seed. */
   readonly violation: Violation;
@@ -74,7 +74,7 @@ export interface SeedRange {
 
 /** All findings of a range of seeds. It has the campaign's own seeds, and may go on after them. */
 export interface Sample extends SeedRange {
-  readonly findings: readonly Finding[];
+  readonly findings: readonly SampledFinding[];
   /** The ids of the faults that had an effect in the runs that went on after their findings. */
   readonly effective?: ReadonlySet<string>;
 }
@@ -127,7 +127,7 @@ export const matches = {
 export type Match = keyof typeof matches;
 
 /** What further runs have shown about one failure. */
-export interface Evidence {
+export interface FailureEvidence {
   /** For each example that could be compared with it. */
   readonly matches: ReadonlyMap<Example, Match>;
   /** Why each example with the match "unusable" could not be run. */
@@ -142,7 +142,7 @@ export interface Evidence {
 
 /** What a baseline says about a finding that has no failure of its own. */
 export interface FindingNote extends Ruling {
-  /** See `kindOf`. */
+  /** See `qualifiedCheck`. */
   readonly kind: string;
   readonly seed: number;
 }

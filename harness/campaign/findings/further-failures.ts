@@ -11,17 +11,17 @@ import type { Executor } from "../executors/executor.ts";
 import { lowestSeeds } from "../failure-groups.ts";
 import { shrinkFailure } from "../unfinished-runs.ts";
 import { runSeed } from "./all-findings.ts";
-import type { Finding } from "./evidence.ts";
+import type { SampledFinding } from "./evidence.ts";
 
 /** A further failure gets this share of the runs that the campaign's own may take. */
 const budgetShare = 1 / 8;
 
-export function isFailureOf({ violation, scenario }: Pick<Failure, "violation" | "scenario">, { id }: Finding): boolean {
+export function isFailureOf({ violation, scenario }: Pick<Failure, "violation" | "scenario">, { id }: SampledFinding): boolean {
   return findingKey(findingIdOf(violation, scenario.servers)) === findingKey(id);
 }
 
 /** Whether both have the same check, service and cause. They may come from samples of different sizes. */
-export const isSameFinding = (one: Finding, other: Finding): boolean => findingKey(one.id) === findingKey(other.id);
+export const isSameFinding = (one: SampledFinding, other: SampledFinding): boolean => findingKey(one.id) === findingKey(other.id);
 
 /** Whether the counterexample passes a known finding on its way to the violation. */
 export function followsKnown({ knownAssertions, knownFindings }: Pick<Scenario, "knownAssertions" | "knownFindings">): boolean {
@@ -41,7 +41,7 @@ export class FurtherFailures {
   }
 
   /** The failure of a finding's lowest seed, which stands for the others. */
-  async of(finding: Finding, avoided: readonly string[] = []): Promise<Failure | undefined> {
+  async of(finding: SampledFinding, avoided: readonly string[] = []): Promise<Failure | undefined> {
     const [seed, ...others] = finding.seeds.keys();
     const failure = await this.at(seed!, finding, avoided);
     const otherSeeds = lowestSeeds(others);
@@ -53,11 +53,11 @@ export class FurtherFailures {
    * The failure is shrunk if those of the campaign are, and takes on none of the `avoided` symptoms meanwhile. It is undefined if the
    * finding cannot be made the verdict of that run.
    */
-  async at(seed: number, finding: Finding, avoided: readonly string[] = []): Promise<Failure | undefined> {
+  async at(seed: number, finding: SampledFinding, avoided: readonly string[] = []): Promise<Failure | undefined> {
     const { executor, catalogue, campaign } = this;
     const reported = campaign.failures.find((one) => one.seed === seed && isFailureOf(one, finding));
     if (reported !== undefined) return reported;
-    const isOwn = (one: Finding): boolean => isSameFinding(one, finding);
+    const isOwn = (one: SampledFinding): boolean => isSameFinding(one, finding);
     const others = campaign.findings.filter((one) => !isOwn(one)).map(({ violation }) => violation);
     const own = plainSymptom(campaign.findings.find(isOwn)!.seeds.get(seed)!.symptom);
     const symptoms = [...new Set(avoided.map(plainSymptom))].filter((symptom) => symptom !== own);

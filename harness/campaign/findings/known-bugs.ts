@@ -7,7 +7,7 @@
  *    further-seeds.ts. One that is still in doubt is shrunk.
  */
 
-import { checkOfKind, kindOf } from "../../run/failure/violation-shape.ts";
+import { bareCheck, qualifiedCheck } from "../../run/failure/identity.ts";
 import type { NearbySearch } from "../../run/servers/failure/nearby.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { loadSavedRun, type Unusable } from "../../scenario/saved-runs.ts";
@@ -61,7 +61,7 @@ export async function withEvidence(
 function patternsOf(entries: readonly KnownBug[]): FindingId[] {
   return entries.flatMap(({ verdict, check, service, cause }) => {
     if (verdict !== "violation" || check === undefined || check.startsWith("limit ") || cause !== undefined) return [];
-    return { check: checkOfKind(check), ...(service !== undefined && { service }) };
+    return { check: bareCheck(check), ...(service !== undefined && { service }) };
   });
 }
 
@@ -96,7 +96,7 @@ export async function withSearches(
   for (const { check, example } of known) {
     if (example?.run["inputs"] === undefined) continue;
     const showsIt = (failure: Failure): boolean =>
-      kindOf(failure.violation) === check && evidence?.get(idOf(failure))?.matches.get(example) !== "gone";
+      qualifiedCheck(failure.violation) === check && evidence?.get(idOf(failure))?.matches.get(example) !== "gone";
     if (failures.some(showsIt)) continue;
     const saved = loadSavedRun(example, scenario, catalogue);
     const search = "error" in saved ? saved : await unlessHung(executor.submit({ kind: "nearby", scenario: saved, check }));

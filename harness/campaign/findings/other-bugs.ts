@@ -1,6 +1,6 @@
 /** A regression tests one check, and ends at its first failure. A known bug must hide nothing of it. */
 
-import { checkOfKind } from "../../run/failure/violation-shape.ts";
+import { bareCheck } from "../../run/failure/identity.ts";
 import { withKnown } from "../../run/known-findings.ts";
 import type { Catalogue, Scenario } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
@@ -10,9 +10,9 @@ import type { CampaignOptions } from "../options.ts";
 import { runCampaign } from "../run-campaign.ts";
 import type { BaselineStatus } from "./evidence.ts";
 
-/** Whether the scenario is a regression that was saved for another check. `kind` is as `kindOf` returns it. */
+/** Whether the scenario is a regression that was saved for another check. `kind` is as `qualifiedCheck` returns it. */
 export function isOtherCheck({ recorded }: Scenario, kind: string | undefined): boolean {
-  return recorded?.violated !== undefined && kind !== undefined && checkOfKind(kind) !== recorded.violated;
+  return recorded?.violated !== undefined && kind !== undefined && bareCheck(kind) !== recorded.violated;
 }
 
 /** Runs a regression again with all its variations, if a failure has ended it early. */

@@ -6,7 +6,7 @@
 import { circumstanceOf, plainSymptom, shapeInSymptom } from "../../run/failure/symptom.ts";
 import { countOf } from "../../text/count.ts";
 import { fisherPValue } from "../failure-rates.ts";
-import type { Finding, Occurrence, RecordedSeeds, SeedRange } from "./evidence.ts";
+import type { Occurrence, RecordedSeeds, SampledFinding, SeedRange } from "./evidence.ts";
 
 /** So many failing seeds of a finding are listed, which takes about 70 kB. */
 const maxListed = 5_000;
@@ -24,7 +24,11 @@ const minEarlier = 3;
 const steadyShare = 0.75;
 
 /** Records those seeds of a finding that have one of these symptoms. */
-export function recordSeeds({ seeds }: Finding, symptoms: readonly string[], { baseSeed, runs }: SeedRange): RecordedSeeds {
+export function recordSeeds(
+  { seeds }: SampledFinding,
+  symptoms: readonly string[],
+  { baseSeed, runs }: SeedRange,
+): RecordedSeeds {
   const last = Math.min([...seeds.keys()][maxListed - 1] ?? Number.POSITIVE_INFINITY, baseSeed + runs - 1);
   const listOf = (wanted: string): string =>
     [...seeds]
@@ -58,7 +62,7 @@ export function passedAt(record: RecordedSeeds, range: SeedRange): boolean {
 }
 
 /** The error that the check has reported. It is empty for checks whose symptoms only name operations, which vary from run to run. */
-export function errorIn({ violation }: Finding, symptom: string): string {
+export function errorIn({ violation }: SampledFinding, symptom: string): string {
   return ["linearizable", "liveness"].includes(violation.family) ? "" : shapeInSymptom(symptom);
 }
 
@@ -103,7 +107,7 @@ export function timingOf(comparisons: readonly SeedComparison[]): Timing {
 
 /** The seeds of one finding, then and now. */
 export class SeedComparison {
-  private readonly finding: Finding;
+  private readonly finding: SampledFinding;
   private readonly records: readonly RecordedSeeds[];
   private readonly range: SeedRange;
   private readonly timing: Timing;
@@ -116,7 +120,7 @@ export class SeedComparison {
 
   /** There is at least one record. */
   constructor(
-    finding: Finding,
+    finding: SampledFinding,
     records: readonly RecordedSeeds[],
     range: SeedRange,
     { timing = "unknown", endedUs, areVariations = false }: Context = {},

@@ -1,13 +1,13 @@
 /** Prepares what `--update-baseline` keeps of a campaign: a counterexample and the failing seeds of each bug. */
 
+import { causesOf, violationShape } from "../../run/failure/identity.ts";
 import { isAfterLoss, withoutLoss } from "../../run/failure/symptom.ts";
-import { causesOf, violationShape } from "../../run/failure/violation-shape.ts";
 import { findingIdOf } from "../../sim/model/finding-id.ts";
 import type { Campaign, Failure } from "../campaign.ts";
 import { idOf } from "../failure-groups.ts";
 import { unexpectedFailures } from "./all-findings.ts";
 import type { Comparer } from "./comparer.ts";
-import type { Evidence, Finding, Sample, SeedRange } from "./evidence.ts";
+import type { FailureEvidence, Sample, SampledFinding, SeedRange } from "./evidence.ts";
 import { type FurtherFailures, isFailureOf } from "./further-failures.ts";
 import { seedsOf } from "./known-figures.ts";
 import { errorIn, recordSeeds } from "./recorded-seeds.ts";
@@ -28,7 +28,7 @@ export async function recordFindings(
       if (failure !== undefined) failures.push(failure);
     }
   }
-  const evidence = new Map<number | string, Evidence>();
+  const evidence = new Map<number | string, FailureEvidence>();
   for (const failure of failures) {
     const matches = await comparer.compare(failure);
     const first = failures.find((other) => entryKeyOf(other) === entryKeyOf(failure))!;
@@ -43,7 +43,7 @@ export async function recordFindings(
  * The seeds of each way of failing that the user would otherwise accept unseen: another error that only further seeds show, and a
  * violation after the loss of a write.
  */
-function otherWays(finding: Finding, failures: readonly Failure[], { baseSeed, runs }: SeedRange): number[][] {
+function otherWays(finding: SampledFinding, failures: readonly Failure[], { baseSeed, runs }: SeedRange): number[][] {
   const shown = failures.filter((failure) => isFailureOf(failure, finding)).map(({ seed }) => seed);
   const byError = new Map<string, number[]>();
   for (const [seed, { symptom }] of finding.seeds) {
@@ -58,7 +58,7 @@ function otherWays(finding: Finding, failures: readonly Failure[], { baseSeed, r
 /** Shrinking keeps the way of failing. The result is undefined if the run has a reported error, and needs no loss after all. */
 async function failureOfWay(
   seeds: readonly number[],
-  finding: Finding,
+  finding: SampledFinding,
   reported: readonly Failure[],
   further: FurtherFailures,
   comparer: Comparer,
@@ -76,7 +76,7 @@ function entryKeyOf({ signature, shrinkRuns, violation, scenario }: Failure): st
 }
 
 /** Each symptom of a finding belongs to the entry that has its first seed, or else to the first entry. */
-function seedsOfEntry(failure: Failure, all: readonly Failure[], sample: Sample): Pick<Evidence, "seeds" | "failed"> {
+function seedsOfEntry(failure: Failure, all: readonly Failure[], sample: Sample): Pick<FailureEvidence, "seeds" | "failed"> {
   const finding = sample.findings.find((one) => isFailureOf(failure, one));
   if (finding === undefined) return {};
   const rivals = all.filter((one) => isFailureOf(one, finding));

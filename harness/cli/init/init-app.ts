@@ -21,7 +21,7 @@ import { type Config, environmentOf, firstConfig, isSame, roleNames, workerOf } 
 import { findStart, isSameFailure, type Start } from "./start/find-start.ts";
 import { missingPackages, missingPrerequisite } from "./start/prerequisites.ts";
 import { observed, repair, serviceOf } from "./start/repairs.ts";
-import { type Evidence, observing, runStartTrial, type Started } from "./start/start-trial.ts";
+import { observing, runStartTrial, type StartEvidence, type Started } from "./start/start-trial.ts";
 import { compareNodes, replicatedRoles } from "./start/two-nodes.ts";
 import { withLackingVariables } from "./start/variables.ts";
 import {
@@ -338,7 +338,7 @@ async function getRunning(job: Job, first: Config, deadlineMs: number): Promise<
     return { ...evidence, config: repair(base, first, evidence) };
   }
   const failures: string[] = [];
-  const tryConfig = async (config: Config, trial: number): Promise<Evidence> => {
+  const tryConfig = async (config: Config, trial: number): Promise<StartEvidence> => {
     progress(trial === 1 ? "starting the server" : `starting the server with a changed configuration (trial ${trial})`);
     writeHelpers(job, config);
     const timer =

@@ -1,7 +1,7 @@
 /** Compares the findings of `race` with a baseline, which has one entry for each effect on a route. */
 
 import type { BaselineEntry } from "../../report/baseline.ts";
-import { kindOf } from "../../run/failure/violation-shape.ts";
+import { qualifiedCheck } from "../../run/failure/identity.ts";
 import { isSameCause } from "../../web/races/checks/causes.ts";
 import { causeOf } from "../../web/test-suites/causes.ts";
 import { areMirrored, bailKeyOf, signatureOf } from "../../web/test-suites/findings.ts";
@@ -74,7 +74,7 @@ export class RaceBaseline {
       finding.effects.map((effect): BaselineEntry => {
         const note = this.entries.find((entry) => entry.note !== undefined && this.accepts(entry, finding, effect))?.note;
         const tests = [...new Set(effect.tests.map(testName))];
-        const kind = { scenario: campaignName, verdict: "violation", check: kindOf(finding.violation) } as const;
+        const kind = { scenario: campaignName, verdict: "violation", check: qualifiedCheck(finding.violation) } as const;
         return { ...kind, signature: effect.route, effect: effect.name, tests, ...(note !== undefined && { note }) };
       }),
     );
@@ -102,7 +102,7 @@ export class RaceBaseline {
   }
 
   private accepts(entry: BaselineEntry, finding: SuiteFinding, { route, name }: RouteEffect): boolean {
-    if (entry.verdict !== "violation" || entry.check !== kindOf(finding.violation)) return false;
+    if (entry.verdict !== "violation" || entry.check !== qualifiedCheck(finding.violation)) return false;
     if (entry.signature === undefined) return true;
     return entry.effect === undefined ? this.acceptsCause(entry, finding) : entry.signature === route && entry.effect === name;
   }

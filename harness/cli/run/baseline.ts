@@ -23,7 +23,7 @@ import {
   readBaseline,
   updateBaseline,
 } from "../../report/baseline.ts";
-import { causesOf, kindOf } from "../../run/failure/violation-shape.ts";
+import { causesOf, qualifiedCheck } from "../../run/failure/identity.ts";
 import { secretsOf } from "../../run/servers/secrets.ts";
 import { type Catalogue, fullName } from "../../scenario/index.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
@@ -118,7 +118,7 @@ export class BaselineGate {
     // An entry without seeds was recorded from the first failing variation alone.
     const own = this.entriesOf(fullName(scenario)).filter(({ seeds }) => seeds !== undefined);
     const listed = [...own, ...this.inheritedBy(campaign)].map(({ check }) => check);
-    return this.updates || failures.some(({ violation }) => listed.includes(kindOf(violation)));
+    return this.updates || failures.some(({ violation }) => listed.includes(qualifiedCheck(violation)));
   }
 
   /**

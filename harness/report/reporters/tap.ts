@@ -18,8 +18,11 @@ function escapeDescription(text: string): string {
   return visible(text).replace(/[\\#]/g, "\\$&");
 }
 
-/** Quotes a YAML scalar. Every JSON string is valid YAML. */
-const quoteYaml = (text: string): string => JSON.stringify(text);
+/** Quotes a YAML scalar. JSON leaves some characters raw that YAML excludes or takes for the end of a line, such as DEL and U+2028. */
+function quoteYaml(text: string): string {
+  const escaped = (one: string): string => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return JSON.stringify(text).replace(/[\u007f-\u009f\u2028\u2029\ufffe\uffff]/g, escaped);
+}
 
 function diagnostics(
   campaign: Campaign,

@@ -8,7 +8,7 @@ import { withRemeasured } from "../../campaign/servers/findings/remeasure.ts";
 import { faults } from "../../faults/index.ts";
 import type { Context, Protocol, Request } from "../../protocol.ts";
 import { fingerprint, recurrence } from "../../run/failure/fingerprint.ts";
-import { violationShape } from "../../run/failure/violation-shape.ts";
+import { violationShape } from "../../run/failure/identity.ts";
 import { prepare } from "../../run/prepare.ts";
 import { loadScenario } from "../../scenario/index.ts";
 import { workloads } from "../../workloads/index.ts";

@@ -2,7 +2,7 @@
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { fruitlessRuns } from "../../campaign/fruitless.ts";
-import { causesOf } from "../../run/failure/violation-shape.ts";
+import { causesOf } from "../../run/failure/identity.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import { type BaselineStatus, describeBaselineEntry, describeRates } from "../baseline.ts";
 import type { Setting } from "../reporter.ts";

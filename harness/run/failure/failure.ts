@@ -12,10 +12,10 @@ import { planOf, runTraced, tracedOf } from "../simulate.ts";
 import { stoppable } from "../stoppable.ts";
 import { analyse, type FailureAnalysis } from "./analysis.ts";
 import { checkRepetition, runAgain } from "./forensics.ts";
+import { violationShape } from "./identity.ts";
 import type { Watch } from "./shrink/search.ts";
 import { type ServerShrinking, type Sizes, shrink, sizes } from "./shrink/shrink.ts";
 import { signature } from "./signature.ts";
-import { violationShape } from "./violation-shape.ts";
 
 /** One failure of a campaign, shrunk. */
 export interface Failure extends FailureAnalysis {

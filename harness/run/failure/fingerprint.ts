@@ -11,9 +11,9 @@ import { retimed } from "../../worlds/servers/postponed.ts";
 import type { Prepared } from "../prepared.ts";
 import type { TracedRun, Violation } from "../run.ts";
 import { runOnce, runTraced } from "../simulate.ts";
+import { violationShape } from "./identity.ts";
 import { awaitedName } from "./regression.ts";
 import { preparedFor } from "./shrink/search.ts";
-import { violationShape } from "./violation-shape.ts";
 
 export interface Fingerprint {
   /** A hash of what the clients saw, and of when the check was violated. */

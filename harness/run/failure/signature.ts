@@ -8,7 +8,7 @@ import type { TraceRecord } from "../../sim/model/trace.ts";
 import { isAssertionCode } from "../../sim/servers/assertions.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { TracedRun, Violation } from "../run.ts";
-import { violationShape } from "./violation-shape.ts";
+import { violationShape } from "./identity.ts";
 
 /** How many events that led to the violation count. A wrong response of a judged history counts in addition, as it says little by itself. */
 const maxCauses = 2;

@@ -5,7 +5,7 @@
 
 import type { Evidence, Violation } from "../../check/checkers/checker.ts";
 import type { RecordedOperation, Recording } from "../../check/checkers/recording.ts";
-import { kindOf, violationShape } from "./violation-shape.ts";
+import { qualifiedCheck, violationShape } from "./identity.ts";
 
 /** A crash has lost a write after which its node had sent a message, as when it acknowledges before it syncs. */
 const afterLoss = " | after the loss of an unsynced write";
@@ -20,7 +20,7 @@ export function symptomOf(
   evidence?: () => Evidence,
   recording?: Pick<Recording, "history" | "waitsIn" | "exposedLossUs" | "firstEffectsUs">,
 ): string {
-  const shape = violationShape(violation).slice(kindOf(violation).length + 2);
+  const shape = violationShape(violation).slice(qualifiedCheck(violation).length + 2);
   const isHang = violation.family === "liveness" || violation.code === "cannot-start";
   const { history = [], waitsIn = violation.waitsIn, exposedLossUs = Number.POSITIVE_INFINITY } = recording ?? {};
   const place = isHang && waitsIn !== undefined ? `waits in ${waitsIn}` : "";

@@ -10,7 +10,7 @@ import { allowsNoFailure } from "../metrics/figures.ts";
 const maxErrors = 3;
 
 /** Two errors are of one kind if they differ only in ids, times or addresses. */
-function kindOf(reason: string): string {
+function errorKindOf(reason: string): string {
   const status = /(?<!\S)[1-5]\d\d(?![\w.])/.exec(reason)?.[0] ?? "";
   return `${status} ${reason.replace(/[\w-]*\d[\w-]*/g, "#")}`;
 }
@@ -21,8 +21,8 @@ export function errorsOf(requests: readonly RecordedOperation[]): RequestError[]
   for (const request of requests) {
     const reason = request.timedOut ? timeoutReason : request.reason;
     if (request.outcome === "ok" || reason === undefined) continue;
-    const known = byKind.get(kindOf(reason)) ?? { reason, count: 0 };
-    byKind.set(kindOf(reason), { ...known, count: known.count + 1 });
+    const known = byKind.get(errorKindOf(reason)) ?? { reason, count: 0 };
+    byKind.set(errorKindOf(reason), { ...known, count: known.count + 1 });
   }
   return [...byKind.values()].sort((a, b) => b.count - a.count);
 }

@@ -7,9 +7,9 @@ import type { ProjectSurvey } from "../survey/survey.ts";
 import { timeIsUp } from "../trial.ts";
 import { availableMigrations, type Config, isSame, migrationsOf } from "./config.ts";
 import { alternatives, isAboutTables, missingTable, repair } from "./repairs.ts";
-import { type Evidence, hasCause } from "./start-trial.ts";
+import { hasCause, type StartEvidence } from "./start-trial.ts";
 
-export interface Start extends Evidence {
+export interface Start extends StartEvidence {
   readonly config: Config;
   /** Why the project's seeds are not loaded. */
   readonly seedProblem?: string | undefined;
@@ -39,7 +39,7 @@ export async function findStart(
   base: Codebase,
   { entries, launcher }: ProjectSurvey,
   first: Config,
-  runTrial: (config: Config, trial: number) => Promise<Evidence>,
+  runTrial: (config: Config, trial: number) => Promise<StartEvidence>,
   hasTime = (): boolean => true,
 ): Promise<Start> {
   const [waiting, tried] = [[first], [] as Start[]];

@@ -7,11 +7,11 @@
 import { isLoopback } from "../../../hosts/common/hosts.ts";
 import type { Codebase } from "../survey/codebase.ts";
 import { type Config, environmentOf } from "./config.ts";
-import { badMongoUrl, type Evidence } from "./start-trial.ts";
+import { badMongoUrl, type StartEvidence } from "./start-trial.ts";
 
 const drivers: Readonly<Record<string, RegExp>> = { mysql: /^(?:mysql2?|mariadb)$/, mongodb: /^mongodb$/ };
 
-export function repairLiveDatabases(base: Codebase, config: Config, evidence: Evidence): Config {
+export function repairLiveDatabases(base: Codebase, config: Config, evidence: StartEvidence): Config {
   const { live } = config;
   if (live === undefined) return config;
   const databases = live.databases.map((database) => {
@@ -31,7 +31,7 @@ export function repairLiveDatabases(base: Codebase, config: Config, evidence: Ev
 }
 
 /** The variable that the code passes to the driver, directly or by one other name. Failing that, the last unset one that was read. */
-function urlVariable(base: Codebase, config: Config, { observations }: Evidence): string | undefined {
+function urlVariable(base: Codebase, config: Config, { observations }: StartEvidence): string | undefined {
   const code = base.code.map(base.text).join("\n");
   const calls = code.matchAll(/\b(?:connect|createConnection|MongoClient|MongooseModule\.forRoot)\(\s*(?:`\$\{)?([\w.]+)/g);
   const passed = [...calls].flatMap(([, argument]) => {

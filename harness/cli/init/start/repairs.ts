@@ -16,15 +16,15 @@ import {
   type SimulatedService,
 } from "./config.ts";
 import { repairLiveDatabases } from "./live-databases.ts";
-import type { Evidence } from "./start-trial.ts";
+import type { StartEvidence } from "./start-trial.ts";
 import { hasCause } from "./start-trial.ts";
 import { repairVariables, withLackingVariables } from "./variables.ts";
 
-type Repair = (base: Codebase, config: Config, evidence: Evidence) => Config;
+type Repair = (base: Codebase, config: Config, evidence: StartEvidence) => Config;
 type Connection = Observation & { readonly kind: "connection" };
 
 export function observed<Kind extends Observation["kind"]>(
-  { observations }: Pick<Evidence, "observations">,
+  { observations }: Pick<StartEvidence, "observations">,
   kind: Kind,
 ): (Observation & { readonly kind: Kind })[] {
   return observations.filter((one): one is Observation & { readonly kind: Kind } => one.kind === kind);
@@ -98,7 +98,7 @@ const repairHosts: Repair = (_base, config, evidence) => {
 };
 
 /** What the project has in the folders that a program has listed, and the program did not get. Tests, notes and secrets do not count. */
-export function withheldEntries(base: Codebase, evidence: Pick<Evidence, "observations">): string[] {
+export function withheldEntries(base: Codebase, evidence: Pick<StartEvidence, "observations">): string[] {
   const isUnneeded = /^\.|^(?:node_modules|__tests__)$|[.-](?:test|spec|d)\.\w+$|\.(?:md|map|log|gz)$/;
   return observed(evidence, "listed-folder").flatMap(({ path, names }) => {
     const folder = /^\/app\/(?!scenarios\b|\.|.*node_modules)(.+)/.exec(path)?.[1];
@@ -175,7 +175,12 @@ export const repair: Repair = (base, config, evidence) => {
 };
 
 /** What to try after a failure that points to no repair, the likeliest first. `entries`: all candidates for the server's first file. */
-export function alternatives(base: Codebase, config: Config, evidence: Evidence, entries: readonly Config["entry"][]): Config[] {
+export function alternatives(
+  base: Codebase,
+  config: Config,
+  evidence: StartEvidence,
+  entries: readonly Config["entry"][],
+): Config[] {
   const { stores, tables, variables, worker } = config;
   const migrations = migrationsOf(base, config);
   const problem = String(evidence.outcome);
@@ -207,9 +212,9 @@ export function alternatives(base: Codebase, config: Config, evidence: Evidence,
 }
 
 /** The error of a statement that found no table, if there was one. */
-export const missingTable = (evidence: Pick<Evidence, "observations">): string | undefined =>
+export const missingTable = (evidence: Pick<StartEvidence, "observations">): string | undefined =>
   observed(evidence, "sql-error").find(({ text }) => /no such table|relation \S+ does not exist/.test(text))?.text;
 
-export const isAboutTables = (evidence: Evidence): boolean =>
+export const isAboutTables = (evidence: StartEvidence): boolean =>
   hasCause(evidence, "setup") ||
   /, for db, |Table \S+ already exists|\.sql:\d+|\.prisma\b|duplicate key|UNIQUE/.test(String(evidence.outcome));

@@ -21,7 +21,7 @@ export interface Started {
   readonly sqlIdleMs: number | undefined;
 }
 
-export interface Evidence {
+export interface StartEvidence {
   /** What a server that has started did, or why it did not start. */
   readonly outcome: Started | string;
   /** Everything that the programs printed. */
@@ -30,7 +30,7 @@ export interface Evidence {
 }
 
 /** Whether the outcome states a problem with this cause, and if `name` is given, with that package. */
-export function hasCause({ outcome, observations }: Omit<Evidence, "printed">, cause: ProblemCause, name?: string): boolean {
+export function hasCause({ outcome, observations }: Omit<StartEvidence, "printed">, cause: ProblemCause, name?: string): boolean {
   return observations.some(
     (one) =>
       one.kind === "problem" &&
@@ -82,7 +82,7 @@ export async function runStartTrial(
   schemaPaths: readonly string[],
   isLive: boolean,
   deadlineMs: number,
-): Promise<Evidence> {
+): Promise<StartEvidence> {
   const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [starts]\nstrategy: random\n";
   const app = extendedAppText(text, trialFields(schemaPaths, isLive));
   const [tried, observations] = await observing(() =>
@@ -132,14 +132,14 @@ function liveEvidence(
   observations: readonly Observation[],
   project: string,
   named: (text: string) => string,
-): Evidence {
+): StartEvidence {
   const sentence = named(run.violation?.sentence ?? run.unknown ?? "no request got a response");
   const server = run.trace[0]?.node;
   const failed = /^(\w+) (?:exited|did not listen)/.exec(sentence)?.[1] ?? server;
   const printed = stripVTControlCharacters(
     run.trace.flatMap((one) => (one.kind === "log" && one.node === failed ? one.message : [])).join("\n"),
   );
-  const failure = (what: string): Evidence => ({
+  const failure = (what: string): StartEvidence => ({
     outcome: [what, ...excerptOf(printed, project)].join("\n"),
     printed,
     observations,

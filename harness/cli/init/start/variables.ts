@@ -5,7 +5,7 @@ import { namesIn, readEnvironment } from "../survey/environment.ts";
 import { hasDefault, isSwitch, madeUpEmail, madeUpUrl, madeUpValue, placeholderSecret } from "../survey/placeholders.ts";
 import { possibleStores } from "../survey/stores.ts";
 import { type Config, environmentOf } from "./config.ts";
-import type { Evidence } from "./start-trial.ts";
+import type { StartEvidence } from "./start-trial.ts";
 
 /** The values that a validator's message asks for. */
 function askedFor(message: string): string[] {
@@ -24,7 +24,7 @@ function askedFor(message: string): string[] {
 }
 
 /** The variables that were read and are not set, except for those that wait for the choice of a database. */
-function unsetNames(base: Codebase, config: Config, { observations }: Evidence): { own: string[]; all: string[] } {
+function unsetNames(base: Codebase, config: Config, { observations }: StartEvidence): { own: string[]; all: string[] } {
   const { values } = environmentOf(base, config);
   const { values: withDatabase } = readEnvironment(base, possibleStores(base));
   const read = observations.flatMap((one) => (one.kind === "unset-variable" ? [one] : []));
@@ -34,7 +34,7 @@ function unsetNames(base: Codebase, config: Config, { observations }: Evidence):
 }
 
 /** Sets the variables that the failure names, or that are read on the line where it happened. A rejected value is replaced by another. */
-export function repairVariables(base: Codebase, config: Config, evidence: Evidence): Config {
+export function repairVariables(base: Codebase, config: Config, evidence: StartEvidence): Config {
   const { outcome, printed } = evidence;
   if (typeof outcome !== "string") return config;
   const lines = [...outcome.matchAll(/\(([\w./-]+):(\d+)\)/g)].flatMap(([, name, line]) =>
@@ -77,11 +77,11 @@ export function repairVariables(base: Codebase, config: Config, evidence: Eviden
   return { ...config, variables };
 }
 
-const wasRead = ({ observations }: Evidence, name: string): boolean =>
+const wasRead = ({ observations }: StartEvidence, name: string): boolean =>
   observations.some((one) => one.kind === "unset-variable" && one.name === name);
 
 /** The variables that the project's code reads, that are not set, and that it has no default for. */
-export function lackingVariables(base: Codebase, config: Config, evidence: Evidence): string[] {
+export function lackingVariables(base: Codebase, config: Config, evidence: StartEvidence): string[] {
   const isOfNode = /^(?:NODE_|npm_|DEBUG$|CI$|VERCEL|NETLIFY|AWS_LAMBDA|JEST|VITEST)|PROXY|TEST|SHADOW/;
   const { own } = unsetNames(base, config, evidence);
   return [...new Set(own)]
@@ -96,7 +96,7 @@ export function lackingVariables(base: Codebase, config: Config, evidence: Evide
 export function withLackingVariables(
   base: Codebase,
   config: Config,
-  evidence: Evidence,
+  evidence: StartEvidence,
   which: "credentials" | "read" | "unread" | "all",
 ): Config {
   const isCredential = /(?:SECRET|_ID|_SID|KEY|TOKEN|_URL|_URI|REGION|BUCKET(?:_NAME)?)$/i;

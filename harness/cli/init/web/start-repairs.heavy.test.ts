@@ -11,7 +11,7 @@ import { liveConfigOf } from "../live/live-config.ts";
 import { type Config, environmentOf, firstConfig } from "../start/config.ts";
 import { findStart } from "../start/find-start.ts";
 import { repair } from "../start/repairs.ts";
-import { type Evidence, idleTimeNeeded } from "../start/start-trial.ts";
+import { idleTimeNeeded, type StartEvidence } from "../start/start-trial.ts";
 import { replicatedRoles } from "../start/two-nodes.ts";
 import { withLackingVariables } from "../start/variables.ts";
 import { readCodebase } from "../survey/codebase.ts";
@@ -31,11 +31,15 @@ function project(packages: readonly string[], files: Readonly<Record<string, str
   const first = firstConfig(base, survey);
   return {
     base,
-    repaired: (outcome: Evidence["outcome"], ...observations: Observation[]) =>
+    repaired: (outcome: StartEvidence["outcome"], ...observations: Observation[]) =>
       repair(base, first, { outcome, printed: "", observations }),
-    async trials(outcomeOf: (config: Config) => Evidence["outcome"], hasTime?: () => boolean, observations: Observation[] = []) {
+    async trials(
+      outcomeOf: (config: Config) => StartEvidence["outcome"],
+      hasTime?: () => boolean,
+      observations: Observation[] = [],
+    ) {
       let count = 0;
-      const runTrial = async (config: Config): Promise<Evidence> => {
+      const runTrial = async (config: Config): Promise<StartEvidence> => {
         count++;
         return { outcome: outcomeOf(config), printed: "", observations };
       };

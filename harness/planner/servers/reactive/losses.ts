@@ -34,7 +34,7 @@ export function findLosses(writer: Writer, { groups, roles, holders, entries, li
   });
 }
 
-export interface Evidence extends Pick<LossFacts, "groups" | "entries"> {
+export interface LossEvidence extends Pick<LossFacts, "groups" | "entries"> {
   /** The servers that clients are given. */
   readonly asked: readonly NodeId[];
   /** Undefined for an app's own client, of which only the traffic is known. */
@@ -48,7 +48,7 @@ export interface Evidence extends Pick<LossFacts, "groups" | "entries"> {
 }
 
 /** The stores that the connection string must also name, so that clients can follow every takeover. */
-export function findUnnamed({ routing, asked, stores }: Evidence): NodeId[] {
+export function findUnnamed({ routing, asked, stores }: LossEvidence): NodeId[] {
   // A string without any store names a proxy, a Service or Sentinels, whose job it is to find the primary.
   if (routing === undefined || !stores.some((node) => asked.includes(node))) return [];
   if (routing === "discovered" && asked.length > 1) return [];
@@ -56,7 +56,7 @@ export function findUnnamed({ routing, asked, stores }: Evidence): NodeId[] {
 }
 
 /** Those of `servers` that the system cannot lose, each with the reason. A primary with replicas is never among them: that is the claim. */
-export function findIndispensable(servers: readonly NodeId[], evidence: Evidence): Record<NodeId, string> {
+export function findIndispensable(servers: readonly NodeId[], evidence: LossEvidence): Record<NodeId, string> {
   const { groups, entries, asked, routing, statuses, stores, outages, losses } = evidence;
   const followsFailover = routing === "discovered" || (routing === "named" && findUnnamed(evidence).length === 0);
   const ways = followsFailover ? [asked] : [asked, entries];

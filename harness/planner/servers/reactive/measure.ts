@@ -22,7 +22,7 @@ export interface MeasureOptions {
   readonly roles: ReadonlyMap<NodeId, string>;
   /** The servers to which clients send. */
   readonly asked: readonly NodeId[];
-  /** See `Evidence`. */
+  /** See `LossEvidence`. */
   readonly routing?: Routing | undefined;
   /** The servers that keep data on disk. */
   readonly stores: readonly NodeId[];

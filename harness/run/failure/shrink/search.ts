@@ -57,7 +57,7 @@ import type { Plan, Scenario } from "../../../worlds/scenario.ts";
 import { type Prepared, withoutPlantedBug } from "../../prepared.ts";
 import type { Run, Violation } from "../../run.ts";
 import { type Heartbeat, type RunOptions, record, runOnce, tracedOf } from "../../simulate.ts";
-import { exitCause } from "../violation-shape.ts";
+import { exitCause } from "../identity.ts";
 
 /** The input of one run, which shrinking tries to reduce. */
 export interface Candidate {

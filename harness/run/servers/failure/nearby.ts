@@ -7,7 +7,7 @@ import { describeChanges } from "../../../sim/servers/inputs.ts";
 import { countOf } from "../../../text/count.ts";
 import type { Scenario } from "../../../worlds/scenario.ts";
 import { maxVariations, variation } from "../../failure/fingerprint.ts";
-import { kindOf } from "../../failure/violation-shape.ts";
+import { qualifiedCheck } from "../../failure/identity.ts";
 import type { Prepared } from "../../prepared.ts";
 import type { Run, Violation } from "../../run.ts";
 import { runOnce } from "../../simulate.ts";
@@ -18,7 +18,7 @@ export interface NearbyTask {
   readonly scenario: Scenario;
   /** The run of its own plan, if that has been made. */
   readonly exact?: Run | undefined;
-  /** Only a violation of this kind ends the search; see `kindOf`. Default: any. */
+  /** Only a violation of this kind ends the search; see `qualifiedCheck`. Default: any. */
   readonly check?: string | undefined;
 }
 
@@ -44,7 +44,7 @@ export function changesSince({ inputs, explicit, from }: Scenario, run: Run): st
 export function searchNearby(prepared: Prepared, task: NearbyTask): NearbySearch {
   const { scenario } = prepared;
   const isWanted = (violation: Violation | undefined): violation is Violation =>
-    violation !== undefined && (task.check ?? kindOf(violation)) === kindOf(violation);
+    violation !== undefined && (task.check ?? qualifiedCheck(violation)) === qualifiedCheck(violation);
   const exact = task.exact ?? runOnce(prepared, scenario.explicit!.seed);
   const search = { changes: changesSince(scenario, exact), exact: exact.verdict, runs: 0, passed: 0 };
   if (isWanted(exact.violation)) return { ...search, found: { scenario, violation: exact.violation } };

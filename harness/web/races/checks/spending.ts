@@ -58,7 +58,7 @@ export function spendsAmount(effect: Effect): boolean {
 }
 
 /** An effect, with what the rules below need to know about it. */
-interface Evidence extends Effect {
+interface SpendingEvidence extends Effect {
   /** The existing rows that it changed or deleted. */
   readonly changes: readonly RowChange[];
   readonly uses: readonly Use[];
@@ -76,7 +76,7 @@ const spendingRules = [
   ["received-value", receivesGeneratedValue],
   ["replaced-secret", replacesSecret],
   ["redeemed-value", redeemsValue],
-] as const satisfies readonly (readonly [RuleName, (evidence: Evidence) => boolean])[];
+] as const satisfies readonly (readonly [RuleName, (evidence: SpendingEvidence) => boolean])[];
 
 /**
  * Whether a rule would apply if every number that changed in the repetition were random. The caller then repeats the request more often.
@@ -98,7 +98,7 @@ export function spendingRuleOf(effect: Effect, maxDrift = usualDrift): RuleName 
     const inRepetition = repeatedCells.flatMap((cells) => cells.get(field) ?? []);
     return hashes.includes(value) || (isGenerated(value, inRepetition, maxDrift) && isNew(value, effect, repeatedRows));
   };
-  const evidence: Evidence = {
+  const evidence: SpendingEvidence = {
     ...effect,
     changes,
     uses: usesOf(effect, changes),
@@ -131,7 +131,7 @@ export function skipsRedemption(effect: Effect, overlapping: readonly (readonly 
  * Whether the client receives a generated value that only one client should have. Rule: received-value.
  * Example: two requests send the same one-time code, and each gets a session token.
  */
-function receivesGeneratedValue(evidence: Evidence): boolean {
+function receivesGeneratedValue(evidence: SpendingEvidence): boolean {
   const { refusal, uses } = evidence;
   const sendsCredential = refusal.status === 401 || uses.some(({ isId }) => !isId);
   return newValuesReceived(evidence).some((value) => sendsCredential || isUsableLater(value, evidence));
@@ -140,7 +140,7 @@ function receivesGeneratedValue(evidence: Evidence): boolean {
 const isSignedToken = (value: string): boolean => /\beyJ[\w-]+\.[\w-]+\./.test(value);
 
 /** The values in the response that the app has generated for this request, apart from request ids and the keys of rows. */
-function newValuesReceived(evidence: Evidence): string[] {
+function newValuesReceived(evidence: SpendingEvidence): string[] {
   const { response, refusal, repeated, after, maxDrift } = evidence;
   const cellsIn = (one: ApiResponse): Cell[] => cellListOf(cellsOf(contentsOf(one)));
   const generatedIn = (first: ApiResponse, again: ApiResponse): Cell[] => {
@@ -160,7 +160,7 @@ function newValuesReceived(evidence: Evidence): string[] {
 }
 
 /** Whether the app could recognize the value in a later request. A voucher code that is stored in a new row counts. A trace id does not. */
-function isUsableLater(value: string, evidence: Evidence): boolean {
+function isUsableLater(value: string, evidence: SpendingEvidence): boolean {
   const { before, after, changes, uses } = evidence;
   // A value in the row that the request has changed is that row's new revision, such as an ETag.
   if (changes.some((row) => valuesOf(row.after).includes(value))) return false;
@@ -180,7 +180,7 @@ function contentsOf({ body, cookies = [] }: ApiResponse): unknown {
  * Whether the request replaces a secret, and proves its right to do so with a value that matches no row. Rule: replaced-secret.
  * Example: two requests send the same signed link to reset a password. Both succeed, and only one of the new passwords works.
  */
-function replacesSecret({ newInputs, changes, after, refusal, storesSecret, storesInput }: Evidence): boolean {
+function replacesSecret({ newInputs, changes, after, refusal, storesSecret, storesInput }: SpendingEvidence): boolean {
   // Signed tokens and passwords are never stored as they are sent.
   const sendsSecret = newInputs.some((value) => !isStored(after, value));
   if (sendsSecret && changes.some(storesSecret)) return true;
@@ -192,7 +192,7 @@ function replacesSecret({ newInputs, changes, after, refusal, storesSecret, stor
  * Whether the request sends a stored value, uses it up, and gains something in return. Rule: redeemed-value.
  * Example: a request deletes the row of its confirmation token and marks the user as verified. A log-out only deletes the token.
  */
-function redeemsValue({ uses, changes, newInputs, response, refusal, storesSecret, storesInput }: Evidence): boolean {
+function redeemsValue({ uses, changes, newInputs, response, refusal, storesSecret, storesInput }: SpendingEvidence): boolean {
   const hasGains = (row: RowChange): boolean => gainsOf(row).length > 0;
   return uses.some(({ value, row, isId, isCleared }) => {
     const otherRows = changes.filter((other) => other !== row);

@@ -1,4 +1,30 @@
-/** Groups failures before shrinking, by which check failed and how, ignoring names, numbers and values. */
+/**
+ * What identifies a failure. No single value can, because one bug fails in many ways and two bugs may fail alike. So there are several
+ * identities: coarse ones that any run has, and finer ones that need a shrunk run.
+ *
+ *     qualified check ─┬─ finding ───────────────────────────┬─ entry of a baseline
+ *                      ├─ shape ─┬─ signature ───────────────┘
+ *                      │         └─ symptom
+ *                      └─ kind
+ *
+ * Each refines the one to its left: if two failures differ in the left one, they differ in the right one too.
+ *
+ * | identity        | function                                  | adds                                          | used to                              | stored in                      |
+ * |-----------------|-------------------------------------------|-----------------------------------------------|--------------------------------------|--------------------------------|
+ * | qualified check | `qualifiedCheck`                          | the family and the check                      | name a failure                       | baselines, GitLab reports      |
+ * | finding         | `findingIdOf` in sim/model/finding-id.ts  | the service, and the cause of an exit         | let a run go on after a known one    | baselines, counterexamples     |
+ * | kind            | `sameKind` in shrink/search.ts            | the cause of an exit, and the place of a hang | keep the failure while shrinking     |                                |
+ * | shape           | `violationShape`                          | the error, without names and numbers          | group runs before shrinking          | signatures and symptoms        |
+ * | symptom         | `symptomOf` in symptom.ts                 | the conflicting operations, and any lost write | compare the seeds of two commits    | baselines                      |
+ * | signature       | `signature` in signature.ts               | the last events of the shrunk run             | merge the failures of one bug        | baselines, GitLab, failure.json |
+ * | entry           | `entryKeyOf` in campaign/baseline/        | the finding and the signature together        | keep one line for each in a baseline |                                |
+ *
+ * A finding has the bare check, since a run does not know the family yet, and a symptom is stored without its check, in that check's entry.
+ * `shapeKey` is the shape as a short key, which journals store. A *fingerprint* (fingerprint.ts) is no identity: it describes the steps and
+ * timers of one shrunk run, and two of them are compared by their resemblance.
+ *
+ * What is stored must keep its wording for ever, or a released baseline would no longer know its own failures.
+ */
 
 import { alertsCheck } from "../../alerts/monitoring/settings.ts";
 import { linearizability } from "../../check/checkers/linearizable.ts";
@@ -10,13 +36,13 @@ import { isAssertionCode } from "../../sim/servers/assertions.ts";
 
 export { exitCause, findingIdOf };
 
-/** "invariant/election safety": violations of one check have one kind. */
-export function kindOf({ family, check }: Pick<Violation, "family" | "check">): string {
+/** "invariant/election safety": the check with its family, which tells an invariant from a checker of the same name. */
+export function qualifiedCheck({ family, check }: Pick<Violation, "family" | "check">): string {
   return family === check ? check : `${family}/${check}`;
 }
 
-/** Returns the check of a kind that `kindOf` has returned. */
-export function checkOfKind(kind: string): string {
+/** The reverse of `qualifiedCheck`. */
+export function bareCheck(kind: string): string {
   return kind.replace(/^\w+\//, "");
 }
 
@@ -27,9 +53,9 @@ const shapeKeys = 64;
 export function shapeKey(violation: Violation): string {
   // A cause has no values, so there are few, and two of them must never share a key.
   const causes = causesOf(violation);
-  if (causes.length > 0) return [kindOf(violation), ...causes, violation.cycle ?? []].flat().join("/");
+  if (causes.length > 0) return [qualifiedCheck(violation), ...causes, violation.cycle ?? []].flat().join("/");
   const shape = crashSite(violation) ?? violation.cycle ?? violationShape(violation);
-  return `${kindOf(violation)}/${finish(hashText(shape)) % shapeKeys}`;
+  return `${qualifiedCheck(violation)}/${finish(hashText(shape)) % shapeKeys}`;
 }
 
 /** Begins the cause that says where a server hangs. Baselines store it. */
@@ -68,7 +94,7 @@ export function crashSite({ code, data, site }: Violation): string | undefined {
  * code. Baselines and GitLab reports store it, so the violations of the first release keep the shape of the sentence that they had then.
  */
 export function violationShape(violation: Violation): string {
-  const kind = kindOf(violation);
+  const kind = qualifiedCheck(violation);
   const { family, check, code, sentence } = violation;
   // Every history violates linearizability in its own way, and other clients are left waiting in every run.
   if (family === linearizability || family === "liveness") return kind;

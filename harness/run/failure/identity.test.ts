@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import type { Violation } from "../run.ts";
-import { coversCause, shapeKey, violationShape } from "./violation-shape.ts";
+import { coversCause, shapeKey, violationShape } from "./identity.ts";
 
 const violation = (sentence: string, check = "election safety"): Violation => ({ family: "invariant", check, sentence, atUs: 1 });
 
