@@ -115,10 +115,10 @@ const knowServers: Readonly<Record<string, string>> = {
     metrics/holders metrics/kinds prepare reruns reruns/caches run seeds`,
   project: "inputs user-bundle user-modules",
   campaign: `campaign dispatch executors/executor executors/masked-results executors/pool executors/tasks executors/this-thread
-    executors/worker expectation findings/known-bugs findings/known-figures journal/merge journal/slices
+    executors/worker expectation baseline/collect/missing-bugs baseline/collect/remeasure baseline/figures baseline/fixed journal/merge journal/slices
     journal/writer kinds queue/checkout queue/messages requests rules/checks rules/faults rules/outcomes
     run-campaign suite tally tested unfinished-runs verdict`,
-  report: `baseline cause/faults/steps cause/headline cause/kinds cause/stall/index cause/stall/suspect
+  report: `cause/faults/steps cause/headline cause/kinds cause/stall/index cause/stall/suspect
     failure/log failure/story html/logs-part html/model html/run-page html/suite-page page/run page/suite/suite
     reported-run reporters/console reporters/console-pass reporters/console-tested reporters/markdown
     reporters/summary reporters/summary-schema words/events write`,
@@ -148,15 +148,6 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/tally.ts": "waits for threads",
   "harness/campaign/findings/analyses.ts": "waits for threads",
   "harness/campaign/servers/findings/changed-inputs.ts": "waits for threads",
-  "harness/campaign/findings/all-findings.ts": "waits for threads",
-  "harness/campaign/findings/attribution.ts": "waits for threads",
-  "harness/campaign/findings/comparer.ts": "waits for threads",
-  "harness/campaign/findings/further-failures.ts": "waits for threads",
-  "harness/campaign/findings/further-seeds.ts": "waits for threads",
-  "harness/campaign/findings/known-bugs.ts": "waits for threads",
-  "harness/campaign/findings/other-bugs.ts": "waits for threads",
-  "harness/campaign/findings/recording.ts": "waits for threads",
-  "harness/campaign/servers/findings/remeasure.ts": "waits for threads",
   "harness/campaign/queue/checkout.ts": "files",
   "harness/campaign/queue/connection.ts": "the network",
   "harness/campaign/queue/coordinator.ts": "the network",
@@ -410,6 +401,7 @@ describe("the source tree", () => {
       if (
         path in doors ||
         (path.startsWith("harness/") && hosting.includes(layerOf(path))) ||
+        path.startsWith("harness/campaign/baseline/collect/") ||
         path.startsWith("harness/web/learner/") ||
         path.startsWith("harness/web/test-suites/") ||
         path.startsWith("harness/dev/bench/") ||

@@ -19,7 +19,7 @@ import { setting } from "./cli/setting.ts";
 import { catalogueFor, findScenarioFiles, inOrder, LoadError, readAny } from "./project/load.ts";
 import { failureLines, noPaint, reportedFailures } from "./report/index.ts";
 import { argument } from "./report/words/names.ts";
-import { baselineLines, gateReason } from "./report/words/sentences.ts";
+import { baselineLines, gateReason, gateVerdict } from "./report/words/sentences.ts";
 import { writeRun } from "./report/write.ts";
 import type { Catalogue } from "./scenario/index.ts";
 import { withoutCommands } from "./text/data.ts";
@@ -119,7 +119,12 @@ async function judge(
   const notes = baselineLines(compared);
   if (campaign.verdict === "as expected" || compared.baseline?.known.has(campaign) === true) return { notes, files: [] };
   const how = { ...setting(catalogue, out, [campaign]), ...compared, paint: noPaint };
-  const lines = [`${fullName(scenario)}: ${campaign.verdict}`, gateReason(campaign, how), ...notes];
+  const reason = gateReason(campaign, how);
+  const lines = [
+    `${fullName(scenario)}: ${gateVerdict(campaign, how)}`,
+    ...(notes.some((note) => note.endsWith(reason)) ? [] : [reason]),
+    ...notes,
+  ];
   const files: { message: string; path: string }[] = [];
   for (const [failure, reported] of reportedFailures([campaign])) {
     lines.push("", ...failureLines(campaign, failure, reported, how));

@@ -11,9 +11,9 @@ import type { Unusable } from "../scenario/saved-runs.ts";
 import type { CountedRemark } from "../sim/model/remarks.ts";
 import type { SimulationCosts } from "../worlds/reasons.ts";
 import type { Scenario, ScenarioHead } from "../worlds/scenario.ts";
+import type { Example, FailureEvidence, FindingNote, RecordedSeeds, RemainingBug, SampledFinding } from "./baseline/evidence.ts";
 import type { Discoveries } from "./discoveries.ts";
 import type { Distinct } from "./distinct.ts";
-import type { Example, FailureEvidence, FindingNote, SampledFinding } from "./findings/evidence.ts";
 import type { CoveredFile } from "./servers/coverage.ts";
 
 export type { Failure };
@@ -60,8 +60,8 @@ export interface Campaign {
   readonly findings?: readonly SampledFinding[];
   /** With a baseline: the ids of the faults that had an effect once the failing runs went on. */
   readonly laterEffects?: ReadonlySet<string>;
-  /** With a baseline: its counterexamples that still fail, although no seed of the scenario has ever shown their bugs. */
-  readonly stillFailing?: ReadonlySet<Example>;
+  /** With an update of a baseline: the bugs that are not shown to be fixed, by the counterexample or else the seeds of their entries. */
+  readonly stillFailing?: ReadonlyMap<Example | RecordedSeeds, RemainingBug>;
   readonly findingNotes?: readonly FindingNote[];
   /** With a baseline that has other seeds: set if those were run again, and have given exactly the recorded runs. */
   readonly isUnchanged?: true;

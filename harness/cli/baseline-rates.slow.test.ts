@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { compareWithBaseline, isFailureEntry, updateBaseline } from "../campaign/baseline/index.ts";
 import { runInProcess } from "../campaign/in-process.ts";
 import { type } from "../dev/testing/command.ts";
 import { catalogueFor } from "../project/load.ts";
-import { compareWithBaseline, isFailureEntry, updateBaseline } from "../report/baseline.ts";
 import { loadScenario } from "../scenario/index.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-rates-"));
@@ -43,7 +43,7 @@ it("a change that makes every run fail is new, also without shrinking", async ()
   expect((await gate("--update-baseline")).status).toBe(0);
   expect((await gate()).status).toBe(0);
   writeCounter("unwritten", false);
-  expect(await gate()).toMatchObject({ status: 1, out: expect.stringMatching(/much more frequent: s: .* in 40 of 40 runs/) });
+  expect(await gate()).toMatchObject({ status: 1, out: expect.stringMatching(/much more frequent: .* in 40 of 40 runs/) });
 });
 
 it("the baseline of any of 50 base seeds accepts the campaigns of the other 49", async () => {

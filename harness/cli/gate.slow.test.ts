@@ -5,8 +5,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { baselineText } from "../campaign/baseline/index.ts";
 import { environment, type Said, type } from "../dev/testing/command.ts";
-import { baselineText } from "../report/baseline.ts";
 import { reporters } from "../report/index.ts";
 import { scenario } from "../report/testing/sample.ts";
 import { BaselineGate } from "./run/baseline.ts";

@@ -1,12 +1,12 @@
 /** Errors caused by the user's input. Their message is printed as it is; any other error is a bug in seedquake. */
 
+import { BaselineError } from "../campaign/baseline/index.ts";
 import { UnfinishedRunError } from "../campaign/executors/executor.ts";
 import { QueueError } from "../campaign/queue/address.ts";
 import { CodedError } from "../codes.ts";
 import { HistoryFileError } from "../project/histories.ts";
 import { LoadError } from "../project/load.ts";
 import { UserModuleError } from "../project/user-bundle.ts";
-import { BaselineError } from "../report/baseline.ts";
 import { SummaryError } from "../report/reporters/summary-schema.ts";
 import { TrendError } from "../report/studies/trend.ts";
 import { ReportError } from "../report/write.ts";

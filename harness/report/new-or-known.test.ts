@@ -1,8 +1,15 @@
 /** Under a baseline, every form of the report says which failure is new and which is known. */
 
 import { describe, expect, it } from "vitest";
+import {
+  type BaselineEntry,
+  compareWithBaseline,
+  failuresOf,
+  isFailureEntry,
+  updateBaseline,
+} from "../campaign/baseline/index.ts";
+import { saidBy } from "../campaign/baseline/testing/said.ts";
 import type { Campaign, Failure, Suite } from "../campaign/campaign.ts";
-import { type BaselineEntry, compareWithBaseline, failuresOf, isFailureEntry, updateBaseline } from "./baseline.ts";
 import { runPage } from "./html/run-page.ts";
 import { suitePage } from "./html/suite-page.ts";
 import { reportedFailures, reporters, runFiles } from "./index.ts";
@@ -27,7 +34,10 @@ const expected: Readonly<Record<string, readonly [RegExp, RegExp]>> = {
   "gitlab-junit": [/<failure type="one leader".*\n.*\(new\)\nseed 409/, /\(known\)\nseed 408/],
   tap: [/message: "Two nodes lead\.".*baseline: new\n +seed: 409/s, /baseline: known\n +seed: 408/],
   github: [/^::error .*::Two nodes lead; one leader is violated \(new\)/, /told so; linearizable is violated \(known\)/],
-  gitlab: [/lead; one leader is violated \(new\)",[^}]*"critical"/, /told so; linearizable is violated \(known\)",[^}]*"info"/],
+  gitlab: [
+    /lead; one leader is violated \(new\)\. [^"]*",[^}]*"critical"/,
+    /told so; linearizable is violated \(known\)",[^}]*"info"/,
+  ],
   json: [/"seed": 409,(?:(?!"seed").)*"baseline": "new"/s, /"seed": 408,(?:(?!"seed").)*"baseline": "known"/s],
 };
 
@@ -42,6 +52,50 @@ it.each(
   const text = render({ ...suite, campaigns: [{ ...violated, reason: "", failures: [added] }] }, plain);
   expect(text).toMatch(/Two nodes lead[.;]\s+\**one leader is violated/);
   expect(text.indexOf("Two nodes lead")).toBeLessThan(text.indexOf("is violated"));
+});
+
+describe("the rule that has decided", () => {
+  const doubt = { sign: "worse", seed: known.seed, why: "it has got worse" } as const;
+  const passing: Campaign = { ...violated, failures: [known] };
+  const doubted: Campaign = { ...passing, evidence: new Map([[known.seed, { replays: new Map(), doubt }]]) };
+  const noted: Campaign = { ...passing, findingNotes: [{ kind: "linearizable", seed: 77, doubt }] };
+  const frequent: Campaign = { ...violated, invalid: 203, failures: [{ ...known, moreSeeds: 200 }] };
+  const counted = [{ ...entries[0]!, failed: 3, runs: 500 }];
+  const render = (name: string, one: Campaign): string => {
+    const own = [
+      { ...suite, campaigns: [one] },
+      { ...plain, baseline: compare(one, counted) },
+    ] as const;
+    return name === "html"
+      ? JSON.stringify(suitePage(...own))
+      : reporters.find((reporter) => reporter.name === name)!.render(...own);
+  };
+
+  it.each(reporters)("is named by the reporter $name", ({ name }) => {
+    expect(render(name, campaign)).toContain("(rule unlisted)");
+    expect(render(name, doubted)).toMatch(/it has got worse.*\(rule worse-seeds\)/);
+    expect(render(name, noted)).toMatch(/\(rule worse-seeds\)\. To replay it: .*77/);
+    expect(render(name, frequent)).toContain("(rule more-frequent)");
+    expect(render(name, passing)).not.toContain("(rule ");
+  });
+
+  it("gives GitLab a finding that the passing run lacks", () => {
+    const findingsOf = (one: Campaign): { fingerprint: string; severity: string }[] => JSON.parse(render("gitlab", one));
+    const [before] = findingsOf(passing);
+    const addedIn = (one: Campaign) =>
+      findingsOf(one).flatMap(({ fingerprint, severity }) => (fingerprint === before!.fingerprint ? [] : severity));
+    expect([before!.severity, ...[doubted, noted, frequent].map(addedIn)]).toEqual(["info", ["minor"], ["minor"], ["critical"]]);
+  });
+
+  it("makes the verdict inconclusive in TAP and JUnit", () => {
+    expect(render("tap", doubted)).toContain('verdict: "inconclusive"');
+    expect(render("junit", doubted)).toContain('name="verdict" value="inconclusive"');
+  });
+
+  it.each(["console", "markdown"])("gives way to one line on what a pass does not guard, in %s", (name) => {
+    expect(render(name, passing).match(/only partly guarded.*: linearizable in mutants\/raft-local-reads/g)).toHaveLength(1);
+    expect(render(name, doubted)).not.toContain("partly guarded");
+  });
 });
 
 it("the index marks both failures", () => {
@@ -76,8 +130,8 @@ it("a new exceeded limit is named beside a known one", () => {
   const slow: Campaign = { ...violated, scenario: { ...violated.scenario, limits }, failures: [], figures };
   const [first, second] = failuresOf(slow);
   const measured = updateBaseline([], [slow]).find((entry) => !isFailureEntry(entry))!;
-  expect(compare(slow, [first!, measured]).remarks).toEqual([expect.stringMatching(/: limit latency is new$/)]);
-  expect(compare(slow, [first!, second!, measured]).remarks).toBeUndefined();
+  expect(saidBy(compare(slow, [first!, measured]))).toMatch(/^limit latency is new: .*\(rule unlisted\)$/);
+  expect(saidBy(compare(slow, [first!, second!, measured]))).toBe("");
 });
 
 describe("a limit that is exceeded beside a failure", () => {
@@ -90,11 +144,10 @@ describe("a limit that is exceeded beside a failure", () => {
       .render({ ...suite, campaigns: [slow] }, { ...plain, baseline: compare(slow, listed) });
 
   it("fails the gate if it is new, and the reports name it", () => {
-    const { known: accepted, remarks } = compare(slow, entries);
-    expect(accepted.size).toBe(0);
-    expect(remarks).toContainEqual(expect.stringMatching(/: limit latency is new$/));
+    expect(compare(slow, entries).known.size).toBe(0);
+    expect(render("console", entries)).toContain(": limit latency is new");
     expect(render("tap", entries)).toContain('message: "the limit latency is exceeded"');
-    expect(render("gitlab", entries)).toMatch(/the limit latency is exceeded",[^}]*"critical"/);
+    expect(render("gitlab", entries)).toMatch(/limit latency is new[^}]*"critical"/);
   });
 
   it("is accepted if it is listed", () => {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { failuresOf } from "./baseline.ts";
+import { failuresOf } from "../campaign/baseline/index.ts";
 import { reporters, runFiles } from "./index.ts";
 import { reportedFailures } from "./reported-run.ts";
 import { readSummary } from "./reporters/summary-schema.ts";

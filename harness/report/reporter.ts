@@ -1,12 +1,12 @@
 /** The `Reporter` interface: a pure function from results to text. One file = one reporter or one file of a failure's folder. */
 
+import type { BaselineComparison } from "../campaign/baseline/index.ts";
 import type { Campaign, Failure, Suite } from "../campaign/campaign.ts";
 import type { HolderPeriod } from "../run/metrics/holders.ts";
 import type { FailureRecord } from "../scenario/saved-runs.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Scenario } from "../worlds/scenario.ts";
-import type { BaselineComparison } from "./baseline.ts";
 import type { OtherReport } from "./html/model.ts";
 import type { MissingPartSink } from "./missing.ts";
 import type { ReportedRun } from "./reported-run.ts";

@@ -4,8 +4,8 @@ import { spawnSync } from "node:child_process";
 import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { baselineText } from "../../campaign/baseline/index.ts";
 import { command, environment } from "../../dev/testing/command.ts";
-import { baselineText } from "../../report/baseline.ts";
 import { kinds } from "./testing/kinds.ts";
 import { Project, type Result, scenarioFile } from "./testing/project.ts";
 

@@ -1,6 +1,6 @@
 /** Compares the findings of `race` with a baseline, which has one entry for each effect on a route. */
 
-import type { BaselineEntry } from "../../report/baseline.ts";
+import type { BaselineEntry } from "../../campaign/baseline/index.ts";
 import { qualifiedCheck } from "../../run/failure/identity.ts";
 import { isSameCause } from "../../web/races/checks/causes.ts";
 import { causeOf } from "../../web/test-suites/causes.ts";

@@ -1,7 +1,7 @@
 /** What a terminal shows of `race`: each finding with its story, then warnings, what was raced, and the verdict. */
 
+import { type BaselineEntry, describeSignature } from "../../campaign/baseline/index.ts";
 import type { Failure } from "../../campaign/campaign.ts";
-import { type BaselineEntry, describeSignature } from "../../report/baseline.ts";
 import { headlineFor } from "../../report/cause/index.ts";
 import { storyLines } from "../../report/failure/story.ts";
 import { missingLines } from "../../report/missing.ts";

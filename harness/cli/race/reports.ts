@@ -1,8 +1,8 @@
 /** Compares the result of `race`, or of its merged shards, with the baseline, and writes the reports. */
 
 import { dirname } from "node:path";
+import type { BaselineEntry, BaselineStatus } from "../../campaign/baseline/index.ts";
 import type { Failure, Suite } from "../../campaign/campaign.ts";
-import type { BaselineEntry, BaselineStatus } from "../../report/baseline.ts";
 import { noPaint, type Reporter, type Setting } from "../../report/index.ts";
 import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
 import { isJudged, routesOf } from "../../web/test-suites/findings.ts";

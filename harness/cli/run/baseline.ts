@@ -1,28 +1,26 @@
 /** The options --baseline and --update-baseline: the baseline is read before the run, and written after it on request. */
 
 import { existsSync } from "node:fs";
-import type { Campaign, Failure } from "../../campaign/campaign.ts";
-import type { Executor } from "../../campaign/executors/executor.ts";
-import { withEvidence, withRareBugs, withSearches } from "../../campaign/findings/known-bugs.ts";
-import { isUnjudged } from "../../campaign/findings/known-figures.ts";
-import { isOtherCheck, withAllVariations, withUntestedNote } from "../../campaign/findings/other-bugs.ts";
-import type { CampaignOptions } from "../../campaign/options.ts";
-import { withRecordedRuns, withRemeasured } from "../../campaign/servers/findings/remeasure.ts";
-import { currentCause } from "../../compat/unmasked-causes.ts";
-import { readText, writeText } from "../../project/load.ts";
+import { examineCampaign } from "../../campaign/baseline/collect/index.ts";
+import { inheritedEntries, withAllVariations, withUntestedNote } from "../../campaign/baseline/collect/regressions.ts";
+import { isUnjudged } from "../../campaign/baseline/figures.ts";
 import {
   type BaselineEntry,
   baselineText,
   compareWithBaseline,
   describeBaselineEntry,
-  figuresEntryOf,
-  hasNewViolation,
   isFailureEntry,
   isKnown,
-  maybeKnownFailures,
   readBaseline,
+  rulingsOf,
   updateBaseline,
-} from "../../report/baseline.ts";
+} from "../../campaign/baseline/index.ts";
+import { remainingBugOf } from "../../campaign/baseline/update.ts";
+import type { Campaign, Failure } from "../../campaign/campaign.ts";
+import type { Executor } from "../../campaign/executors/executor.ts";
+import type { CampaignOptions } from "../../campaign/options.ts";
+import { currentCause } from "../../compat/unmasked-causes.ts";
+import { readText, writeText } from "../../project/load.ts";
 import { causesOf, qualifiedCheck } from "../../run/failure/identity.ts";
 import { secretsOf } from "../../run/servers/secrets.ts";
 import { type Catalogue, fullName } from "../../scenario/index.ts";
@@ -34,30 +32,6 @@ export interface BaselineFlags {
   readonly updateBaseline?: boolean;
   readonly bail?: boolean;
   readonly shard?: string;
-}
-
-/**
- * Adds the evidence on whether the failures of a campaign are the known ones, which takes further runs. `known` are the entries of its
- * scenario. With `updates`, it adds what `updateBaseline` records.
- */
-export async function examineCampaign(
-  executor: Executor,
-  catalogue: Catalogue,
-  campaign: Campaign,
-  known: readonly BaselineEntry[],
-  { updates = false, interrupted = (): boolean => false } = {},
-): Promise<Campaign> {
-  const figures = updates ? undefined : figuresEntryOf(campaign, known)?.figures;
-  const measured = figures === undefined ? campaign : await withRemeasured(executor, catalogue, campaign, figures, interrupted);
-  const examined = await withSearches(
-    executor,
-    catalogue,
-    await withEvidence(executor, catalogue, measured, known, updates),
-    known,
-  );
-  if (updates) return withRareBugs(executor, catalogue, examined, known);
-  if (figures === undefined || !hasNewViolation(examined, known)) return examined;
-  return withRecordedRuns(executor, catalogue, examined, figures, interrupted);
 }
 
 export class BaselineGate {
@@ -108,7 +82,7 @@ export class BaselineGate {
     const examined = await examineCampaign(executor, catalogue, campaign, known, { updates, interrupted });
     if (!hasMetKnownBug || updates || !this.lets(examined)) return examined;
     // Code that has not changed since the update must pass.
-    return withUntestedNote(executor, catalogue, examined, own.length > 0 ? "known" : "inconclusive", interrupted);
+    return withUntestedNote(executor, catalogue, examined, own.length > 0, interrupted);
   }
 
   /** Whether a regression has ended at a violation of a check that is listed, or is about to be. */
@@ -121,26 +95,9 @@ export class BaselineGate {
     return this.updates || failures.some(({ violation }) => listed.includes(qualifiedCheck(violation)));
   }
 
-  /**
-   * A run that --last-failed repeats has the known bugs of its scenario, and a regression has those of other checks. Their symptoms apply,
-   * but not their seeds or rates. An update gives a regression its own entries, because those of its scenario are about to change.
-   */
-  private inheritedBy({ scenario, verdict }: Campaign): BaselineEntry[] {
-    const { scenario: origin, isLastFailed } = scenario.recorded ?? {};
-    if (origin === undefined || verdict !== "violation" || this.updates) return [];
-    const own = this.entriesOf(fullName(scenario));
-    const ofOrigin = this.entriesOf(origin).filter(({ check }) => isLastFailed === true || isOtherCheck(scenario, check));
-    // Where the end of a process has cut the recorded run short, only its variations have shown what follows.
-    const ofVariations = own.some(({ service }) => service !== undefined) ? this.entriesOf(`${fullName(scenario)}.around`) : [];
-    return [...ofOrigin, ...ofVariations]
-      .filter(isFailureEntry)
-      .filter(({ check, signature }) => !own.some((entry) => entry.check === check && entry.signature === signature))
-      .map(({ failed: _failed, runs: _runs, seeds, ...entry }) => ({
-        ...entry,
-        scenario: fullName(scenario),
-        isInherited: true,
-        ...(seeds && { seeds: { ...seeds, first: 1, last: 0, runs: 1 } }),
-      }));
+  /** An update gives a regression its own entries, because those of its scenario are about to change. */
+  private inheritedBy(campaign: Campaign): BaselineEntry[] {
+    return this.updates ? [] : inheritedEntries(campaign, this.entries);
   }
 
   private withInherited(campaigns: readonly Campaign[]): BaselineEntry[] {
@@ -168,7 +125,8 @@ export class BaselineGate {
 
   /** The failures of a campaign that are known or inconclusive, however often they occur. An update makes all known, and lists none. */
   maybeKnownIn(campaign: Campaign): Failure[] {
-    return this.updates ? [] : maybeKnownFailures(campaign, this.withInherited([campaign]));
+    const rulings = this.updates ? [] : rulingsOf(campaign, this.withInherited([campaign]), this.file, true);
+    return rulings.flatMap(({ failure, status }) => (status === "new" ? [] : (failure ?? [])));
   }
 
   /** Whether this command updates the baseline. */
@@ -202,6 +160,10 @@ export class BaselineGate {
     const isSame = baselineText(entries) === baselineText(this.entries);
     const failures = entries.filter(isFailureEntry);
     const after = new Set(failures.map(describeBaselineEntry));
+    const kept = others.flatMap((entry) => {
+      const why = remainingBugOf(entry, campaigns)?.why;
+      return why === undefined ? [] : `  kept ${describeBaselineEntry(entry)}, because ${why}`;
+    });
     writeText(file, baselineText(entries));
     this.entries = entries;
     const added = [...after].filter((line) => !before.has(line)).map((line) => `  + ${line}`);
@@ -218,6 +180,7 @@ export class BaselineGate {
       `${file}: ${failures.length} known ${failures.length === 1 ? "failure" : "failures"}, ${how}`,
       ...added,
       ...gone,
+      ...kept,
       ...skipped,
     ];
   }

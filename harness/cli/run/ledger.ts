@@ -2,8 +2,8 @@
 
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { seedsOf } from "../../campaign/baseline/figures.ts";
 import type { Campaign } from "../../campaign/campaign.ts";
-import { seedsOf } from "../../campaign/findings/known-figures.ts";
 import { campaignKey, edition } from "../../campaign/journal/journal.ts";
 import { type LedgerLine, nextSeed, readLedger } from "../../campaign/journal/ledger.ts";
 import type { Scenario } from "../../scenario/index.ts";

@@ -1,7 +1,8 @@
-/** Generates the manual's tables of clients, compose keys, Kubernetes fields and formats from the declarations that the program uses. */
+/** Generates the manual's tables of clients, compose keys, Kubernetes fields, formats and the rules of a baseline from the declarations that the program uses. */
 
 import { readFileSync } from "node:fs";
 import { z } from "zod";
+import { baselineRules } from "../../campaign/baseline/rules.ts";
 import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { BuiltInClient, Target } from "../../hosts/clients/client.ts";
 import { builtInClients } from "../../hosts/clients/index.ts";
@@ -109,4 +110,17 @@ export function formatsTable(): string {
     sections.push(`## Format ${format}${format > 1 ? " and earlier" : ""}\n\n${items.join("")}`);
   }
   return sections.join("\n");
+}
+
+/** An overview, and then each rule in full. */
+export function baselineRulesText(): string {
+  const rows = baselineRules.map(({ name, status, isForOlderFiles }) => [
+    `[${code(name)}](#${name})`,
+    `${status}${isForOlderFiles ? ", only with a baseline of 0.11.0 or earlier" : ""}`,
+  ]);
+  const sections = baselineRules.map(({ name, status, when, history, action }) => {
+    const next = action.replace(/--[\w-]+/g, code);
+    return `\n### ${code(name)}\n\n**${status[0]!.toUpperCase()}${status.slice(1)}.** ${when}\n\n- For example: ${history}\n- What to do: ${next}.\n`;
+  });
+  return table(["rule", "result"], rows) + sections.join("");
 }

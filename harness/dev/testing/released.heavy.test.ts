@@ -6,9 +6,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { isKnown, readBaseline } from "../../campaign/baseline/index.ts";
 import type { Campaign } from "../../campaign/campaign.ts";
 import { catalogueFor, findScenarioFiles } from "../../project/load.ts";
-import { isKnown, readBaseline } from "../../report/baseline.ts";
 import { signature } from "../../run/failure/signature.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runTraced } from "../../run/simulate.ts";

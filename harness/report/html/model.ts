@@ -356,6 +356,8 @@ export interface SuiteRow {
   /** Whether the verdict is the expected one. */
   readonly good: boolean;
   readonly reason: string;
+  /** With a baseline: why something is new or inconclusive, with the rule that has decided. */
+  readonly objections?: readonly string[];
   /** How rare a bug must be to have stayed hidden, as a sentence. */
   readonly thoroughness?: string | undefined;
   /** Whether more seeds would find a hidden bug, as a sentence. */

@@ -15,7 +15,16 @@ import { pageDisruptions } from "../servers/html/disruptions-part.ts";
 import { compareCases } from "../servers/words/comparison.ts";
 import { describeServers } from "../servers/words/disruptions.ts";
 import { operationsCell } from "../words/figures.ts";
-import { baselineStatusOf, beyondLine, figuresReason, isGood, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
+import {
+  baselineStatusOf,
+  beyondLine,
+  figuresReason,
+  isGood,
+  objectionLines,
+  runsUntil,
+  standing,
+  whyNotRun,
+} from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
 import { describeSkipped, skippedCounts } from "../words/skipped.ts";
 import { allNotes } from "../words/tested.ts";
@@ -77,6 +86,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
   const { scenario, reason, runs, valid, invalid, unknown, events, virtualUs, operations, metrics } = campaign;
   const { file, description, protocol, mutant } = scenario;
   const notes = allNotes(campaign);
+  const objections = objectionLines(campaign, setting);
   const [beyond] = beyondLine(campaign);
   const reasons = new Map(Object.entries(scenario.outOfReach ?? {}));
   return {
@@ -88,6 +98,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
     verdict,
     good: isGood(verdict),
     reason: visible(figuresReason(campaign, setting) ?? reason),
+    ...(objections.length > 0 && { objections }),
     thoroughness: thoroughnessSentence(campaign),
     forecast: forecastSentence(campaign),
     ...(notes && { notes: notes.map(visible) }),

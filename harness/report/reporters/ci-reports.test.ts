@@ -77,6 +77,13 @@ describe("TAP", () => {
     expect(text.split("\n").filter((line) => !line.startsWith("  "))).toEqual(["TAP version 13", "1..1", expect.any(String), ""]);
   });
 
+  it("escapes the characters that JSON allows and YAML does not", () => {
+    const sentence = "a\u007fb\u0085c\u2028d\uffff";
+    const text = tap(suiteOf(campaignSaying(sentence)), setting);
+    expect(text).not.toMatch(/[\u007f\u0085\u2028\uffff]/);
+    expect(JSON.parse(/^ {2}message: (.*)$/m.exec(text)![1]!)).toBe(sentence);
+  });
+
   it("passes in prove only if every result is known or as expected (skipped where there is no prove)", ({ skip }) => {
     if (spawnSync("prove", ["--version"]).status !== 0)
       skip("there is no prove on this machine: Debian has it in the package perl");

@@ -1,14 +1,23 @@
 /** Annotations of GitHub's workflows: a line of the log for each scenario that went wrong, shown at its line in the pull request. */
 
+import { describeBaselineEntry } from "../../campaign/baseline/index.ts";
 import type { Campaign, Failure, SkippedScenario, Suite } from "../../campaign/campaign.ts";
 import { visible, withoutCommands } from "../../text/data.ts";
 import { fullName } from "../../worlds/scenario.ts";
-import { describeBaselineEntry } from "../baseline.ts";
 import { headlineFor } from "../cause/index.ts";
 import { type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { shellQuote } from "../words/names.ts";
-import { failureSentence, figuresReason, isGood, newFirst, type Standing, standing, whyNotRun } from "../words/sentences.ts";
+import {
+  failureSentence,
+  figuresReason,
+  isGood,
+  newFirst,
+  objectionLines,
+  type Standing,
+  standing,
+  whyNotRun,
+} from "../words/sentences.ts";
 import { describeSkipped } from "../words/skipped.ts";
 import { testedLines } from "../words/tested.ts";
 import { count } from "../words/text.ts";
@@ -73,6 +82,7 @@ export function github(suite: Suite, setting: Setting): string {
       // For an unexpected violation, the shrunk failure's sentence says the same as the reason, and is shorter.
       ...(figures !== undefined || failures.length === 0 || scenario.expect.kind === "violation" ? [figures ?? reason] : []),
       ...failures.map((failure) => describeFailure(failure, reported.get(failure)!, setting)),
+      ...objectionLines(campaign, setting),
       ...failures.map((failure) => `replay: ${replayOf(reported.get(failure)!, setting.out)}`),
       ...testedLines(campaign).slice(0, 1),
     ];

@@ -2,13 +2,14 @@
 
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
+import { currentEntries } from "../../campaign/baseline/entries.ts";
+import { type BaselineEntry, describeBaselineEntry, type Ruling } from "../../campaign/baseline/index.ts";
 import type { Campaign, Failure, SkippedScenario, Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../worlds/scenario.ts";
-import { type BaselineEntry, describeBaselineEntry, failuresOf, signatureField } from "../baseline.ts";
 import { headlineFor } from "../cause/index.ts";
 import { type ReportedRun, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { baselineStatusOf, failureSentence, standing } from "../words/sentences.ts";
+import { baselineStatusOf, failureSentence, objectionSentence, objectionsTo, standing } from "../words/sentences.ts";
 import { describeSkipped } from "../words/skipped.ts";
 import { json } from "../words/text.ts";
 import { fromRoot } from "./github.ts";
@@ -25,37 +26,74 @@ const severities: Readonly<Record<BaselineEntry["verdict"], Severity>> = {
 };
 
 /**
- * Hashes the fields that identify a failure in a baseline. GitLab merges findings with equal fingerprints, also across
- * branches.
+ * Hashes the fields that identify a failure in a baseline. GitLab merges findings with equal fingerprints, and shows as new only those that
+ * the target branch lacks. So where a `rule` objects to something that is listed, it enters the hash.
  */
-function fingerprint({ scenario, verdict, check = "", signature = "", cause = [] }: BaselineEntry): string {
-  return bytesToHex(sha256(utf8ToBytes(JSON.stringify([scenario, verdict, check, signature, ...cause]))));
+function fingerprint(
+  { scenario, verdict, check = "", signature = "", cause = [] }: BaselineEntry,
+  rule?: Ruling["rule"],
+): string {
+  const ofRule = rule === undefined || rule === "unlisted" ? [] : [`rule ${rule}`];
+  return bytesToHex(sha256(utf8ToBytes(JSON.stringify([scenario, verdict, check, signature, ...cause, ...ofRule]))));
+}
+
+/** What a finding is about. An objection without an entry is about a figure, or about a seed that has no failure. */
+interface Subject {
+  readonly entry: BaselineEntry;
+  readonly failure?: Failure | undefined;
+  readonly objection?: Ruling | undefined;
+}
+
+function subjectsOf(campaign: Campaign, setting: Setting): Subject[] {
+  const objections = objectionsTo(campaign, setting);
+  const listed = currentEntries(campaign).map((entry): Subject => {
+    const { failure, check } = entry;
+    const isAbout = (one: Ruling): boolean => one.failure === failure && one.check === check && one.seed === failure?.seed;
+    return { entry, failure, objection: objections.find((one) => isAbout(one) && one.figure === undefined) };
+  });
+  const others = objections.filter((one) => !listed.some(({ objection }) => objection === one));
+  const own = { scenario: fullName(campaign.scenario), verdict: "violation" } as const;
+  return [...listed, ...others.map((objection) => ({ entry: { ...own, check: objection.check }, objection }))];
+}
+
+function describe(
+  { entry, failure, objection }: Subject,
+  campaign: Campaign,
+  reported: ReadonlyMap<Failure, ReportedRun>,
+  setting: Setting,
+): string {
+  const why = objection && objectionSentence(objection, campaign);
+  if (failure !== undefined) {
+    const what = failureSentence(headlineFor(reported.get(failure)!, setting), failure, setting);
+    return `${entry.scenario}: ${what}${why === undefined ? "" : `. ${why}`}`;
+  }
+  if (why !== undefined) return `${entry.scenario}: ${why}`;
+  // Beside failures, the campaign's reason describes one of those.
+  const isLimitBesideFailures = entry.verdict === "violation" && campaign.failures.length > 0;
+  return `${describeBaselineEntry(entry)}: ${isLimitBesideFailures ? "the limit is exceeded" : campaign.reason}`;
+}
+
+function severityOf({ entry, failure, objection }: Subject, campaign: Campaign, setting: Setting): Severity {
+  if (objection !== undefined) return objection.status === "inconclusive" ? severities.inconclusive : severities.violation;
+  const isKnownLimit = failure === undefined && entry.verdict === "violation" && setting.baseline !== undefined;
+  const isKnown = isKnownLimit || standing(campaign, setting) === "known" || baselineStatusOf(failure, setting) === "known";
+  return isKnown ? "info" : severities[entry.verdict];
 }
 
 /** Several failures of one check and no signature are one finding. */
 function findings(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, setting: Setting): object[] {
-  const { scenario, reason, failures } = campaign;
-  const known = standing(campaign, setting) === "known";
-  const changes = setting.baseline?.newFigures?.get(campaign) ?? [];
-  const changed = changes.map(({ check }): BaselineEntry => ({ scenario: fullName(scenario), verdict: "violation", check }));
-  const byPrint = new Map([...failuresOf(campaign), ...changed].map((found) => [fingerprint(found), found]));
-  return [...byPrint].map(([print, found]) => {
-    const ofCheck = failures.filter(({ violation }) => found.check?.endsWith(violation.check) === true);
-    const own = ofCheck.find((failure) => fingerprint({ ...found, ...signatureField(failure) }) === print) ?? ofCheck[0];
-    // Beside failures, the campaign's reason describes one of those.
-    const isLimit = own === undefined && found.verdict === "violation";
-    const change = changes.find(({ check }) => check === found.check);
-    const usual = isLimit && failures.length > 0 ? "the limit is exceeded" : reason;
-    const description =
-      own === undefined
-        ? `${describeBaselineEntry({ ...found, signature: undefined })}: ${change?.sentence ?? usual}`
-        : `${fullName(scenario)}: ${failureSentence(headlineFor(reported.get(own)!, setting), own, setting)}`;
-    const isKnownLimit = isLimit && setting.baseline !== undefined && change === undefined;
+  const { scenario } = campaign;
+  const byPrint = new Map<string, Subject>();
+  for (const subject of subjectsOf(campaign, setting)) {
+    const print = fingerprint(subject.entry, subject.objection?.rule);
+    if (!byPrint.has(print) || (subject.objection && !byPrint.get(print)!.objection)) byPrint.set(print, subject);
+  }
+  return [...byPrint].map(([print, subject]) => {
     return {
-      description,
-      check_name: `seedquake/${found.check ?? found.verdict}`,
+      description: describe(subject, campaign, reported, setting),
+      check_name: `seedquake/${subject.entry.check ?? subject.entry.verdict}`,
       fingerprint: print,
-      severity: known || isKnownLimit || baselineStatusOf(own, setting) === "known" ? "info" : severities[found.verdict],
+      severity: severityOf(subject, campaign, setting),
       location: { path: fromRoot(scenario.file, setting), lines: { begin: scenario.line } },
     };
   });

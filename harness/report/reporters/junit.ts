@@ -7,7 +7,17 @@ import { storyLines } from "../failure/story.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
 import { inFolder } from "../words/names.ts";
-import { beyondLine, figuresReason, found, isExpectedFind, newFirst, standing, violatedPhrase } from "../words/sentences.ts";
+import {
+  beyondLine,
+  figuresReason,
+  found,
+  gateVerdict,
+  isExpectedFind,
+  newFirst,
+  objectionLines,
+  standing,
+  violatedPhrase,
+} from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
 import { withoutCampaign } from "../words/skipped.ts";
 import { testedLines, testedSentence } from "../words/tested.ts";
@@ -69,9 +79,12 @@ function resultOf(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun
   const confirmed = failures.find(({ unconfirmed }) => !unconfirmed);
   const first = verdict === "violation" || verdict === "interrupted" ? confirmed?.violation : undefined;
   const known = standing(campaign, setting) === "known" ? `listed in ${setting.baseline!.file}: ` : "";
-  const message = figuresReason(campaign, setting) ?? first?.sentence ?? reason;
+  const objections = objectionLines(campaign, setting);
+  const doubt = standing(campaign, setting) === "inconclusive" ? objections[0] : undefined;
+  const message = doubt ?? figuresReason(campaign, setting) ?? first?.sentence ?? reason;
+  const details = [text === "" ? reason : text, ...objections].join("\n\n");
   const attributes = { type: first?.check ?? verdict, message: `${known}${message}` };
-  return [{ name: outcome, attributes, text: text === "" ? reason : text }, ...output];
+  return [{ name: outcome, attributes, text: details }, ...output];
 }
 
 function testcaseAttributes(scenario: ScenarioHead, time: string, shape: Shape): NonNullable<Element["attributes"]> {
@@ -97,14 +110,15 @@ function skippedTestcase({ scenario, reason, isError }: SkippedScenario, shape: 
  * Jenkins' schema allows properties only on a testsuite. If a file has several campaigns, each property is prefixed
  * with its campaign's name.
  */
-function properties(campaigns: readonly Campaign[], reported: ReadonlyMap<Failure, ReportedRun>, { out }: Setting): Element {
+function properties(campaigns: readonly Campaign[], reported: ReadonlyMap<Failure, ReportedRun>, setting: Setting): Element {
+  const { out } = setting;
   const own = campaigns.flatMap((campaign) => {
-    const { scenario, baseSeed, digest, verdict, runs, failures } = campaign;
+    const { scenario, baseSeed, digest, runs, failures } = campaign;
     const prefix = campaigns.length === 1 ? "" : `${fullName(scenario)}: `;
     const tested = testedSentence(campaign);
     const values: [string, string | number][] = [
       ["description", scenario.description],
-      ["verdict", verdict],
+      ["verdict", gateVerdict(campaign, setting)],
       ...(scenario.testCommand === undefined ? [["seed", baseSeed] satisfies [string, number]] : []),
       ["runs", runs],
       ["digest", digest],

@@ -229,6 +229,13 @@ const campaign = z.looseObject({
     .array(z.looseObject({ check: z.string(), sentence: z.string() }))
     .optional()
     .describe("The limits and rows of disruptions that the baseline does not accept"),
+  objections: z
+    .array(
+      z.looseObject({ rule: z.string(), status: z.string(), check: z.string(), seed: count.optional(), sentence: z.string() }),
+    )
+    .optional()
+    .describe("What the baseline calls new or inconclusive, each with the name of the rule that has decided"),
+  partlyGuarded: z.array(z.string()).optional().describe("The checks with known failures, behind which a second bug can hide"),
   reason: z.string().describe("Why, in a sentence"),
   runs: count,
   valid: count,

@@ -12,7 +12,7 @@ import { messageOf } from "../missing.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, RunFile, Setting } from "../reporter.ts";
 import { inFolder } from "../words/names.ts";
-import { baselineStatusOf, runsUntil } from "../words/sentences.ts";
+import { baselineStatusOf, objectionSentence, runsUntil } from "../words/sentences.ts";
 import { allNotes } from "../words/tested.ts";
 import { json } from "../words/text.ts";
 import { confidence } from "./confidence.ts";
@@ -117,6 +117,11 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
     verdict,
     known: baseline?.known.has(campaign) === true ? true : undefined,
     newFigures: baseline?.newFigures?.get(campaign)?.map(({ check, sentence }) => ({ check, sentence })),
+    objections: baseline?.objections?.get(campaign)?.map((ruling) => {
+      const { rule, status, check, seed } = ruling;
+      return { rule, status, check, seed, sentence: objectionSentence(ruling, campaign) };
+    }),
+    partlyGuarded: baseline?.partlyGuarded?.get(campaign),
     reason,
     runs,
     valid,

@@ -8,7 +8,17 @@ import { fullName } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { baselineStatusOf, failureSentence, gateReason, isExpectedFind, runsUntil, standing } from "../words/sentences.ts";
+import {
+  baselineStatusOf,
+  failureSentence,
+  gateReason,
+  gateVerdict,
+  isExpectedFind,
+  objectionSentence,
+  objectionsTo,
+  runsUntil,
+  standing,
+} from "../words/sentences.ts";
 import { withoutCampaign } from "../words/skipped.ts";
 import { testedLines } from "../words/tested.ts";
 import { visible } from "../words/text.ts";
@@ -30,7 +40,7 @@ function diagnostics(
   setting: Setting,
 ): string[] {
   const { out } = setting;
-  const { scenario, verdict, failures, baseSeed, runs, digest } = campaign;
+  const { scenario, failures, baseSeed, runs, digest } = campaign;
   const found = failures.flatMap((failure) => [
     `  - headline: ${quoteYaml(failureSentence(headlineFor(reported.get(failure)!, setting), failure, setting))}`,
     `    check: ${quoteYaml(failure.violation.check)}`,
@@ -42,17 +52,22 @@ function diagnostics(
     `    replay: ${quoteYaml(replayOf(reported.get(failure)!, out))}`,
     `    asFound: ${quoteYaml(asFound(reported.get(failure)!))}`,
   ]);
+  const rules = objectionsTo(campaign, setting).flatMap((ruling) => [
+    `  - name: ${ruling.rule}`,
+    `    sentence: ${quoteYaml(objectionSentence(ruling, campaign))}`,
+  ]);
   return [
     "---",
     `message: ${quoteYaml(gateReason(campaign, setting))}`,
     `severity: ${isExpectedFind(campaign) ? "comment" : "fail"}`,
-    `verdict: ${quoteYaml(verdict)}`,
+    `verdict: ${quoteYaml(gateVerdict(campaign, setting))}`,
     "at:",
     `  file: ${quoteYaml(scenario.file)}`,
     `  line: ${scenario.line}`,
     `baseSeed: ${baseSeed}`,
     `runs: ${runs}`,
     `digest: ${quoteYaml(digest)}`,
+    ...(rules.length === 0 ? [] : ["rules:", ...rules]),
     ...(found.length === 0 ? [] : ["failures:", ...found]),
     "...",
   ].map((line) => `  ${line}`);

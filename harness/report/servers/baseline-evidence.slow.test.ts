@@ -1,17 +1,8 @@
 /** The gate on real campaigns of a small store, whose bugs all violate linearizability. */
 
 import { beforeAll, expect, it, vi } from "vitest";
-import { ThisThread } from "../../campaign/executors/this-thread.ts";
-import { withEvidence } from "../../campaign/findings/known-bugs.ts";
-import { runCampaign } from "../../campaign/run-campaign.ts";
-import { withRemeasured } from "../../campaign/servers/findings/remeasure.ts";
-import { faults } from "../../faults/index.ts";
-import type { Context, Protocol, Request } from "../../protocol.ts";
-import { fingerprint, recurrence } from "../../run/failure/fingerprint.ts";
-import { violationShape } from "../../run/failure/identity.ts";
-import { prepare } from "../../run/prepare.ts";
-import { loadScenario } from "../../scenario/index.ts";
-import { workloads } from "../../workloads/index.ts";
+import { withEvidence } from "../../campaign/baseline/collect/index.ts";
+import { withRemeasured } from "../../campaign/baseline/collect/remeasure.ts";
 import {
   type BaselineEntry,
   baselineText,
@@ -19,7 +10,17 @@ import {
   isFailureEntry,
   readBaseline,
   updateBaseline,
-} from "../baseline.ts";
+} from "../../campaign/baseline/index.ts";
+import { saidBy } from "../../campaign/baseline/testing/said.ts";
+import { ThisThread } from "../../campaign/executors/this-thread.ts";
+import { runCampaign } from "../../campaign/run-campaign.ts";
+import { faults } from "../../faults/index.ts";
+import type { Context, Protocol, Request } from "../../protocol.ts";
+import { fingerprint, recurrence } from "../../run/failure/fingerprint.ts";
+import { violationShape } from "../../run/failure/identity.ts";
+import { prepare } from "../../run/prepare.ts";
+import { loadScenario } from "../../scenario/index.ts";
+import { workloads } from "../../workloads/index.ts";
 
 type Write = Request<{ f: "read" | "write"; value: number }>;
 
@@ -94,8 +95,9 @@ async function record(code: Code, entries: readonly BaselineEntry[] = []): Promi
 
 async function gate(code: Code, entries: readonly BaselineEntry[], options = {}) {
   const campaign = await examine(code, entries, false, options);
-  const { known, remarks = [], fixed } = compareWithBaseline("known.json", [campaign], entries, false);
-  return { passes: known.has(campaign), said: remarks.join("\n"), fixed: fixed.length, failures: campaign.failures };
+  const comparison = compareWithBaseline("known.json", [campaign], entries, false);
+  const { known, fixed } = comparison;
+  return { passes: known.has(campaign), said: saidBy(comparison), fixed: fixed.length, failures: campaign.failures };
 }
 
 const [readsCopies, syncsLate] = [{ readsCopies: true }, { syncsAfterMs: 200 }] as const;
@@ -135,7 +137,7 @@ it("passes the known bug from other base seeds, and after edits to messages or t
 
 it("reports a second bug beside the known one, although another seed fails first", async () => {
   const { passes, said, failures } = await gate({ ...syncsLate, drops: (value) => value === 5 }, lostWrite);
-  expect([passes, failures.length, said]).toEqual([false, 2, expect.stringContaining("this story needs other faults")]);
+  expect([passes, failures.length, said]).toEqual([false, 2, expect.stringContaining("(rule worse-seeds)")]);
   expect(failures[1]!.scenario.explicit!.plan.faults).toEqual([]);
 });
 

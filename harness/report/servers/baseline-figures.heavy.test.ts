@@ -1,12 +1,18 @@
 /** A known failure does not hide figures that have become worse. */
 
 import { expect, it } from "vitest";
+import { seedsToRemeasure } from "../../campaign/baseline/figures.ts";
+import {
+  baselineText,
+  compareWithBaseline,
+  isFailureEntry,
+  readBaseline,
+  updateBaseline,
+} from "../../campaign/baseline/index.ts";
 import type { Campaign } from "../../campaign/campaign.ts";
-import { seedsToRemeasure } from "../../campaign/findings/known-figures.ts";
 import type { Disruption, DisruptionName } from "../../check/servers/disruptions.ts";
 import { mergeRows } from "../../run/servers/metrics/samples.ts";
 import type { Limit } from "../../worlds/scenario.ts";
-import { baselineText, compareWithBaseline, isFailureEntry, readBaseline, updateBaseline } from "../baseline.ts";
 import { suitePage } from "../html/suite-page.ts";
 import { reporters } from "../index.ts";
 import { setting, violated } from "../testing/sample.ts";

@@ -1,11 +1,13 @@
 /** Messages about a failure that several reports share. */
 
+import { type BaselineStatus, describeBaselineEntry, type Ruling } from "../../campaign/baseline/index.ts";
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { fruitlessRuns } from "../../campaign/fruitless.ts";
 import { causesOf } from "../../run/failure/identity.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
-import { type BaselineStatus, describeBaselineEntry, describeRates } from "../baseline.ts";
+import { fullName } from "../../worlds/scenario.ts";
 import type { Setting } from "../reporter.ts";
+import { replayCommand } from "./names.ts";
 import { count, visible } from "./text.ts";
 
 /** A campaign's verdict, "known" if the baseline lists all its failures, or "passed" if it missed a mutant and has no `expect`. */
@@ -64,6 +66,7 @@ export function gateReason(campaign: Campaign, setting: Pick<Setting, "baseline"
   const [first] = newFirst(campaign, setting);
   const figures = figuresReason(campaign, setting);
   if (figures !== undefined) return figures;
+  if (standing(campaign, setting) === "inconclusive") return objectionLines(campaign, setting)[0] ?? campaign.reason;
   return first === undefined || first === campaign.failures[0] ? campaign.reason : first.violation.sentence;
 }
 
@@ -85,14 +88,47 @@ export function notRunLine(suite: Suite): string[] {
   return notRun.length === 0 ? [] : [`${count(notRun.length, "scenario")} ${whyNotRun(suite)}`];
 }
 
+/** The rulings of the baseline that keep a campaign from passing, the new ones first. */
+export function objectionsTo(campaign: Campaign, { baseline }: Pick<Setting, "baseline">): readonly Ruling[] {
+  return baseline?.objections?.get(campaign) ?? [];
+}
+
+/** Says why something is new or inconclusive, what to do, and which rule has decided. A seed without a report of its own gets its command. */
+export function objectionSentence({ sentence, seed, failure }: Ruling, { scenario }: Campaign): string {
+  if (seed === undefined || failure !== undefined) return visible(sentence!);
+  const { file, case: own, explicit, strategy } = scenario;
+  return visible(
+    `${sentence}. To replay it: ${explicit === undefined ? replayCommand(file, seed, own, strategy) : replayCommand(file)}`,
+  );
+}
+
+export function objectionLines(campaign: Campaign, setting: Pick<Setting, "baseline">): string[] {
+  return objectionsTo(campaign, setting).map((ruling) => objectionSentence(ruling, campaign));
+}
+
+/** A campaign's verdict, unless the baseline makes its violations inconclusive. */
+export function gateVerdict(campaign: Campaign, { baseline }: Pick<Setting, "baseline">): Campaign["verdict"] {
+  return baseline?.inconclusive?.has(campaign) === true ? "inconclusive" : campaign.verdict;
+}
+
+function partlyGuardedLine(checks: ReadonlyMap<Campaign, readonly string[]> = new Map()): string[] {
+  const places = [...checks].map(([{ scenario }, own]) => `${own.join(", ")} in ${fullName(scenario)}`);
+  return places.length === 0
+    ? []
+    : [`only partly guarded, because a second bug can hide behind a known one: ${places.join("; ")}`];
+}
+
 /** Notes on the baseline: how many scenarios have only known failures, and which known failures did not occur. */
 export function baselineLines({ baseline }: Pick<Setting, "baseline">): string[] {
   if (baseline === undefined) return [];
   const { file, known, fixed } = baseline;
   return [
     ...(known.size === 0 ? [] : [`listed in ${file}, so not failing the run: ${count(known.size, "scenario")}`]),
+    ...partlyGuardedLine(baseline.partlyGuarded).map(visible),
+    ...[...(baseline.objections?.keys() ?? [])].flatMap((campaign) =>
+      objectionLines(campaign, { baseline }).map((line) => `${visible(fullName(campaign.scenario))}: ${line}`),
+    ),
     ...(baseline.remarks ?? []).map(visible),
-    ...describeRates(baseline).map(visible),
     ...fixed.map((entry) => `fixed, or not found with these seeds: ${visible(describeBaselineEntry(entry))}`),
     ...(fixed.length === 0 ? [] : [`run with --update-baseline to remove ${fixed.length === 1 ? "it" : "them"} from ${file}`]),
   ];

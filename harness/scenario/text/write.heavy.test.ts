@@ -228,3 +228,10 @@ test("a partition that spares the clients of an app still spares them when it is
   const text = writeExplicit(asExplicit({ ...scenario, faults: [] }, 408, plan, ofApp), ofApp);
   expect(loadScenario(text, "scenarios/good.yaml", ofApp).explicit?.plan.faults).toEqual(plan.faults);
 });
+
+test("a comment has no character at which another reader of YAML would end its line", () => {
+  const text = writeExplicit(asExplicit(scenario, 408, { ...story, faults: [] }, catalogue), catalogue, [
+    "a\u2028b\u2029c\u0085d",
+  ]);
+  expect(text.split("\n")[0]).toBe("# abcd");
+});

@@ -123,6 +123,9 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
           </div>
         ))}
         {(!good || verdict === "passed") && failures.length === 0 && <p>{reason}</p>}
+        {row.objections?.map((text) => (
+          <p key={text}>{text}</p>
+        ))}
         {warnings.map((text) => (
           <p key={text} class="warning-note">
             <strong>Warning:</strong> {text}

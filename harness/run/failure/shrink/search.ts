@@ -31,7 +31,8 @@
  * 6. If the result is called minimal, removing any single part loses the failure. A share of the budget is reserved to check that last.
  *
  * Invariant 2 has a limit: two bugs that violate one check look alike, and shrinking can slide from one to the other. A caller that knows the
- * other bug's symptoms prevents that by listing them in the scenario's `knownFindings`, so that those no longer fail a run.
+ * other bug's symptoms prevents that by listing them in the scenario's `knownFindings`, so that those no longer fail a run,
+ * and with `needsLoss`.
  *
  * ## An example
  *
@@ -145,6 +146,8 @@ export class Search implements Best {
   cutShort = false;
   /** Whether candidates end before their servers are watched, which may be half of their work. The result must then be run once in full. */
   skipsWatch: boolean;
+  /** Whether a candidate must pass if its crashes lose no write. That keeps the search from ending at another bug, beside an idle loss. */
+  needsLoss = false;
   /**
    * The protocol without its planted bug. Undefined if none was planted, or if the original run is not valid without it either.
    */
@@ -251,6 +254,7 @@ export class Search implements Best {
    * peers is not suspected, as timing alone may take the place of a fault there.
    */
   private hasAnotherCause(candidate: Candidate, violation: Violation): boolean {
+    if (this.needsLoss && this.failsWithoutLoss(candidate)) return true;
     const isContractViolation = violation.family === "contract";
     if (isContractViolation && contractViolationKey(violation) !== contractViolationKey(this.first.violation!)) return true;
     const [before, after] = [this.candidate.scenario.servers, candidate.scenario.servers];
@@ -258,6 +262,12 @@ export class Search implements Best {
     const isAlone = after.some(({ role }) => countIn(after, role) === 1 && countIn(before, role) > 1);
     if (!isContractViolation && violation.family !== "liveness" && !isAlone) return false;
     return this.failsWithoutFaults(candidate) && !this.failsWithoutFaults(this.candidate);
+  }
+
+  private failsWithoutLoss(candidate: Candidate): boolean {
+    const { scenario, plan } = withKeptWrites(candidate.scenario, candidate.plan);
+    const { violation } = runOnce(preparedFor(this.prepared, { ...candidate, scenario, plan }), candidate.networkSeed, { plan });
+    return sameKind(violation, this.first.violation);
   }
 
   /** Not charged to the budget: it happens only when servers go. */
@@ -440,6 +450,14 @@ function isOutageOfService({ scenario }: Prepared, { violation, activity }: Run)
 
 export function partsOf({ plan }: Candidate): number {
   return plan.operations.length + plan.faults.length;
+}
+
+/** The same run, except that no crash loses a write. It fails with any symptom, also with one that shrinking avoids. */
+export function withKeptWrites(scenario: Scenario, plan: Plan): Pick<Candidate, "scenario" | "plan"> {
+  const knownFindings = (scenario.knownFindings ?? []).filter(({ symptom }) => symptom === undefined);
+  // Only the faults that crash a node read this parameter.
+  const faults = plan.faults.map((fault) => ({ ...fault, params: { ...fault.params, keepsUnsynced: true } }));
+  return { scenario: { ...scenario, knownFindings }, plan: { ...plan, faults } };
 }
 
 function countIn(servers: Scenario["servers"], role: string): number {

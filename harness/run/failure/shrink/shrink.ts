@@ -75,6 +75,8 @@ export interface ServerShrinking {
   readonly maxWorkUs?: number | undefined;
   /** Every candidate is run to its end: see `Search.skipsWatch`. */
   readonly runsInFull?: boolean;
+  /** For any system: see `Search.needsLoss`. */
+  readonly needsLoss?: boolean | undefined;
 }
 
 /** The candidate that repeats the run `first` of this seed and plan. */
@@ -96,11 +98,12 @@ export function openSearch(
   first: Run,
   budget: number,
   watch: Watch,
-  { from, maxWorkUs = prepared.world.policy.shrinkWorkUs, runsInFull }: ServerShrinking,
+  { from, maxWorkUs = prepared.world.policy.shrinkWorkUs, runsInFull, needsLoss }: ServerShrinking,
 ): Search {
   const original = candidateOf(prepared, seed, first, first.playedPlan ?? prepared.plan(seed));
   const search = new Search(prepared, catalogue, original, first, budget, watch, maxWorkUs);
   if (runsInFull === true) search.skipsWatch = false;
+  search.needsLoss = needsLoss === true;
   if (from !== undefined) {
     search.place = from.best;
     search.runs = from.runs;
@@ -137,7 +140,7 @@ export function shrink(
   const run = search.skipsWatch ? inFull() : search.run;
   // Something else has happened while its servers were watched, and would become the story.
   if (!sameKind(run.violation, search.run.violation))
-    return shrink(prepared, catalogue, seed, first, budget, watch, { maxWorkUs: server.maxWorkUs, runsInFull: true });
+    return shrink(prepared, catalogue, seed, first, budget, watch, { ...server, from: undefined, runsInFull: true });
   const explicit = asCounterexample(prepared, asExplicit(best.scenario, best.networkSeed, best.plan, catalogue), run.violation);
   return {
     scenario: withNeededLemmas(prepared, catalogue, explicit, run),

@@ -1,9 +1,9 @@
 /** Reads and writes the file of a baseline. */
 
 import { z } from "zod";
-import { exampleSchema, recordedSeedsSchema } from "../campaign/findings/evidence.ts";
-import { knownFiguresSchema } from "../campaign/findings/known-figures.ts";
-import { CodedError } from "../codes.ts";
+import { CodedError } from "../../codes.ts";
+import { exampleSchema, recordedSeedsSchema } from "./evidence.ts";
+import { knownFiguresSchema } from "./figures.ts";
 
 /** Incremented when older baselines can no longer be read. */
 const format = 1;

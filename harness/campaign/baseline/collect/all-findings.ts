@@ -3,21 +3,21 @@
  * been found, until it shows no other.
  */
 
-import { itemOf } from "../../planner/common/groups.ts";
-import { qualifiedCheck } from "../../run/failure/identity.ts";
-import { symptomOf } from "../../run/failure/symptom.ts";
-import { isUnfinished } from "../../run/failure/unfinished.ts";
-import { type KnownViolation, withKnown } from "../../run/known-findings.ts";
-import type { Run, Violation } from "../../run/run.ts";
-import type { Scenario } from "../../scenario/index.ts";
-import { isLate } from "../../sim/index.ts";
-import { type FindingId, findingIdOf, findingKey } from "../../sim/model/finding-id.ts";
-import type { Campaign, Failure } from "../campaign.ts";
-import type { Executor } from "../executors/executor.ts";
-import { isExpected } from "../expectation.ts";
-import { runBatch } from "../unfinished-runs.ts";
-import type { Occurrence, Sample, SampledFinding } from "./evidence.ts";
-import { seedsOf } from "./known-figures.ts";
+import { itemOf } from "../../../planner/common/groups.ts";
+import { qualifiedCheck } from "../../../run/failure/identity.ts";
+import { symptomOf } from "../../../run/failure/symptom.ts";
+import { isUnfinished } from "../../../run/failure/unfinished.ts";
+import { type KnownViolation, withKnown } from "../../../run/known-findings.ts";
+import type { Run, Violation } from "../../../run/run.ts";
+import type { Scenario } from "../../../scenario/index.ts";
+import { isLate } from "../../../sim/index.ts";
+import { type FindingId, findingIdOf, findingKey } from "../../../sim/model/finding-id.ts";
+import type { Campaign, Failure } from "../../campaign.ts";
+import type { Executor } from "../../executors/executor.ts";
+import { isExpected } from "../../expectation.ts";
+import { runBatch } from "../../unfinished-runs.ts";
+import type { Occurrence, Sample, SampledFinding } from "../evidence.ts";
+import { seedsOf } from "../figures.ts";
 
 /** So many seeds are run at a time, which bounds the memory for their results. */
 const windowSize = 256;

@@ -3,16 +3,16 @@
  * after those of its scenario, and the gate runs them as long as the comparison is suspect.
  */
 
-import { worldOf } from "../../scenario/catalogue.ts";
-import { type Catalogue, protocolOf } from "../../scenario/index.ts";
-import type { ExaminedCampaign } from "../campaign.ts";
-import type { Executor } from "../executors/executor.ts";
-import { hasFailureRates } from "../failure-rates.ts";
+import { worldOf } from "../../../scenario/catalogue.ts";
+import { type Catalogue, protocolOf } from "../../../scenario/index.ts";
+import type { ExaminedCampaign } from "../../campaign.ts";
+import type { Executor } from "../../executors/executor.ts";
+import { hasFailureRates } from "../../failure-rates.ts";
+import type { KnownBug, Sample } from "../evidence.ts";
+import { seedsOf } from "../figures.ts";
+import { KnownSeeds } from "../known-seeds.ts";
 import { extendSample, settledSeeds } from "./all-findings.ts";
-import type { KnownBug, Sample } from "./evidence.ts";
 import { isFailureOf } from "./further-failures.ts";
-import { seedsOf } from "./known-figures.ts";
-import { KnownSeeds } from "./known-seeds.ts";
 
 /** A baseline records at most so many further runs for each run of the campaign, and in all. */
 const maxFurther = { perRun: 4, total: 600 } as const;

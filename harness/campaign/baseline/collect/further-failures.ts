@@ -1,17 +1,18 @@
 /** Makes failures of the findings and seeds that a campaign has not reported by themselves. */
 
-import { shrinkBudget } from "../../run/failure/shrink/shrink.ts";
-import { plainSymptom } from "../../run/failure/symptom.ts";
-import { withKnown } from "../../run/known-findings.ts";
-import type { Run, Violation } from "../../run/run.ts";
-import type { Catalogue, Scenario } from "../../scenario/index.ts";
-import { findingIdOf, findingKey } from "../../sim/model/finding-id.ts";
-import type { ExaminedCampaign, Failure } from "../campaign.ts";
-import type { Executor } from "../executors/executor.ts";
-import { lowestSeeds } from "../failure-groups.ts";
-import { shrinkFailure } from "../unfinished-runs.ts";
+import { sameKind, withKeptWrites } from "../../../run/failure/shrink/search.ts";
+import { shrinkBudget } from "../../../run/failure/shrink/shrink.ts";
+import { plainSymptom } from "../../../run/failure/symptom.ts";
+import { withKnown } from "../../../run/known-findings.ts";
+import type { Run, Violation } from "../../../run/run.ts";
+import type { Catalogue, Scenario } from "../../../scenario/index.ts";
+import { findingIdOf, findingKey } from "../../../sim/model/finding-id.ts";
+import type { ExaminedCampaign, Failure } from "../../campaign.ts";
+import type { Executor } from "../../executors/executor.ts";
+import { lowestSeeds } from "../../failure-groups.ts";
+import { shrinkFailure } from "../../unfinished-runs.ts";
+import type { SampledFinding } from "../evidence.ts";
 import { runSeed } from "./all-findings.ts";
-import type { SampledFinding } from "./evidence.ts";
 
 /** A further failure gets this share of the runs that the campaign's own may take. */
 const budgetShare = 1 / 8;
@@ -49,14 +50,23 @@ export class FurtherFailures {
     return failure && { ...failure, otherSeeds, ...(moreSeeds > 0 && { moreSeeds }) };
   }
 
+  /** The campaign's own failure at this seed, or else that of `shrinkAgain`. */
+  async at(seed: number, finding: SampledFinding, avoided: readonly string[] = []): Promise<Failure | undefined> {
+    const reported = this.campaign.failures.find((one) => one.seed === seed && isFailureOf(one, finding));
+    return reported ?? this.shrinkAgain(seed, finding, avoided);
+  }
+
   /**
    * The failure is shrunk if those of the campaign are, and takes on none of the `avoided` symptoms meanwhile. It is undefined if the
-   * finding cannot be made the verdict of that run.
+   * finding cannot be made the verdict of that run. With `needsLoss`, both the run and its shrunk one must pass if no write is lost.
    */
-  async at(seed: number, finding: SampledFinding, avoided: readonly string[] = []): Promise<Failure | undefined> {
+  async shrinkAgain(
+    seed: number,
+    finding: SampledFinding,
+    avoided: readonly string[],
+    needsLoss = false,
+  ): Promise<Failure | undefined> {
     const { executor, catalogue, campaign } = this;
-    const reported = campaign.failures.find((one) => one.seed === seed && isFailureOf(one, finding));
-    if (reported !== undefined) return reported;
     const isOwn = (one: SampledFinding): boolean => isSameFinding(one, finding);
     const others = campaign.findings.filter((one) => !isOwn(one)).map(({ violation }) => violation);
     const own = plainSymptom(campaign.findings.find(isOwn)!.seeds.get(seed)!.symptom);
@@ -68,6 +78,7 @@ export class FurtherFailures {
     const scenario = withKnown({ ...campaign.scenario, ...(knownFindings.length > 0 && { knownFindings }) }, others);
     const run = await runSeed(executor, scenario, seed);
     if (run?.violation === undefined || !isFailureOf({ violation: run.violation, scenario }, finding)) return undefined;
+    if (needsLoss && (await this.failsWithoutLoss(scenario, run))) return undefined;
     const shrinks = campaign.failures.some(({ shrinkRuns }) => shrinkRuns > 0);
     const task = {
       kind: "failure",
@@ -75,6 +86,7 @@ export class FurtherFailures {
       run,
       budget: shrinks ? shrinkBudget(false) * budgetShare : 0,
       analyses: false,
+      needsLoss,
     } as const;
     let found = await shrinkFailure(executor, task, catalogue);
     // Shrinking may have moved an exit to a service that has no finding.
@@ -87,6 +99,15 @@ export class FurtherFailures {
       otherSeeds: [],
       ...(!isOwnSeed && { knownBefore }),
     };
+  }
+
+  private async failsWithoutLoss(scenario: Scenario, run: Run): Promise<boolean> {
+    const task = { kind: "failure", scenario, run, budget: 0, analyses: false } as const;
+    const { scenario: asFound } = await shrinkFailure(this.executor, task, this.catalogue);
+    const { seed, plan } = asFound.explicit!;
+    const kept = withKeptWrites(asFound, plan);
+    const again = await runSeed(this.executor, { ...kept.scenario, explicit: { seed, plan: kept.plan } }, seed);
+    return again === undefined || sameKind(again.violation, run.violation);
   }
 
   /** The digest of a seed's ordinary run. */

@@ -5,17 +5,10 @@ import type { Run } from "../../../run/run.ts";
 import type { Catalogue } from "../../../scenario/index.ts";
 import type { Campaign } from "../../campaign.ts";
 import type { Executor } from "../../executors/executor.ts";
-import {
-  compareLimits,
-  hasFigures,
-  hasKnownSeeds,
-  type KnownFigures,
-  seedsOf,
-  seedsToRemeasure,
-} from "../../findings/known-figures.ts";
-import { widerGaps } from "../../findings/known-gaps.ts";
 import { runCampaign } from "../../run-campaign.ts";
 import { runBatch } from "../../unfinished-runs.ts";
+import { compareLimits, hasFigures, hasKnownSeeds, type KnownFigures, seedsOf, seedsToRemeasure } from "../figures.ts";
+import { widerGaps } from "../gaps.ts";
 
 /** Adds `remeasured` to a failing campaign whose seeds are not those of its baseline. */
 export async function withRemeasured(

@@ -1,19 +1,19 @@
 import { describe, expect, it } from "vitest";
-import type { Campaign, Failure } from "../campaign/campaign.ts";
-import type { Coverage } from "../check/coverage.ts";
+import type { Coverage } from "../../check/coverage.ts";
+import { expected, violated as sample, scenario, valid } from "../../report/testing/sample.ts";
+import type { Campaign, Failure } from "../campaign.ts";
 import {
   type BaselineEntry,
   baselineText,
   compareWithBaseline,
   describeBaselineEntry,
-  describeRates,
   failuresOf,
   isFailureEntry,
   isKnown,
   readBaseline,
   updateBaseline,
-} from "./baseline.ts";
-import { expected, violated as sample, scenario, valid } from "./testing/sample.ts";
+} from "./index.ts";
+import { saidBy } from "./testing/said.ts";
 
 const file = "scenarios/baseline.json";
 const name = "mutants/raft-local-reads";
@@ -114,8 +114,14 @@ describe("a suite against its baseline", () => {
       known: new Set([violated]),
       failures: new Map([[failure, "known"]]),
       fixed: [gone],
-      uncompared: "no counts",
-      remarks: [expect.stringContaining("only the check and the signature could be compared")],
+      inconclusive: new Set(),
+      objections: new Map(),
+      newFigures: new Map(),
+      partlyGuarded: new Map([[violated, ["linearizable"]]]),
+      remarks: [
+        expect.stringContaining("only the check and the signature could be compared"),
+        expect.stringContaining("how often"),
+      ],
     });
   });
 
@@ -162,9 +168,9 @@ describe("the rate of a known failure", () => {
 
   it("makes it new when it is much higher", () => {
     expect([passes(of40(one(14))), passes(always)]).toEqual([true, false]);
-    expect(describeRates(compareWithBaseline(file, [always], recorded, false))).toEqual([
-      `new, because it is much more frequent: ${name}: linearizable is violated in 40 of 40 runs; ${file} has 8 of 40`,
-    ]);
+    expect(saidBy(compareWithBaseline(file, [always], recorded, false))).toMatch(
+      /is new: it is much more frequent: it is violated in 40 of 40 runs; \S+ has 8 of 40;.*rule more-frequent/,
+    );
   });
 
   it("is that of the whole check, whichever signature its runs are counted under", () => {
@@ -186,7 +192,7 @@ describe("the rate of a known failure", () => {
       [recorded, true, "--bail"],
     ] as const) {
       const comparison = compareWithBaseline(file, [always], entries, bailed);
-      expect([comparison.known.size, describeRates(comparison)]).toEqual([1, [expect.stringContaining(hint)]]);
+      expect([comparison.known.size, comparison.remarks?.at(-1)]).toEqual([1, expect.stringContaining(hint)]);
     }
   });
 

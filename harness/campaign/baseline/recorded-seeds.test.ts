@@ -16,9 +16,9 @@ const recorded = recordSeeds(finding(seeds(1, 20)), ["read after read"], range);
 const compare = (now: ReturnType<typeof finding>, own = range) => new SeedComparison(now, [recorded], own);
 const retimed = () => 1_100;
 
-it("judges the examples of the CI guide", () => {
+it("doubts seeds that have got worse beyond chance, or while the timing is steady", () => {
   expect(compare(finding(seeds(11, 22), retimed)).worseSeeds()).toBeUndefined();
-  expect(compare(finding(seeds(1, 29), retimed)).worseSeeds()).toMatchObject({ seed: 21, mayBeChance: false });
+  expect(compare(finding(seeds(1, 29), retimed)).worseSeeds()).toMatchObject({ seed: 21 });
   expect(compare(finding(seeds(1, 21))).addedSeeds()).toMatchObject({ seed: 21 });
   const oneMore = compare(finding(seeds(1, 21), retimed));
   expect([oneMore.worseSeeds(), oneMore.addedSeeds(), oneMore.isSuspect]).toEqual([undefined, undefined, true]);
@@ -39,7 +39,7 @@ it("doubts one more seed of a rare finding while the other findings are steady",
 
 it("lets no delayed seed excuse one that used to pass, while the timing is steady", () => {
   const delayed = (seed: number) => (seed === 1 ? 5_000 : 1_000);
-  expect(compare(finding(seeds(1, 21), delayed)).addedSeeds()).toMatchObject({ seed: 21, mayBeChance: false });
+  expect(compare(finding(seeds(1, 21), delayed)).addedSeeds()).toMatchObject({ seed: 21 });
   expect(compare(finding(seeds(1, 20), delayed)).addedSeeds()).toBeUndefined();
 });
 
@@ -66,14 +66,13 @@ it("sees a symptom that has got worse while the whole check has not", () => {
   });
 });
 
-it("compares the seeds whose recorded runs ended early by their rate", () => {
+it("does not count a violation that comes after the end of the recorded run", () => {
   const doubtOf = (failing: number, ended: number, atUs: number) => {
     const endedUs = new Map(seeds(21, ended).map((seed) => [seed, atUs]));
     return new SeedComparison(finding(seeds(1, 20 + failing), retimed), [recorded], range, { endedUs }).worseSeeds()?.why;
   };
   expect(doubtOf(20, 140, 500)).toBeUndefined();
   expect(doubtOf(20, 140, 2_000)).toContain("worse in 20 seeds");
-  expect(doubtOf(20, 20, 500)).toContain("20 of the 20 seeds that used to end early, and did in 20 of the 280 others");
 });
 
 it("compares only the seeds that both campaigns have run", () => {

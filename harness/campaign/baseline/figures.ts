@@ -9,7 +9,7 @@ import { allowsNoFailure, amount, disruptionFigures, neverUs } from "../../run/m
 import { limitName } from "../../scenario/index.ts";
 import type { FigureName, Limit, Scenario } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
-import { knownGapsOf, knownGapsSchema, newGaps } from "./known-gaps.ts";
+import { knownGapsOf, knownGapsSchema, newGaps } from "./gaps.ts";
 
 const whole = z.int().min(0);
 const rowSchema = z.strictObject({

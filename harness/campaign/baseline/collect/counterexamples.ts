@@ -1,28 +1,22 @@
-/**
- * Compares a failure with the counterexamples of a baseline.
- *
- * Stories alone cannot tell: one bug shows in several ways, and two bugs of one check often look alike. So the known counterexample is run on
- * the current code. While it fails in the same way, the known bug is still there. Once it passes, that bug is fixed, and a failure of the same
- * check is another one. Stories decide only where a change of timing may have hidden the known bug.
- */
+/** Replays the counterexamples of a baseline on the current code, and compares the stories of failures with theirs. */
 
-import { latestFormat, legacyOf } from "../../compat/formats.ts";
-import { type Fingerprint, missingShare, type Recurrence } from "../../run/failure/fingerprint.ts";
-import { causesOf, coversCause, exitCause, qualifiedCheck, violationShape } from "../../run/failure/identity.ts";
-import { sameKind } from "../../run/failure/shrink/search.ts";
-import { shapeIn } from "../../run/failure/signature.ts";
-import { shapeInSymptom } from "../../run/failure/symptom.ts";
-import { withKnown } from "../../run/known-findings.ts";
-import type { Violation } from "../../run/run.ts";
-import type { Catalogue, Scenario } from "../../scenario/index.ts";
-import { loadSavedRun, savedRunOf, type Unusable } from "../../scenario/saved-runs.ts";
-import { findingIdOf } from "../../sim/model/finding-id.ts";
-import type { Campaign, Failure } from "../campaign.ts";
-import type { Executor } from "../executors/executor.ts";
-import { unlessHung } from "../unfinished-runs.ts";
+import { latestFormat, legacyOf } from "../../../compat/formats.ts";
+import { type Fingerprint, missingShare, type Recurrence } from "../../../run/failure/fingerprint.ts";
+import { causesOf, coversCause, exitCause, qualifiedCheck, violationShape } from "../../../run/failure/identity.ts";
+import { sameKind } from "../../../run/failure/shrink/search.ts";
+import { shapeIn } from "../../../run/failure/signature.ts";
+import { shapeInSymptom } from "../../../run/failure/symptom.ts";
+import { withKnown } from "../../../run/known-findings.ts";
+import type { Violation } from "../../../run/run.ts";
+import type { Catalogue, Scenario } from "../../../scenario/index.ts";
+import { loadSavedRun, savedRunOf, type Unusable } from "../../../scenario/saved-runs.ts";
+import { findingIdOf } from "../../../sim/model/finding-id.ts";
+import type { Campaign, Failure } from "../../campaign.ts";
+import type { Executor } from "../../executors/executor.ts";
+import { unlessHung } from "../../unfinished-runs.ts";
+import type { Example, KnownBug, Replay } from "../evidence.ts";
+import { occurrencesIn } from "../recorded-seeds.ts";
 import { runSeed } from "./all-findings.ts";
-import type { Example, KnownBug, Match } from "./evidence.ts";
-import { occurrencesIn } from "./recorded-seeds.ts";
 
 type Recorded = KnownBug & { readonly signature: string; readonly example: Example };
 
@@ -32,8 +26,6 @@ const maxMissingShare = 0.3;
 export const unfinished: Unusable = { error: "its run did not end" };
 
 export class Comparer {
-  /** Why examples could not be run. */
-  readonly errors = new Map<Example, string>();
   private readonly executor: Executor;
   private readonly catalogue: Catalogue;
   private readonly campaign: Campaign;
@@ -48,25 +40,30 @@ export class Comparer {
     this.known = known;
   }
 
-  async compare(failure: Failure): Promise<Map<Example, Match>> {
-    const matches = new Map<Example, Match>();
-    for (const known of this.candidatesFor(failure)) {
-      const match = await this.matchWith(known, failure);
-      if (match !== undefined) matches.set(known.example, match);
+  /** The replay of each known counterexample that may be of the same bug. */
+  async compare(failure: Failure): Promise<Map<Example, Replay>> {
+    const replays = new Map<Example, Replay>();
+    const candidates = this.candidatesFor(failure);
+    const found = candidates.length === 0 ? undefined : await this.fingerprintOf(failure);
+    const { start } = failure.scenario;
+    for (const known of candidates) {
+      const error = hasShape(known, failure.violation) ? "same" : mayBeOtherSymptom(known, failure, found) ? "related" : "other";
+      const story = found && compareStories(known, failure, found);
+      if (error !== "other") replays.set(known.example, { result: await this.recurrenceOf(known, start), error, story });
+      else if (found === undefined) replays.set(known.example, { result: undefined, error });
     }
     for (const known of this.known.filter(isRecorded))
-      if (differsInNames(known, failure) && (await this.recurrenceOf(known, failure.scenario.start)) === "stale")
-        matches.set(known.example, "renamed");
+      if (differsInNames(known, failure) && (await this.recurrenceOf(known, start)) === "stale")
+        replays.set(known.example, { result: "stale", error: "renamed" });
     for (const { example } of this.known)
-      if (example !== undefined && !matches.has(example) && (await this.isReclassified(example, failure)))
-        matches.set(example, "reclassified");
-    return matches;
+      if (example !== undefined && !replays.has(example) && (await this.isReclassified(example, failure)))
+        replays.set(example, { result: undefined, error: "reclassified" });
+    return replays;
   }
 
-  /** Whether the counterexample of one of these entries still fails. */
-  async recurs(entries: readonly KnownBug[]): Promise<boolean> {
-    for (const known of entries.filter(isRecorded)) if ((await this.recurrenceOf(known)) === "recurs") return true;
-    return false;
+  /** What the counterexample of this entry does now. Undefined if it has none. */
+  async resultOf(known: KnownBug): Promise<Replay["result"]> {
+    return isRecorded(known) ? this.recurrenceOf(known) : undefined;
   }
 
   /** Whether the counterexamples of all these entries now pass, although their runs show no change of timing. */
@@ -88,14 +85,6 @@ export class Comparer {
     return found !== undefined && this.candidatesFor(failure).some(explains);
   }
 
-  /** Whether the shrunk story needs a lost write that no known one does, or no fault where they all need a lost write. */
-  async needsOtherFaults(failure: Failure): Promise<boolean> {
-    const found = await this.fingerprintOf(failure);
-    const known = this.candidatesFor(failure).map(({ example }) => example.fingerprint);
-    const differs = (one: Fingerprint): boolean => losesMore(one, found!) || (one.losesWrites === true && !found!.needsFaults);
-    return found !== undefined && known.length > 0 && known.every(differs);
-  }
-
   /** Whether the shrunk story needs its faults, and one of them loses a write. */
   async needsLoss(failure: Failure): Promise<boolean> {
     const found = await this.fingerprintOf(failure);
@@ -112,19 +101,6 @@ export class Comparer {
       !losesMore(fingerprint, found!) &&
       resembles(fingerprint, found!);
     return found !== undefined && candidates.length > 0 && !candidates.some(isSame);
-  }
-
-  /** Undefined if the failure plainly is another one. */
-  private async matchWith(known: Recorded, failure: Failure): Promise<Match | undefined> {
-    const found = await this.fingerprintOf(failure);
-    const hasSameShape = hasShape(known, failure.violation);
-    if (!hasSameShape && !mayBeOtherSymptom(known, failure, found)) return found === undefined ? "not-shrunk" : undefined;
-    const recurrence = await this.recurrenceOf(known, failure.scenario.start);
-    if (typeof recurrence === "object") {
-      this.errors.set(known.example, recurrence.error);
-      return "unusable";
-    }
-    return hasSameShape || recurrence === "recurs" ? matchOf(recurrence, known, failure, found) : "gone";
   }
 
   /** Up to format 5, the same death of a server may have violated another check, such as liveness. */
@@ -213,25 +189,9 @@ function hasShape({ check, signature, seeds }: Recorded, violation: Violation): 
   return shapeIn(signature) === shape || symptoms.some((symptom) => `${check}: ${shapeInSymptom(symptom)}` === shape);
 }
 
-function matchOf(
-  recurrence: Recurrence,
-  { signature, example }: Recorded,
-  failure: Failure,
-  found: Fingerprint | undefined,
-): Match {
-  const known = example.fingerprint;
-  const hasSameSignature = failure.signature === signature;
-  switch (recurrence) {
-    case "recurs":
-      return found === undefined || hasSameSignature ? "same" : "other-story";
-    case "retimed":
-      if (found === undefined) return "not-shrunk";
-      return hasSameSignature || resembles(known, found) ? "similar-story" : "gone";
-    case "stale":
-      return "stale";
-    case "gone":
-      return found !== undefined && hasSameSignature && hasSameSteps(known, found) ? "same" : "gone";
-  }
+function compareStories({ signature, example }: Recorded, failure: Failure, found: Fingerprint): Replay["story"] {
+  if (failure.signature === signature) return hasSameSteps(example.fingerprint, found) ? "identical" : "similar";
+  return resembles(example.fingerprint, found) ? "similar" : "different";
 }
 
 /**

@@ -1,15 +1,16 @@
 /** The gate on a small register whose bugs can be active together. */
 
 import { expect, it } from "vitest";
-import { ThisThread } from "../../campaign/executors/this-thread.ts";
-import { runCampaign } from "../../campaign/run-campaign.ts";
-import { tinyCatalogue } from "../../campaign/testing/tiny.ts";
 import type { Invariant, Protocol, Request } from "../../protocol.ts";
-import { type BaselineEntry, baselineText, compareWithBaseline, readBaseline, updateBaseline } from "../../report/baseline.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runOnce } from "../../run/simulate.ts";
 import { loadScenario, writeExplicit } from "../../scenario/index.ts";
-import { examineCampaign } from "./baseline.ts";
+import { ThisThread } from "../executors/this-thread.ts";
+import { runCampaign } from "../run-campaign.ts";
+import { tinyCatalogue } from "../testing/tiny.ts";
+import { examineCampaign } from "./collect/index.ts";
+import { type BaselineEntry, baselineText, compareWithBaseline, readBaseline, updateBaseline } from "./index.ts";
+import { saidBy } from "./testing/said.ts";
 
 interface Code {
   /** Every restart violates an invariant, which harms nothing else. */
@@ -84,10 +85,11 @@ const record = async (code: Code, options = {}) =>
 
 async function gate(code: Code, entries: readonly BaselineEntry[], options = {}) {
   const campaign = await examine(code, entries, false, options);
-  const { known, inconclusive, remarks = [], fixed, failures } = compareWithBaseline("known.json", [campaign], entries, false);
+  const comparison = compareWithBaseline("known.json", [campaign], entries, false);
+  const { known, inconclusive, fixed, failures } = comparison;
   const status = known.has(campaign) ? "known" : inconclusive?.has(campaign) ? "inconclusive" : "new";
   const others = campaign.failures.filter((failure) => failures!.get(failure) !== "known");
-  return { status, said: remarks.join("\n"), fixed: fixed.length, others };
+  return { status, said: saidBy(comparison), fixed: fixed.length, others };
 }
 
 const complains = { complains: true } as const;
@@ -120,8 +122,10 @@ it("judges the history of a run that a known error has ended", async () => {
 });
 
 it("separates a lost write from a known bug of the same check", async () => {
-  const { status, said } = await gate({ drops: 2, forgetsSync: true }, await record({ drops: 2 }));
+  const { status, said, others } = await gate({ drops: 2, forgetsSync: true }, await record({ drops: 2 }));
   expect([status === "known", said]).toEqual([false, expect.stringContaining("after the loss of an unsynced write")]);
+  // The known bug needs no crash.
+  expect(others.at(-1)!.run.trace.some((record) => record.kind === "crash" && record.lost > 0)).toBe(true);
 });
 
 it("notes a finding that the release of the baseline could not see", async () => {
@@ -170,6 +174,28 @@ it.each(["first", "none"])("sees that the known seeds now fail before any fault,
 it("calls a known error stale once its message is renamed", async () => {
   const result = await gate({ throwsIn: "execute" }, await record({ throwsIn: "forward" }), { baseSeed: 101 });
   expect(result).toMatchObject({ status: "inconclusive", fixed: 0 });
+});
+
+it("keeps a bug in an update until its counterexample and its recorded seeds pass", async () => {
+  const options = { runs: 1 };
+  const update = async (code: Code, entries: readonly BaselineEntry[]) =>
+    updateBaseline(entries, [await examine(code, entries, true, options)]).filter(({ check }) => check !== undefined);
+  const codes = [0, 1, 2, 3].map((dropsIf) => ({ dropsIf }));
+  const all = await Promise.all(codes.map((code) => record(code, options)));
+  const entries = all.find((one) => one.length > 0)!;
+  // The scenario's one seed passes with the other codes, but some of its four further seeds fail.
+  const others = codes.filter((_, i) => all[i]!.length === 0);
+  const kept = await Promise.all(others.map((code) => update(code, entries)));
+  const moved = kept.findIndex((one) => one.length > 0);
+  expect(await gate(others[moved]!, kept[moved]!, options)).toMatchObject({ fixed: 0 });
+  expect(await update({}, kept[moved]!)).toEqual([]);
+
+  const rare = await record({ drops: 2 });
+  const withoutSeeds = rare.map(({ seeds: _seeds, ...entry }) => entry);
+  const passing = { ...(await examine({}, [], false)) };
+  const catalogue = catalogueOf({ drops: 2 });
+  const examined = await examineCampaign(new ThisThread(catalogue), catalogue, passing, withoutSeeds, { updates: true });
+  expect([...examined.stillFailing!.values()]).toMatchObject([{ why: "its counterexample still fails" }]);
 });
 
 it("does not accept a bug with the same story in place of a fixed one", async () => {

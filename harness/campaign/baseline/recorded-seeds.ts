@@ -6,7 +6,7 @@
 import { circumstanceOf, plainSymptom, shapeInSymptom } from "../../run/failure/symptom.ts";
 import { countOf } from "../../text/count.ts";
 import { fisherPValue } from "../failure-rates.ts";
-import type { Occurrence, RecordedSeeds, SampledFinding, SeedRange } from "./evidence.ts";
+import type { Occurrence, RecordedSeeds, SampledFinding, SeedDoubt, SeedRange } from "./evidence.ts";
 
 /** So many failing seeds of a finding are listed, which takes about 70 kB. */
 const maxListed = 5_000;
@@ -25,7 +25,7 @@ const steadyShare = 0.75;
 
 /** Records those seeds of a finding that have one of these symptoms. */
 export function recordSeeds(
-  { seeds }: SampledFinding,
+  { seeds }: Pick<SampledFinding, "seeds">,
   symptoms: readonly string[],
   { baseSeed, runs }: SeedRange,
 ): RecordedSeeds {
@@ -50,15 +50,10 @@ export function occurrencesIn(records: readonly RecordedSeeds[]): Map<number, Oc
   return new Map(entries);
 }
 
-/** Whether a record has failing seeds, but none in this range. */
-export function failedElsewhere(record: RecordedSeeds, { baseSeed, runs }: SeedRange): boolean {
-  const failing = [...occurrencesIn([record]).keys()];
-  return failing.length > 0 && failing.every((seed) => seed < baseSeed || seed >= baseSeed + runs);
-}
-
-/** Whether all seeds of this range were recorded, and none of them failed. They then cannot show a fix. */
-export function passedAt(record: RecordedSeeds, range: SeedRange): boolean {
-  return range.baseSeed >= record.first && range.baseSeed + range.runs - 1 <= record.last && failedElsewhere(record, range);
+/** Whether all seeds of this range were recorded, and none of them had one of the record's symptoms. They then cannot show a fix. */
+export function passedAt(record: RecordedSeeds, { baseSeed, runs }: SeedRange): boolean {
+  const isRecorded = baseSeed >= record.first && baseSeed + runs - 1 <= record.last && Object.keys(record.symptoms).length > 0;
+  return isRecorded && [...occurrencesIn([record]).keys()].every((seed) => seed < baseSeed || seed >= baseSeed + runs);
 }
 
 /** The error that the check has reported. It is empty for checks whose symptoms only name operations, which vary from run to run. */
@@ -68,13 +63,8 @@ export function errorIn({ violation }: SampledFinding, symptom: string): string 
 
 type Occurrences = ReadonlyMap<number, Occurrence>;
 
-/** A seed that its symptom does not attribute to a known bug. */
-export interface Doubt {
-  readonly seed: number;
-  /** It continues "is inconclusive: ". */
-  readonly why: string;
-  /** It is higher the likelier this seed shows another bug: it did not fail before, and its operations conflict in another way. */
-  readonly novelty: number;
+/** A symptom that no recorded seed had. */
+export interface SymptomDoubt extends SeedDoubt {
   /** Whether chance explains it, so that a shrunk story like the known one settles it. */
   readonly mayBeChance: boolean;
 }
@@ -82,7 +72,7 @@ export interface Doubt {
 /** Seeds that have got worse, and the probability that a harmless edit does as much. */
 interface Worsening {
   readonly pValue: number;
-  readonly doubt: Doubt;
+  readonly doubt: SeedDoubt;
 }
 
 /** What all findings of the campaign say together. */
@@ -112,8 +102,6 @@ export class SeedComparison {
   private readonly range: SeedRange;
   private readonly timing: Timing;
   private readonly areVariations: boolean;
-  /** The seeds of both campaigns whose recorded runs ended early. */
-  private readonly ended: readonly number[];
   /** These have only the seeds that both campaigns have run. */
   private readonly before: Occurrences;
   private readonly now: Occurrences;
@@ -131,11 +119,13 @@ export class SeedComparison {
     this.records = records;
     this.range = range;
     this.before = new Map([...occurrencesIn(records)].filter(([seed]) => this.isInBoth(seed)));
-    this.ended = [...(endedUs?.keys() ?? [])].filter((seed) => this.isInBoth(seed));
     const wasReached = (seed: number, atUs = Number.POSITIVE_INFINITY): boolean => atUs <= (endedUs?.get(seed) ?? atUs);
-    this.now = new Map(
-      [...finding.seeds].filter(([seed, { atUs }]) => this.before.has(seed) || (this.isInBoth(seed) && wasReached(seed, atUs))),
+    const now = [...finding.seeds].filter(
+      ([seed, { atUs }]) => this.before.has(seed) || (this.isInBoth(seed) && wasReached(seed, atUs)),
     );
+    // A doubt names the first seed that has got worse. One with an unrecorded symptom is the likeliest to show another bug.
+    const recorded = new Set(this.symptoms);
+    this.now = new Map(now.sort(([, a], [, b]) => Number(recorded.has(a.symptom)) - Number(recorded.has(b.symptom))));
   }
 
   /** Among the seeds that both campaigns have run: how many failed then, fail now, fail no longer, and fail at the same microsecond. */
@@ -156,18 +146,12 @@ export class SeedComparison {
     return same > 0 && 2 * same >= this.before.size;
   }
 
-  /** Whether every seed that fails now is recorded, with the same symptom and time. */
-  get isRepetition(): boolean {
-    const same = this.countRepeated((then, now) => then.symptom === now.symptom && then.atUs === now.atUs);
-    return same > 0 && same === this.finding.seeds.size;
-  }
-
   get symptoms(): string[] {
     return this.records.flatMap(({ symptoms }) => Object.keys(symptoms));
   }
 
-  /** Returns one doubt for each symptom that was not recorded. */
-  otherSymptoms(): Doubt[] {
+  /** Returns one doubt for each symptom that was not recorded. Its seed is one that used to pass, if there is any. */
+  otherSymptoms(): SymptomDoubt[] {
     const { symptoms } = this;
     const [plain, circumstances] = [new Set(symptoms.map(plainSymptom)), new Set(symptoms.map(circumstanceOf))];
     const bySymptom = new Map<string, number[]>();
@@ -183,25 +167,23 @@ export class SeedComparison {
       const isOtherError = !symptoms.some((known) => errorIn(this.finding, known) === errorIn(this.finding, symptom));
       const seed = seeds.find((one) => !this.before.has(one)) ?? seeds[0]!;
       const isCaused = (this.isSteady || isOtherError) && seeds.length > 1 && seeds.some((one) => this.isInBoth(one));
-      const isOtherConflict = !plain.has(plainSymptom(symptom));
-      const novelty = Number(!this.before.has(seed)) + 2 * Number(isOtherConflict);
       const why = `${countOf(seeds.length, "run")} had the symptom "${symptom}", and no recorded run had it`;
       return {
         seed,
         why,
-        novelty,
+        sign: "symptom",
         mayBeChance: !isCaused && (this.areVariations || fisherPValue(recorded, now) >= significance),
       };
     });
   }
 
   /** Returns a doubt if the seeds have got worse, and chance does not explain that. */
-  worseSeeds(): Doubt | undefined {
+  worseSeeds(): SeedDoubt | undefined {
     return this.worsenings().find(({ pValue }) => pValue < significance)?.doubt;
   }
 
   /** Returns a doubt if the seeds have got worse although the known failures are unchanged, so that no shift of timing explains it. */
-  addedSeeds(): Doubt | undefined {
+  addedSeeds(): SeedDoubt | undefined {
     const [better, worse] = [changesFrom(this.before, this.now), changesFrom(this.now, this.before)];
     // A second bug may also delay the known one in a seed, which excuses no seed that used to pass.
     const isWorse =
@@ -217,11 +199,11 @@ export class SeedComparison {
   }
 
   /** Returns a doubt if most recorded seeds now pass, and others fail. Only a shift of timing can explain that. */
-  replacedSeeds(): Doubt | undefined {
+  replacedSeeds(): SeedDoubt | undefined {
     const [passing, added] = [changesFrom(this.before, this.now).only, changesFrom(this.now, this.before).only];
     if (added.length === 0 || 2 * passing.length <= this.before.size) return undefined;
     const why = `${passing.length} of the ${countOf(this.before.size, "recorded seed")} no longer violate it, but this one now does`;
-    return { seed: added[0]!, why, novelty: 1, mayBeChance: false };
+    return { sign: "replaced", seed: added[0]!, why };
   }
 
   /** A second bug may hide among the failures of the whole check, so each symptom and each circumstance is also compared by itself. */
@@ -235,22 +217,7 @@ export class SeedComparison {
         return part === "" ? [] : worseningOf(subject, withPart(this.before), withPart(this.now));
       }),
     );
-    return [...worseningOf("it", this.before, this.now), ...parts, ...this.uncovered()];
-  }
-
-  /** The seeds whose recorded runs ended early should now fail about as often as the others did. */
-  private uncovered(): Worsening[] {
-    const { ended, before, finding, range } = this;
-    const failing = ended.filter((seed) => finding.seeds.has(seed));
-    const seed = failing.find((one) => !before.has(one));
-    const others = Array.from({ length: range.runs }, (_, i) => range.baseSeed + i).filter(
-      (one) => this.isInBoth(one) && !ended.includes(one),
-    );
-    if (seed === undefined || others.length === 0) return [];
-    const then = { failed: others.filter((one) => before.has(one)).length, runs: others.length };
-    const why = `it occurs in ${failing.length} of the ${countOf(ended.length, "seed")} that used to end early, and did in ${then.failed} of the ${then.runs} others`;
-    const pValue = fisherPValue(then, { failed: failing.length, runs: ended.length });
-    return [{ pValue, doubt: { seed, why, novelty: 1, mayBeChance: false } }];
+    return [...worseningOf("it", this.before, this.now), ...parts];
   }
 
   private isInBoth(seed: number): boolean {
@@ -279,13 +246,13 @@ function worseningOf(subject: string, before: Occurrences, now: Occurrences): Wo
   return pValue < 1 ? [{ pValue, doubt: doubtAbout(subject, worse, better) }] : [];
 }
 
-function doubtAbout(subject: string, { only, earlier }: Changes, better: Changes): Doubt {
+function doubtAbout(subject: string, { only, earlier }: Changes, better: Changes): SeedDoubt {
   const changes = [
     ...(only.length > 0 ? [`${countOf(only.length, "seed")} that did not show it`] : []),
     ...(earlier.length > 0 ? [`${countOf(earlier.length, "seed")} that showed it much later`] : []),
   ];
   const why = `${subject} has got worse in ${changes.join(" and ")} when the baseline was recorded, and better in ${sizeOf(better)}`;
-  return { seed: [...only, ...earlier][0]!, why, novelty: Number(only.length > 0), mayBeChance: false };
+  return { sign: "worse", seed: [...only, ...earlier][0]!, why };
 }
 
 function changesFrom(one: Occurrences, other: Occurrences): Changes {

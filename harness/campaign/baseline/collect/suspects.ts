@@ -1,41 +1,29 @@
-/** Decides for each finding of a campaign whether a baseline accounts for all its seeds. */
+/**
+ * Collects the evidence on each finding of a campaign. A seed that the known bugs may not account for is shrunk, and is added as a failure
+ * of its own, so that the reports tell its story. One such seed is enough to fail the gate, so no further one is shrunk after it.
+ */
 
-import { couldSee, seedsAddedSince } from "../../compat/earlier-baselines.ts";
-import { circumstanceOf, isAfterLoss, isBeforeFaults } from "../../run/failure/symptom.ts";
-import { countOf } from "../../text/count.ts";
-import type { Campaign, ExaminedCampaign, Failure } from "../campaign.ts";
-import { idOf } from "../failure-groups.ts";
-import { hasFailureRates } from "../failure-rates.ts";
+import { couldSee, seedsAddedSince } from "../../../compat/earlier-baselines.ts";
+import { circumstanceOf, isAfterLoss, isBeforeFaults } from "../../../run/failure/symptom.ts";
+import type { Campaign, ExaminedCampaign, Failure } from "../../campaign.ts";
+import { idOf } from "../../failure-groups.ts";
+import { hasFailureRates } from "../../failure-rates.ts";
+import type { FailureEvidence, FindingNote, KnownBug, LaterFinding, Sample, SampledFinding, SeedDoubt } from "../evidence.ts";
+import { seedsOf } from "../figures.ts";
+import { KnownSeeds } from "../known-seeds.ts";
+import { occurrencesIn, type SeedComparison } from "../recorded-seeds.ts";
+import { isRareConsequence } from "../rules.ts";
 import { unexpectedFailures } from "./all-findings.ts";
-import type { Comparer } from "./comparer.ts";
-import {
-  type BaselineStatus,
-  type FailureEvidence,
-  type FindingNote,
-  type KnownBug,
-  matches,
-  type Ruling,
-  type Sample,
-  type SampledFinding,
-} from "./evidence.ts";
+import type { Comparer } from "./counterexamples.ts";
 import { type FurtherFailures, followsKnown, isFailureOf, isSameFinding } from "./further-failures.ts";
 import { ownSample } from "./further-seeds.ts";
-import { seedsOf } from "./known-figures.ts";
-import { KnownSeeds } from "./known-seeds.ts";
-import { type Doubt, occurrencesIn, type SeedComparison } from "./recorded-seeds.ts";
 
-/** So many seeds of a scenario are shrunk to settle a doubt. A further one is inconclusive. */
+/** So many seeds of a scenario are shrunk to settle a doubt. A further doubt stands. */
 const maxShrunk = 6;
-/** So many of them are shrunk to tell a new bug from an inconclusive result. */
-const maxSuspects = 2;
-/** An unlisted check may be a rare consequence of a known bug if at most so many seeds violate it, and at most this share of the failing ones. */
-const rare = { seeds: 3, share: 0.1 } as const;
 /** How many seeds that fail only now are shrunk, for a baseline of an earlier release. */
 const maxAddedSeeds = 3;
 
-const advice = "replay it, and review the commit; if no bug was added, run --update-baseline";
-
-export class Attribution {
+export class Suspects {
   private readonly campaign: ExaminedCampaign;
   private readonly known: readonly KnownBug[];
   private readonly further: FurtherFailures;
@@ -71,8 +59,8 @@ export class Attribution {
     for (const failure of unexpectedFailures(this.campaign)) await this.report(failure);
     const { unlisted, sample } = this.all;
     this.unlisted.push(...unlisted.filter((finding) => this.isReported(finding)));
-    for (const finding of unlisted) if (!this.isReported(finding)) await this.attributeUnlisted(finding);
-    for (const finding of sample.findings) if (!unlisted.includes(finding)) await this.attributeListed(finding);
+    for (const finding of unlisted) if (!this.isReported(finding)) await this.examineUnlisted(finding);
+    for (const finding of sample.findings) if (!unlisted.includes(finding)) await this.examineListed(finding);
     if (!this.listsSeeds) await this.findAdded();
     return { failures: this.failures, evidence: this.evidence, findingNotes: this.notes };
   }
@@ -82,9 +70,9 @@ export class Attribution {
     return this.known.some(({ seeds }) => seeds !== undefined);
   }
 
-  /** Whether something is not shown to be known, so that further runs could not make the gate green. */
+  /** Whether further runs could not make the gate green. */
   private get hasObjection(): boolean {
-    return this.unlisted.length > 0 || [...this.evidence.values()].some(({ ruling }) => ruling !== undefined);
+    return this.unlisted.length > 0 || [...this.evidence.values(), ...this.notes].some(({ doubt }) => doubt !== undefined);
   }
 
   private isReported(finding: SampledFinding): boolean {
@@ -97,37 +85,30 @@ export class Attribution {
   }
 
   /** Returns a doubt if all seeds that have run show this finding to be worse. */
-  private worseningOf(finding: SampledFinding): Doubt | undefined {
+  private worseningOf(finding: SampledFinding): SeedDoubt | undefined {
     // The user may have deleted the counts, to accept any rate.
     if (hasFailureRates(this.campaign) && this.all.entriesOf(finding).some(({ runs }) => runs === undefined)) return undefined;
     const comparison = this.all.comparisonOf(finding);
     return comparison?.worseSeeds() ?? comparison?.addedSeeds();
   }
 
-  /** Adds a failure to the result, with what the examples say about it. */
-  private async report(failure: Failure, ruling?: Ruling): Promise<void> {
-    const found = await this.comparer.compare(failure);
+  /** Adds a failure to the result, with the replays of the known counterexamples. */
+  private async report(failure: Failure, doubt?: SeedDoubt): Promise<void> {
     const finding = this.campaign.findings.find((one) => isFailureOf(failure, one));
-    const seeds = finding && this.own.comparisonOf(finding);
-    for (const [example, match] of found) if (match === "stale" && seeds?.mostlyRepeats) found.set(example, "same-seeds");
-    const isUnexplained = [...found.values()].every((match) => match === "gone" || match === "not-shrunk");
-    const [example] = finding === undefined ? [] : this.own.entriesOf(finding).flatMap((entry) => entry.example ?? []);
-    if (isUnexplained && seeds?.isRepetition && example !== undefined) found.set(example, "same-runs");
+    const seedsRepeat = finding !== undefined && this.own.comparisonOf(finding)?.mostlyRepeats === true;
+    const replays = new Map(
+      [...(await this.comparer.compare(failure))].map(([example, one]) => [example, { ...one, seedsRepeat }]),
+    );
     if (!this.failures.includes(failure)) this.failures.push(failure);
-    this.evidence.set(idOf(failure), { matches: found, errors: this.comparer.errors, ...(ruling && { ruling }) });
+    this.evidence.set(idOf(failure), { replays, doubt });
   }
 
-  private note(
-    { kind, seeds }: SampledFinding,
-    status: BaselineStatus,
-    remark: string,
-    seed: number = seeds.keys().next().value!,
-  ): void {
-    this.notes.push({ kind, seed, status, remark });
+  private note({ kind, seeds }: SampledFinding, facts: Partial<FindingNote>): void {
+    this.notes.push({ kind, seed: seeds.keys().next().value!, ...facts });
   }
 
   /** No entry has this finding, and it is the first violation of none of the campaign's own runs. */
-  private async attributeUnlisted(finding: SampledFinding): Promise<void> {
+  private async examineUnlisted(finding: SampledFinding): Promise<void> {
     const seeds = [...finding.seeds.keys()];
     if (this.hasObjection && this.ownOf(finding) === undefined) return;
     // What always comes with a new finding would only repeat its report.
@@ -138,34 +119,21 @@ export class Attribution {
     // A regression that names its scenario is newer than such a baseline, and its own check always counts.
     const { scenario: origin, violated } = this.campaign.scenario.recorded ?? {};
     const mayBeUnseen = !this.listsSeeds && (origin === undefined || violated !== finding.id.check);
-    if (mayBeUnseen && !couldSee(finding.violation, earlier, this.campaign.failures[0]!.run.story === "servers", formats)) {
-      const remark =
-        "it follows a known failure, where the release that wrote the baseline did not look; record it with --update-baseline";
-      return this.note(finding, "known", remark);
-    }
+    if (mayBeUnseen && !couldSee(finding.violation, earlier, this.campaign.failures[0]!.run.story === "servers", formats))
+      return this.note(finding, { wasUnseen: true });
     const failure = await this.further.of(finding);
-    const isRare = this.mayBeConsequence(finding, beside);
-    if (failure !== undefined && followsKnown(failure.scenario) && isRare) {
-      const remark = `it follows a known failure in ${countOf(seeds.length, "run")}, also when shrunk, and that is known to break other checks`;
-      return this.note(finding, "known", remark);
-    }
+    const failing = new Set(this.all.sample.findings.flatMap((one) => [...one.seeds.keys()])).size;
+    const later: LaterFinding = {
+      seeds: { own: this.ownOf(finding)?.seeds.size ?? 0, all: seeds.length, failing },
+      followsHarmfulBug: beside.some((other) => this.breaksOtherChecks(other)),
+      followsWhenShrunk: failure !== undefined && followsKnown(failure.scenario),
+      mayBeTiming:
+        this.worseningOf(finding) === undefined && beside.some((other) => this.all.comparisonOf(other)?.isSteady !== true),
+    };
+    // A known finding needs no story.
+    if (isRareConsequence(later)) return this.note(finding, { later });
     this.unlisted.push(finding);
-    if (failure === undefined) this.note(finding, "new", "it follows another failure, and the baseline does not list it");
-    else if (isRare)
-      await this.report(failure, {
-        status: "inconclusive",
-        remark: `a known bug may cause it, but its shrunk run has no known failure; ${advice}`,
-      });
-    else await this.report(failure);
-  }
-
-  /** Other seeds or other timing may show a further consequence of a bug that is recorded with several. */
-  private mayBeConsequence(finding: SampledFinding, beside: readonly SampledFinding[]): boolean {
-    const failing = new Set(this.all.sample.findings.flatMap(({ seeds }) => [...seeds.keys()]));
-    if ((this.ownOf(finding)?.seeds.size ?? 0) > rare.seeds || finding.seeds.size > rare.share * failing.size) return false;
-    if (this.worseningOf(finding) !== undefined) return false;
-    if (beside.every((other) => this.all.comparisonOf(other)?.isSteady === true)) return false;
-    return beside.some((other) => this.breaksOtherChecks(other));
+    return failure === undefined ? this.note(finding, { later }) : this.report(failure);
   }
 
   /** Whether a recorded seed of this finding has violated another check too. */
@@ -176,21 +144,20 @@ export class Attribution {
   }
 
   /** All seeds count for whether it has got worse. Only the campaign's own are examined one by one. */
-  private async attributeListed(whole: SampledFinding): Promise<void> {
+  private async examineListed(whole: SampledFinding): Promise<void> {
     const finding = this.ownOf(whole) ?? { ...whole, seeds: new Map() };
     if (finding.seeds.size > 0 && !this.isReported(finding)) await this.checkExamples(finding);
     const comparison = this.own.comparisonOf(finding);
-    if (comparison === undefined) return;
-    const worse = this.worseningOf(whole);
-    const doubts = [...comparison.otherSymptoms(), ...(worse === undefined ? [] : [worse])];
-    doubts.sort((a, b) => b.novelty - a.novelty);
-    const firm = doubts.find(({ mayBeChance }) => !mayBeChance);
-    if (firm !== undefined && !this.hasObjection) await this.object(firm, doubts, finding, comparison.symptoms);
-    for (const doubt of doubts) if (!this.hasObjection) await this.settle(doubt, finding, comparison.symptoms);
+    if (comparison === undefined || this.hasObjection) return;
+    const symptoms = comparison.otherSymptoms();
+    // If chance does not explain a doubt, no story can clear it.
+    const firm = symptoms.find(({ mayBeChance }) => !mayBeChance) ?? this.worseningOf(whole);
+    if (firm !== undefined) return this.reportDoubt(firm, whole, await this.storyOf(firm, whole, comparison));
+    for (const doubt of symptoms) if (!this.hasObjection) await this.settle(doubt, finding, comparison);
     if (!this.hasObjection) await this.checkReplaced(finding, comparison);
     const { before, now } = this.all.comparisonOf(whole)!.counts;
-    if (now > before && !this.hasObjection)
-      this.note(whole, "known", `${now} of the recorded seeds violate it, and ${before} did; a shift of timing can explain that`);
+    const { baseSeed, runs } = this.all.sample;
+    if (now > before && !this.hasObjection) this.note(whole, { rise: { before, now, seeds: { baseSeed, runs } } });
   }
 
   /** A commit may fix the known bug, and add one with the same story. Other seeds then fail, although the timing is the same. */
@@ -198,7 +165,7 @@ export class Attribution {
     const doubt = comparison.replacedSeeds();
     if (doubt === undefined || !(await this.comparer.passUnchanged(this.own.entriesOf(finding)))) return;
     const why = `${doubt.why}, and the known counterexample passes with no sign of other timing`;
-    await this.reportInconclusive({ ...doubt, why }, finding, await this.shrink(doubt.seed, finding, comparison.symptoms));
+    await this.reportDoubt({ ...doubt, why }, finding, await this.storyOf(doubt, finding, comparison));
   }
 
   /** Another bug may have taken the place of a known one that only ever follows another finding. */
@@ -207,48 +174,49 @@ export class Attribution {
     const standsAlone = ({ example }: KnownBug): boolean =>
       example !== undefined && (example.run["known-findings"] ?? example.run["known-assertions"]) === undefined;
     const entries = this.own.entriesOf(finding);
-    if (this.hasObjection || !entries.every(standsAlone) || (await this.comparer.recurs(entries))) return;
+    if (this.hasObjection || !entries.every(standsAlone)) return;
+    for (const entry of entries) if ((await this.comparer.resultOf(entry)) === "recurs") return;
     const failure = await this.further.of(finding);
     if (failure !== undefined) await this.report(failure);
   }
 
-  /** Returns undefined once the effort for this scenario is used up. */
-  private async shrink(seed: number, finding: SampledFinding, recorded: readonly string[]): Promise<Failure | undefined> {
-    return this.shrunk++ < maxShrunk ? this.further.at(seed, finding, recorded) : undefined;
-  }
-
-  /** Chance does not explain `firm`, so no story can clear it. The most novel of all `doubts` may show the second bug. */
-  private async object(
-    firm: Doubt,
-    doubts: readonly Doubt[],
+  /**
+   * Shrinks the seed of a doubt so that it keeps what has raised that doubt. The campaign's own failure at that seed does not serve, because
+   * it was shrunk freely, and may have ended at the known bug.
+   */
+  private async storyOf(
+    { seed }: SeedDoubt,
     finding: SampledFinding,
-    recorded: readonly string[],
-  ): Promise<void> {
-    let first: Failure | undefined;
-    for (const seed of [...new Set(doubts.map((doubt) => doubt.seed))].slice(0, maxSuspects)) {
-      const failure = await this.shrink(seed, finding, recorded);
-      if (failure !== undefined && (await this.comparer.needsOtherFaults(failure)))
-        return this.report(failure, { status: "new", remark: `${firm.why}; this story needs other faults than the known ones` });
-      first ??= failure;
+    { symptoms }: SeedComparison,
+  ): Promise<Failure | undefined> {
+    const { symptom } = finding.seeds.get(seed)!;
+    if (isAfterLoss(symptom) && !symptoms.some(isAfterLoss)) {
+      // The known bug may strike after a loss by coincidence, so this looks for a seed that needs its loss.
+      const others = [...finding.seeds].flatMap(([other, one]) => (other !== seed && isAfterLoss(one.symptom) ? other : []));
+      for (const one of [seed, ...others].slice(0, maxShrunk)) {
+        const failure = await this.further.shrinkAgain(one, finding, [], true);
+        if (failure !== undefined) return failure;
+      }
     }
-    return this.reportInconclusive(firm, finding, first);
+    const hasNothingToAvoid = symptoms.length === 1 && symptoms[0] === symptom;
+    return hasNothingToAvoid ? this.further.at(seed, finding, symptoms) : this.further.shrinkAgain(seed, finding, symptoms);
   }
 
-  /** Chance explains the doubt, so a story like the known one clears it. */
-  private async settle(doubt: Doubt, finding: SampledFinding, recorded: readonly string[]): Promise<void> {
+  /** Chance explains this symptom, so a story like the known one clears it. A lost write may be a coincidence, and shrinking may remove it. */
+  private async settle(doubt: SeedDoubt, finding: SampledFinding, { symptoms }: SeedComparison): Promise<void> {
     const { symptom, atUs = 0 } = finding.seeds.get(doubt.seed)!;
     const earlier = this.campaign.findings.filter(({ seeds }) => (seeds.get(doubt.seed)?.atUs ?? atUs) < atUs);
     // What follows a harmful bug takes many forms. Only the loss of a write then points to another.
     if (!isAfterLoss(symptom) && earlier.some((other) => this.breaksOtherChecks(other))) return;
-    const failure = await this.shrink(doubt.seed, finding, recorded);
-    if (failure === undefined || !(await this.isKnownStory(failure, finding, recorded)))
-      await this.reportInconclusive(doubt, finding, failure);
+    const failure = this.shrunk++ < maxShrunk ? await this.further.at(doubt.seed, finding, symptoms) : undefined;
+    if (failure === undefined || !(await this.isKnownStory(failure, finding, symptoms)))
+      await this.reportDoubt(doubt, finding, failure);
   }
 
-  private async reportInconclusive({ seed, why }: Doubt, finding: SampledFinding, failure: Failure | undefined): Promise<void> {
-    if (failure === undefined) return this.note(finding, "inconclusive", `${why}; ${advice}`, seed);
-    const next = failure.shrinkRuns > 0 ? advice : matches["not-shrunk"].remark;
-    return this.report(failure, { status: "inconclusive", remark: `${why}; ${next}` });
+  private async reportDoubt(doubt: SeedDoubt, finding: SampledFinding, failure: Failure | undefined): Promise<void> {
+    if (failure === undefined) return this.note(finding, { doubt, seed: doubt.seed });
+    const hint = failure.shrinkRuns > 0 ? "" : "; a shrunk story may settle this, so run it without --shrink none";
+    return this.report(failure, { ...doubt, why: `${doubt.why}${hint}` });
   }
 
   private async isKnownStory(failure: Failure, finding: SampledFinding, recorded: readonly string[]): Promise<boolean> {
@@ -274,9 +242,9 @@ export class Attribution {
     for (const seed of added.slice(0, maxAddedSeeds)) {
       const failure = await further.at(seed, campaign.findings.find(({ seeds }) => seeds.has(seed))!);
       if (failure === undefined || !(await this.comparer.differsFromKnown(failure))) continue;
-      const remark =
+      const why =
         "this seed passed when the baseline was recorded, the known failures are unchanged, and its story differs from theirs";
-      return this.report(failure, { status: "new", remark });
+      return this.report(failure, { sign: "added", seed, why });
     }
   }
 }

@@ -1,22 +1,15 @@
 /** A known failure does not hide that a scenario has become inconclusive. */
 
 import { expect, it } from "vitest";
-import type { Campaign } from "../campaign/campaign.ts";
-import { ThisThread } from "../campaign/executors/this-thread.ts";
-import { runInProcess } from "../campaign/in-process.ts";
-import { withRemeasured } from "../campaign/servers/findings/remeasure.ts";
-import { examineCampaign } from "../cli/run/baseline.ts";
-import type { Protocol } from "../protocol.ts";
-import { tiny } from "../run/testing/tiny.ts";
-import {
-  type BaselineEntry,
-  baselineText,
-  compareWithBaseline,
-  figuresEntryOf,
-  isKnown,
-  readBaseline,
-  updateBaseline,
-} from "./baseline.ts";
+import type { Protocol } from "../../protocol.ts";
+import { tiny } from "../../run/testing/tiny.ts";
+import type { Campaign } from "../campaign.ts";
+import { ThisThread } from "../executors/this-thread.ts";
+import { runInProcess } from "../in-process.ts";
+import { examineCampaign } from "./collect/index.ts";
+import { withRemeasured } from "./collect/remeasure.ts";
+import { figuresEntryOf } from "./entries.ts";
+import { type BaselineEntry, baselineText, compareWithBaseline, isKnown, readBaseline, updateBaseline } from "./index.ts";
 
 /** Its server is always too slow, and ignores the first requests of ten. */
 function run(ignored: number, baseSeed = 1) {

@@ -1,16 +1,16 @@
 /** Prepares what `--update-baseline` keeps of a campaign: a counterexample and the failing seeds of each bug. */
 
-import { causesOf, violationShape } from "../../run/failure/identity.ts";
-import { isAfterLoss, withoutLoss } from "../../run/failure/symptom.ts";
-import { findingIdOf } from "../../sim/model/finding-id.ts";
-import type { Campaign, Failure } from "../campaign.ts";
-import { idOf } from "../failure-groups.ts";
+import { causesOf, violationShape } from "../../../run/failure/identity.ts";
+import { isAfterLoss, withoutLoss } from "../../../run/failure/symptom.ts";
+import { findingIdOf } from "../../../sim/model/finding-id.ts";
+import type { Campaign, Failure } from "../../campaign.ts";
+import { idOf } from "../../failure-groups.ts";
+import type { FailureEvidence, Sample, SampledFinding, SeedRange } from "../evidence.ts";
+import { seedsOf } from "../figures.ts";
+import { errorIn, recordSeeds } from "../recorded-seeds.ts";
 import { unexpectedFailures } from "./all-findings.ts";
-import type { Comparer } from "./comparer.ts";
-import type { FailureEvidence, Sample, SampledFinding, SeedRange } from "./evidence.ts";
+import type { Comparer } from "./counterexamples.ts";
 import { type FurtherFailures, isFailureOf } from "./further-failures.ts";
-import { seedsOf } from "./known-figures.ts";
-import { errorIn, recordSeeds } from "./recorded-seeds.ts";
 
 /** Gives every finding of the sample a failure, and every failure the evidence that its entry keeps. */
 export async function recordFindings(
@@ -30,11 +30,11 @@ export async function recordFindings(
   }
   const evidence = new Map<number | string, FailureEvidence>();
   for (const failure of failures) {
-    const matches = await comparer.compare(failure);
+    const replays = await comparer.compare(failure);
     const first = failures.find((other) => entryKeyOf(other) === entryKeyOf(failure))!;
     const example = evidence.get(idOf(first))?.example ?? (await comparer.exampleOf(failure));
-    if (example !== undefined) matches.set(example, "same");
-    evidence.set(idOf(failure), { matches, errors: comparer.errors, example, ...seedsOfEntry(failure, failures, sample) });
+    if (example !== undefined) replays.set(example, { result: "recurs", error: "same" });
+    evidence.set(idOf(failure), { replays, example, ...seedsOfEntry(failure, failures, sample) });
   }
   return { failures: [...new Set([...campaign.failures, ...failures])], evidence };
 }

@@ -1,0 +1,93 @@
+/** A regression tests one check, and ends at its first failure. A known bug must hide nothing of it. */
+
+import { bareCheck } from "../../../run/failure/identity.ts";
+import { withKnown } from "../../../run/known-findings.ts";
+import type { Catalogue, Scenario } from "../../../scenario/index.ts";
+import { countOf } from "../../../text/count.ts";
+import { fullName } from "../../../worlds/scenario.ts";
+import type { Campaign } from "../../campaign.ts";
+import type { Executor } from "../../executors/executor.ts";
+import type { CampaignOptions } from "../../options.ts";
+import { runCampaign } from "../../run-campaign.ts";
+import { isFailureEntry } from "../entries.ts";
+import type { BaselineEntry } from "../file.ts";
+
+/** Whether the scenario is a regression that was saved for another check. `kind` is as `qualifiedCheck` returns it. */
+function isOtherCheck({ recorded }: Scenario, kind: string | undefined): boolean {
+  return recorded?.violated !== undefined && kind !== undefined && bareCheck(kind) !== recorded.violated;
+}
+
+/**
+ * A run that --last-failed repeats has the known bugs of its scenario, and a regression has those of other checks. Their symptoms apply,
+ * but not their seeds or rates.
+ */
+export function inheritedEntries({ scenario, verdict }: Campaign, entries: readonly BaselineEntry[]): BaselineEntry[] {
+  const { scenario: origin, isLastFailed } = scenario.recorded ?? {};
+  if (origin === undefined || verdict !== "violation") return [];
+  const entriesOf = (name: string): BaselineEntry[] => entries.filter((entry) => entry.scenario === name);
+  const own = entriesOf(fullName(scenario));
+  const ofOrigin = entriesOf(origin).filter(({ check }) => isLastFailed === true || isOtherCheck(scenario, check));
+  // Where the end of a process has cut the recorded run short, only its variations have shown what follows.
+  const ofVariations = own.some(({ service }) => service !== undefined) ? entriesOf(`${fullName(scenario)}.around`) : [];
+  return [...ofOrigin, ...ofVariations]
+    .filter(isFailureEntry)
+    .filter(({ check, signature }) => !own.some((entry) => entry.check === check && entry.signature === signature))
+    .map(({ failed: _failed, runs: _runs, seeds, ...entry }) => ({
+      ...entry,
+      scenario: fullName(scenario),
+      isInherited: true,
+      ...(seeds && { seeds: { ...seeds, first: 1, last: 0, runs: 1 } }),
+    }));
+}
+
+/** Runs a regression again with all its variations, if a failure has ended it early. */
+export async function withAllVariations(
+  executor: Executor,
+  catalogue: Catalogue,
+  campaign: Campaign,
+  options: Partial<CampaignOptions>,
+): Promise<Campaign> {
+  const { scenario, baseSeed, runs } = campaign;
+  if (runs >= scenario.runs) return campaign;
+  return runCampaign(executor, scenario, catalogue, { ...options, baseSeed, analyses: false, runsAll: true });
+}
+
+/** Adds a note if violations of other checks conceal that the regression no longer tests its own. */
+export async function withUntestedNote(
+  executor: Executor,
+  catalogue: Catalogue,
+  campaign: Campaign,
+  isRecorded: boolean,
+  interrupted: () => boolean,
+): Promise<Campaign> {
+  const { scenario, findings = [], findingNotes = [] } = campaign;
+  const [first] = findings;
+  if (scenario.failsIfStale !== true || first === undefined || !findings.every(({ kind }) => isOtherCheck(scenario, kind)))
+    return campaign;
+  const why = describeEarlyEnds(campaign) ?? (await describeStaleness(executor, catalogue, campaign, interrupted));
+  if (why === undefined) return campaign;
+  return {
+    ...campaign,
+    findingNotes: [...findingNotes, { kind: first.kind, seed: first.seeds.keys().next().value!, untested: { why, isRecorded } }],
+  };
+}
+
+/** An error in a handler ends a run. The other variations are enough if they are the majority. */
+function describeEarlyEnds({ scenario, findings = [], runs }: Campaign): string | undefined {
+  const ended = new Set(findings.flatMap(({ id, seeds }) => (id.service === undefined ? [] : [...seeds.keys()]))).size;
+  if (2 * ended < runs) return undefined;
+  return `a known error ends ${ended} of the regression's ${countOf(runs, "run")}, so "${scenario.recorded!.violated}" is hardly tested`;
+}
+
+/** Only runs that go on after the failures can show that a regression is stale. */
+async function describeStaleness(
+  executor: Executor,
+  catalogue: Catalogue,
+  { scenario, baseSeed, findings = [] }: Campaign,
+  interrupted: () => boolean,
+): Promise<string | undefined> {
+  const violations = findings.map(({ violation }) => violation);
+  const options = { baseSeed, interrupted, analyses: false, shrink: "none" } as const;
+  const { code, reason } = await runCampaign(executor, withKnown(scenario, violations), catalogue, options);
+  return code === "stale" ? `apart from this known bug, the regression is ${reason}` : undefined;
+}

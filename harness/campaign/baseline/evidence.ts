@@ -1,0 +1,150 @@
+/** What a baseline keeps of a known bug, and what the runs in collect/ find out about it. These are facts: rules.ts draws the conclusions. */
+
+import { z } from "zod";
+import type { Recurrence } from "../../run/failure/fingerprint.ts";
+import type { Violation } from "../../run/run.ts";
+import { savedRunSchema, type Unusable } from "../../scenario/saved-runs.ts";
+import type { FindingId } from "../../sim/model/finding-id.ts";
+
+const seed = z.int().min(0);
+
+export const exampleSchema = savedRunSchema.extend({
+  fingerprint: z.strictObject({
+    outcome: z.string(),
+    steps: z.string(),
+    timers: z.record(z.string(), z.number()),
+    needsFaults: z.boolean(),
+    losesWrites: z.literal(true).optional(),
+    names: z.array(z.string()).optional(),
+  }),
+  /** Up to 0.11.0: the seeds of its campaign, those that failed in any way, and the digest of the first of these. */
+  seeds: z.strictObject({ first: seed, last: seed, failing: z.array(seed).min(1), digest: z.string() }).optional(),
+});
+
+export type Example = z.output<typeof exampleSchema>;
+
+export const recordedSeedsSchema = z.strictObject({
+  /** Between these two, every seed with the finding is listed. */
+  first: seed,
+  last: seed,
+  /** The number of runs in which the symptoms were collected. */
+  runs: z.int().min(1),
+  /** The seeds with each symptom, and the time of each violation in µs: "7@1520044 31@880210". */
+  symptoms: z.record(
+    z.string(),
+    z.string().regex(/^(?:\d+(?:@[\d.]+)?(?: |$))*$/, 'expected seeds such as "7@1520044 31@880210"'),
+  ),
+});
+
+export type RecordedSeeds = z.output<typeof recordedSeedsSchema>;
+
+/** The fields of a baseline's entry that are compared. */
+export interface KnownBug {
+  readonly verdict: string;
+  readonly check?: string | undefined;
+  readonly service?: string | undefined;
+  readonly signature?: string | undefined;
+  readonly cause?: readonly string[] | undefined;
+  readonly runs?: number | undefined;
+  readonly example?: Example | undefined;
+  readonly seeds?: RecordedSeeds | undefined;
+}
+
+/** How one run has shown a finding. The time is unknown if the run was not made again. */
+export interface Occurrence {
+  readonly symptom: string;
+  readonly atUs: number | undefined;
+}
+
+/** A check, service and cause that some runs of a campaign violate, whether or not that is the first violation of those runs. */
+export interface SampledFinding {
+  readonly id: FindingId;
+  /** See `qualifiedCheck`. */
+  readonly kind: string;
+  /** That of its lowest seed. */
+  readonly violation: Violation;
+  /** In ascending order. */
+  readonly seeds: ReadonlyMap<number, Occurrence>;
+}
+
+/** Consecutive seeds. */
+export interface SeedRange {
+  readonly baseSeed: number;
+  readonly runs: number;
+}
+
+/** All findings of a range of seeds. It has the campaign's own seeds, and may go on after them. */
+export interface Sample extends SeedRange {
+  readonly findings: readonly SampledFinding[];
+  /** The ids of the faults that had an effect in the runs that went on after their findings. */
+  readonly effective?: ReadonlySet<string>;
+}
+
+/** What the known counterexample does on the current code, and how a failure compares with it. */
+export interface Replay {
+  /** Undefined if it was not run, because the failure has another error and only a shrunk story could link the two. */
+  readonly result: Recurrence | Unusable | undefined;
+  /**
+   * The failure's error beside the recorded ones. "related": another one, but the seed or the steps suggest the same bug. "renamed": they
+   * differ only where they name a message or a fact. "reclassified": the counterexample of an earlier release now has this error.
+   */
+  readonly error: "same" | "related" | "other" | "renamed" | "reclassified";
+  /** The failure's shrunk run beside the known one. "similar": the same signature, or most of its steps. Undefined if it was not shrunk. */
+  readonly story?: "identical" | "similar" | "different" | undefined;
+  /** Whether at least half of the recorded seeds still fail with their symptom. */
+  readonly seedsRepeat?: boolean;
+}
+
+/** A sign in the seeds that a known bug does not account for all failures of its check. */
+export interface SeedDoubt {
+  /** "added" is only for the baselines of releases up to 0.11.0. */
+  readonly sign: "symptom" | "worse" | "replaced" | "added";
+  /** The seed that shows it best. */
+  readonly seed: number;
+  readonly why: string;
+}
+
+/** A finding that no entry has, and that is the first violation of none of the campaign's own runs. */
+export interface LaterFinding {
+  /** The numbers of seeds that show it, among the campaign's own and among all that have run, and of those that fail in any way. */
+  readonly seeds: Readonly<Record<"own" | "all" | "failing", number>>;
+  /** Whether it comes with a known finding whose recorded seeds violate other checks too. */
+  readonly followsHarmfulBug: boolean;
+  /** Whether its shrunk run still passes a known finding on the way. */
+  readonly followsWhenShrunk: boolean;
+  /** Whether the known failures have other times now, and chance explains the number of its seeds. */
+  readonly mayBeTiming: boolean;
+}
+
+/** What further runs have shown about one failure. */
+export interface FailureEvidence {
+  /** For each known counterexample that could be compared with it. */
+  readonly replays: ReadonlyMap<Example, Replay>;
+  readonly doubt?: SeedDoubt | undefined;
+  /** If the baseline is being updated: the failure as an example, if it was shrunk, and the seeds of its entry with their number. */
+  readonly example?: Example | undefined;
+  readonly seeds?: RecordedSeeds;
+  readonly failed?: number;
+}
+
+/** What further runs have shown about a finding that has no failure of its own in the reports. One of the optional fields is set. */
+export interface FindingNote {
+  /** See `qualifiedCheck`. */
+  readonly kind: string;
+  readonly seed: number;
+  readonly doubt?: SeedDoubt | undefined;
+  readonly later?: LaterFinding;
+  /** No entry has it, but the release that wrote the baseline did not look behind the known failure that it follows. */
+  readonly wasUnseen?: true;
+  /** More of the recorded seeds fail than before, but too few for a doubt. */
+  readonly rise?: { readonly before: number; readonly now: number; readonly seeds: SeedRange };
+  /** Why a regression no longer tests its own check, and whether the baseline was updated since the regression was saved. */
+  readonly untested?: { readonly why: string; readonly isRecorded: boolean };
+}
+
+/** A known bug that an update must keep, although no failure of the campaign has shown it. */
+export interface RemainingBug {
+  readonly why: string;
+  /** What its recorded seeds give now. */
+  readonly seeds?: RecordedSeeds | undefined;
+}

@@ -1,0 +1,89 @@
+/** Lists what a campaign has found, each with the evidence that the rules need. This module is pure. */
+
+import { fullName } from "../../worlds/scenario.ts";
+import type { Campaign, Failure } from "../campaign.ts";
+import { accepts, type CurrentEntry, currentEntries, figuresEntryOf, replayFor } from "./entries.ts";
+import { compareGaps, compareLimits, compareRows, hasFigures } from "./figures.ts";
+import type { BaselineEntry } from "./file.ts";
+import type { Rates } from "./rates.ts";
+import type { Subject } from "./rules.ts";
+
+/** A subject with what names it in a report. */
+export interface NamedSubject extends Subject {
+  /** Undefined for the verdict of a campaign without a violation. */
+  readonly check: string | undefined;
+  readonly seed?: number | undefined;
+  readonly failure?: Failure | undefined;
+}
+
+/** `rates`: those that are compared. The result is empty for a campaign that needs no entry. */
+export function subjectsOf(
+  campaign: Campaign,
+  all: readonly BaselineEntry[],
+  rates: readonly Rates[],
+  file: string,
+): NamedSubject[] {
+  const entries = all.filter(({ scenario }) => scenario === fullName(campaign.scenario));
+  const figures = figuresEntryOf(campaign, entries)?.figures;
+  const isOnlyOtherSeed = (seed: number | undefined): boolean =>
+    campaign.isUnchanged === true &&
+    seed !== undefined &&
+    (seed < figures!.baseSeed || seed >= figures!.baseSeed + figures!.runs);
+  const found = currentEntries(campaign).map((one): NamedSubject => {
+    const { check, failure, evidence } = one;
+    const accepting = entries.filter((entry) => accepts(entry, one));
+    const replays = (accepting.length > 0 ? accepting : entries).flatMap((entry) => replayFor(entry, one) ?? []);
+    const weakness = failure && accepting[0] && weaknessOf(accepting[0], one, campaign, file);
+    const own = failure && rates.find((rate) => rate.check === check);
+    return {
+      file,
+      check,
+      seed: failure?.seed,
+      failure,
+      isAccepted: accepting.length > 0,
+      replays,
+      weakness,
+      rates: own,
+      doubt: evidence?.doubt,
+    };
+  });
+  const notes = (campaign.findingNotes ?? []).map(({ kind, ...note }) => ({
+    file,
+    check: kind,
+    isAccepted: (note.later ?? note.wasUnseen) === undefined,
+    ...note,
+  }));
+  const changes =
+    figures && hasFigures(campaign)
+      ? [compareRows, compareLimits, compareGaps].flatMap((compare) => compare(campaign, figures))
+      : [];
+  const refuted = campaign.unconfirmedStalls?.find(({ isRefuted }) => isRefuted);
+  return [
+    ...[...found, ...notes].map((subject) => ({ ...subject, isOnlyOtherSeed: isOnlyOtherSeed(subject.seed) })),
+    ...changes.map((figure) => ({ file, check: figure.check, isAccepted: true, figure })),
+    ...(refuted && found.length > 0
+      ? [{ file, check: "liveness", seed: refuted.seeds[0], isAccepted: true, isRefutedStall: true } as const]
+      : []),
+  ];
+}
+
+/** Why the failure may be another bug, if no counterexample was compared with it. */
+function weaknessOf(
+  entry: BaselineEntry,
+  found: CurrentEntry,
+  { coverage, scenario }: Campaign,
+  file: string,
+): string | undefined {
+  // The findings of a search are identified by their routes and causes.
+  if (coverage !== undefined || scenario.testCommand !== undefined) return undefined;
+  const what = entry.signature === undefined || found.signature === undefined ? "the check" : "the check and the signature";
+  const why =
+    scenario.live === true
+      ? "runs on real processes cannot be replayed exactly"
+      : entry.example === undefined
+        ? `${file} has no counterexample for it; record one with --update-baseline, and without --shrink none`
+        : entry.signature === undefined
+          ? `its entry in ${file} has no signature`
+          : `the counterexample in ${file} was not run`;
+  return `it may be another bug, as only ${what} could be compared, because ${why}`;
+}
