@@ -89,7 +89,7 @@ function nameWithArguments(command: Command): string {
 async function program(typed: string | undefined, end: (status: number) => void): Promise<Command> {
   const cli = new Command("seedquake")
     .description(
-      "Runs your unchanged servers on a simulated network, disk and clock, injects faults, and checks what the clients saw. Each failure comes with a command that repeats it. It also tests protocols written in TypeScript, and finds races in web back ends.",
+      `${ourPackage.description} They run on a simulated network, disk and clock, and each failure comes with a command that repeats it. It also finds races in web back ends.`,
     )
     .addHelpText(
       "after",

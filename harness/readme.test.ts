@@ -1,13 +1,21 @@
 /** The README is short and agrees with the manual, and the pages with figures state the present. readme.slow.test.ts runs its commands. */
 
 import { expect, it } from "vitest";
+import { type } from "./dev/testing/command.ts";
 import { blocksOf, readPage } from "./dev/testing/transcripts.ts";
 
 const readme = readPage("README.md");
 const section = (title: string): string => readme.split(/^## /m).find((text) => text.startsWith(title))!;
 
-it("has at most 1,300 words", () => {
-  expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(1_300);
+it("has at most 1,500 words", () => {
+  expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(1_500);
+});
+
+it("begins with the same account as the package and the help", async () => {
+  const account = readme.split("\n\n")[1]!;
+  expect(JSON.parse(readPage("package.json")).description).toBe(account);
+  const { out } = await type(import.meta.dirname, "--help");
+  expect(out.split("\n\n")[1]!.replaceAll("\n", " ").slice(0, account.length)).toBe(account);
 });
 
 it("quotes its async protocol from the guide, whose example is run by the tests of the package", () => {

@@ -37,5 +37,6 @@ it("leads from an installed library to a story, a fix and custom edits", () => {
   // The guide explains this very story.
   expect(story).toMatch(/^ +diverged: (device\d) added [\s\S]*at \1 -> ok[\s\S]*between \1 and server break[\s\S]*at \1 -> ok/);
   expectShown(guide, "story", story.replace(/^ {4}/gm, ""));
+  expectShown("README.md", "sync", story.replace(/^ {4}/gm, ""));
   for (const passed of [fixed, custom]) expect(passed).toMatch(/^✓ as expected +notes +50 runs/m);
 }, 1_200_000);

@@ -8,6 +8,7 @@ export const packageFolder = new URL(import.meta.url.endsWith(".ts") ? "../../" 
 export interface Package {
   readonly name: string;
   readonly version: string;
+  readonly description: string;
   readonly engines: { readonly node: string };
   readonly devDependencies: Readonly<Record<string, string>>;
 }
