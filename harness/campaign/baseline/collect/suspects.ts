@@ -4,7 +4,7 @@
  */
 
 import { couldSee, seedsAddedSince } from "../../../compat/earlier-baselines.ts";
-import { circumstanceOf, isAfterLoss, isBeforeFaults } from "../../../run/failure/symptom.ts";
+import { circumstanceOf, isAfterLoss, isBeforeFaults, plainSymptom } from "../../../run/failure/symptom.ts";
 import type { Campaign, ExaminedCampaign, Failure } from "../../campaign.ts";
 import { idOf } from "../../failure-groups.ts";
 import { hasFailureRates } from "../../failure-rates.ts";
@@ -181,7 +181,7 @@ export class Suspects {
   }
 
   /**
-   * Shrinks the seed of a doubt so that it keeps what has raised that doubt. The campaign's own failure at that seed does not serve, because
+   * Shrinks the seed of a doubt so that it keeps what has raised that doubt. The campaign's own failure at that seed may not serve, because
    * it was shrunk freely, and may have ended at the known bug.
    */
   private async storyOf(
@@ -198,8 +198,10 @@ export class Suspects {
         if (failure !== undefined) return failure;
       }
     }
-    const hasNothingToAvoid = symptoms.length === 1 && symptoms[0] === symptom;
-    return hasNothingToAvoid ? this.further.at(seed, finding, symptoms) : this.further.shrinkAgain(seed, finding, symptoms);
+    const own = this.campaign.failures.find((one) => one.seed === seed && isFailureOf(one, finding));
+    if (own !== undefined && symptoms.every((one) => plainSymptom(one) === plainSymptom(symptom))) return own;
+    const failure = await this.further.shrinkAgain(seed, finding, symptoms);
+    return own !== undefined && own.run.digest === failure?.run.digest ? own : failure;
   }
 
   /** Chance explains this symptom, so a story like the known one clears it. A lost write may be a coincidence, and shrinking may remove it. */
