@@ -11,9 +11,15 @@ export interface TimedCommand {
 }
 
 /** Runs `seedquake run` with one worker in this folder. `prefix`: a command that starts it, such as taskset. `checkout`: whose build it is. */
-export function timeRun(folder: string, args: readonly string[], prefix: readonly string[] = [], checkout = "."): TimedCommand {
+export function timeRun(
+  folder: string,
+  args: readonly string[],
+  prefix: readonly string[] = [],
+  checkout = ".",
+  nodeFlags: readonly string[] = [],
+): TimedCommand {
   const cli = resolve(checkout, "dist/harness/cli.js");
-  const command = [...prefix, process.execPath, cli, "run", "--workers", "1", ...args];
+  const command = [...prefix, process.execPath, ...nodeFlags, cli, "run", "--workers", "1", ...args];
   const env = { ...process.env, LC_ALL: "C", TIMEFORMAT: "%U %S %R" };
   const { status, stdout, stderr } = spawnSync("bash", ["-c", 'time "$@"', "-", ...command], {
     cwd: folder,
