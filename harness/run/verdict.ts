@@ -12,8 +12,8 @@ import type { Prepared } from "./prepared.ts";
 export type Ask = (checker: Checker) => Finding;
 
 /**
- * Any violation of safety counts, also in a run that was cut short. Liveness is judged only if safety is known to hold. A violation that the
- * scenario lists as known goes to `known` instead.
+ * Any violation of safety counts, also in a run that was cut short. A violation of liveness comes next, since a check of safety often lacks
+ * a verdict just because the last reads got no response. A violation that the scenario lists as known goes to `known` instead.
  */
 export function decideVerdict(recorded: Recorded<Prepared>, known: KnownViolations, ask: Ask): Finding {
   const { prepared, recording } = recorded;
@@ -23,9 +23,16 @@ export function decideVerdict(recorded: Recorded<Prepared>, known: KnownViolatio
   const isFruitless = lacksSuccess(recorded);
   const hasOtherReason = safety?.verdict === "unknown" && safety.code !== "not-answered";
   // Real processes have no run without faults, which would show whether the clients work at all.
-  if (isFruitless && !prepared.world.repeats && !hasOtherReason) return withoutSuccess(recording);
-  const finding = prepared.kind.checkEnd(safety ?? checkLiveness(recorded), recording);
-  return finding.verdict === "valid" && isFruitless ? withoutSuccess(recording) : known.pass(finding);
+  if (isFruitless && !prepared.world.repeats) return hasOtherReason ? safety : withoutSuccess(recording);
+  if (safety !== undefined && isDueToHarness(safety, recorded)) return safety;
+  const finding = prepared.kind.checkEnd(checkLiveness(recorded), recording);
+  if (safety === undefined) return finding.verdict === "valid" && isFruitless ? withoutSuccess(recording) : known.pass(finding);
+  return known.pass(finding).verdict === "invalid" ? finding : safety;
+}
+
+/** Whether the run was cut short, or the system could not be hosted. Clients may then have waited for that reason. */
+function isDueToHarness(safety: Finding, { recording }: Recorded<Prepared>): boolean {
+  return recording.stop !== undefined || (safety.verdict === "unknown" && safety.code === "cannot-host");
 }
 
 /** Returns the first violation, or else the first reason why there is no verdict. Undefined if all checks have passed. */
