@@ -16,6 +16,7 @@ const keys = {
   images: "case",
   connect: "case",
   headers: "case",
+  setup: "case",
   login: "case",
   write: "case",
   read: "case",

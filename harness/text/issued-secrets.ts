@@ -5,8 +5,8 @@ const shortest = 12;
 const longWord = new RegExp(`[\\w-]{${shortest},}`, "g");
 const isGenerated = (word: string): boolean => /\d/.test(word) || word.length >= 2 * shortest;
 
-const header = /^([\w-]*(?:cookie|authorization|token)): *(.*)/gim;
-const jsonField = /"\w*token" *: *"([^"]+)"/gi;
+const header = /^([\w-]*(?:cookie|authorization|token|api-?key)): *(.*)/gim;
+const jsonField = /"\w*(?:token|api_?key|secret)" *: *"([^"]+)"/gi;
 
 function valuesOfHeader(name: string, text: string): string[] {
   if (!/cookie$/i.test(name)) return [text];

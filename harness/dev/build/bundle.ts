@@ -85,7 +85,29 @@ export async function bundleProgram(): Promise<readonly string[]> {
     lineLimit: 160,
     plugins: [englishOnly],
   });
+  await bundleCookieParser();
   return Object.keys(metafile.inputs);
+}
+
+/** Each simulated HTTP client loads it. It never looks at domains, so it does without the large list of public suffixes. */
+async function bundleCookieParser(): Promise<void> {
+  const path = "harness/hosts/clients/http/cookie-parser";
+  const withoutSuffixes: Plugin = {
+    name: "without-suffixes",
+    setup({ onResolve, onLoad }) {
+      onResolve({ filter: /^tldts$/ }, ({ path }) => ({ path, namespace: "empty" }));
+      onLoad({ filter: /./, namespace: "empty" }, () => ({ contents: "export const getDomain = () => null;" }));
+    },
+  };
+  await build({
+    entryPoints: [`${path}.ts`],
+    outfile: `dist/${path}.js`,
+    bundle: true,
+    format: "esm",
+    target: "node20",
+    logLevel: "warning",
+    plugins: [withoutSuffixes],
+  });
 }
 
 /** Replaces the one module that calls import() with a computed address. */

@@ -9,7 +9,7 @@ import { longTimeoutMs, operateApi, type Surroundings } from "../common/api-clie
 import { causes, explain } from "../common/client-errors.ts";
 import type { App, Asked, Operation, RunInfo } from "../common/define.ts";
 import { AppClient } from "../common/operate.ts";
-import { activity } from "../machine/activity.ts";
+import { activity, remark } from "../machine/activity.ts";
 import { Machine } from "../machine/machine.ts";
 import type { Segment } from "../machine/network/tcp.ts";
 import type { AppProcess, InstrumentHooks } from "../nodejs/app-process.ts";
@@ -201,6 +201,8 @@ export class ClientMachine extends Machine<NodeProcess> {
       session,
       run: this.runInfo,
       isFinal: this.phases?.isFinal(request),
+      // Only built-in clients use it.
+      warn: (text: string) => remark("warning", (this.mask?.forReaders ?? this.mask)?.(text) ?? text),
     };
     const { writes } = this.tcp;
     const failed = (error: unknown): void => {

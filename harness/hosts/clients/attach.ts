@@ -1,7 +1,7 @@
 /** Adds the functions of a built-in client to an app. This runs inside the simulated client process. */
 
 import type { App, Operation, OperationContext } from "../common/define.ts";
-import type { ClientFunctions, Target } from "./client.ts";
+import type { ClientFunctions, OwnOperation, Target } from "./client.ts";
 import type { ConnectionString } from "./connection-string.ts";
 import { explainingStart } from "./first-start.ts";
 import { clientOf } from "./index.ts";
@@ -53,7 +53,10 @@ export function attachClient(app: App, drivers: Readonly<Record<string, unknown>
     const isOwn = app.operate !== undefined && app.maintenance?.includes(op.f) === true;
     const builtIn = op["maintenance"] === true && !isOwn ? clientOf(ownTarget().scheme)!.maintenance?.[op.f] : undefined;
     if (builtIn !== undefined) return builtIn.perform({ ...asked, drivers: drivers as never, target: ownTarget() }, op);
-    if (app.operate !== undefined) return app.operate(op, asked);
+    if (app.operate !== undefined) {
+      functions().onOwnOperation?.(asked as OwnOperation);
+      return app.operate(op, asked);
+    }
     return functions().operate(op, learns ? { ...asked, learned: (asked.session as Session | undefined)?.learned } : asked);
   }
   const setup: NonNullable<App["setup"]> = async (asked): Promise<Session> => {

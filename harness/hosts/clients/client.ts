@@ -27,6 +27,13 @@ export interface ReadyContext extends Omit<Asked, "session"> {
 
 export type StatusFunction = (server: string, asked: StatusContext) => Promise<ServerStatus | undefined>;
 
+/** What a client learns of an operation that the app performs itself. */
+export interface OwnOperation {
+  readonly isFinal?: boolean | undefined;
+  /** Adds a warning to the run. */
+  readonly warn?: (sentence: string) => void;
+}
+
 /** The functions that a client adds to an app, with the meaning that they have in `defineApp`. */
 export interface ClientFunctions<Connection = unknown> {
   /**
@@ -38,6 +45,8 @@ export interface ClientFunctions<Connection = unknown> {
   /** The first client calls it once, after `ready`. All clients get its result, which must be plain data. */
   learn?(asked: ReadyContext & { readonly warn?: (sentence: string) => void }): Promise<unknown>;
   connect(server: string, asked: Asked): Promise<Connection>;
+  /** It is called before each call of the app's own `operate`. */
+  onOwnOperation?(operation: OwnOperation): void;
   /** Never retries a write whose outcome is unknown. */
   operate(op: Operation, asked: ClientContext<Connection>): Promise<unknown>;
   /** It is called a few times a second for each server, so it keeps its connection. It writes nothing. */

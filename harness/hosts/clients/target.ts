@@ -2,7 +2,13 @@
 
 import type { Tls } from "./tls.ts";
 
-/** A request to an HTTP service, with the values of its variables. It has the value of job 0 in place of $value. */
+/** Where a response has a value: in this field of its JSON, or in a header or the body, of which a pattern may select a part. */
+export type Source = string | { readonly header?: string | undefined; readonly pattern?: string | undefined };
+
+/**
+ * A request to an HTTP service, with the values of its variables. It has the value of job 0 in place of $value, and placeholders for
+ * $uuid and for the values that `setup` saves.
+ */
 export interface Step {
   readonly method: string;
   /** It includes the query. */
@@ -11,22 +17,28 @@ export interface Step {
   readonly form?: Readonly<Record<string, string>>;
   readonly body?: string;
   readonly isJson?: true;
-  /** These three are the keys of the scenario. */
+  /** It is set if a browser would load the response as a page, as after a form. */
+  readonly isNavigation?: true;
+  /** These four are the keys of the scenario. */
   readonly page?: string;
   readonly contains?: string;
   readonly bearer?: string;
+  readonly save?: Readonly<Record<string, Source>>;
   /** Whether the request has the value. Otherwise a read lists all. */
   readonly namesValue: boolean;
   /** A write is never sent twice, whatever its method. */
   readonly isWrite?: true;
 }
 
-/** These are the keys `login`, `write`, `read` and `headers` of a scenario. */
+/** These are the keys `setup`, `login`, `write`, `read` and `headers` of a scenario. */
 export interface Steps {
+  readonly setup?: readonly Step[] | undefined;
   readonly login?: Step | undefined;
   readonly write?: Step | undefined;
   readonly read?: Step | undefined;
   readonly headers: Step["headers"];
+  /** The UUIDs of the writes follow from it. A run sets it if a request has $uuid. */
+  readonly uuidSeed?: string | undefined;
 }
 
 /** A parsed connection string. */

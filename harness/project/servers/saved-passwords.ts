@@ -85,7 +85,7 @@ function findLeaf(path: string, at: Place): unknown {
   return other === undefined ? leaf : undefined;
 }
 
-/** Like `readConnect`, for the keys `login`, `write`, `read` and `headers`. @throws PasswordError */
+/** Like `readConnect`, for the keys `setup`, `login`, `write`, `read` and `headers`. @throws PasswordError */
 export function readRequests(written: HttpRequests, file: string, place: string): Partial<WrittenConnect> {
   const secretPlaces: Place[] = [];
   let secretsFile = resolve(file);

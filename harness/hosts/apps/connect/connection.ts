@@ -10,7 +10,7 @@ import { namesIn } from "../../images/compose/sources.ts";
 import { pick } from "../../images/compose/values.ts";
 import { ImageError } from "../../images/error.ts";
 import { connectableOf } from "../platforms.ts";
-import { readSteps } from "./steps.ts";
+import { readSteps, withSavedNames } from "./steps.ts";
 
 export interface Connection extends ConnectionString {
   /** The passwords, by the names under which reports show them. */
@@ -38,7 +38,7 @@ export function connectionOf(
   const key = `seedquake connect ${JSON.stringify([names, settings])}`;
   if (isFresh || !threadData.has(key)) threadData.set(key, readVariables(names, settings));
   const variables = threadData.get(key) as Variables;
-  const parsed = parseConnectionString(written, variables);
+  const parsed = parseConnectionString(written, withSavedNames(requests ?? {}, variables));
   if (requests !== undefined && parsed.client.isHttpService !== true)
     throw new ConnectError(`expected the URL of an HTTP service, since the scenario has "${Object.keys(requests)[0]}"`);
   const { steps, secrets = [] } = requests === undefined ? {} : readSteps(requests, variables);

@@ -5,11 +5,12 @@ import {
   asRequest,
   type HttpRequests,
   httpMethods,
-  sendsValue,
+  savedNamesOf,
   type WrittenRequest,
 } from "../../../scenario/servers/http-requests.ts";
 import type { Variables } from "../../../text/secrets.ts";
 import { ConnectError } from "../../clients/connect-error.ts";
+import { hasPlaceholder, placeholderOf } from "../../clients/http/placeholders.ts";
 import { isSecretName, secretParametersIn } from "../../clients/http/url.ts";
 import { fill } from "../../clients/string-parts.ts";
 import type { Step, Steps } from "../../clients/target.ts";
@@ -33,8 +34,12 @@ export function mapLeaves<Data>(data: Data, change: (leaf: string | number, plac
   return (Array.isArray(data) ? entries.map(([, value]) => value) : Object.fromEntries(entries)) as Data;
 }
 
+/** The key `save` only says where a response has a value. */
+const isOfSave = (place: Place): boolean => place[0] === "setup" && place[2] === "save";
+
 /** Returns the secrets in a text of the requests. The name of its field or of a parameter marks one. */
 export function secretsAt(place: Place, text: string): string[] {
+  if (isOfSave(place)) return [];
   const name = place.at(-1)!;
   if (!isSecretName(name) && !secretField.test(name)) {
     const inJson = [...text.matchAll(/"([^"]+)"\s*:\s*"([^"]+)"/g)].flatMap(([, key, value]) =>
@@ -75,44 +80,74 @@ function fillJson(data: unknown, variables: Variables): unknown {
 }
 
 function stepOf(request: WrittenRequest, variables: Variables): Step {
-  const { form, json, body, page, contains, bearer } = request;
+  const { form, json, body, page, contains, bearer, save } = request;
   const method = httpMethods.find((name) => request[name] !== undefined)!;
-  return {
+  const sent = {
     method: method.toUpperCase(),
     path: fillPath(request[method]!, variables),
     headers: fillHeaders(request.headers, variables),
-    namesValue: sendsValue(request),
     ...(form && { form: fillTexts(form, variables) }),
-    ...(json !== undefined && { body: JSON.stringify(fillJson(json, variables)), isJson: true }),
+    ...(json !== undefined && { body: JSON.stringify(fillJson(json, variables)), isJson: true as const }),
     ...(body !== undefined && { body: fill(body, variables) }),
     ...(page !== undefined && { page: fillPath(page, variables) }),
+  };
+  return {
+    ...sent,
+    namesValue: [placeholder, placeholderOf("uuid")].some((one) => JSON.stringify(sent).includes(one)),
+    // A form that returns a token is sent by a script.
+    ...(form && bearer === undefined && { isNavigation: true }),
     ...(contains !== undefined && { contains: fill(contains, variables) }),
     ...(bearer !== undefined && { bearer }),
+    ...(save !== undefined && { save }),
   };
 }
+
+const isKnown = (text = ""): boolean => text !== "" && !text.includes(placeholder) && !hasPlaceholder(text);
 
 /** Returns the secrets by the names under which reports show them. */
 function secretsOf(requests: HttpRequests, variables: Variables): Variables[] {
   const secrets: Variables[] = [];
   const plain = new Set<string>();
   mapLeaves(requests, (leaf, place) => {
+    if (isOfSave(place)) return;
     const text = fill(String(leaf), variables);
-    const found = secretsAt(place, text).filter((secret) => secret !== "" && !secret.includes(placeholder));
-    const isSecretPlace = found.length > 0 || (place[0] === "login" && !userField.test(place.at(-1)!));
+    const isOfLogin = place[0] === "login" || place[0] === "setup";
+    const found = secretsAt(place, text).filter(isKnown);
+    const isSecretPlace = found.length > 0 || (isOfLogin && !userField.test(place.at(-1)!));
     const names = [...String(leaf).matchAll(/\$\{?(\w+)/g)]
       .map(([, name]) => name!)
-      .filter((name) => name !== "value" && variables[name] && (isSecretPlace || isSecretName(name) || /_key$/i.test(name)));
+      .filter((name) => isKnown(variables[name]) && (isSecretPlace || isSecretName(name) || /_key$/i.test(name)));
     if (found.length + names.length === 0) plain.add(text);
     secrets.push(...names.map((name) => ({ [name]: variables[name]! })));
-    secrets.push(...found.map((secret) => ({ [place[0] === "login" ? "PASSWORD" : "REQUEST_SECRET"]: secret })));
+    secrets.push(...found.map((secret) => ({ [isOfLogin ? "PASSWORD" : "REQUEST_SECRET"]: secret })));
   });
   // Masking a password that equals the name of its user would give it away.
   return secrets.filter((one) => !plain.has(Object.values(one)[0]!));
 }
 
+/** Returns the variables with placeholders for those that `setup` saves. */
+export function withSavedNames(requests: HttpRequests, given: Variables): Variables {
+  return { ...given, ...Object.fromEntries(savedNamesOf(requests).map((name) => [name, placeholderOf(name)])) };
+}
+
+/** Names a variable without a value, unless it may be the rest of a password that has a dollar sign. @throws ConnectError */
+function checkVariables(requests: HttpRequests, variables: Variables): void {
+  mapLeaves(requests, (leaf, place) => {
+    if (isOfSave(place) || secretsAt(place, String(leaf)).length > 0) return;
+    const name = /^\$([A-Za-z_]\w*)$/.exec(String(leaf))?.[1];
+    if (name === undefined || variables[name]) return;
+    throw new ConnectError(
+      `in "${place.join(".")}", the variable ${name} has no value; set it in the environment or the .env file, save it in a step of \`setup\`, or write "$$" for a dollar sign`,
+    );
+  });
+}
+
 /** @throws ConnectError, whose message begins with the key */
 export function readSteps(requests: HttpRequests, given: Variables): { steps: Steps; secrets: Variables[] } {
-  const variables = { ...given, value: placeholder };
+  const variables = { ...withSavedNames(requests, given), value: placeholder };
+  // Only the write and its read have a UUID. A variable of the environment with that name takes precedence.
+  const withUuid = { uuid: placeholderOf("uuid"), ...variables };
+  checkVariables(requests, withUuid);
   const at = <T>(key: string, work: () => T): T => {
     try {
       return work();
@@ -122,8 +157,9 @@ export function readSteps(requests: HttpRequests, given: Variables): { steps: St
   };
   const [login, write, read] = (["login", "write", "read"] as const).map((key) => {
     const written = requests[key];
-    return written === undefined ? undefined : at(key, () => stepOf(asRequest(written), variables));
+    return written === undefined ? undefined : at(key, () => stepOf(asRequest(written), key === "login" ? variables : withUuid));
   });
   const headers = at("headers", () => fillHeaders(requests.headers, variables));
-  return { steps: { login, write, read, headers }, secrets: secretsOf(requests, variables) };
+  const setup = requests.setup?.map((step, i) => at(`setup.${i}`, () => stepOf(step, variables)));
+  return { steps: { ...(setup && { setup }), login, write, read, headers }, secrets: secretsOf(requests, withUuid) };
 }

@@ -3,6 +3,8 @@
 import type { BuiltInClient, ClientFunctions, Target } from "../client.ts";
 import { httpGreeting, listens } from "../greetings.ts";
 import { Agent } from "./agent.ts";
+import { withVariableNames } from "./placeholders.ts";
+import { RedirectWatch } from "./redirect-watch.ts";
 import { type RequestOptions, requestOf } from "./request.ts";
 import { classOf, describeResponse, describeSuccess, excerpt, type Response, shownLength } from "./response.ts";
 import { Start } from "./start.ts";
@@ -27,31 +29,39 @@ function create(_drivers: unknown, target: Target): ClientFunctions<HttpConnecti
   const agent = new Agent(target);
   const visitor = target.steps && new Visitor(agent, target);
   const start = new Start(agent, target, visitor);
+  const redirects = new RedirectWatch();
   let hasStarted = false;
   return {
     async ready(asked) {
       const host = asked.servers[0]!;
       // A request would use up a dead connection of a pool, and fail while a dependency is down.
-      if (hasStarted) return listens({ host, port: target.portOf(host) }, asked.signal);
+      // After a restart of the client itself, the steps of `setup` must not run again.
+      const isSetUp = target.steps?.setup !== undefined && asked.timeoutMs === undefined;
+      if (hasStarted || isSetUp) return listens({ host, port: target.portOf(host) }, asked.signal);
       await start.poll(asked);
       hasStarted = true;
       return true;
     },
     async learn({ servers, signal, warn, timeoutMs = 0 }): Promise<Habits> {
       const response = start.usual ?? (await agent.sendOnNew(servers[0]!, signal));
-      const { guard, trial } = visitor?.learned ?? {};
-      const redirects = classOf(response.status) === 3;
-      if (redirects) warn?.(redirectWarning(response));
-      if (target.steps?.login !== undefined && guard === undefined) warn?.(unguardedWarning);
-      return { usualClass: redirects ? 3 : 2, timeoutMs, guard, trial };
+      const learned = visitor?.learned;
+      const isRedirect = classOf(response.status) === 3;
+      if (isRedirect) warn?.(redirectWarning(response));
+      if (target.steps?.login !== undefined && learned?.guard === undefined) warn?.(unguardedWarning);
+      return { usualClass: isRedirect ? 3 : 2, timeoutMs, ...learned };
     },
     connect: async (server, { servers, signal }) => ({
       async request(options = {}) {
-        const response = await agent.send(server, servers, signal, requestOf(target, options));
+        const request = requestOf(target, options);
+        const response = await agent.send(server, servers, signal, request);
+        redirects.onResponse(request.method, options.path ?? target.requestTarget!, response);
         if (classOf(response.status) > 3) throw new Error(describeResponse(response, shownLength));
         return response;
       },
     }),
+    onOwnOperation(operation) {
+      redirects.operation = operation;
+    },
     async operate(op, { server, servers, signal, learned }) {
       const habits = learned as Habits | undefined;
       if (visitor !== undefined) return visitor.operate(op, { server, servers, signal }, habits!);
@@ -86,7 +96,10 @@ export const http: BuiltInClient<unknown, HttpConnection> = {
   greeting: httpGreeting("/", /^HTTP/),
   workloads: ["requests"],
   defaults: () => ({ workload: { requests: { operations: 60, within: "10s" } } }),
-  guarantee: ({ path = "", options }) => ({ summary: `/${path.split("?")[0]} with GET`, settings: [`Host: ${options["host"]}`] }),
+  guarantee: ({ path = "", options }) => ({
+    summary: `/${withVariableNames(path.split("?")[0]!)} with GET`,
+    settings: [`Host: ${options["host"]}`],
+  }),
   suggest: () => undefined,
   create,
 };

@@ -1,29 +1,17 @@
 /** The cookies of one client, as RFC 6265 keeps them for a single host. */
 
-interface Cookie {
-  readonly name: string;
-  readonly value: string;
-  readonly path: string;
-  readonly expiresAtMs: number;
-}
+import { type ParsedCookie, parseCookie } from "./cookie-parser.ts";
+
+type Cookie = ParsedCookie & { readonly path: string };
 
 export const withoutQuery = (target: string): string => target.split(/[?#]/)[0]!;
-
-function cut(pair: string): [name: string, value: string] {
-  const at = pair.indexOf("=");
-  return at < 0 ? [pair.trim(), ""] : [pair.slice(0, at).trim(), pair.slice(at + 1).trim()];
-}
-
-function expiryOf(attributes: ReadonlyMap<string, string>, nowMs: number): number {
-  const maxAge = attributes.get("max-age") ?? "";
-  if (/^-?\d+$/.test(maxAge)) return nowMs + Number(maxAge) * 1_000;
-  const atMs = Date.parse((attributes.get("expires") ?? "").replaceAll("-", " "));
-  return Number.isNaN(atMs) ? Number.POSITIVE_INFINITY : atMs;
-}
 
 function isBelow(path: string, { path: own }: Cookie): boolean {
   return path === own || path.startsWith(own.endsWith("/") ? own : `${own}/`);
 }
+
+/** Fields are read as Latin-1, and requests are written as UTF-8, so raw UTF-8 would be encoded twice. */
+const asUtf8 = (field: string): string => Buffer.from(field, "latin1").toString();
 
 /** It ignores Domain and Secure, because the public name and TLS often belong to a proxy that is not simulated. */
 export class CookieJar {
@@ -32,13 +20,10 @@ export class CookieJar {
   /** Takes the Set-Cookie fields of the response to a request for `target`. */
   add(fields: readonly string[], target: string, nowMs: number): void {
     for (const field of fields) {
-      const [pair = "", ...rest] = field.split(";");
-      const [name, value] = cut(pair);
-      if (name === "" || !pair.includes("=")) continue;
-      const attributes = new Map(rest.map(cut).map(([key, text]) => [key.toLowerCase(), text]));
-      const given = attributes.get("path");
-      const path = given?.startsWith("/") ? given : withoutQuery(target).replace(/\/[^/]*$/, "") || "/";
-      this.cookies.set(`${name};${path}`, { name, value, path, expiresAtMs: expiryOf(attributes, nowMs) });
+      const cookie = parseCookie(asUtf8(field), nowMs);
+      if (cookie === undefined) continue;
+      const path = cookie.path ?? (withoutQuery(target).replace(/\/[^/]*$/, "") || "/");
+      this.cookies.set(`${cookie.name};${path}`, { ...cookie, path });
     }
   }
 

@@ -1,35 +1,14 @@
-/** Finds what a browser would send along with a form: its hidden fields, and the CSRF token of its page. */
+/** Finds what a browser would send along with a form: its other fields, and the CSRF token of its page. */
 
 import { withoutQuery } from "./cookies.ts";
+import { type Field, type Form, formsIn, tagsIn } from "./html-forms.ts";
 
 export interface Extras {
-  readonly fields: Readonly<Record<string, string>>;
+  readonly fields: readonly Field[];
   readonly headers: Readonly<Record<string, string>>;
 }
 
-type Attributes = Readonly<Record<string, string | undefined>>;
-
 const tokenName = /[cx]srf|authenticity_token|^_token$|verificationtoken/i;
-const entities: Attributes = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
-
-function decodeEntities(text: string): string {
-  return text.replace(/&(?:#(x[\da-f]{1,5}|\d{1,6})|(\w+));/gi, (found, code?: string, name = "") =>
-    code === undefined ? (entities[name] ?? found) : String.fromCodePoint(Number(code.replace(/^x/i, "0x"))),
-  );
-}
-
-/** Returns the attributes of each start tag with this name. */
-function tagsIn(html: string, name: string): Attributes[] {
-  return [...html.matchAll(new RegExp(`<${name}(?=[\\s>])((?:"[^"]*"|'[^']*'|[^>"'])*)>`, "gi"))].map(([, text]) => {
-    const pairs = [...text!.matchAll(/([^\s=/]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S+))/g)];
-    return Object.fromEntries(pairs.map(([, key, a, b, c]) => [key!.toLowerCase(), decodeEntities(a ?? b ?? c!)]));
-  });
-}
-
-function hiddenFieldsIn(html: string): [name: string, value: string][] {
-  const hidden = tagsIn(html, "input").filter(({ type, name }) => type?.toLowerCase() === "hidden" && name);
-  return hidden.map(({ name, value = "" }) => [name!, value]);
-}
 
 /** Returns the path of a URL that may be relative to the path `base`. */
 export function pathOf(url: string, base: string): string {
@@ -40,22 +19,38 @@ export function pathOf(url: string, base: string): string {
   }
 }
 
-/** The other forms of a page may hide an id or a method, so only their token is used. */
-function fieldsFor(html: string, page: string, target: string): Extras["fields"] {
-  const own = html.split(/(?=<form[\s>])/i).find((form) => {
-    const [tag] = tagsIn(form, "form");
-    return tag?.["method"]?.toLowerCase() === "post" && pathOf(tag["action"] ?? "", page) === withoutQuery(target);
-  });
-  if (own !== undefined) return Object.fromEntries(hiddenFieldsIn(own.split(/<\/form/i)[0]!));
-  return Object.fromEntries(hiddenFieldsIn(html).filter(([name]) => tokenName.test(name)));
+/** A service may redirect to the path with a final slash. */
+const comparable = (target: string): string => withoutQuery(target).replace(/\/$/, "");
+
+/** Several forms may share an action, as those that add and delete items do. The user's own has most of the given fields. */
+function ownFormAmong(forms: readonly Form[], page: string, target: string, given: readonly string[]): Form | undefined {
+  const candidates = forms.filter(
+    ({ attributes: { method, action = "" } }) =>
+      method?.toLowerCase() === "post" && comparable(pathOf(action, page)) === comparable(target),
+  );
+  const countOf = ({ names }: Form): number => given.filter((name) => names.has(name)).length;
+  const [best] = candidates.sort((a, b) => countOf(b) - countOf(a));
+  return best !== undefined && (countOf(best) > 0 || given.length === 0) ? best : undefined;
 }
 
-/** `body` is the response for the path `page`, and the form is sent to `target`. */
-export function extrasIn(body: string, page: string, target: string): Extras {
-  const meta = new Map(tagsIn(body, "meta").map(({ name, content }) => [name, content]));
+/** Of several buttons, the scenario must name the one that is pressed. */
+function fieldsOf({ fields, buttons: [button, ...others] }: Form): Field[] {
+  return button === undefined || others.length > 0 ? fields : [...fields, button];
+}
+
+/** `body` is the response for the path `page`. The form is sent to `target`, and the scenario has `given` these of its fields. */
+export function extrasIn(body: string, page: string, target: string, given: readonly string[] = []): Extras {
+  const tags = tagsIn(body);
+  const named = (name: string) => tags.filter((tag) => tag.name === name).map(({ attributes }) => attributes);
+  const own = ownFormAmong(formsIn(tags), page, target, given);
+  // The other forms of a page may hide an id or a method, so only their token is used.
+  const tokens = named("input").flatMap(({ type, name = "", value = "" }): Field[] =>
+    type?.toLowerCase() === "hidden" && tokenName.test(name) ? [[name, value]] : [],
+  );
+  const fields = own === undefined ? [...new Map(tokens)] : fieldsOf(own);
+  const meta = new Map(named("meta").map(({ name, content }) => [name, content]));
   const inJson = /^\s*\{/.test(body) ? /"_?[cx]srf[-_]?(?:token)?"\s*:\s*"([!#-[\]-~]+)"/i.exec(body)?.[1] : undefined;
-  const fields = fieldsFor(body, page, target);
-  const inForm = Object.entries(fields).find(([name]) => tokenName.test(name))?.[1];
+  const inForm = fields.find(([name]) => tokenName.test(name))?.[1];
   const token = meta.get("csrf-token") ?? meta.get("_csrf") ?? inJson ?? inForm;
   return { fields, headers: token === undefined ? {} : { [meta.get("_csrf_header") ?? "X-CSRF-Token"]: token } };
 }

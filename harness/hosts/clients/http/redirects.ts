@@ -1,6 +1,7 @@
 /** Tells the redirect that acknowledges a write from one that reports its failure, such as "/items/new" or "/items?error". */
 
 import type { Step } from "../target.ts";
+import { isMove } from "./moves.ts";
 import { classOf, type Response } from "./response.ts";
 
 /** For each part of a target, it has the text, or how the part varies between writes. It is plain data. */
@@ -14,8 +15,9 @@ const isNumber = (part: string): boolean => /^\d+$/.test(part);
 const mayBeTime = (part: string): boolean => part.replace(/\D/g, "").length >= 6;
 
 /** Returns the segments of a redirect's path, and then the name and value of each parameter. */
-export function redirectPartsOf({ status, headers: { location } }: Response, { path }: Step): string[] | undefined {
-  if (classOf(status) !== 3 || location === undefined) return undefined;
+export function redirectPartsOf(response: Response, { path }: Step): string[] | undefined {
+  const { location } = response.headers;
+  if (classOf(response.status) !== 3 || isMove(response) || location === undefined) return undefined;
   const base = `http://host${path}`;
   if (!URL.canParse(location, base)) return [location];
   const { pathname, searchParams } = new URL(location, base);

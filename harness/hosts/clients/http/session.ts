@@ -7,6 +7,7 @@ import type { Exchange } from "./agent.ts";
 import { Browser, PageError, type Send } from "./browser.ts";
 import { withoutQuery } from "./cookies.ts";
 import { pathOf } from "./forms.ts";
+import type { Moves } from "./moves.ts";
 import { classOf, describeResponse, type Response, shownLength, startLength } from "./response.ts";
 
 /** A request that needs a session, and how the service responds to it with and without one. */
@@ -30,31 +31,34 @@ export function startError(what: string, response: Response, advice: string): Er
   return classOf(response.status) === 5 ? new Error(message) : new PermanentError(`${message}; ${advice}`);
 }
 
-function tokenIn({ body }: Response, field: string): string {
+/** `what` names the request. @throws PermanentError */
+export function tokenIn({ body }: Response, field: string, what: string): string {
   try {
     const token: unknown = field.split(".").reduce((data, key) => data[key], JSON.parse(body));
     if (typeof token === "string" && /^[ -~]+$/.test(token)) return token.replace(/^Bearer /i, "");
   } catch {
     // The body is not quoted, since it may have the token under another name.
   }
-  throw new PermanentError(`expected JSON with the field "${field}" in the response to \`login\`; correct \`bearer\``);
+  throw new PermanentError(`expected JSON with the field "${field}" in the response to ${what}; correct \`bearer\``);
 }
 
 const loginAdvice =
-  "check its path and credentials, and that the user exists; if its form is on another page, name that as `page`";
+  "check its path and credentials; if the user must first be created or change the password, do that in `setup`; if its form is on another page, name that as `page`";
 
 export class Session {
   /** It is undefined if no GET request is known to need the session. */
   guard: Guard | undefined;
   private readonly target: Target;
   private readonly login: Step | undefined;
+  private readonly moves: Moves;
   private browser: Browser | undefined;
   /** A log-in may outlast the operation that began it. */
   private pending: Promise<void> | undefined;
   /** This is the refusal that has shown the end of a session, until an operation has reported it. */
   private ending: string | undefined;
 
-  constructor(target: Target) {
+  constructor(target: Target, moves: Moves) {
+    this.moves = moves;
     this.target = target;
     this.login = target.steps!.login;
     if (this.login === undefined) this.browser = new Browser(target);
@@ -84,17 +88,20 @@ export class Session {
 
   /** Returns whether the response is what a client without a session gets. */
   isRefusal(response: Response, step: Step): boolean {
-    const { login, guard } = this;
     const location = locationOf(response, step);
-    if (login === undefined || location === undefined) return response.status === 401;
-    return [login.path, login.page, guard?.refusal.location].some(
-      (path) => path !== undefined && withoutQuery(path) === location,
-    );
+    return this.login === undefined || location === undefined ? response.status === 401 : this.isLoginPage(location);
+  }
+
+  private isLoginPage(target: string): boolean {
+    const { login, guard } = this;
+    const paths = [login?.path, login?.page, guard?.refusal.location];
+    return paths.some((path) => path !== undefined && withoutQuery(path) === withoutQuery(target));
   }
 
   /** Sends the step once, in the current session. */
   async send(send: Send, step: Step): Promise<Exchange> {
-    return this.browser!.perform(send, step, [this.target.requestTarget!]);
+    const follows = (target: string): boolean => !this.isLoginPage(target) && this.moves.allows(target);
+    return this.browser!.perform(send, step, { fallbacks: [this.target.requestTarget!], follows });
   }
 
   /**
@@ -137,9 +144,10 @@ export class Session {
   private async logIn(send: Send, loginPage = this.guard?.refusal.location): Promise<Browser> {
     const login = this.login!;
     const browser = new Browser(this.target);
-    const response = await browser.perform(send, login, [loginPage ?? [], this.target.requestTarget!].flat());
+    const fallbacks = [loginPage ?? [], this.target.requestTarget!].flat();
+    const response = await browser.perform(send, login, { fallbacks, follows: this.moves.allows });
     if (classOf(response.status) > 3) throw startError("`login`", response, loginAdvice);
-    if (login.bearer !== undefined) browser.token = tokenIn(response, login.bearer);
+    if (login.bearer !== undefined) browser.token = tokenIn(response, login.bearer, "`login`");
     return browser;
   }
 

@@ -61,7 +61,7 @@ export class Start {
   /** A proxy may lead to any node, so one success does not show that all replicas have started. */
   private async tryAll({ servers, nodes }: ReadyContext, timeoutMs: number): Promise<void> {
     const send: Send = (request) => this.send(servers[0]!, timeoutMs, request);
-    if (!this.isLoggedIn) await this.visitor?.logIn(send);
+    if (!this.isLoggedIn) await this.visitor?.prepare(send);
     this.isLoggedIn = true;
     let response: Response | undefined;
     for (let i = 0; i < nodes().length; i++) response = await this.request(servers[i % servers.length]!, timeoutMs);

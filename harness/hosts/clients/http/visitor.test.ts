@@ -1,51 +1,8 @@
-import { once } from "node:events";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
-import { text } from "node:stream/consumers";
-import { expect, it, onTestFinished } from "vitest";
-import type { HttpRequests } from "../../../scenario/servers/http-requests.ts";
+import { expect, it } from "vitest";
 import { readSteps } from "../../apps/connect/steps.ts";
-import type { Operation } from "../../common/define.ts";
-import { parseConnectionString } from "../connection-string.ts";
-import { http } from "./client.ts";
+import { type Handler, start } from "../testing/http-service.ts";
 import { CookieJar } from "./cookies.ts";
 import { extrasIn } from "./forms.ts";
-
-type Request = IncomingMessage & { body: string; path: string; query: URLSearchParams };
-type Handler = (request: Request, response: ServerResponse) => unknown;
-
-const host = "127.0.0.1";
-
-async function start(requests: HttpRequests, handle: Handler, variables = {}) {
-  const seen: Request[] = [];
-  const server = createServer(async (message, response) => {
-    const { pathname: path, searchParams: query } = new URL(message.url!, "http://web");
-    seen.push(Object.assign(message, { body: await text(message), path, query }));
-    handle(seen.at(-1)!, response);
-  });
-  await once(server.listen(0, host), "listening");
-  onTestFinished(() => server.close().closeAllConnections());
-  const { steps } = readSteps(requests, variables);
-  const portOf = () => (server.address() as AddressInfo).port;
-  const client = http.create({}, { ...parseConnectionString("http://web/", {}), tls: undefined, steps, portOf });
-  const asked = { servers: [host], client: "c1", nodes: () => [host], signal: new AbortController().signal, timeoutMs: 60_000 };
-  for (;;) {
-    const error = await client.ready(asked).then(() => undefined, Object);
-    if (error === undefined) break;
-    if (error.isPermanent) throw error;
-  }
-  const warnings: string[] = [];
-  const learned = await client.learn!({ ...asked, warn: (sentence) => warnings.push(sentence) });
-  const context = {
-    ...asked,
-    server: host,
-    session: undefined,
-    connection: await client.connect(host, { ...asked, session: undefined }),
-    learned,
-  };
-  const operate = (op: Operation) => client.operate(op, context).catch((error: Error) => `error: ${error.message}`);
-  return { operate, seen, warnings };
-}
 
 const roundTrip = { write: { post: "/items", json: { name: "$value" } }, read: "/items?name=$value" };
 
@@ -241,7 +198,7 @@ it("keeps cookies by path and lifetime", () => {
 it("takes only the token of another form", () => {
   const page = `<meta content="m" name="csrf-token"><form method="post" action="/items/1">
     <input type="hidden" name="_method" value="delete"><input type="hidden" name="authenticity_token" value="t"></form>`;
-  expect(extrasIn(page, "/", "/items")).toEqual({ fields: { authenticity_token: "t" }, headers: { "X-CSRF-Token": "m" } });
+  expect(extrasIn(page, "/", "/items")).toEqual({ fields: [["authenticity_token", "t"]], headers: { "X-CSRF-Token": "m" } });
 });
 
 it("finds the secrets of the requests", () => {

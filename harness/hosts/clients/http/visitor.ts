@@ -1,11 +1,14 @@
-/** Performs the operations of one client in a scenario that has `login`, `write` or `headers`. */
+/** Performs the operations of one client in a scenario that has `setup`, `login`, `write` or `headers`. */
 
+import { randomUUID } from "node:crypto";
 import { firstJobs, unconfirmedMark } from "../../../check/servers/requests.ts";
 import { IssuedSecrets } from "../../../text/issued-secrets.ts";
 import type { Operation } from "../../common/define.ts";
 import type { Step, Steps, Target } from "../target.ts";
 import type { Agent, Exchange } from "./agent.ts";
 import { getOf, PageError, type Send } from "./browser.ts";
+import { Moves } from "./moves.ts";
+import { fillFields, fillStep, fillText, placeholderOf, type SavedValues } from "./placeholders.ts";
 import { redirectTargetOf } from "./redirects.ts";
 import type { Request } from "./request.ts";
 import { classOf, describeSuccess, type Response } from "./response.ts";
@@ -16,19 +19,37 @@ import {
   jobsShown,
   makeTrial,
   mayHideFailure,
+  readOf,
   type Trial,
-  withJob,
   writeOf,
 } from "./round-trip.ts";
 import { type Guard, Session, startError } from "./session.ts";
+import { Setup } from "./setup.ts";
 
 /** The first client learns this for all. It is plain data. */
 export interface Habits {
   /** This is the first digit of the status with which the URL of `connect` responds. */
   readonly usualClass: number;
   readonly timeoutMs: number;
-  readonly guard: Guard | undefined;
-  readonly trial: Trial | undefined;
+  readonly guard?: Guard | undefined;
+  readonly trial?: Trial | undefined;
+  readonly saved?: SavedValues;
+  readonly uuidSeed?: string | undefined;
+  /** See `Moves`. */
+  readonly moves?: readonly string[];
+}
+
+type Learned = Omit<Habits, "usualClass" | "timeoutMs">;
+
+/** Returns the target with the values that `setup` has saved. */
+function withSaved(target: Target, { saved = {}, uuidSeed }: Learned): Target {
+  const { login, write, read, headers } = target.steps!;
+  const fill = (step: Step | undefined): Step | undefined => step && fillStep(step, saved);
+  return {
+    ...target,
+    requestTarget: fillText(target.requestTarget!, saved, encodeURIComponent),
+    steps: { login: fill(login), write: fill(write), read: fill(read), headers: fillFields(headers, saved), uuidSeed },
+  };
 }
 
 interface Route {
@@ -39,9 +60,15 @@ interface Route {
 
 export class Visitor {
   private readonly agent: Agent;
-  private readonly steps: Steps;
-  private readonly session: Session;
-  private readonly home: Step;
+  private readonly target: Target;
+  private readonly setup: Setup;
+  /** `begin` sets these four. */
+  private steps!: Steps;
+  private session!: Session;
+  private home!: Step;
+  private moves!: Moves;
+  /** The first client begins after `setup`, and the others with what that has learned. */
+  private hasBegun = false;
   private readonly issued = new IssuedSecrets();
   private trial: Trial | undefined;
   private trialJobs = 0;
@@ -50,20 +77,34 @@ export class Visitor {
 
   constructor(agent: Agent, target: Target) {
     this.agent = agent;
-    this.steps = target.steps!;
-    this.session = new Session(target);
-    this.home = getOf(target.requestTarget!);
+    this.target = target;
+    this.setup = new Setup(target);
   }
 
-  get learned(): Pick<Habits, "guard" | "trial"> {
-    return { guard: this.session.guard, trial: this.trial };
+  get learned(): Learned {
+    if (!this.hasBegun) return {};
+    const { session, trial, setup, steps, moves } = this;
+    return { guard: session.guard, trial, saved: { ...setup.saved }, uuidSeed: steps.uuidSeed, moves: moves.known };
   }
 
-  /** The first start calls it before it requests the URL of `connect`. @throws */
-  logIn(send: Send): Promise<void> {
-    const { read } = this.steps;
-    const reads = read === undefined ? [] : [withJob(read, firstJobs.unwritten)];
+  /** The first start calls it before it requests the URL of `connect`. It runs `setup` and logs in. @throws */
+  async prepare(send: Send): Promise<void> {
+    await this.setup.run(send);
+    if (!this.hasBegun) {
+      const hasUuid = JSON.stringify(this.target.steps).includes(placeholderOf("uuid"));
+      this.begin({ saved: this.setup.saved, uuidSeed: hasUuid ? randomUUID() : undefined });
+    }
+    const reads = this.steps.read === undefined ? [] : [readOf(this.steps, firstJobs.unwritten)];
     return explainingPages(this.session.start(send, [this.home, ...reads]));
+  }
+
+  private begin(learned: Learned): void {
+    const target = withSaved(this.target, learned);
+    this.hasBegun = true;
+    this.steps = target.steps!;
+    this.moves = new Moves(learned.moves);
+    this.session = new Session(target, this.moves);
+    this.home = getOf(target.requestTarget!);
   }
 
   getHome(send: Send): Promise<Response> {
@@ -83,24 +124,26 @@ export class Visitor {
   }
 
   async operate(op: Operation, route: Route, habits: Habits): Promise<unknown> {
+    if (!this.hasBegun) this.begin(habits);
+    this.moves.stopLearning();
     const { steps } = this;
     const trial = habits.trial!;
     const job = op["job"] as number | undefined;
     if (op.f === "submit") return this.submit(writeOf(steps, job!), route, habits);
     if (op.f !== "done")
       return describeSuccess(await this.perform(this.home, route, habits, ({ status }) => classOf(status) === habits.usualClass));
-    const response = await this.perform(withJob(steps.read!, job ?? 0), route, habits, (one) => isReadResult(one, trial));
-    return jobsShown(steps.read!, response, trial, job, op["shown"] as number | undefined);
+    const response = await this.perform(readOf(steps, job ?? 0), route, habits, (one) => isReadResult(one, trial));
+    return jobsShown(steps, response, trial, job, op["shown"] as number | undefined);
   }
 
   private async submit(write: Step, route: Route, habits: Habits): Promise<string> {
     const trial = habits.trial!;
     const { resultPage } = trial;
-    if (this.mayHaveMessage) await this.perform(getOf(resultPage!), route, habits, ({ status }) => classOf(status) !== 5);
+    if (this.mayHaveMessage) await this.perform(getOf(resultPage!, write), route, habits, ({ status }) => classOf(status) !== 5);
     this.mayHaveMessage = resultPage !== undefined;
     const response = await this.perform(write, route, habits, (one) => isAcknowledgement(write, one, trial));
     if (resultPage !== undefined) {
-      const page = getOf(redirectTargetOf(response, write));
+      const page = getOf(redirectTargetOf(response, write), write);
       await this.perform(page, route, habits, (one) => classOf(one.status) === 2 && hasText(write, one));
       this.mayHaveMessage = false;
     }

@@ -1,0 +1,28 @@
+/** Notices that a request of an app's own `operate` has succeeded at first, and gets only redirects at the end of the run. */
+
+import type { OwnOperation } from "../client.ts";
+import { withoutQuery } from "./cookies.ts";
+import { classOf, excerpt, type Response, shownLength } from "./response.ts";
+
+/** A client that logs in again after a redirect has fewer in a row. */
+const minRedirects = 3;
+
+export class RedirectWatch {
+  /** This is the operation that is in progress. */
+  operation: OwnOperation | undefined;
+  /** By request: its first status, and how many final requests in a row were redirected. */
+  private readonly requests = new Map<string, { readonly usual: number; redirects: number }>();
+
+  onResponse(method: string, target: string, { status, headers }: Response): void {
+    const key = `${method} ${withoutQuery(target).replace(/[^/]*\d[^/]*/g, "*")}`;
+    const seen = this.requests.get(key) ?? { usual: status, redirects: 0 };
+    this.requests.set(key, seen);
+    const isRedirected = classOf(status) === 3 && headers["location"] !== undefined && this.operation?.isFinal === true;
+    seen.redirects = isRedirected ? seen.redirects + 1 : 0;
+    if (classOf(seen.usual) !== 2 || seen.redirects !== minRedirects) return;
+    const location = excerpt(withoutQuery(headers["location"]!), shownLength);
+    this.operation?.warn?.(
+      `${key} got HTTP ${seen.usual} at first, but only redirects after the faults (HTTP ${status} to ${location}), as when users are logged out; \`request\` accepts a redirect, so check \`status\` in \`operate\``,
+    );
+  }
+}
