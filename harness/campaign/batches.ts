@@ -40,6 +40,7 @@ import type { Run } from "../run/run.ts";
 import { type Pending, type Steps, wait } from "./dispatch.ts";
 import type { Tally } from "./executors/executor.ts";
 import type { BatchTask } from "./executors/tasks.ts";
+import { isFailure } from "./expectation.ts";
 import { fruitlessEnd, fruitlessRuns } from "./fruitless.ts";
 import { resumeJournal } from "./journal/resume.ts";
 import { longSlices, owns, type Stretch, shortSlices, stretches } from "./journal/slices.ts";
@@ -77,6 +78,8 @@ export class Batches {
   private readonly minRuns: number;
   /** How many groups of failures `totals` had when they were last looked at. */
   private groups = 0;
+  /** Whether a run without a violation has exceeded a limit. */
+  private exceedsLimit = false;
 
   constructor(work: Work, options: CampaignOptions) {
     const { dispatch, seeds, clock, seedSteps } = work;
@@ -195,6 +198,7 @@ export class Batches {
       const broken = totals.runs + this.resumed.runs === 0 ? seedSteps.asBrokenSetUp(made) : undefined;
       const run = broken ?? made;
       totals.add(run);
+      this.exceedsLimit ||= run.verdict !== "invalid" && isFailure(prepared.scenario, run);
       this.options.onRun?.(run);
       const ends =
         broken !== undefined || this.isFruitlessEnd(run) || isLastRun(prepared.scenario, run, seeds.bail) || isEnough();
@@ -217,7 +221,8 @@ export class Batches {
     const { runs: resumed, counts } = this.resumed;
     const time = clock.limitMs === undefined ? {} : { time: { elapsed: clock.elapsedMs, of: clock.limitMs } };
     const violations = totals.counts.invalid + counts.invalid;
-    this.options.onProgress?.({ phase: "run", runs: totals.runs + resumed, of: seeds.count, violations, resumed, ...time });
+    const progress = { runs: totals.runs + resumed, of: seeds.count, violations, resumed, ...time };
+    this.options.onProgress?.({ phase: "run", ...progress, ...(this.exceedsLimit && { exceedsLimit: true }) });
   }
 
   // Between two batches

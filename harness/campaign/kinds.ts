@@ -26,7 +26,7 @@ export interface KindOptions extends ServerFailureOptions {
 /** The steps around the shrinking of one campaign's failures, in their order. `parts` add up to the campaign so far. */
 export interface FailureSteps {
   /** Reports what the runs have shown, before their failures delay the result. */
-  announce(parts: readonly CampaignTotals[], willShrink: boolean): void;
+  announce(parts: readonly CampaignTotals[]): void;
   /** Traces and reports the failures whose shrinking takes long. */
   preview(all: readonly Confirmed[], parts: readonly CampaignTotals[]): Steps<void>;
   /** Makes the large cuts of one failure on all workers, and returns what is left to do. */

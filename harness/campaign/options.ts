@@ -38,6 +38,8 @@ export interface Progress {
   readonly runs: number;
   readonly of: number;
   readonly violations?: number;
+  /** It is set once a row of the table has exceeded a limit, which is no violation of its run. */
+  readonly exceedsLimit?: boolean;
   /** How many of the runs were in the journal. */
   readonly resumed?: number;
   /** Where a time decides how many runs there are, in ms. */

@@ -133,8 +133,7 @@ export class Shrinker {
     const { dispatch, prepared, isLocal, limitMs } = this;
     const { futures, analyses } = this.options;
     const open = groups.filter(({ first }) => !this.done.has(first.seed));
-    const willShrink = open.some(({ first }) => this.budgetOf(first) > 0);
-    if (open.length > 0) this.steps.announce(parts, willShrink);
+    if (open.length > 0) this.steps.announce(parts);
     const untilMs = limitMs === undefined ? undefined : performance.timeOrigin + performance.now() + limitMs;
     const common = { kind: "failure", scenario: prepared.scenario, futures, analyses, untilMs, isLocal } as const;
     const all: Confirmed[] = [];

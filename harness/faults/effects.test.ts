@@ -343,7 +343,7 @@ test("every fault has its effect shown in one of these tests, except those that 
   const texts = tests.map((name) => readFileSync(join(here, name), "utf8")).join("\n");
   const isShown = (word: string): boolean => new RegExp(`\\{ "?${word}"?: `).test(texts);
   // hosts/simulated-databases/postgres/faults.slow.test.ts shows fail-over, dev/testing/fixtures/controls/kernel.yaml sync-error and terminate,
-  // planner/servers/containers.heavy.test.ts recreate, run/versions.heavy.test.ts upgrade and downgrade,
+  // hosts/containers/compose/reboot.slow.test.ts reboot, planner/servers/containers.heavy.test.ts recreate, run/versions.heavy.test.ts upgrade and downgrade,
   // the tests of hosts/browser/ close, hide and offline, run/membership.heavy.test.ts the changes of members, and
   // maelstrom/goroutines.slow.test.ts delay-goroutine, and executables/delays/delays.slow.test.ts delay-thread.
   expect(faults.map(({ word }) => word).filter((word) => !isShown(word))).toEqual([
@@ -355,6 +355,7 @@ test("every fault has its effect shown in one of these tests, except those that 
     "fail-over",
     "hide",
     "offline",
+    "reboot",
     "recreate",
     "remove-others",
     "remove-server",

@@ -37,6 +37,7 @@ import { failOver } from "./servers/fail-over.ts";
 import { kill } from "./servers/kill.ts";
 import { lateStart } from "./servers/late-start.ts";
 import { powerCut } from "./servers/power-cut.ts";
+import { reboot } from "./servers/reboot.ts";
 import { recreate } from "./servers/recreate.ts";
 import { syncError } from "./servers/sync-error.ts";
 import { close, hide, offline } from "./servers/tabs.ts";
@@ -86,6 +87,7 @@ export const faults: readonly Fault[] = [
   pause,
   powerCut,
   readError,
+  reboot,
   recreate,
   removeOthers,
   removeServer,

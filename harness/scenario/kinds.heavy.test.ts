@@ -5,6 +5,7 @@ import { faults } from "../faults/index.ts";
 import { hostedWorld } from "../hosts/apps/world.ts";
 import type { Protocol } from "../protocol.ts";
 import { workloads } from "../web/workloads.ts";
+import { requests as requestsWorkload } from "../workloads/requests.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { caseKeys, topLevelKeys } from "./keys.ts";
 import { loadScenarios } from "./load.ts";
@@ -16,7 +17,13 @@ import { type OwnModules, withOwn } from "./user-modules.ts";
 import { whenWords } from "./words.ts";
 
 const composeKey = (connect?: string): string => JSON.stringify(platformKeysOf({ compose: "./c.yaml", connect }));
-const requests = { login: { post: "/in" }, write: { post: "/$value" }, read: "/", headers: { Accept: "a" } };
+const requests = {
+  setup: [{ post: "/owner" }],
+  login: { post: "/in" },
+  write: { post: "/$value" },
+  read: "/",
+  headers: { Accept: "a" },
+};
 const service = { compose: "./c.yaml", connect: "http://web/", ...requests };
 const [paxos] = small.protocols;
 const all: Protocol = { ...paxos!, name: "all", survivesWithout: () => ({ server: 1 }) };
@@ -25,7 +32,13 @@ const piped: Protocol = { ...all, name: "piped", transport: "stream" };
 const hosted = { ...all, name: "hosted", world: hostedWorld };
 const local = { ...hosted, name: "local", hasLocalRequests: true };
 const container = { names: ["db"], longestStopUs: 10_000_000, hasVolume: true, isReplacedAtStop: false };
-const contained = { ...all, name: "contained", world: { ...hostedWorld, containers: new Map([["server1", container]]) } };
+const contained = {
+  ...all,
+  name: "contained",
+  isHttpService: true,
+  workloads: [...all.workloads, "requests"],
+  world: { ...hostedWorld, containers: new Map([["server1", container]]) },
+};
 const paged = {
   ...all,
   name: "paged",
@@ -38,7 +51,7 @@ const talking = {
 };
 const catalogue: Catalogue = {
   protocols: [all, piped, small.protocols[1]!, hosted, talking, contained, local, paged],
-  workloads: small.workloads,
+  workloads: [...small.workloads, requestsWorkload],
   faults,
   own: {
     url: "",
@@ -139,6 +152,7 @@ const keys: Readonly<Record<string, Kind>> = {
     composed("connect: [cache]"),
     composed("conect: redis://cache"),
   ],
+  setup: requestKind("setup", { post: "/" }, [{ post: "/$id", save: { id: "id" } }], [{ get: "/", save: { id: {} } }]),
   login: requestKind("login", "/in", { form: { user: "a" } }, { post: "/$value" }),
   write: requestKind("write", undefined, { post: "/" }, { post: "/$value", json: {}, body: "a" }),
   read: requestKind("read", undefined, "items", { get: "/", contains: "sent" }),
@@ -392,22 +406,26 @@ test("every key of a file", () => {
       3:1: connect: this needs "compose" or "kubernetes" in the scenario; an app has "connect" in its own file.
       3:10: connect: expected a connection string, such as redis://cache:6379, found a list.
       3:1: conect: unknown key; did you mean "connect"?
+    setup
+      4:8: setup: expected a list of requests, such as [{ post: /owner, json: { name: test } }], found a map; begin each item with a dash.
+      4:9: setup[0]: $id is saved only by this step or a later one; move the step.
+      4:28: setup[0].save.id: expected \`header\`, \`pattern\` or both.
     login
-      4:8: login: expected a map such as { post: "/login", form: { user: test, password: "$PASSWORD" } }, found the text "/in".
-      4:1: login: expected one of get, post, put, patch with a path, as in { post: /items }, found none.
-      4:1: login: only "write" and "read" have $value; write "$$" for a dollar sign.
+      5:8: login: expected a map such as { post: "/login", form: { user: test, password: "$PASSWORD" } }, found the text "/in".
+      5:1: login: expected one of get, post, put, patch with a path, as in { post: /items }, found none.
+      5:1: login: only "write" and "read" have $value; write "$$" for a dollar sign.
     write
-      5:1: read: this needs "write", which sends the values to read.
-      5:1: write: expected $value in the path or the body, as in json: { name: $value }, so that each write is unique.
-      5:1: write: expected one body, found json and body; remove one of them.
+      6:1: read: this needs "write", which sends the values to read.
+      6:1: write: expected $value in the path or the body, as in json: { name: $value }, so that each write is unique.
+      6:1: write: expected one body, found json and body; remove one of them.
     read
-      5:1: write: this needs "read", a request that shows each value, such as /items?name=$value.
-      6:7: read: expected a path that begins with "/", since all requests go to the host of \`connect\`, found the text "items".
-      6:1: read: expected $value in the request or in \`contains\`, so that a response shows which write is done.
+      6:1: write: this needs "read", a request that shows each value, such as /items?name=$value.
+      7:7: read: expected a path that begins with "/", since all requests go to the host of \`connect\`, found the text "items".
+      7:1: read: expected $value in the request or in \`contains\`, so that a response shows which write is done.
     headers
-      7:10: headers: expected a map of headers, such as { Accept: application/json }, found a list.
-      7:11: headers.Content-Length: the client decides this header itself; remove it.
-      7:11: headers.A b: expected the name of a header, such as X-Api-Key.
+      8:10: headers: expected a map of headers, such as { Accept: application/json }, found a list.
+      8:11: headers.Content-Length: the client decides this header itself; remove it.
+      8:11: headers.A b: expected the name of a header, such as X-Api-Key.
     program
       3:1: program: a scenario has either a protocol or a program, found both; remove one of the two.
       1:1: program: hosted is an app; write app: hosted.
@@ -467,7 +485,7 @@ test("every key of a file", () => {
     workload
       2:11: workload: the workload key-value has no settings; write { key-value: { operations: 60, within: 10s } }.
       2:13: workload.key-valu: unknown key; did you mean "key-value"?
-      2:11: workload: expected a workload with its settings (one of key-value, log), found an empty map.
+      2:11: workload: expected a workload with its settings (one of key-value, log, requests), found an empty map.
     network
       3:10: network: unknown value "lna"; did you mean "lan"?
       3:18: network.loss: expected a percentage such as 20% (0% to 100%), found the number 1; write 1%.
@@ -504,7 +522,7 @@ test("every key of a file", () => {
     check
       3:8: check: there is no check "linearisable"; did you mean "linearizable"?
       3:8: check: expected a list of at least 1 item, found an empty list.
-      3:9: check[0]: there is no check "liveness"; expected one of linearizable, invariants, election safety.
+      3:9: check[0]: there is no check "liveness"; expected one of linearizable, sessions-last, invariants, election safety.
     expect
       3:9: expect: "invalid" does not say which check must fail; write { violation: any }, or name the check, as in { violation: linearizable }.
       3:22: expect.violation: there is no check "linearisable"; did you mean "linearizable"?
@@ -560,7 +578,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, headers, login, write, read, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, known-assertions, known-findings, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, compose, kubernetes, images, connect, headers, setup, login, write, read, program, supports, mutant, options, args, env, old, nodes, spare, clients, zones, workload, network, disk, start, date, observe, alerts, faults, longest-outage, settle, check, invariants, promises, known-assertions, known-findings, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.
@@ -798,6 +816,12 @@ const words: Readonly<Record<string, Kind>> = {
     item("read-error: nobody"),
     item("read-error: [n1, n1]"),
     item("read-error: n1, record: log"),
+  ],
+  reboot: [
+    "app: contained\nworkload: { requests: { operations: 9, within: 8s } }\nfaults: [{ reboot: all, for: 1s }]\n",
+    item("reboot: all"),
+    ofApp("faults: [{ reboot: nobody }]"),
+    `app: contained\n${work}\nfaults: [{ reboot: all }]\n`,
   ],
   recreate: [
     `app: contained\n${work}\nfaults: [{ recreate: any, grace: 1s }]\n`,
@@ -1046,6 +1070,10 @@ test("every fault", () => {
       3:24: faults[0].read-error: "nobody" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       3:24: faults[0].read-error: the node "n1" is listed twice; list it once.
       3:28: faults[0].record: unknown key; read-error has no such option; remove it.
+    reboot
+      3:20: faults[0].reboot: only the containers of a compose file can reboot, and n1 is none; to restart a node, write crash.
+      3:20: faults[0].reboot: "nobody" is not a node, role or selector of this cluster; expected one of server1, server2, server3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:20: faults[0].reboot: restart policies apply only in the test of an HTTP service; write terminate instead.
     recreate
       3:22: faults[0].recreate: only a simulated container or pod can be recreated, and n1 is none; name one, or write another fault, such as terminate or crash.
       3:22: faults[0].recreate: "nobody" is not a node, role or selector of this cluster; expected one of server1, server2, server3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
@@ -1246,7 +1274,7 @@ test("every kind of user module", () => {
       2:13: workload[../my/fault.ts]: unknown key; it belongs to "faults", as an item of that list.
       2:34: workload[../my/workload.ts].wihtin: unknown key; did you mean "within"?
     fault
-      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of add-server, bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, disconnect, downgrade, duplicate, equivocate, full-disk, gone, half-open, hold, jam, loss, lost-sync, old-disk, operate, partition, pause, read-error, remove-others, remove-server, reorder, replace-server, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, torn-write, upgrade, ./my/fault.ts.
+      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of add-server, bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, disconnect, downgrade, duplicate, equivocate, full-disk, gone, half-open, hold, jam, loss, lost-sync, old-disk, operate, partition, pause, read-error, reboot, remove-others, remove-server, reorder, replace-server, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, torn-write, upgrade, ./my/fault.ts.
       3:28: faults[0][../my/fault.ts]: "n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, ./my/selector.ts, server, any, one, minority, majority, all, one client, zone.
       3:33: faults[0].exrta: unknown key; did you mean "extra"?
     selector
@@ -1254,7 +1282,7 @@ test("every kind of user module", () => {
       3:19: faults[0].pause: "../my/selectr.ts" is not a node, role or selector of this cluster; did you mean "./my/selector.ts"?
       3:18: faults[0].hold: there is no node "../my/selector.ts" in this cluster; expected one of n1, n2, n3, c1, c2, c3, server.
     check
-      3:9: check[0]: there is no check "./my/selector.ts"; expected one of linearizable, invariants, election safety, ./my/check.ts.
+      3:9: check[0]: there is no check "./my/selector.ts"; expected one of linearizable, sessions-last, invariants, election safety, ./my/check.ts.
       4:22: expect.violation: this scenario does not check "./my/check.ts"; add it to "check".
       3:25: check[1]: "./my/check.ts" is listed twice; list it once.
     "

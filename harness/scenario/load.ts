@@ -45,7 +45,7 @@ import { compileDate, dateNotes } from "./servers/date.ts";
 import { diskModel, firstStart } from "./servers/disk.ts";
 import { checkDisruptionLimits, limitsOwnLoad, systemFactsOf } from "./servers/disruption-limits.ts";
 import { compileEnvironment } from "./servers/environment.ts";
-import { checkHostFailure } from "./servers/host-failure.ts";
+import { checkHostFailure, checkReboot } from "./servers/host-failure.ts";
 import { withPlatformApp } from "./servers/platform-app.ts";
 import { compileArguments, readProgramKeys } from "./servers/program.ts";
 import { checkRecreation, untestedAddresses } from "./servers/recreation.ts";
@@ -337,7 +337,7 @@ function compile(
   const hasTargets = always.length > 0 && (file.old === undefined || old !== undefined);
   const implied = hasTargets ? readImpliedUpgrade(file, items, catalogue, targets, withinUs, report) : [];
   const tolerated = hasTargets ? readTolerated(file, items, catalogue, targets, withinUs, report) : undefined;
-  for (const checkClaim of [checkRecreation, checkHostFailure]) checkClaim(file, protocol, targets, report);
+  for (const checkClaim of [checkRecreation, checkHostFailure, checkReboot]) checkClaim(file, protocol, targets, report);
   checkDisruptionLimits(file, world, workload, systemFactsOf(protocol, cluster.services), report);
   const aimed = tolerated === undefined ? [] : [...items, ...implied, ...tolerated.items];
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
@@ -474,7 +474,13 @@ function claimsOf({
   format,
 }: ScenarioFile): Pick<
   Scenario,
-  "supports" | "toleratesDamage" | "toleratesFailover" | "toleratesHostFailure" | "toleratesMaintenance" | "toleratesRecreation"
+  | "supports"
+  | "toleratesDamage"
+  | "toleratesFailover"
+  | "toleratesHostFailure"
+  | "toleratesMaintenance"
+  | "toleratesReboot"
+  | "toleratesRecreation"
 > {
   return {
     ...(supports.length > 0 && format === undefined && { supports }),
@@ -482,6 +488,7 @@ function claimsOf({
     ...(supports.includes("failover") && { toleratesFailover: true }),
     ...(supports.includes("host-failure") && { toleratesHostFailure: true }),
     ...(supports.includes("maintenance") && { toleratesMaintenance: true }),
+    ...(supports.includes("reboot") && { toleratesReboot: true }),
     ...(supports.includes("recreation") && { toleratesRecreation: true }),
   };
 }

@@ -3,6 +3,7 @@
 /** In the order in which a campaign usually needs them. */
 export const reasons = {
   setup: "prepare the first disks of the servers",
+  start: "start the servers, for the runs of all reasons",
   "dry-run": "describe the system without faults",
   plan: "find where and when to inject faults",
   seed: "test the system",

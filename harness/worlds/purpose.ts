@@ -23,6 +23,8 @@ export type Purpose =
       readonly kind: "measure";
       readonly describes: boolean;
       readonly experiment: Experiment;
+      /** Whether the values of a round trip are read back before the experiment, as in a test. */
+      readonly readsValues?: boolean;
       /** Gets looks at all ports during the start. The run ends at one that contradicts the connection string. */
       readonly onPortScan?: (scan: PortScan, isReady: boolean) => void;
     }

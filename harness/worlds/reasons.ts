@@ -73,6 +73,12 @@ export function forReason<T>(reason: Reason, work: () => T): T {
   }
 }
 
+/** Charges the CPU time of the synchronous `work` to the starts. Its events and virtual time count for the run that it begins. */
+export function asStart<T>(work: () => T): T {
+  if (meter !== undefined && meter.reason !== "determinism") costOf(meter.costs, "start").count++;
+  return forReason("start", work);
+}
+
 /** Counts the simulation of a cluster that has just ended. */
 export function countSimulation(cluster: { readonly nowUs: number; readonly events: number }): void {
   if (meter === undefined) return;

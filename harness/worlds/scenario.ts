@@ -198,6 +198,8 @@ export interface Scenario {
   readonly toleratesRecreation?: true;
   /** Set by `supports: [host-failure]`. */
   readonly toleratesHostFailure?: true;
+  /** Set by `supports: [reboot]`. */
+  readonly toleratesReboot?: true;
   /** Set by `supports: [maintenance]`. */
   readonly toleratesMaintenance?: true;
   /** For the roles whose size is generated: the fewest members. `servers` has the most. */
@@ -402,6 +404,8 @@ export interface DisruptionPlan {
   readonly services?: readonly Service[];
   /** These servers belong to the other services, which get no rows. */
   readonly spared?: readonly NodeId[];
+  /** These are all services, including those without rows. Their traffic is watched. */
+  readonly allServices?: readonly Service[];
   /** Set if this run makes up for skipped disruptions. It leaves out those before this one. */
   readonly first?: RowName;
   /** Whether the scenario claims that the others take over from a server that is out. */

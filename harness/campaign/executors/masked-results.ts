@@ -18,6 +18,7 @@ export function withMaskedResults(
       ...outside,
       found: (run) => outside.found?.(withoutSecrets(run, secrets)),
       measured: (run) => outside.measured?.(withoutSecrets(run, secrets)),
+      onTableProgress: (progress) => outside.onTableProgress?.(withoutSecrets(progress, secrets)),
       suspects: (suspicion) => outside.suspects?.(withoutSecrets(suspicion, secrets)),
     });
     if (task.kind !== "search" || result === undefined) return withoutSecrets(result, secrets);

@@ -1,6 +1,7 @@
 /** The executor with worker threads: it assigns jobs in order, and a watchdog stops a worker that hangs or uses too much memory. */
 
 import { getHeapStatistics } from "node:v8";
+import type { TableProgress } from "../../check/servers/disruptions.ts";
 import { threadData } from "../../hosts/common/thread-data.ts";
 import { describeForeignError } from "../../project/foreign-code.ts";
 import type { SearchFigures } from "../../run/servers/metrics/search.ts";
@@ -42,6 +43,8 @@ export interface PoolOptions {
   readonly onViolation?: ((scenario: Scenario, run: Found) => void) | undefined;
   /** Called as soon as a run of the standard disruptions has ended, whatever the order of the seeds. */
   readonly onMeasured?: ((scenario: Scenario, seed: number, search: SearchFigures) => void) | undefined;
+  /** Gets the rows of a service's table while their runs go on. */
+  readonly onTableProgress?: ((scenario: Scenario, progress: TableProgress) => void) | undefined;
   /** Called when a search has seen a violation and has yet to confirm it; once, however many workers see it. */
   readonly onSuspicion?: ((scenario: Scenario, suspicion: Suspicion) => void) | undefined;
   /** The caller reports the remarks of its campaigns, so the workers print no warnings. */
@@ -299,7 +302,7 @@ export class Pool implements Executor {
       seenAt: readClocks(),
     };
     worker.on("message", (message: WorkerMessage) => {
-      const { id, result, costs, error, thrown, found, measured, suspicion, searchProgress, firstRun } = message;
+      const { id, result, costs, error, thrown, found, measured, table, suspicion, searchProgress, firstRun } = message;
       const { job, pool } = slot;
       if (job === undefined || job.id !== id) return;
       if (firstRun !== undefined) {
@@ -316,6 +319,10 @@ export class Pool implements Executor {
       }
       if (measured !== undefined) {
         if (!slot.unneeded) pool.options.onMeasured?.(job.task.scenario, measured.seed, measured.search!);
+        return;
+      }
+      if (table !== undefined) {
+        if (!slot.unneeded) pool.options.onTableProgress?.(job.task.scenario, table);
         return;
       }
       if (found !== undefined) {

@@ -65,7 +65,13 @@ export class SeedLoop {
     const onCorrections = (made: Corrections): void => {
       corrections = made;
     };
-    const made = steps.run(prepared, seed, { plan, reuses: "boot", onRecording, onCorrections }, task.knownStalls);
+    const { onTableProgress } = this.outside;
+    const made = steps.run(
+      prepared,
+      seed,
+      { plan, reuses: "boot", onRecording, onCorrections, onTableProgress },
+      task.knownStalls,
+    );
     const run = steps.review(prepared, this.checkedForLeaks(made));
     const tookMs = nowMs() - startMs;
     if (seed === task.firstSeed) this.firstRunMs = tookMs;

@@ -2,7 +2,7 @@
 
 import type { Watch } from "../../run/failure/shrink/search.ts";
 import type { Run, Violation } from "../../run/run.ts";
-import type { RunWatcher } from "../../run/simulate.ts";
+import type { RunOptions, RunWatcher } from "../../run/simulate.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 
 /** A violation that a search has confirmed and that no seed has run yet, and the plan that showed it. */
@@ -17,6 +17,8 @@ export interface TaskObserver extends Watch {
   readonly begins?: (index: number) => void;
   /** Called with each run of a batch that has rows of the table, before it is repeated. */
   readonly measured?: (run: Pick<Run, "seed" | "search">) => void;
+  /** Called before and during each run that has rows of a service's table. */
+  readonly onTableProgress?: RunOptions["onTableProgress"];
   /** Called with each run of a batch that has a violation. */
   readonly found?: (run: Run) => void;
   /** Called when a batch's search has confirmed a violation. */

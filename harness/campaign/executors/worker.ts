@@ -2,6 +2,7 @@
 
 import { writeSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
+import type { TableProgress } from "../../check/servers/disruptions.ts";
 import { threadData } from "../../hosts/common/thread-data.ts";
 import { shareTapeMemory } from "../../hosts/executables/tape/limits.ts";
 import { printing } from "../../hosts/machine/printing.ts";
@@ -43,7 +44,7 @@ export interface WorkerJob {
 /** A run with a violation. `isOfServers`: of Linux servers, whose runs are slow to repeat. */
 export type Found = Pick<Run, "seed" | "violation" | "coverage" | "disruption" | "writes"> & { readonly isOfServers?: boolean };
 
-/** What a worker says about a job. Only `found`, `measured`, `suspicion`, `firstRun` and `searchProgress` may come before its last word. */
+/** What a worker says about a job. Only `found`, `measured`, `table`, `suspicion`, `firstRun` and `searchProgress` may come before its last word. */
 export interface WorkerMessage {
   readonly id: number;
   readonly result?: unknown;
@@ -55,6 +56,7 @@ export interface WorkerMessage {
   /** A run of a batch that goes on has a violation. */
   readonly found?: Found;
   readonly measured?: Pick<Run, "seed" | "search">;
+  readonly table?: TableProgress;
   readonly suspicion?: Suspicion;
   readonly searchProgress?: string;
   readonly firstRun?: FirstRunEvent;
@@ -141,6 +143,7 @@ const observer: TaskObserver = {
   },
   begins,
   measured: (measured) => say({ id: job, measured }),
+  onTableProgress: (table) => say({ id: job, table }),
   found({ seed, violation, coverage, activity, disruption, writes }) {
     if (announced.has(violation!.check)) return;
     announced.add(violation!.check);

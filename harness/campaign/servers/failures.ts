@@ -38,9 +38,9 @@ export class ServerFailures {
     this.options = options;
   }
 
-  announce(parts: readonly CampaignTotals[], willShrink: boolean): void {
-    // The result of a service follows at once unless a failure is shrunk.
-    if (this.prepared.scenario.services !== undefined && !willShrink) return;
+  announce(parts: readonly CampaignTotals[]): void {
+    // The rows of a service have been announced one by one.
+    if (this.prepared.scenario.services !== undefined) return;
     const searches = parts.flatMap(({ metrics }) => metrics.search ?? []);
     this.options.onTable?.(searches.reduce<SearchFigures | undefined>(addSearches, undefined)?.disruptions ?? []);
   }

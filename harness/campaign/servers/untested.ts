@@ -1,6 +1,6 @@
 /** What the passing runs of Linux servers did not test, from what happened in them. */
 
-import { isHostFailure } from "../../check/servers/disruptions.ts";
+import { isHostFailure, rebootRow } from "../../check/servers/disruptions.ts";
 import type { SearchFigures } from "../../run/servers/metrics/search.ts";
 import { countOf } from "../../text/count.ts";
 import { notTested } from "../../text/notes.ts";
@@ -41,6 +41,7 @@ export function untestedNotes(
       ? []
       : [...untestedLoss(scenario, metrics.search), ...untestedStart(scenario, metrics.search)]),
     ...untestedHostFailure(scenario, metrics.search),
+    ...untestedReboot(scenario, metrics.search),
   ].map(notTested);
 }
 
@@ -106,6 +107,12 @@ function untestedHostFailure(
   return [
     `\`supports: [host-failure]\`, because ${rows.length > 0 ? "no run had one of its rows" : "it needs the table of `faults: [tolerated]`"}`,
   ];
+}
+
+function untestedReboot({ toleratesReboot }: Scenario, search: SearchFigures | undefined): string[] {
+  const row = search?.disruptions?.find(({ name }) => name === rebootRow.name);
+  if (toleratesReboot !== true || (row !== undefined && row.resumption.kind !== "untested")) return [];
+  return [`\`supports: [reboot]\`, because ${row ? "no run had its row" : "it needs the table of `faults: [tolerated]`"}`];
 }
 
 function untestedStart({ faults, start, services }: Scenario, { firstStarts = 1 }: SearchFigures): string[] {

@@ -71,8 +71,7 @@ function describeFailing({ failing }: Settled, { history, healAtUs, faultsEndUs 
   const { reason = "", invokedAtUs } = history.findLast(({ id }) => id === failing.id)!;
   const counts = `${failing.failed} of the last ${failing.of} requests failed`;
   if (failing.needsNoFault) return describeCalmFailures(`${counts}, but they also fail without any fault`, reason);
-  const waited = formatUs(Math.floor((invokedAtUs - faultsEndUs) / 1_000_000) * 1_000_000);
-  return `${counts}, ${waited} after the last fault had ended; ${describeLastError(reason)}`;
+  return `${counts}, ${Math.floor((invokedAtUs - faultsEndUs) / 1_000_000)} s after the last fault had ended; ${describeLastError(reason)}`;
 }
 
 /** Continues a clause about requests to a service that fail without faults. */

@@ -39,8 +39,11 @@ export const serviceDisruptionNames = [
 ] as const;
 export type ServiceDisruptionName = (typeof serviceDisruptionNames)[number];
 
+/** This row of `supports: [reboot]` follows those of all services. No real service can have the name of its `service`. */
+export const rebootRow = { name: "host:reboot", service: "the host", label: "the host reboots" } as const;
+
 /** The name of a row: "power-cut", or "db:kill" for the service db. */
-export type RowName = DisruptionName | `${string}:${ServiceDisruptionName}`;
+export type RowName = DisruptionName | `${string}:${ServiceDisruptionName}` | typeof rebootRow.name;
 
 export function isDisruptionName(name: string): name is DisruptionName {
   return disruptionNames.includes(name as DisruptionName);
@@ -66,7 +69,8 @@ const firstMakeUpSeed = 1_000_001;
 const addedNames: readonly DisruptionName[] = ["returns-in-failover", "replica-stays-down"];
 
 function makeUpOrderOf(table: readonly RowName[]): readonly RowName[] {
-  if (!table.every(isDisruptionName)) return table.toSorted((a, b) => Number(isHostFailure(a)) - Number(isHostFailure(b)));
+  const rankOf = (name: RowName): number => (name === rebootRow.name ? 2 : Number(isHostFailure(name)));
+  if (!table.every(isDisruptionName)) return table.toSorted((a, b) => rankOf(a) - rankOf(b));
   return [...disruptionNames.filter((name) => !addedNames.includes(name)), ...addedNames];
 }
 
@@ -99,6 +103,8 @@ export interface RequestCounts {
   readonly failedAfterFault?: number;
   /** So many others were cut on a kept connection, and have succeeded on a new one. See `judgedRequests` for the exception. */
   readonly resent?: number;
+  /** So many of the failed ones are those exceptions, which only `no-failures-in` counts. */
+  readonly cut?: number;
   /** These are the most frequent errors of all failed ones. */
   readonly errors?: readonly RequestError[];
 }
@@ -183,6 +189,17 @@ export interface Disruption {
   readonly samples?: { readonly count: number; readonly extremes: readonly Sample[] };
 }
 
+/** A row of a service before its run has ended. `missingValues`: so many more values of a round trip have not come back. */
+export type EarlyRow = Disruption & { readonly missingValues?: number };
+
+/** What a batch reports of the table of a service while it runs: the services of each seed from 1, or a row. */
+export type TableProgress = { readonly servicesBySeed: readonly (readonly string[])[] } | { readonly row: EarlyRow };
+
+/** Returns the services that these rows disrupt. */
+export function servicesOf(names: readonly RowName[]): string[] {
+  return [...new Set(names.map((name) => (name === rebootRow.name ? rebootRow.service : name.slice(0, name.lastIndexOf(":")))))];
+}
+
 /** Returns the samples that a row has kept, beginning with its own. */
 export function samplesOf(row: Disruption): Sample[] {
   return [row, ...(row.samples?.extremes ?? [])];
@@ -208,5 +225,5 @@ export function worstSample(row: Disruption, figure: (sample: Sample) => number 
 
 /** Returns the count that the limit `failed-requests` judges, or undefined in the table of a store. */
 export function judgedFailures({ requests }: Sample): number | undefined {
-  return requests?.failedAfterFault ?? requests?.failed;
+  return requests && (requests.failedAfterFault ?? requests.failed - (requests.cut ?? 0));
 }

@@ -29,6 +29,17 @@ function stepsOf(parts: readonly Part[], { stack, folder }: Survey): string[] {
   return [...new Set([...pulls, ...parts.flatMap((part) => part.steps), ...runs])];
 }
 
+/** A stack with an HTTP service is about that, so its steps come last. */
+function nextLines(ofService: Part | undefined, ofStores: readonly Part[], survey: Survey): string[] {
+  const block = (title: string, parts: readonly Part[]): string[] => [
+    title,
+    ...stepsOf(parts, survey).map((step) => `  ${step}`),
+  ];
+  if (ofService?.file === undefined || ofStores.length === 0) return block("next", [ofService ?? [], ofStores].flat());
+  const stores = ofStores.length === 1 ? "the store by itself" : "the stores by themselves";
+  return [...block(`optionally, to test ${stores}`, ofStores), "", ...block("next", [ofService])];
+}
+
 /** Returns undefined if the stack has neither. */
 export async function initStack(stack: Stack, options: StoreOptions): Promise<Started | undefined> {
   const { project } = options;
@@ -51,7 +62,7 @@ export async function initStack(stack: Stack, options: StoreOptions): Promise<St
   const working = parts.find(({ outcome }) => outcome === "works");
   return {
     lines: [...linesOf(parts), ...(images.settings.size === 0 && archive === undefined ? ["", archiveNote] : [])],
-    next: ["next", ...stepsOf(parts, survey).map((step) => `  ${step}`)],
+    next: nextLines(ofService, ofStores, survey),
     search: working && {
       args: [relative(project, working.file!), "--runs", String(working.tableRuns)],
       hasLongRuns: true,

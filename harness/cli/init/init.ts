@@ -5,11 +5,12 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
+import type { Command } from "commander";
 import { argument, posixQuote } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
 import { orElse } from "../../text/or-else.ts";
 import type { Add } from "../command.ts";
-import { duration } from "../options.ts";
+import { duration, workersOption } from "../options.ts";
 import { ourPackage, packageFolder } from "../package.ts";
 import { complain, exit, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
@@ -50,6 +51,7 @@ export const add: Add = (cli, end) => {
     .option("--command <command>", "add an app and a scenario for a server in any language; {port} stands for its port")
     .option("--no-trial", "with --command: only write the files, and start nothing")
     .option("--no-search", "do not end with a search of up to a minute")
+    .addOption(workersOption())
     .option(
       "--time <duration>",
       "the limit for each of learning, the trial runs and the search (default: 2m, 60s and 60s)",
@@ -68,14 +70,15 @@ Examples:
   seedquake init mine                   a new project in mine/
   seedquake init mine --package seedquake-0.12.0.tgz`,
     )
-    .action(async (folder: string, flags: Flags) => {
+    .action(async (folder: string, flags: Flags, command: Command) => {
       const race = namesStack(folder, flags.app ?? []) ? [] : recommendRace(folder);
       // Before the trials, which a user with such tests may not want to wait for.
       for (const line of race) complain(line);
       const { lines, next, search, hasFailed } = await withCleanUp(join(folder, "scenarios"), () => setUpBy(flags, folder));
       for (const line of lines) out(line);
-      if (flags.search && search !== undefined && (await searchBriefly(folder, search, flags.time)) === exit.interrupted)
-        return end(exit.interrupted);
+      const workers = command.getOptionValueSource("workers") === "cli" ? ["--workers", String(flags.workers)] : [];
+      const brief = flags.search && search && { ...search, args: [...search.args, ...workers] };
+      if (brief && (await searchBriefly(folder, brief, flags.time)) === exit.interrupted) return end(exit.interrupted);
       for (const line of ["", ...race, ...next]) out(line);
       if (hasFailed === true) end(exit.undecided);
     });
@@ -87,6 +90,7 @@ interface Flags {
   readonly command?: string;
   readonly trial: boolean;
   readonly search: boolean;
+  readonly workers: number;
   /** In ms. */
   readonly time?: number;
 }

@@ -74,6 +74,7 @@ function openDisplay({ flags, groups, terminal }: OpenedCommand): Display {
     ...announcer(say, flags.shrink !== "none"),
     onFirstRun: showFirstRuns(status, say, flags.verbose === true),
     onMeasured: (scenario, seed, search) => rows.addRun(scenario, seed, search),
+    onTableProgress: (scenario, progress) => rows.addProgress(scenario, progress),
   };
   return { status, say, rows, listeners };
 }

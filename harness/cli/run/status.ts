@@ -56,7 +56,7 @@ export class Status {
     const { phase, runs, resumed = 0, of, violations, time, smaller } = progress;
     const speed = ((runs - resumed) * 1000) / Math.max(1, performance.now() - sinceMs);
     const perSecond = speed < 1 && workers === "" ? "" : `${Math.round(speed)} per second, `;
-    const rate = `runs, ${perSecond}${violations} violations${workers}`;
+    const rate = `runs, ${perSecond}${failuresText(progress)}${workers}`;
     // Nobody watches a campaign on many machines, so its log gets a line now and then.
     if (this.bar === undefined && workers !== "" && phase === "run" && performance.now() - this.loggedMs >= logEveryMs) {
       this.loggedMs = performance.now();
@@ -204,10 +204,16 @@ function idleText(scenario: Scenario | undefined, searches: ReadonlyMap<string, 
   return `${name}: ${searches.get(name) ?? (scenario.workload.name === "api" ? "still starting the app" : "waiting for the first runs")}`;
 }
 
-function progressText({ phase, runs, of, violations = 0, time, smaller }: Progress): string {
+function failuresText({ violations = 0, exceedsLimit }: Progress): string {
+  if (exceedsLimit !== true) return count(violations, "violation");
+  return violations === 0 ? "a limit is exceeded" : `${count(violations, "violation")}, and a limit is exceeded`;
+}
+
+function progressText(progress: Progress): string {
+  const { phase, runs, of, time, smaller } = progress;
   if (phase === "shrink") return shrinkingText(runs, of, smaller);
   const done = time === undefined ? `${runs} of ${count(of, "run")}` : count(runs, "run");
-  return `${done}, ${count(violations, "violation")}`;
+  return `${done}, ${failuresText(progress)}`;
 }
 
 /** "raft: seed 7, at 1.4 s of virtual time" */

@@ -11,6 +11,7 @@ import type { Healthy } from "../../sim/servers/health.ts";
 import type { UrlScan } from "../../sim/servers/url-scan.ts";
 import { firstEffects } from "../../worlds/outages.ts";
 import { type Experiment, endsWhenReady, type Purpose, purposeOf } from "../../worlds/purpose.ts";
+import { asStart } from "../../worlds/reasons.ts";
 import type { Plan } from "../../worlds/scenario.ts";
 import { isEndStillJudged } from "../../worlds/settle.ts";
 import { Simulation } from "../../worlds/simulation.ts";
@@ -117,11 +118,7 @@ export class HostedRun {
   private runPhases(run: Simulation): Recording {
     const { purpose } = this;
     const recovery = this.recovery!;
-    run.boot();
-    const onPortScan = purpose.kind === "measure" ? purpose.onPortScan : undefined;
-    if (onPortScan !== undefined && this.status?.watchStart(onPortScan) === false) return run.record();
-    if (this.urlScan !== undefined && this.app?.status?.watchUrls(this.urlScan) === false) return run.record();
-    this.awaitReadiness(run.cluster);
+    if (!(this.hasServers ? asStart(() => this.start(run)) : this.start(run))) return run.record();
     this.mark("ready", run.cluster);
     switch (purpose.kind) {
       case "start":
@@ -146,6 +143,17 @@ export class HostedRun {
         return this.measure(run, purpose.experiment);
     }
     return this.withThreads(run.cluster, this.record(run));
+  }
+
+  /** Returns false if a scan has ended the run. */
+  private start(run: Simulation): boolean {
+    const { purpose } = this;
+    run.boot();
+    const onPortScan = purpose.kind === "measure" ? purpose.onPortScan : undefined;
+    if (onPortScan !== undefined && this.status?.watchStart(onPortScan) === false) return false;
+    if (this.urlScan !== undefined && this.app?.status?.watchUrls(this.urlScan) === false) return false;
+    this.awaitReadiness(run.cluster);
+    return true;
   }
 
   /** `afterHeal` is not called in a run that has ended early. */

@@ -88,9 +88,12 @@ function confirmFailingRequests(runOnce: RunOnce, recording: PlayedRecording, gi
   if (settled?.failing?.needsNoFault !== false || stop !== undefined) return recording;
   // The shrinker runs its result in full.
   if (options.skipsWatch === true) return recording;
+  if (options.confirmedDigest === recording.digest) return recording;
   const requests = recording.history.filter(isFinalRequest);
   const control = { away: [], closesConnections: false, requests };
-  const calm = runOnce({ ...setup, control }, { ...plan, faults: [] }, seed, controlOptions(recording, options));
+  // It has the boot of the run, so it may fork the processes that are kept from that.
+  const reuses = plan.bootSeed === undefined ? undefined : options.reuses && ("boot" as const);
+  const calm = runOnce({ ...setup, control }, { ...plan, faults: [] }, seed, { ...controlOptions(recording, options), reuses });
   const countFailures = ({ history }: PlayedRecording): number =>
     history.filter((one) => isFinalRequest(one) && one.reason !== undefined).length;
   const needsNoFault = countFailures(calm.recording) >= minCalmShare * countFailures(recording);

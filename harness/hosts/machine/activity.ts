@@ -130,7 +130,7 @@ export function remark(
   kind: RemarkKind,
   text: string,
   times = 1,
-  more: Pick<Remark, "advice" | "example" | "item" | "sparesVolume"> = {},
+  more: Pick<Remark, "advice" | "example" | "isFirst" | "item" | "sparesVolume"> = {},
 ): void {
   const known = remarked?.[kind];
   if (known === undefined || (!known.has(text) && known.size >= maxRemarks)) return;

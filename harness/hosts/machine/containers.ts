@@ -20,6 +20,8 @@ export interface ContainerControl {
   readonly restartPolicy?: RestartPolicy | undefined;
   /** Whether the next process must wait for other containers. */
   isHeld?(): boolean;
+  /** Returns whether the start that is due follows a reboot of the host, once for each. */
+  takeReboot?(): boolean;
   /** Returns a hash of all files that the next process would find, in its volumes too. See `hashOfFolders`. */
   hashOfFiles?(host: ProcessHost): string;
   /** Called before each process is created. */

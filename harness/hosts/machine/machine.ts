@@ -532,6 +532,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
 
   protected boot(): void {
     const { launch, overlay, discovery, onBoot, onProcess } = this.options;
+    if (this.options.control?.takeReboot?.() === true && !this.isDone) this.life?.onReboot?.();
     if (this.life?.staysDown === true) return;
     if (this.isDone) {
       this.finished = this.progress.mark();

@@ -29,3 +29,10 @@ it("quotes both ends of a long line, and keeps its beginning for the digest and 
   expect(printedAt(exit)).toMatch(/^cannot start: .{136}\.\.\. \(421 characters truncated\) \.\.\..{133}the lock is taken$/);
   expect(failedRecovery(exit, 2).error).toBe(`code 1: ${line.slice(0, 300)}... (421 more characters truncated)`);
 });
+
+it("quotes the line before a last line that is a single word", () => {
+  const quoteOf = (...lines: string[]) =>
+    printedAt({ code: 1, ...lastLineIn(lines.map((masked) => ({ masked, unmasked: masked }))) });
+  expect(quoteOf("A server is already running.", "Exiting")).toBe("A server is already running. Exiting");
+  expect(quoteOf("listening", "no such file")).toBe("no such file");
+});

@@ -60,23 +60,32 @@ function lastMessageIn(lines: readonly PrintedLine[]): string | undefined {
   return shortened([text, ...others.map((line) => line.trim())].join(" "), maxMessage.length);
 }
 
+/** Returns both ends of a long last line. A single word, such as "Exiting", gives no reason, so it gets the line before it. */
+function quoteOf(last: string, lines: readonly PrintedLine[]): string | undefined {
+  if (last.length > maxLineLength) return shortenedInMiddle(last, maxLineLength);
+  const before = lines.filter(({ masked }) => masked.trim() !== "").at(-2)?.masked;
+  if (before === undefined || !/^\p{L}+\W*$/u.test(last.trim())) return undefined;
+  return shortenedInMiddle(`${before.trim()} ${last.trim()}`, maxLineLength);
+}
+
 /** The line that says why a process has ended. `choose` finds it. */
 export function lastLineIn(
   lines: readonly PrintedLine[],
   choose = reasonAmong,
-): Pick<Exit, "lastLine" | "unmaskedLastLine" | "lastMessage" | "lastLineEnds"> {
+): Pick<Exit, "lastLine" | "unmaskedLastLine" | "lastMessage" | "quotedLine"> {
   const [masked, unmasked] = [choose(formOf(lines, "masked")), choose(formOf(lines, "unmasked"))];
   const isLast = masked === lines.findLast((line) => line.masked.trim() !== "")?.masked;
   const lastMessage = isLast ? lastMessageIn(lines) : undefined;
+  const quotedLine = masked && quoteOf(masked, isLast ? lines : []);
   return {
     lastLine: masked && shortened(masked, maxLineLength),
-    ...(masked !== undefined && masked.length > maxLineLength && { lastLineEnds: shortenedInMiddle(masked, maxLineLength) }),
+    ...(quotedLine !== undefined && { quotedLine }),
     ...(masked !== unmasked && { unmaskedLastLine: unmasked && shortened(unmasked, maxLineLength) }),
     ...(lastMessage !== undefined && { lastMessage }),
   };
 }
 
 /** What reports quote of an exit: the text of a failed assertion, or the last message. */
-export function printedAt({ crash, lastLine, lastLineEnds, lastMessage }: Exit): string | undefined {
-  return crash === undefined ? (lastMessage ?? lastLineEnds ?? lastLine) : crash.printed;
+export function printedAt({ crash, lastLine, quotedLine, lastMessage }: Exit): string | undefined {
+  return crash === undefined ? (lastMessage ?? quotedLine ?? lastLine) : crash.printed;
 }

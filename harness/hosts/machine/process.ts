@@ -126,8 +126,8 @@ export interface Exit {
   readonly unmaskedLastLine?: string | undefined;
   /** The whole message, if `lastLine` is only its end. Reports show it, but baselines and `expectedExits` use the line. */
   readonly lastMessage?: string | undefined;
-  /** Both ends of a line that is too long for `lastLine`. Like `lastMessage`, it is for reports. */
-  readonly lastLineEnds?: string | undefined;
+  /** It replaces a `lastLine` that is too long, or too short to say anything. Like `lastMessage`, it is for reports. */
+  readonly quotedLine?: string | undefined;
   /** Whether the process gave up after a fault had failed one of its file calls. */
   readonly followsDiskError?: boolean;
   /** That call, if it was this very process that made it or if it has not crashed: "fsync failed with EIO". */

@@ -71,7 +71,7 @@ export function failedRecovery(exit: KnownExit, times: number, hasFailedBefore =
   const headline = hasStarted ? "does not keep running" : "cannot be restarted";
   const sentence = `${headline}: it ${how} with ${errorWith(printedAt(exit))}${place}`;
   // The fact is part of the digest, so it keeps the text that saved runs have.
-  return recoveryFailure(errorWith(printedAt({ ...exit, lastLineEnds: undefined })), { sentence, cause: causeOf(exit) });
+  return recoveryFailure(errorWith(printedAt({ ...exit, quotedLine: undefined })), { sentence, cause: causeOf(exit) });
 }
 
 /**

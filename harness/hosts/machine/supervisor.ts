@@ -84,6 +84,8 @@ export interface Life extends LifeOfProcess {
   lastLine: string | undefined;
   /** Returns the time until the next start is due in ms, if the one that is due now is left out. */
   skipStart?(): number | undefined;
+  /** The host has rebooted. It may set `staysDown`. */
+  onReboot?(): void;
   /** The wait after an exit is over, and the next process starts now. */
   onRestartDue?(): void;
   onStart(): void;

@@ -54,6 +54,7 @@ const stopping: ReadonlySet<string | undefined> = new Set([
   "power-cut",
   "kill",
   "terminate",
+  "reboot",
   "recreate",
   "pause",
 ]);

@@ -16,7 +16,7 @@ export function simulationLines({ scenario, timing }: Campaign, paint: Paint): s
   const rows = used.map(([reason, cost]) => [
     reason,
     String(cost.count),
-    `${(cost.virtualUs / 1e6).toFixed(1)} s`,
+    reason === "start" ? "" : `${(cost.virtualUs / 1e6).toFixed(1)} s`,
     cost.cpuMs === undefined ? "unknown" : `${(cost.cpuMs / 1e3).toFixed(1)} s`,
     reasons[reason as Reason],
   ]);

@@ -30,8 +30,7 @@ export function searchLines(
 ): string[] {
   const { width = usualWidth, verbose = false, out, paint } = setting;
   const wrap = (line: string): string[] => wrapped(line, "  ", "    ", width);
-  // In a file or a pipe, a warning stays on one line with its seed, so that it can be searched for.
-  const wrapInTerminal = (line: string): string[] => (setting.width === undefined ? [`  ${line}`] : wrap(line));
+  const wrapInTerminal = (line: string): string[] => problemLines(line, setting);
   const tested = testedSentence(campaign);
   const code = coverageLines(campaign);
   const page = inFolder(out, coverageFolders([...earlier, campaign]).get(campaign) ?? "", coverageFiles.page);
@@ -39,7 +38,7 @@ export function searchLines(
   const cases = earlier.filter((one) => one.scenario.file === campaign.scenario.file && !isExpectedFind(one));
   const gapsOf = (one: Campaign): string[] => (isBriefPass(one, setting) ? [] : mainGapsOf(one));
   const above = new Set(cases.flatMap((one) => [...gapsOf(one), ...warningLines(one).map(withoutVolatile)]));
-  const warnings = warningLines(campaign);
+  const warnings = warningLines(campaign).filter((line) => !isFirst(line, campaign));
   const shownWarnings = warnings.filter((line) => verbose || !above.has(withoutVolatile(line)));
   const repeated = warnings.length - shownWarnings.length;
   const problems = [
@@ -85,4 +84,19 @@ function mainGapsOf(campaign: Campaign): string[] {
 function maxNotesOf({ coverage, failures, verdict }: Campaign): number {
   if (coverage !== undefined && (failures.length > 0 || verdict === "as expected")) return 0;
   return failures.length > 0 ? maxNotesBesideFailure : Number.POSITIVE_INFINITY;
+}
+
+/** In a file or a pipe, a warning stays on one line with its seed, so that it can be searched for. */
+function problemLines(line: string, { width }: Setting): string[] {
+  return width === undefined ? [`  ${line}`] : wrapped(line, "  ", "    ", width);
+}
+
+function isFirst(line: string, { remarks = [] }: Campaign): boolean {
+  return remarks.some((remark) => remark.isFirst === true && line.includes(remark.text));
+}
+
+/** These warnings precede the table, whose rows may all look harmless. */
+export function firstWarningLines(campaign: Campaign, setting: Setting): string[] {
+  const warnings = warningLines(campaign).filter((line) => isFirst(line, campaign));
+  return warnings.flatMap((line) => problemLines(line, setting)).map((line) => setting.paint("yellow", line));
 }

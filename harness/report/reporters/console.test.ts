@@ -18,7 +18,7 @@ describe("the console", () => {
     expect(`\n${consoleReporter.render(suite, setting)}`).toMatchInlineSnapshot(`
       "
       ✓ as expected   abd                         500 runs, the mutant local-reads was not found  1.0 s
-      ✗ violation     mutants/raft-local-reads    500 runs, 3 invalid  3.2 s
+      ✗ violation     mutants/raft-local-reads    500 runs, 3 failed  3.2 s
         at least 1 distinct failure in 3 failing seeds
 
           c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been

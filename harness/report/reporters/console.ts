@@ -52,7 +52,7 @@ import { usualWidth, wrapped } from "../words/wrap.ts";
 import { confidenceLines, forecastSentence, thoroughnessSentence } from "./confidence.ts";
 import { isBriefPass } from "./console-pass.ts";
 import { simulationLines } from "./console-simulations.ts";
-import { searchLines } from "./console-tested.ts";
+import { firstWarningLines, searchLines } from "./console-tested.ts";
 import { campaignCosts } from "./costs.ts";
 
 /** The mark and colour of each status, in the order of the final count. */
@@ -82,7 +82,7 @@ function wallSeconds(ms: number): string {
 }
 
 /**
- * One line: mark and verdict, name, runs, invalid and unknown runs, wall-clock time. `verbose` adds faults, responses and
+ * One line: mark and verdict, name, runs, failed and unknown runs, wall-clock time. `verbose` adds faults, responses and
  * goals.
  */
 export function campaignLine(
@@ -106,7 +106,7 @@ export function campaignLine(
       ? [`the mutant ${visible(scenario.mutant)} was not found`]
       : []),
     ...(campaign.cutShortOf === undefined ? [] : [`cut short by --time (${runs} of ${campaign.cutShortOf} planned)`]),
-    ...(invalid === 0 || finds ? [] : [`${invalid} invalid`]),
+    ...(invalid === 0 || finds ? [] : [`${invalid} failed`]),
     ...(unknown === 0 ? [] : [`${unknown} unknown`]),
     ...(invalid === 0 || verbose ? serverFigures(campaign, verbose) : []),
     ...(stalenessUs === undefined || finds ? [] : [`reads up to ${formatUs(stalenessUs)} old`]),
@@ -250,7 +250,7 @@ export function campaignLines(
   const lines = [campaignLine(campaign, nameWidth, setting, status)];
   const expected = isExpectedFind(campaign);
   if (expected && short && !verbose) return lines;
-  lines.push(...disruptionLines(campaign, setting));
+  lines.push(...firstWarningLines(campaign, setting), ...disruptionLines(campaign, setting));
   if (expected) {
     for (const failure of campaign.failures.slice(verbose ? 0 : 1))
       lines.push(`  ${found(campaign, failure)}${short ? `; ${sizes(failure)}` : ""}`);

@@ -141,6 +141,7 @@ const rowNames = [...disruptionNames, ...serviceDisruptionNames.map((name) => `<
 const requestCounts = z.looseObject({
   sent: count,
   failed: count,
+  cut: count.optional().describe("Those of the failed ones that succeeded when sent again, which only no-failures-in counts"),
   resent: count.optional().describe("Further ones that were cut on a kept connection, and succeeded on a new one"),
   failedAfterFault: count.optional().describe("Those that overlapped no fault, if `failed-requests` judges only these"),
   errors: z
@@ -359,6 +360,7 @@ const campaign = z.looseObject({
         runs: count.describe("0 if it occurred only in a dry run or a search"),
         seed: count.optional().describe("The lowest seed of these runs"),
         example: z.string().optional().describe("An occurrence at that seed"),
+        isFirst: z.literal(true).optional().describe("The console shows it above the table, as it does a hidden crash"),
         item: z.string().optional().describe("A part of the text. Notes have one line for all remarks that differ only in it"),
       }),
     )

@@ -109,7 +109,8 @@ function withoutShrinking(job: Job, run: Run): FoundFailure {
   const repeats = run.violation!.check !== "determinism";
   const plan = planOf(prepared, run);
   const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
-  const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run, { corrections: run.corrections }));
+  const confirmedDigest = run.violation!.check === "liveness" ? run.digest : undefined;
+  const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run, { corrections: run.corrections, confirmedDigest }));
   const unrepeatable = repeats && kind.findNondeterminism(prepared, run, traced, task.isLocal === true);
   if (unrepeatable) return withoutShrinking(job, unrepeatable);
   const explained = explain(watch, () => kind.relatedToFound(prepared, traced)) ?? traced;

@@ -114,7 +114,8 @@ export function disruptionFigures(rows: readonly Disruption[], inRun?: RunWrites
     measurements.push({ figure, value: downtimeUs(disruption), row, ...(isAfterFault && { isAfterFault }) });
     if (requests !== undefined) {
       const value = judgedFailures(disruption)!;
-      measurements.push({ figure: "failed-requests", value, row, ...(value < requests.failed && { isAfterFault: true }) });
+      const isPart = (requests.failedAfterFault ?? requests.failed) < requests.failed;
+      measurements.push({ figure: "failed-requests", value, row, ...(isPart && { isAfterFault: true }) });
       measurements.push({ figure: "no-failures-in", value: requests.failed, row, name: disruption.name });
     }
     if (writes === undefined || writes.acknowledged === 0) continue;

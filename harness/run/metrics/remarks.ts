@@ -15,12 +15,13 @@ export class RemarkTotals {
   /** Adds the remarks of one run, among which a text may occur several times. */
   add(seed: number, remarks: readonly Remark[]): void {
     const ofRun = new Map<string, CountedRemark>();
-    for (const { kind, text, example, item, times = 1 } of remarks) {
+    for (const { kind, text, example, item, isFirst, times = 1 } of remarks) {
       const remark = {
         kind,
         text: shortened(text, maxTextLength),
         ...(example !== undefined && { example }),
         ...(item !== undefined && { item }),
+        ...(isFirst && { isFirst }),
       };
       const known = ofRun.get(keyOf(remark));
       const total = times + (known?.times ?? 0);

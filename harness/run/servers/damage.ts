@@ -1,6 +1,6 @@
 /** Words what a standard disruption has done, with the figures of its row. */
 
-import type { WriteCounts } from "../../check/servers/disruptions.ts";
+import { rebootRow, type WriteCounts } from "../../check/servers/disruptions.ts";
 import { countOf } from "../../text/count.ts";
 import type { Run, Violation } from "../run.ts";
 import type { FailedDisruption } from "./run.ts";
@@ -61,6 +61,7 @@ export function describeDamage({ row, damage }: FailedDisruption): string {
     // Its label says more than what has happened.
     if (row.resumption.kind === "untested")
       return `${what} in the row "${row.label}", which was not tested: ${row.resumption.reason}`;
+    if (row.name === rebootRow.name) return `${what} after the host rebooted`;
     return `${what} ${occasionOfService(row.label, row.service)}`;
   }
   if (damage === "outage") return `the system did not recover ${occasionOf(row.label, "after")}`;

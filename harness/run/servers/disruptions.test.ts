@@ -4,6 +4,7 @@ import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { finalRequestId } from "../../check/final-requests.ts";
 import type { Disruption } from "../../check/servers/disruptions.ts";
 import { lostFromSet } from "../../workloads/lost-writes.ts";
+import { findLostValues } from "../../workloads/servers/back-ends/read-values.ts";
 import type { Findings } from "../../worlds/scenario.ts";
 import { disruptionFigures } from "../metrics/figures.ts";
 import { completeDisruptions, type Evidence, missedWrites, withSparedVolumes } from "./disruptions.ts";
@@ -176,4 +177,16 @@ it("marks a power cut that a shared volume is spared", () => {
     [undefined, true],
     [undefined, undefined],
   ]);
+});
+
+it("keeps the counts of a round trip's earlier rows if its final reads have failed", () => {
+  const history = historyOf(1, 2, [1], 3, 4, 5, []).map((one, i) => ({
+    ...one,
+    input: one.input.f === "add" ? { f: "submit", job: one.input["value"] } : { f: "done", isOverdue: true },
+    ...(i > 3 && { outcome: "info" as const, output: null }),
+  }));
+  const periods = { pause: { fromUs: 0, toUs: 25 }, kill: { fromUs: 25, toUs: 55 } };
+  const evidence = { findLostWrites: findLostValues, isWrite: ({ input }: RecordedOperation) => input.f === "submit" };
+  const rows = rowsOf({ disruptions: [row("pause"), row("kill")], periods }, history, { ...evidence, isRoundTrip: true });
+  expect(rows.map(({ writes }) => writes)).toEqual([{ acknowledged: 2, lost: 1, repeated: 0 }, undefined]);
 });

@@ -18,6 +18,8 @@ export interface Evidence {
   readonly isWrite: (operation: RecordedOperation) => boolean;
   /** The result of `missedWrites`. Each of these writes counts in the period in which it was sent. */
   readonly missed: readonly string[];
+  /** Whether the values of a round trip were awaited at the end of each row. */
+  readonly isRoundTrip?: boolean;
   /** When servers were restarted, in ascending order. */
   readonly restartsUs?: readonly number[];
 }
@@ -40,6 +42,19 @@ export function finalLosses(findLostWrites: FindLostWrites, history: readonly Re
   return history.some((one) => isFinalRequest(one) && one.outcome === "ok") ? findLostWrites?.(history) : undefined;
 }
 
+/**
+ * Returns the history of a round trip up to its last reads that have shown anything. It waits for its values after each row, so those
+ * reads count if the final ones have failed.
+ */
+export function untilLastValues(
+  findLostWrites: FindLostWrites,
+  history: readonly RecordedOperation[],
+): readonly RecordedOperation[] {
+  if (finalLosses(findLostWrites, history) !== undefined) return history;
+  const last = history.findLastIndex((one) => one.input.f === "done" && one.outcome === "ok" && !isFinalRequest(one));
+  return history.slice(0, last + 1);
+}
+
 /** The ids of the writes that some read lacks although they are not lost, as when replicas have diverged. */
 export function missedWrites(findLostWrites: FindLostWrites, history: readonly RecordedOperation[]): string[] {
   const final = finalLosses(findLostWrites, history);
@@ -52,9 +67,9 @@ export function missedWrites(findLostWrites: FindLostWrites, history: readonly R
 /** Returns all rows of the table, each with the ids of the writes that its disruption has lost. */
 export function completeDisruptions(findings: Findings, evidence: Evidence): { row: Disruption; lost: string[] }[] {
   const periods = periodsOf(findings);
-  const final = finalLosses(evidence.findLostWrites, evidence.history);
-  if (final !== undefined) attributeWrites(periods, final, evidence);
-  const uncountedLosses = countUncountedLosses(periods, final);
+  const { counted, final } = countedPeriods(periods, evidence);
+  if (final !== undefined) attributeWrites(counted, final, evidence);
+  const uncountedLosses = countUncountedLosses(counted, final);
   const last = periods.at(-1);
   return withLateResumption(findings, last, evidence).map((row) => {
     const period = periods.find((one) => one.row.name === row.name);
@@ -90,6 +105,18 @@ function periodsOf({ disruptions = [], periods = {} }: Findings): Period[] {
     played.push({ row, endUs, writes: undefined });
   }
   return played;
+}
+
+/** Returns the periods whose writes were read back, and what the last of those reads have shown. */
+function countedPeriods(
+  periods: readonly Period[],
+  { findLostWrites, history, isRoundTrip }: Evidence,
+): { counted: readonly Period[]; final: LostWrites | undefined } {
+  const read = isRoundTrip === true ? untilLastValues(findLostWrites, history) : history;
+  if (read === history) return { counted: periods, final: finalLosses(findLostWrites, history) };
+  const last = read.length === 0 ? undefined : periodOf(read.at(-1)!, periods);
+  if (last === undefined) return { counted: [], final: undefined };
+  return { counted: periods.slice(0, periods.indexOf(last) + 1), final: findLostWrites?.(read) };
 }
 
 /** The period in which an operation was sent. Those after the last period, such as the final requests, have none. */

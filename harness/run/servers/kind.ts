@@ -2,10 +2,12 @@
 
 import { linearizability } from "../../check/checkers/linearizable.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
+import { servicesOf } from "../../check/servers/disruptions.ts";
 import { directorOf } from "../../planner/servers/reactive/director.ts";
 import { isAmong } from "../../sim/model/finding-id.ts";
 import { endsWhenReady, makesDescription, purposeOf } from "../../worlds/purpose.ts";
 import type { Plan } from "../../worlds/scenario.ts";
+import type { RegularLink } from "../../worlds/servers/services.ts";
 import type { Director } from "../../worlds/servers/stage.ts";
 import type { PlayedRecording, Setup, WorldOptions } from "../../worlds/world.ts";
 import { checkRepetition, runAgain } from "../failure/forensics.ts";
@@ -26,7 +28,7 @@ import { healthyOf, needsDescription } from "./healthy.ts";
 import { extendRun, extendTracedRun } from "./results.ts";
 import { withRoundTripControl } from "./round-trip.ts";
 import { hasSharedBoot } from "./shared-boots.ts";
-import { withSilences } from "./silences.ts";
+import { type RecordRun, withSilences, withSurvey } from "./silences.ts";
 import { checkDeadlock, checkersOf, review } from "./verdict.ts";
 
 const relatedToFound = [withFirstStart, withKeptAddresses, withPatternsWithoutFaults];
@@ -52,14 +54,23 @@ export const servers: Kind<Prepared> = {
 
 /** The run of a service is compared with runs that have no faults. */
 function confirm(prepared: Prepared, seed: number, recording: PlayedRecording, plan: Plan): PlayedRecording {
-  const silent = withSilences(prepared, seed, recording, recordToConfirm);
-  const undistorted = withoutDistortedRows(prepared, seed, silent, recordToConfirm);
-  return withRoundTripControl(prepared, seed, plan, undistorted, recordToConfirm);
+  const undistorted = withoutDistortedRows(prepared, seed, recording, recordControl);
+  // A worker that has gone silent often loses work too, and one run can confirm both.
+  const lasting: RegularLink[] = [];
+  const hasSilences = (recording.findings?.silences?.length ?? 0) > 0;
+  const recordCalm = hasSilences ? withSurvey(recordControl, lasting, true) : recordControl;
+  const compared = withRoundTripControl(prepared, seed, plan, undistorted, recordCalm);
+  return withSilences(prepared, seed, compared, recordControl, lasting);
 }
+
+/** A control run has the boot of its seed, so it forks the processes that are kept from that. */
+const recordControl: RecordRun = (prepared, seed, options) => recordToConfirm(prepared, seed, { ...options, reuses: "boot" });
 
 /** The catalog of commands and the description without faults take runs of their own, which cannot be made inside this one. */
 function setUp(prepared: Prepared, plan: Plan, seed: number, given: WorldOptions): { setup: Setup; options: WorldOptions } {
   prepared.commandCatalog?.();
+  const table = plan.reactive?.disruptions;
+  if (table?.services !== undefined) given.onTableProgress?.({ servicesBySeed: table.runs.map(servicesOf) });
   const purpose = purposeOf(prepared.scenario, given);
   const isCompared =
     needsDescription(prepared) && !makesDescription(purpose) && !endsWhenReady(purpose) && given.script === undefined;
@@ -73,9 +84,10 @@ function setUp(prepared: Prepared, plan: Plan, seed: number, given: WorldOptions
   return { setup, options };
 }
 
-function watched(director: Director, { onDirect }: WorldOptions): Director {
+function watched(director: Director, { onDirect, onTableProgress }: WorldOptions): Director {
   return (stage, operations) => {
     onDirect?.(stage.findings);
+    stage.onRow = (row) => onTableProgress?.({ row });
     return director(stage, operations);
   };
 }

@@ -5,7 +5,7 @@ import { Census } from "../../planner/common/census.ts";
 import type { Replication } from "../../planner/common/context.ts";
 import { hasCopy, type PortScan } from "../../sim/servers/port-scan.ts";
 import type { RoleLog } from "../../sim/servers/roles.ts";
-import type { FoundApi, Reply, TriedUrl } from "../../sim/servers/url-scan.ts";
+import type { FoundApi, Reach, Reply, TriedUrl } from "../../sim/servers/url-scan.ts";
 import type { Experiment, Purpose } from "../../worlds/purpose.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { Prepared } from "../prepared.ts";
@@ -29,6 +29,7 @@ export interface Observation {
   /** These are the latest replies to the task's `urls`. */
   readonly replies?: readonly Reply[];
   readonly api?: FoundApi | undefined;
+  readonly reach?: readonly Reach[];
   readonly isReady: boolean;
   /** Whether writes went on without the leader. Undefined if that was not tried to the end. */
   readonly hasTakeover?: boolean | undefined;
@@ -47,7 +48,7 @@ export function showsTakeover({ leaders, leaderOutageUs, isReplicated }: Replica
 }
 
 export function observe(prepared: Prepared, isLate: () => boolean, urls?: readonly TriedUrl[]): Observation {
-  let seen: Pick<Observation, "api" | "scan" | "replies" | "isReady"> = { scan: {}, isReady: false };
+  let seen: Pick<Observation, "api" | "reach" | "scan" | "replies" | "isReady"> = { scan: {}, isReady: false };
   const onPortScan = (scan: PortScan, isReady: boolean): void => {
     seen = { scan, isReady };
   };
@@ -56,6 +57,9 @@ export function observe(prepared: Prepared, isLate: () => boolean, urls?: readon
   };
   const onApi = (api: FoundApi): void => {
     seen = { ...seen, api };
+  };
+  const onReach = (reach: readonly Reach[]): void => {
+    seen = { ...seen, reach };
   };
   const plan = { operations: [], faults: [], healAtUs: 0 };
   const census = new Census();
@@ -68,7 +72,7 @@ export function observe(prepared: Prepared, isLate: () => boolean, urls?: readon
   const purpose: Purpose =
     urls === undefined
       ? { kind: "measure", describes: true, experiment, onPortScan }
-      : { kind: "start", urlScan: { urls, onReplies, onApi } };
+      : { kind: "start", urlScan: { urls, onReplies, onApi, onReach } };
   const recording = abandonable(
     () => ++events % eventsPerCheck === 0 && isLate(),
     () => record(prepared, measuredSeed, { plan, purpose, observer: census.begin() }),

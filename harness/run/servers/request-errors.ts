@@ -54,8 +54,9 @@ export function withRequestErrors(
   const { fromUs, toUs } = period;
   const inPeriod = history.filter(({ invokedAtUs }) => invokedAtUs >= fromUs && invokedAtUs < toUs);
   const own = judgedRequests(row, inPeriod, limits);
-  const failed = requests.failed + own.filter(({ reason }) => reason === cutReason).length;
+  const cut = own.filter(({ reason }) => reason === cutReason).length;
+  const failed = requests.failed + cut;
   const resent = own.filter(wasResent).length;
   const errors = failed > 0 && { errors: errorsOf(own).slice(0, maxErrors) };
-  return { ...row, requests: { ...requests, failed, ...(resent > 0 && { resent }), ...errors } };
+  return { ...row, requests: { ...requests, failed, ...(cut > 0 && { cut }), ...(resent > 0 && { resent }), ...errors } };
 }

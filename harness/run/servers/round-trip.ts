@@ -10,23 +10,24 @@ import type { Plan } from "../../worlds/scenario.ts";
 import { describeMissingValues } from "../../worlds/servers/service-requests/values.ts";
 import type { PlayedRecording } from "../../worlds/world.ts";
 import type { Prepared } from "../prepared.ts";
-import { finalLosses } from "./disruptions.ts";
+import { finalLosses, untilLastValues } from "./disruptions.ts";
 import type { RecordRun } from "./silences.ts";
 
 /** Two runs may notice the same expiry at slightly different times, in µs. */
 const expiryMarginUs = 5_000_000;
 
 /** It counts no write that may have failed. Returns undefined if only those are missing, or if values are missing without faults too. */
-export function lossFinderOf({ findLostWrites }: Workload, recording: Recording): Workload["findLostWrites"] {
+export function lossFinderOf({ findLostWrites, roundTrip }: Workload, recording: Recording): Workload["findLostWrites"] {
   if (recording.withoutFaults?.missingValues !== undefined) return undefined;
-  const doubtful = new Set(doubtfulWrites(recording).map(({ id }) => id));
+  const history = roundTrip === undefined ? recording.history : untilLastValues(findLostWrites, recording.history);
+  const doubtful = new Set(doubtfulWrites({ ...recording, history }).map(({ id }) => id));
   if (doubtful.size === 0) return findLostWrites;
   const certain = (ids: readonly string[]): string[] => ids.filter((id) => !doubtful.has(id));
   const findCertain: Workload["findLostWrites"] = (...given) => {
     const found = findLostWrites!(...given);
     return found && { ...found, acknowledged: certain(found.acknowledged), lost: certain(found.lost) };
   };
-  return findCertain(recording.history)?.lost.length ? findCertain : undefined;
+  return findCertain(history)?.lost.length ? findCertain : undefined;
 }
 
 /** It has the final requests too, so that a list gets at least as long, and its entries and the sessions as old. */
@@ -63,7 +64,7 @@ export function withRoundTripControl(
   const { history, findings, firstEffectsUs } = recording;
   // An app's own `operate` must list every job, so what it lacks is lost with or without faults.
   if (scenario.services === undefined || system.builtInClient === undefined) return recording;
-  const hasLosses = (finalLosses(workload.findLostWrites, history)?.lost.length ?? 0) > 0;
+  const hasLosses = (workload.findLostWrites?.(untilLastValues(workload.findLostWrites, history))?.lost.length ?? 0) > 0;
   if (!hasLosses && !history.some(showsEndedSession)) return recording;
 
   const calm = firstEffectsUs?.size

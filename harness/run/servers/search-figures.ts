@@ -61,7 +61,15 @@ function disruptionsOf(prepared: Prepared, recording: PlayedRecording, missed: r
   const restartsUs = (recording.restarts ?? [])
     .filter(({ node }) => !prepared.scenario.clients.includes(node))
     .map(({ atUs }) => atUs);
-  const evidence = { history, findLostWrites: lossFinderOf(prepared.workload, recording), isWrite, missed, restartsUs };
+  const findLostWrites = lossFinderOf(prepared.workload, recording);
+  const evidence = {
+    history,
+    findLostWrites,
+    isWrite,
+    missed,
+    restartsUs,
+    isRoundTrip: prepared.workload.roundTrip !== undefined,
+  };
   const rows = completeDisruptions(findings, evidence).map(({ row, lost }) => {
     const period = findings.periods?.[row.name];
     return withStrip(withRequestErrors(row, period, source.writes, prepared.scenario.limits), period, lost, source);

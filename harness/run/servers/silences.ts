@@ -1,6 +1,6 @@
 /** Warns of the services that have stopped talking after a disruption. */
 
-import type { Disruption } from "../../check/servers/disruptions.ts";
+import { type Disruption, rebootRow } from "../../check/servers/disruptions.ts";
 import { isSameLink } from "../../planner/servers/reactive/services/messages.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import { formatUs } from "../../text/units.ts";
@@ -13,11 +13,32 @@ import { measureServiceOf } from "./replication.ts";
 
 export type RecordRun = (prepared: Prepared, seed: number, options: WorldOptions & { readonly plan: Plan }) => PlayedRecording;
 
+/** Returns the function for a control run that also finds the links with regular traffic at its end, and adds them to `links`. */
+export function withSurvey(record: RecordRun, links: RegularLink[], readsValues: boolean): RecordRun {
+  return (prepared, seed, options) => {
+    let regular: readonly RegularLink[] = [];
+    const experiment = (stage: Stage): void => {
+      regular = measureServiceOf(prepared, options.plan, stage)?.traffic?.regular ?? [];
+    };
+    const purpose = { kind: "measure", describes: false, readsValues, experiment } as const;
+    const recording = record(prepared, seed, { ...options, purpose });
+    links.push(...regular);
+    return recording;
+  };
+}
+
 /**
  * Adds a remark for each silence that the faults have caused. Traffic may also end by itself, as when a
  * cache has warmed, so a run with the same requests and no faults must still have it at that time.
+ * That run is not needed if a longer one has had all these links among its `lasting` ones.
  */
-export function withSilences(prepared: Prepared, seed: number, recording: PlayedRecording, record: RecordRun): PlayedRecording {
+export function withSilences(
+  prepared: Prepared,
+  seed: number,
+  recording: PlayedRecording,
+  record: RecordRun,
+  lasting: readonly RegularLink[] = [],
+): PlayedRecording {
   const { findings, playedPlan, remarks = [] } = recording;
   const silences = findings?.silences ?? [];
   if (silences.length === 0 || playedPlan === undefined) return recording;
@@ -25,14 +46,11 @@ export function withSilences(prepared: Prepared, seed: number, recording: Played
   // The measurement numbers its requests as the director did.
   const operations = playedPlan.operations.filter(({ atUs }) => atUs < healAtUs).map((one, i) => ({ ...one, id: `o${i + 1}` }));
   const plan = { ...playedPlan, operations, faults: [], healAtUs };
-  let regular: readonly RegularLink[] = [];
-  const experiment = (stage: Stage): void => {
-    regular = measureServiceOf(prepared, plan, stage)?.traffic?.regular ?? [];
-  };
-  record(prepared, seed, { plan, purpose: { kind: "measure", describes: false, experiment } });
-  const confirmed = silences.filter((silence) =>
-    regular.some((link) => isSameLink(link, silence) && (link.isShared || !silence.isShared)),
-  );
+  const regular = [...lasting];
+  const isConfirmed = (silence: Silence): boolean =>
+    regular.some((link) => isSameLink(link, silence) && (link.isShared || !silence.isShared));
+  if (!silences.every(isConfirmed)) withSurvey(record, regular, false)(prepared, seed, { plan });
+  const confirmed = silences.filter(isConfirmed);
   const disruptions = confirmed.reduce(markSilentRows, findings?.disruptions ?? []);
   return { ...recording, findings: { ...findings, disruptions }, remarks: [...remarks, ...confirmed.map(remarkOf)] };
 }
@@ -42,7 +60,7 @@ export function markSilentRows(rows: readonly Disruption[], silence: Silence): r
   const { from, after } = silence;
   let isSilent = false;
   return rows.map((row) => {
-    isSilent = row.label === after || (isSilent && row.service !== from);
+    isSilent = row.label === after || (isSilent && row.service !== from && row.name !== rebootRow.name);
     const { kind } = row.resumption;
     if (!isSilent || kind === "untested" || kind === "never") return row;
     return { caveat: describe(silence), ...row };

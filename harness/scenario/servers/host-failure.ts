@@ -1,4 +1,4 @@
-/** Checks that a scenario can have the rows of `supports: [host-failure]`. */
+/** Checks that a scenario can have the rows of `supports: [host-failure]` and `supports: [reboot]`. */
 
 import type { Cluster } from "../../faults/fault.ts";
 import type { System } from "../../worlds/world.ts";
@@ -25,4 +25,16 @@ export function checkHostFailure(
     );
   else if (excluded !== undefined)
     complain(`host-failure needs the fault ${excluded}, which is in doesNotTolerate; remove one of them`);
+}
+
+export function checkReboot({ supports = [], format }: ScenarioFile, system: System, cluster: Cluster, report: Report): void {
+  const at = supports.indexOf("reboot");
+  if (at < 0 || format !== undefined || system.unavailable !== undefined) return;
+  const complain = (message: string): void => report(["supports", at], "does-not-go-together", message);
+  const hasCompose = [...(cluster.containers?.values() ?? [])].some(({ isReplacedAtStop }) => !isReplacedAtStop);
+  const excluded = system.doesNotTolerate?.find((word) => word === "reboot" || word === "terminate");
+  if (cluster.hasServices !== true || !hasCompose)
+    complain("reboot is for the table of an HTTP service that has a compose file; remove the entry");
+  else if (excluded !== undefined)
+    complain(`reboot needs the fault ${excluded}, which is in doesNotTolerate; remove one of them`);
 }

@@ -17,6 +17,8 @@ export interface Remark {
   readonly item?: string;
   /** Set if it says that a server writes to a volume which no power cut reaches. */
   readonly sparesVolume?: true;
+  /** It is set for a warning that a result shows before anything else. */
+  readonly isFirst?: true;
   /** How to declare that it is intended. `withAdvice` turns it into a part of the text. */
   readonly advice?: string;
 }

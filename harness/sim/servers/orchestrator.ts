@@ -44,6 +44,8 @@ export interface Orchestrator {
   hasServingPredecessor?(node: NodeId): boolean;
   /** Lets the node of an upgrade's Job create a pod at the order "deploy". Returns the function that gives its state. */
   renewJob?(node: NodeId): () => JobState;
+  /** Tells Compose that the node's container is stopping for a reboot, so that its next start depends on its restart policy. */
+  onReboot?(node: NodeId): void;
   /** Compose has none. */
   readonly controllers?: Controllers;
 }

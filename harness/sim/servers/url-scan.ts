@@ -25,7 +25,16 @@ export interface FoundApi {
   readonly document: string;
   /** This is its first route that responds with 2xx. */
   readonly route: string | undefined;
+  /** These are the routes that may be tried. */
+  readonly routes?: readonly string[];
   readonly roundTrip: RoundTripDraft | undefined;
+}
+
+/** A path that responds with 2xx at the host and port of the URL with this index. Each request for it has sent data to the `nodes`. */
+export interface Reach {
+  readonly index: number;
+  readonly path: string;
+  readonly nodes: readonly string[];
 }
 
 export interface UrlScan {
@@ -34,6 +43,8 @@ export interface UrlScan {
   /** It is called for each round, with the replies in the order of `urls`, up to the first 2xx. */
   onReplies(replies: readonly Reply[], isReady: boolean): void;
   onApi(api: FoundApi): void;
+  /** It gets the paths in the order of preference. */
+  onReach(reach: readonly Reach[]): void;
 }
 
 /** Whether it is a status whose first digit is one of these. */

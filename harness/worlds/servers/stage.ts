@@ -1,5 +1,6 @@
 /** What a search that directs a run can see and do while the run happens. */
 
+import type { EarlyRow } from "../../check/servers/disruptions.ts";
 import type { PlannedFault } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { ClientOperation } from "../../sim/index.ts";
@@ -25,6 +26,8 @@ export interface Stage {
   listener: StageListener | undefined;
   /** The recording gets them, also if the run ends early. */
   readonly findings: Findings;
+  /** See `onTableProgress` of WorldOptions. */
+  onRow?: ((row: EarlyRow) => void) | undefined;
   /** Given if the servers can be asked for their roles. */
   readonly roles?: Roles | undefined;
   /** Whether the server runs, and has not been told to stop. */

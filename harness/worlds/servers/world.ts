@@ -3,6 +3,7 @@
 import type { CodePlace } from "../../check/checkers/code-events.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
 import type { Script } from "../../check/checkers/reruns.ts";
+import type { TableProgress } from "../../check/servers/disruptions.ts";
 import type { ContainerTraits } from "../../faults/fault.ts";
 import type { CodeMap } from "../../sim/servers/activity.ts";
 import type { CommandCatalog } from "../../sim/servers/commands.ts";
@@ -122,6 +123,8 @@ export interface ServerOptions {
   readonly reuses?: "boot" | "run" | undefined;
   /** Ends the run once its clients have their final responses, without watching the servers. It then shows only what has failed by that time. */
   readonly skipsWatch?: boolean;
+  /** A run with this digest has violated liveness although it had its control run, so its repetition needs none. */
+  readonly confirmedDigest?: string | undefined;
   /** Called before a run with `reuses` begins for the second time. */
   readonly onRestart?: () => void;
   /** Goes on for this long after the end of the run, before it looks for a deadlock. In microseconds. */
@@ -132,6 +135,8 @@ export interface ServerOptions {
   readonly director?: Director | undefined;
   /** Receives the findings of a directed run when its director begins. They grow while the run goes on. */
   readonly onDirect?: (findings: Findings) => void;
+  /** Receives the layout of a service's table, and each row as soon as it has been measured. A run without faults may still correct that. */
+  readonly onTableProgress?: ((progress: TableProgress) => void) | undefined;
   /** Whether the instruments record what the project's own code does. */
   readonly measuresCode?: boolean;
   /** Changes what crashes leave of unsynced writes, and no other random choice. Default: 0. */

@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
+import { restartPolicyOf } from "../../../hosts/containers/compose/restart-policy.ts";
 import type { ImageSettings } from "../../../hosts/images/archive.ts";
 import type { Service as ComposeService, Project } from "../../../hosts/images/compose/model.ts";
 import { imageNameOf } from "../../../hosts/images/compose/topology.ts";
@@ -96,6 +97,7 @@ export function describeServices(project: Project, images: ReadonlyMap<string, I
         isJob: isAwaited(name) || (/^(?:always|unless-stopped)$/.test(service.restart ?? "") ? false : undefined),
         hasVolume: hasVolume(service),
         hasImageVolume: found === undefined || Object.keys(found.Volumes ?? {}).length > 0,
+        hasRestartPolicy: restartPolicyOf(service).after === "any exit",
         checks: checksOf(service, image),
         isUnfit: socketsOf(service).length > 0,
       },

@@ -1,6 +1,6 @@
 /** Chooses among the URLs of a service by what a start has shown. */
 
-import { hasClass, type Reply, type RoundTripDraft } from "../../../sim/servers/url-scan.ts";
+import { hasClass, type Reach, type Reply, type RoundTripDraft, type TriedUrl } from "../../../sim/servers/url-scan.ts";
 import type { Observer } from "../stores/observing.ts";
 import type { Settled } from "../stores/settle.ts";
 import { type Candidate, urlOf } from "./candidates.ts";
@@ -10,6 +10,8 @@ export interface Confirmed extends Pick<Settled, "lines" | "outcome"> {
   readonly chosen: Candidate;
   /** Whether any response was HTTP. It is undefined if a port may still speak that. */
   readonly isHttp: boolean | undefined;
+  /** Whether the request for `chosen` sends data to a store. It is undefined if that is not known. */
+  readonly reachesStore?: boolean;
   /** It is given if the service has an OpenAPI document that suggests one. */
   readonly roundTrip?: RoundTripDraft | undefined;
 }
@@ -40,8 +42,33 @@ function choose(candidates: readonly Candidate[], replies: Replies, mayStart: bo
   return open.find((one) => one.service === open[0]!.service && !hasClass(replies.get(one), 3)) ?? open[0];
 }
 
-/** `textOf` returns the scenario for a URL. */
+/** `textOf` returns the scenario for a URL. A path whose request reaches one of the nodes of the `stores` is preferred. */
 export async function confirm(
+  candidates: readonly Candidate[],
+  textOf: (candidate: Candidate) => string,
+  observe: Observer,
+  stores: readonly string[] = [],
+): Promise<Confirmed> {
+  let reach: (Reach & { readonly url: TriedUrl })[] = [];
+  const confirmed = await confirmAny(candidates, textOf, async (text, urls) => {
+    const seen = await observe(text, urls);
+    if ("reach" in seen) reach = seen.reach?.map((one) => ({ ...one, url: urls![one.index]! })) ?? reach;
+    return seen;
+  });
+  const { chosen, outcome } = confirmed;
+  const own = reach.filter(({ url }) => urlOf({ ...url, path: "/" }) === urlOf({ ...chosen, path: "/" }));
+  if (outcome !== "works" || stores.length === 0 || own.length === 0) return confirmed;
+  const reaching = own.filter(({ nodes }) => nodes.some((node) => stores.includes(node)));
+  const [best] = reaching;
+  if (best === undefined || reaching.some(({ path }) => path === chosen.path))
+    return { ...confirmed, reachesStore: best !== undefined };
+  const source = `a trial in which it reached ${best.nodes.filter((node) => stores.includes(node)).join(" and ")}`;
+  const lines = [`tried ${urlOf(chosen)}: it was not seen to use a store`];
+  return { ...confirmed, lines, chosen: { ...chosen, path: best.path, source }, reachesStore: true };
+}
+
+/** Finds the first URL that works. */
+async function confirmAny(
   candidates: readonly Candidate[],
   textOf: (candidate: Candidate) => string,
   observe: Observer,

@@ -51,15 +51,24 @@ function roundTripComment(draft: RoundTripDraft | undefined): string[] {
     `# To find lost work, ${opening}: each acknowledged $value must come back.`,
     `# write: ${flow(write)}`,
     `# read: ${flow(read)}`,
+    "# setup: [{ post: /signup, json: { user: test, password: $TEST_PASSWORD } }] # once, after the first start",
     "# login: { post: /login, form: { user: test, password: $TEST_PASSWORD } } # if the requests need a session",
   ];
 }
 
-function textOf({ archive, folder }: Survey, { settings }: Selection, candidate: Candidate, draft?: RoundTripDraft): string {
+/** Without any restart policy, the stack is not meant to come back by itself. */
+function supportsLine({ stack, services }: Survey): string {
+  if (stack.platform === "compose" && services.some(({ hasRestartPolicy }) => hasRestartPolicy))
+    return "supports: [persistence, recreation, host-failure, reboot] # each service may be killed, get a new container, or lose its host, and the host may reboot";
+  return "supports: [persistence, recreation, host-failure] # each service may be killed, get a new container, or lose its host";
+}
+
+function textOf(survey: Survey, { settings }: Selection, candidate: Candidate, draft?: RoundTripDraft): string {
+  const { archive, folder } = survey;
   const lines = [
     ...openingOf({ settings, archive: archive && pathFrom(folder, archive), connect: urlOf(candidate) }),
     ...roundTripComment(draft),
-    "supports: [persistence, recreation, host-failure] # each service may be killed, get a new container, or lose its host",
+    supportsLine(survey),
     "faults: [tolerated]",
     "# limits: { requests-resume: 10s } # fails a longer outage",
     `runs: ${maxRuns} # the table takes one run for each service, and at most this many`,
@@ -67,7 +76,7 @@ function textOf({ archive, folder }: Survey, { settings }: Selection, candidate:
   return `${lines.join("\n")}\n`;
 }
 
-function notesOf(survey: Survey, kept: readonly string[], outcome: Part["outcome"]): string[] {
+function notesOf(survey: Survey, kept: readonly string[], outcome: Part["outcome"], reachesStore?: boolean): string[] {
   const left = [...new Set(survey.services.map(({ name }) => name))].filter((name) => !kept.includes(name));
   const remedy = survey.stack.platform === "compose" ? "add it to `services`" : "remove it from `ignore`";
   const storage = survey.stack.platform === "compose" ? "volume" : "PersistentVolumeClaim";
@@ -76,7 +85,11 @@ function notesOf(survey: Survey, kept: readonly string[], outcome: Part["outcome
     notes.push("the URL is not checked, since the service cannot start yet; run `init` again after the steps below");
   if (outcome === "late")
     notes.push("the URL is not checked, since the time was up during the start; run `init` again with --time 10m");
-  if (kept.length > 1)
+  if (reachesStore === false)
+    notes.push(
+      "no URL that was tried reached a store, so the store's rows would test little; put one that does into `connect`, with `login` if it needs that",
+    );
+  else if (kept.length > 1 && reachesStore === undefined)
     notes.push(
       "a URL that uses the database is better than a health check or a static page; if you have one, put it into `connect`",
     );
@@ -119,7 +132,8 @@ export async function initHttp(survey: Survey, all: readonly Candidate[], option
   if (selection.problem === undefined && !isBlocked && !isUsers) {
     announceStart(kept, options);
     const candidates = all.filter(({ service }) => kept.includes(service));
-    confirmed = await confirm(candidates, (one) => textOf(survey, selection, one), observerFor(file, options.limitMs));
+    const stores = survey.stores.flatMap(({ servers }) => servers.flatMap((name) => stack.nodesOf(name)));
+    confirmed = await confirm(candidates, (one) => textOf(survey, selection, one), observerFor(file, options.limitMs), stores);
   }
   const isHttp = confirmed?.isHttp ?? all.some(({ isLikely }) => isLikely);
   if (!isHttp && !existsSync(file)) return undefined;
@@ -131,7 +145,7 @@ export async function initHttp(survey: Survey, all: readonly Candidate[], option
   const findings = [
     ...(confirmed?.lines ?? []),
     `${outcome === "works" ? "confirmed" : "guessed"} the URL ${urlOf(chosen)}, from ${chosen.source}`,
-    ...[...notesOf(survey, kept, outcome), ...selection.notes].map((note) => `note: ${note}`),
+    ...[...notesOf(survey, kept, outcome, confirmed?.reachesStore), ...selection.notes].map((note) => `note: ${note}`),
   ];
   const struck = kept.filter(
     (name) => !unharmed.includes(name) && survey.services.some((one) => one.name === name && !one.isJob),

@@ -38,3 +38,18 @@ it("says if the only URL redirects", async () => {
   const { lines } = await confirm([only], () => "", observe);
   expect(lines).toEqual([expect.stringContaining("http://web/ only redirects (status 302)")]);
 });
+
+it.each([
+  [["db"], "/login", true],
+  [["cache"], "/", true],
+  [["queue"], "/", false],
+  [[], "/", undefined],
+])("with the stores %j, chooses %s", async (stores, path, reachesStore) => {
+  const reach = [
+    { index: 0, path: "/", nodes: ["cache"] },
+    { index: 0, path: "/login", nodes: ["cache", "db"] },
+  ];
+  const observe = async () => ({ scan: {}, isReady: true, isLate: false, replies: [200], reach });
+  const confirmed = await confirm([candidateOf("http://web/")], urlOf, observe, stores);
+  expect([confirmed.chosen.path, confirmed.reachesStore]).toEqual([path, reachesStore]);
+});

@@ -45,6 +45,22 @@ describe("a stack with an HTTP service", () => {
     expect(scenariosOf("shop")).toEqual(["http.yaml", "services.yaml"]);
   });
 
+  it("gets the URL that reaches its store, a reboot, and the last word", async () => {
+    const serve = `read -r _ path _; while read -r line && [ $$\{#line} -gt 1 ]; do :; done
+      [ $$path != /ready ] || echo QUIT | nc db 6379 >/dev/null; printf 'HTTP/1.0 200 OK\\r\\n\\r\\nok'`;
+    const web = { image: "own", ports: ["8000:80"], restart: "always", depends_on: ["db"] };
+    const services = {
+      web: { ...web, command: ["nc", "-ll", "-p", "80", "-e", "sh", "-c", serve] },
+      db: { image: "redis:7", command: "redis-server --protected-mode no" },
+    };
+    write("reach/compose.yaml", JSON.stringify({ services }));
+    await writeArchive(join(folder, "reach/images.tar"), [redisImage(), { name: "own", layers: [shellFiles()] }]);
+    const { said } = await init("reach", "--no-search", "--workers", "1");
+    expect(said).toContain("confirmed the URL http://web/ready, from a trial in which it reached db");
+    expect(said.trim()).toMatch(/to test the store by itself .* next npx seedquake run \S*http.yaml$/);
+    expect(read("reach/scenarios/http.yaml")).toContain("host-failure, reboot]");
+  });
+
   it("gets a table for the chart of `helm create`", async () => {
     write("new/values.yaml", "{ image: { tag: own }, ingress: { enabled: true } }");
     execFileSync("helm", ["create", join(folder, "new/site")]);

@@ -120,7 +120,7 @@ function obstaclesOf(
   setUp: StoreSetUp,
   draft: Draft,
   images: FoundImages,
-): Pick<Part, "steps" | "toPull"> & { problems: string[] } {
+): Pick<Part, "steps" | "toPull"> & { problems: string[]; lacksDriver: boolean } {
   const { stack, store } = setUp;
   const selection = setUp.selectionOf(draft);
   const imageProblem = images.explain(selection.images);
@@ -132,6 +132,7 @@ function obstaclesOf(
       ...(install === undefined ? [] : [install]),
       ...(isUnset ? [`set ${store.unset} to the password of ${store.servers[0]}, in the environment`] : []),
     ],
+    lacksDriver: install !== undefined,
     problems: [selection.problem ?? [], imageProblem ?? []].flat(),
   };
 }
@@ -151,14 +152,16 @@ async function initStore(survey: Survey, store: Recognized, file: string, option
   const { images } = survey;
   const setUp = new StoreSetUp(survey, store);
   const guess = setUp.guess(images);
-  const { toPull, steps, problems } = obstaclesOf(setUp, guess, images);
+  const { toPull, steps, problems, lacksDriver } = obstaclesOf(setUp, guess, images);
   const isBlocked = steps.length + problems.length > 0 || unsupportedPlatform() !== undefined;
+  const lacksOnlyDriver = lacksDriver && steps.length + problems.length === 1 && unsupportedPlatform() === undefined;
+  const obstacle = lacksOnlyDriver ? "the driver of its client is not installed" : "the store cannot start yet";
   const isUsers = usersText(file) !== undefined;
   const settled = isBlocked || isUsers ? undefined : await observeStore(setUp, guess, file, options);
   const { draft = guess, outcome } = settled ?? {};
   const lines = [
     ...(settled?.lines ?? []),
-    ...(isBlocked ? [uncheckedNote(setUp, "since the store cannot start yet; run `init` again after the steps below")] : []),
+    ...(isBlocked ? [uncheckedNote(setUp, `since ${obstacle}; run \`init\` again after the steps below`)] : []),
     ...(outcome === "late"
       ? [uncheckedNote(setUp, "since the time was up during the start; run `init` again with --time 10m")]
       : []),

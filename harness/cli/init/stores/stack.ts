@@ -45,6 +45,8 @@ export interface DescribedService extends Service {
   readonly isPreparation?: boolean;
   /** Whether it can write to a volume that outlasts its container. */
   readonly hasVolume?: boolean;
+  /** Whether Docker starts it again after any exit, and so after a reboot. */
+  readonly hasRestartPolicy?: boolean;
   /** Whether it cannot run here, as it mounts a socket. */
   readonly isUnfit?: boolean;
   /** Whether its image may declare a volume, which Compose passes on to a new container. */

@@ -31,3 +31,26 @@ it("leaves a row that was not tested to the table, since another run may make up
 it("does not repeat the table of a single run", () => {
   expect(printed([[paused]], [paused])).toHaveLength(1);
 });
+
+it("prints each row of a service once, and again only when it first turns bad", () => {
+  const texts: string[] = [];
+  const rows = new EarlyRows((text) => texts.push(text.replace(/^\S+ /, "")), setting);
+  const ofService = { ...scenario, services: [] };
+  const row = {
+    ...cutOff(1, 3e6),
+    name: "db:kill",
+    label: "db: is killed",
+    service: "db",
+    requests: { sent: 9, failed: 2 },
+  } as const;
+  for (const missingValues of [0, 0, 4, 5]) {
+    rows.addProgress(ofService, { servicesBySeed: [["db"], ["web"]] });
+    rows.addProgress(ofService, { row: { ...row, missingValues } });
+    rows.addRun(ofService, 1, searchWith({ disruptions: [row] }));
+  }
+  expect(texts).toEqual([
+    "seed 1 disrupts db, seed 2 disrupts web",
+    "seed 1: db: is killed; requests resume: 3.0 s; failed: 2 of 9",
+    "seed 1: db: is killed; requests resume: 3.0 s; failed: 2 of 9; missing values: 4",
+  ]);
+});

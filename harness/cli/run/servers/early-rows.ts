@@ -1,6 +1,6 @@
 /** Prints the rows of the standard disruptions before their campaign ends, which takes minutes. */
 
-import type { Disruption } from "../../../check/servers/disruptions.ts";
+import type { Disruption, EarlyRow, TableProgress } from "../../../check/servers/disruptions.ts";
 import type { Setting } from "../../../report/reporter.ts";
 import { rowLines } from "../../../report/servers/reporters/console-disruptions.ts";
 import { disruptionTable } from "../../../report/servers/words/disruptions.ts";
@@ -9,6 +9,15 @@ import { visible } from "../../../text/data.ts";
 import { fullName, type Scenario } from "../../../worlds/scenario.ts";
 
 const indent = "  ";
+
+/** A missing value counts as lost only at the end of its run. */
+function describeEarlyRow(scenario: Scenario, row: EarlyRow): { text: string; isBad: boolean } {
+  const { label, resumption, lost: failed, result } = disruptionTable(scenario, [row])!.rows[0]!;
+  const { missingValues = 0 } = row;
+  const missing = missingValues === 0 ? "" : `; missing values: ${missingValues}`;
+  const text = `${label}; requests resume: ${resumption}; failed: ${failed}${missing}`;
+  return { text, isBad: result === "bad" || missingValues > 0 };
+}
 
 export class EarlyRows {
   private readonly print: (text: string) => void;
@@ -21,8 +30,28 @@ export class EarlyRows {
     this.look = look;
   }
 
-  /** Prints the rows of a run that are new, or worse than all so far. Runs may end in any order. */
+  /** Prints a line for each row of a service as soon as it is known. A later sample gets one only if it is the first bad one. */
+  addProgress(scenario: Scenario, progress: TableProgress): void {
+    const name = visible(fullName(scenario));
+    if ("servicesBySeed" in progress) {
+      const seeds = progress.servicesBySeed.map((services, i) => `seed ${i + 1} disrupts ${visible(services.join(" and "))}`);
+      this.printOnce(name, `${name}: ${seeds.join(", ")}`);
+    } else if (progress.row.resumption.kind !== "untested") {
+      const { text, isBad } = describeEarlyRow(scenario, progress.row);
+      const key = `${name} ${progress.row.name}`;
+      this.printOnce(isBad ? `${key} is bad` : key, `${name}: seed ${progress.row.seed}: ${text}`);
+      this.printed.add(key);
+    }
+  }
+
+  private printOnce(key: string, text: string): void {
+    if (!this.printed.has(key)) this.print(text);
+    this.printed.add(key);
+  }
+
+  /** Prints the rows of a store's run that are new, or worse than all so far, since only its end shows the losses. Runs may end in any order. */
   addRun(scenario: Scenario, seed: number, search: SearchFigures): void {
+    if (scenario.services !== undefined) return;
     const total = addSearches(this.totals.get(scenario), search);
     this.totals.set(scenario, total);
     const own = (total.disruptions ?? []).filter((row) => row.seed === seed);
@@ -44,8 +73,6 @@ export class EarlyRows {
     const { footnote: _footnote, ...bare } = table;
     const lines = rowLines(bare, { paint, width: width - indent.length }, true);
     const text = lines.map((line) => `${indent}${line}`).join("\n");
-    if (this.printed.has(name + text)) return;
-    this.printed.add(name + text);
-    this.print(`${name}: ${title}\n${text}`);
+    this.printOnce(name + text, `${name}: ${title}\n${text}`);
   }
 }

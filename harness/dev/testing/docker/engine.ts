@@ -5,7 +5,7 @@
 
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -61,6 +61,18 @@ export class Engine {
   /** Returns the output of a program of the engine's tree, which runs in the engine's namespaces. */
   inside(...command: string[]): Promise<string> {
     return outputOf("nsenter", ["--target", this.pid, ...namespaces, ...command]);
+  }
+
+  /** Stops dockerd with SIGTERM and starts it again, as a reboot does. It resolves when the engine responds. */
+  async restartDaemon(): Promise<void> {
+    const mark = join(this.folder, "restart");
+    writeFileSync(mark, "");
+    await this.inside("sh", "-c", "kill $(cat /run/docker.pid)");
+    const untilMs = Date.now() + startTimeoutMs;
+    while (existsSync(mark) || (await this.request("GET", "/_ping").catch(String)) !== "OK") {
+      if (Date.now() > untilMs) throw new Error("the Docker engine did not restart");
+      await sleep(100);
+    }
   }
 
   /** Returns the body of a response of Docker's API, which is faster than starting the client. */

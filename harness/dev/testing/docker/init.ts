@@ -5,7 +5,7 @@
 
 import { execFileSync, spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
-import { mkdirSync, readlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const [folder, tree, group] = process.argv.slice(2) as [string, string, string];
@@ -61,5 +61,17 @@ writeFileSync(join(folder, "pid"), readlinkSync("/proc/self"));
 enterTree();
 serveNames();
 const dockerd = ["dockerd", "--host", `unix://${folder}/docker.sock`, "--group", group, "--log-level", "warn"];
-spawn("tini", ["-s", "--", ...dockerd], { stdio: ["ignore", "inherit", "inherit"] }).on("exit", () => process.exit(1));
+
+/** `restartDaemon` in engine.ts leaves this file before it stops dockerd. */
+const restartMark = join(folder, "restart");
+
+function startDaemon(): void {
+  spawn("tini", ["-s", "--", ...dockerd], { stdio: ["ignore", "inherit", "inherit"] }).on("exit", () => {
+    if (!existsSync(restartMark)) process.exit(1);
+    rmSync(restartMark);
+    startDaemon();
+  });
+}
+
+startDaemon();
 process.stdin.on("close", () => process.exit()).resume();

@@ -60,6 +60,10 @@ export class Lives implements LifeContext {
     return process?.containers?.present ?? process;
   }
 
+  serviceOf(node: NodeId): string | undefined {
+    return this.setup.scenario.services?.find(({ nodes }) => nodes.includes(node))?.name;
+  }
+
   peersOf({ id }: ServerLife): ServerLife[] {
     const { services = [] } = this.setup.scenario;
     const others = services.flatMap(({ nodes }) => (nodes.includes(id) ? [] : nodes));

@@ -17,6 +17,8 @@ const retry = { minMs: 1_000, maxMs: 8_000 } as const;
 export interface Sequel {
   readonly why: string;
   readonly delayMs?: number;
+  /** It is set if a running process has failed, and only its policy keeps that from being a violation. */
+  readonly isHiddenCrash?: boolean;
 }
 
 export interface ExitContext {
@@ -60,7 +62,8 @@ export class Restarts {
     if (this.isRestartedBy(policy, ended)) {
       this.count++;
       this.next = "policy";
-      return { why: "and was restarted by its policy", delayMs: this.delayMs };
+      const isHiddenCrash = ended.code !== 0 && !context.isStarting && context.excuse === undefined;
+      return { why: "and was restarted by its policy", delayMs: this.delayMs, ...(isHiddenCrash && { isHiddenCrash }) };
     }
     const isHindered = context.isStarting && (context.missesPeer || ended.peerError !== undefined);
     const isEarly = this.isPremature || (this.count === 0 && isHindered);
@@ -94,6 +97,17 @@ function quoteOf(exit: Exit, mask: Mask | undefined): string | undefined {
   const original = exit.crash?.unmasked?.printed;
   if (mask === undefined || original === undefined || mask(original) !== masked) return masked;
   return forReaders(mask)(original);
+}
+
+/**
+ * Describes a container that Docker does not start after a reboot, or returns undefined. The engine applies the policy to the exit that
+ * it has caused itself at the shutdown, whose `code` is undefined if it had to kill the container.
+ */
+export function leftDownByReboot({ after, text }: RestartPolicy, code: number | undefined): RecoveryFailure | undefined {
+  if (after === "any exit" || (after === "failure" && code !== 0)) return undefined;
+  const error = "was not started after the reboot";
+  const stop = after === "failure" ? ", and has stopped with code 0" : "";
+  return recoveryFailure(error, { sentence: `${error} of its host, because it has ${text}${stop}`, cause: error });
 }
 
 /** Describes an exit after which the container stays down. `lastLine`: what it has printed last. */

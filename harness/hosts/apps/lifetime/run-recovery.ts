@@ -187,6 +187,7 @@ export class RunRecovery {
     const lateRequests = hasResponded && !isExcused && !skipsWatch ? this.awaitServers() : undefined;
     if (!isExcused) this.awaitValues();
     if (!isExcused) recovery?.blameFinalExits();
+    if (run.purpose.kind === "test") app?.containers?.onEnd?.();
     const result = { ...(recovery?.result ?? noRecovery), lateRequests, undisturbedUs: this.undisturbedUs };
     this.setup.onRecovery?.(result);
     return result;
@@ -195,7 +196,9 @@ export class RunRecovery {
   /** The reads of a round trip come last, so that they cover the final requests, and see late repetitions. */
   private awaitValues(): void {
     const { setup, run, cluster } = this;
-    const isJudged = setup.workload.roundTrip !== undefined && run.purpose.kind === "test";
+    const { purpose } = run;
+    const isRead = purpose.kind === "test" || (purpose.kind === "measure" && purpose.readsValues === true);
+    const isJudged = setup.workload.roundTrip !== undefined && isRead;
     if (!isJudged || cluster.stop !== undefined || run.settled?.unanswered.length !== 0) return;
     const fromUs = Math.max(this.healedAtUs, this.timeoutsAtHealUs);
     run.settled = awaitValues(setup, cluster, fromUs + setup.scenario.settleUs) ?? run.settled;

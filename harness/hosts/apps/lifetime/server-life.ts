@@ -39,6 +39,8 @@ export interface LifeContext {
   readonly skipsStarts?: boolean;
   processOf(node: NodeId): Pick<Process, "isDead"> | undefined;
   isUnavailable(node: NodeId, peer: NodeId): boolean;
+  /** The name of the service of which the node is a replica. */
+  serviceOf?(node: NodeId): string | undefined;
   /** The servers of the other services that have listened in this run. */
   peersOf(life: ServerLife): readonly ServerLife[];
   readonly onListening: ((life: ServerLife) => void) | undefined;
@@ -241,7 +243,7 @@ export class ServerLife implements Life, WatchedServer {
     if (wasTerminating && stopReason === undefined) return "restart";
     const { nowUs, healed } = this.run.cluster;
     const failure =
-      stopReason === undefined ? exit : { ...exit, lastLine: stopReason, lastMessage: undefined, lastLineEnds: undefined };
+      stopReason === undefined ? exit : { ...exit, lastLine: stopReason, lastMessage: undefined, quotedLine: undefined };
     this.stability.onExit(nowUs, failure, verdict === undefined && stopReason === undefined ? "orderly" : "failure", healed);
     return "restart";
   }

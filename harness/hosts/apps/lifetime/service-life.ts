@@ -1,12 +1,13 @@
 /** The life of a container in a scenario that tests a service. Its exits follow its restart policy. */
 
+import { remark } from "../../machine/activity.ts";
 import type { RestartPolicy } from "../../machine/containers.ts";
 import { type Circumstances, type ExitVerdict, isExpected } from "../../machine/exit-rule.ts";
 import type { ContainerExit, Exit } from "../../machine/process.ts";
 import type { RecoveryFailure } from "../../machine/restart-invariant.ts";
 import type { AfterExit, EndedProcess } from "../../machine/supervisor.ts";
 import { CrashLoop, longestFailedStartUs } from "./crash-loop.ts";
-import { Restarts, type Sequel, stayingDown } from "./restarts.ts";
+import { leftDownByReboot, Restarts, type Sequel, stayingDown } from "./restarts.ts";
 import { ServerLife } from "./server-life.ts";
 import { Stability } from "./stability.ts";
 
@@ -36,6 +37,10 @@ export class ServiceLife extends ServerLife {
   /** When it last tried to reach another server, in µs. */
   private contactedUs: number | undefined;
   private atStart = { responses: 0, hadHealed: false };
+  /** Its latest process has exited with this code. It is undefined while that runs, and after a kill. */
+  private exitCode: number | undefined;
+  /** Whether Docker itself makes its next start, after a reboot. */
+  private isRebooted = false;
   private crashedChild: { readonly exit: Exit; readonly atUs: number } | undefined;
 
   get staysDown(): boolean {
@@ -51,6 +56,12 @@ export class ServiceLife extends ServerLife {
     // An idle process has no events.
     if (this.hasProcess && this.hasStarted) this.crashLoop.onChange();
     return this.crashLoop.isInDoubt;
+  }
+
+  onReboot(): void {
+    const failure = leftDownByReboot(this.policy, this.exitCode);
+    this.isRebooted = failure === undefined;
+    this.finalExit ??= failure;
   }
 
   onRestartDue(): void {
@@ -81,6 +92,7 @@ export class ServiceLife extends ServerLife {
 
   override onStart(): void {
     super.onStart();
+    this.exitCode = undefined;
     this.atStart = { responses: this.machine.tcp.responses, hadHealed: this.run.cluster.healed };
     this.restartsAtUs &&= Math.min(this.restartsAtUs, this.startedUs);
     this.noteStart();
@@ -116,6 +128,7 @@ export class ServiceLife extends ServerLife {
   }
 
   override onExit(ended: EndedProcess): AfterExit | undefined {
+    this.exitCode = ended.code;
     // Only a control run can tell a worker that quits from a job that takes long.
     const mayBeJob = ended.code === 0 && !ended.hasListened && !this.hasServed;
     const isFinished = ended.isDone === true || (mayBeJob && this.policy.after !== "any exit");
@@ -143,6 +156,13 @@ export class ServiceLife extends ServerLife {
     return { kind: "legitimate", why: "inside its container" };
   }
 
+  private warnOfHiddenCrash(): void {
+    const service = this.run.serviceOf?.(this.id) ?? this.role;
+    const advice = this.machine.isSupervised ? "" : ', and `restart: "no"` makes it a violation';
+    const text = `${service} crashed, and only its restart policy brought it back; its unplanned exit has the error${advice}`;
+    remark("warning", text, 1, { isFirst: true });
+  }
+
   private get policy(): RestartPolicy {
     return this.machine.restartPolicy!;
   }
@@ -157,7 +177,9 @@ export class ServiceLife extends ServerLife {
 
   private noteStart(): void {
     const missesPeer = this.missesPeer(this.startedUs);
-    this.restarts.onStart(missesPeer);
+    // After a reboot nothing waits for a dependency, so such a start is not premature.
+    this.restarts.onStart(missesPeer && !this.isRebooted);
+    this.isRebooted = false;
     this.settledUs = undefined;
     if (missesPeer) this.awaitSettling(this.stability.starts);
   }
@@ -205,6 +227,7 @@ export class ServiceLife extends ServerLife {
     const hasLaterFault = this.settledUs !== undefined && this.missesPeer(this.settledUs);
     const context = { isStarting, hasLaterFault, missesPeer: this.missesPeer(this.startedUs), excuse: this.excuseFor(ended) };
     this.sequel = this.restarts.onExit(policy, ended, context);
+    if (this.sequel.isHiddenCrash === true) this.warnOfHiddenCrash();
     if (this.sequel.delayMs !== undefined) return undefined;
     const failure = stayingDown(policy, ended, this.lastLine, this.machine.mask);
     // A kill may interrupt this handler before the exit.

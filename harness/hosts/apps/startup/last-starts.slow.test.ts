@@ -49,7 +49,7 @@ const runWith = (env: string) =>
 it.each([0, 90])("fails if it gives up %i ms after each start", { tags: "gate" }, async (ms) => {
   const { status, said } = await runWith(`{ GIVES_UP_MS: "${ms}" }`);
   expect(status, said).toBe(1);
-  expect(said).toContain("2 runs, 2 invalid");
+  expect(said).toContain("2 runs, 2 failed");
   expect(said).toContain("store2 cannot be restarted: it crashed on startup 3 times in a row with Error: the lock file exists");
 });
 

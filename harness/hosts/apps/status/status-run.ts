@@ -11,6 +11,7 @@ import { shortened } from "../../../text/data.ts";
 import type { Setup } from "../../../worlds/world.ts";
 import type { Operation, RunInfo } from "../../common/define.ts";
 import { remark } from "../../machine/activity.ts";
+import type { Segment } from "../../machine/network/tcp.ts";
 import type { NodeMachineOptions } from "../../nodejs/node-process.ts";
 import type { Readiness } from "../startup/readiness.ts";
 import { sleep } from "../timers.ts";
@@ -20,6 +21,7 @@ import { KeptConnection } from "./kept-connection.ts";
 import { type ClientProcess, StatusMachine, statusClientId } from "./machine.ts";
 import { RolePoller } from "./poller.ts";
 import { type Expected, exchangeOver, type Listeners, look, type Start, watchStart } from "./port-scan.ts";
+import { scanReach, type Trace } from "./reach-scan.ts";
 import { awaitReplication } from "./replication.ts";
 import { fetchUrl, findApi, watchUrls } from "./url-scan.ts";
 
@@ -95,9 +97,25 @@ export class StatusRun {
       }
       if (api?.route === undefined) api = (await findApi(scan.urls, replies, get)) ?? api;
       if (api !== undefined) scan.onApi(api);
+      const working = [2, 3].map((kind) => replies.findIndex((reply) => hasClass(reply, kind))).find((index) => index >= 0);
+      const index = api?.route === undefined ? working : api.index;
+      if (index !== undefined) scan.onReach(await scanReach(scan.urls, index, api?.routes ?? [], this.tracing(get)));
       return replies;
     };
     return watchUrls(this.start(), () => this.perform(askAll), scan);
+  }
+
+  private tracing(get: (url: TriedUrl) => Promise<{ readonly reply: Reply }>): Trace {
+    const { cluster } = this;
+    return async (url) => {
+      const nodes = new Set<NodeId>();
+      cluster.onTransmit = (from, to, segment) => {
+        if (cluster.servers.includes(from) && (segment as Segment).kind === "data") nodes.add(to);
+      };
+      const { reply } = await get(url);
+      cluster.onTransmit = undefined;
+      return { reply, nodes };
+    };
   }
 
   private start(): Start {

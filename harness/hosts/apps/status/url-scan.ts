@@ -73,8 +73,8 @@ export async function findApi(
     if (typeof reply !== "number") return undefined;
     const api = reply === 200 ? readApi(body) : undefined;
     if (api === undefined) continue;
-    const found = { index, document, roundTrip: api.roundTrip };
-    for (const route of api.routes.slice(0, maxRoutes))
+    const found = { index, document, routes: api.routes.slice(0, maxRoutes), roundTrip: api.roundTrip };
+    for (const route of found.routes)
       if (hasClass((await get({ ...urls[index]!, path: route })).reply, 2)) return { ...found, route };
     return { ...found, route: undefined };
   }

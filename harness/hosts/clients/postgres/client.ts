@@ -119,7 +119,7 @@ function suggest(service: Service): Suggestion | undefined {
     port: portIn(port) ?? defaultPort,
     user,
     password: variable(service, "POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD"),
-    path: variable(service, "POSTGRES_DB", "POSTGRESQL_DATABASE"),
+    path: variable(service, "POSTGRES_DB", "POSTGRESQL_DATABASE", "POSTGRES_DATABASE"),
   };
 }
 

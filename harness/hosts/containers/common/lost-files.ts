@@ -19,6 +19,11 @@ function writtenBelow(files: Files, directory: Entry, prefix: string, isKept: (p
   });
 }
 
+/** Returns whether programs have created a file with data in this folder, apart from the paths below it that `isExempt`. */
+export function hasWrittenFiles(files: Files, folder: string, isExempt: (path: string) => boolean): boolean {
+  return writtenBelow(files, files.must(folder), folder, isExempt).length > 0;
+}
+
 /**
  * "3 files, such as /data/log", for the files with data that programs have created in this folder of the machine's disk. Undefined if
  * there are none. The paths count from that folder, after `prefix`.

@@ -72,6 +72,8 @@ export interface ContainerRun extends Orchestrator {
   onReady?(): void;
   /** After the heal: waits for the hooks that faults have delayed. */
   finishHooks?(cluster: Pick<Cluster, "nowUs" | "runWhile" | "stop">, settleUs: number, isExcused: boolean): void;
+  /** Called after the final requests. It may add warnings. */
+  onEnd?(): void;
   /** The mounts of a node that are not simply folders of its own disk. */
   foreignMountsOf?(node: NodeId): ForeignMount[];
 }

@@ -25,6 +25,7 @@ import type { Mount } from "../common/spec.ts";
 import { AddressExchange } from "./address-exchange.ts";
 import { type Health, HealthWatch } from "./health.ts";
 import { type HookProgress, longestStopUsOf, OrderlyStop, runHooks } from "./hooks.ts";
+import { platformWarnings } from "./platform-warnings.ts";
 import { Replacement } from "./replacement.ts";
 import { restartPolicyOf } from "./restart-policy.ts";
 import { addressPoolOf, isRepeated, type ServiceSpec } from "./spec.ts";
@@ -57,6 +58,8 @@ interface NodeState extends Store {
   stop?: OrderlyStop;
   /** Set from a stop for a dependency's recreation until its next start. */
   awaitsDependencies?: boolean;
+  /** Set from a stop for a reboot until its next start is due. */
+  isRebooting?: boolean;
   hasListened?: boolean;
   /** The versions of its job that have succeeded. */
   readonly done: Set<string>;
@@ -118,6 +121,11 @@ export class ComposeRun implements ContainerRun {
       restartPolicy: restartPolicyOf(spec.names === undefined ? { restart: "always" } : spec.service),
       longestStopUs: longestStopUsOf(spec),
       isHeld: () => stateOf().awaitsDependencies === true && spec.dependsOn.some((one) => this.isReplacing(one)),
+      takeReboot() {
+        const { isRebooting = false } = stateOf();
+        stateOf().isRebooting = false;
+        return isRebooting;
+      },
       hashOfFiles: (host) => this.hashOfFiles(host),
       beforeStart: (host) => this.beforeStart(spec, contents, host),
       onPowerCut: () => this.exchange.onStop(spec.node, false),
@@ -160,6 +168,17 @@ export class ComposeRun implements ContainerRun {
     if (!this.checksHealth) return;
     for (const [node, state] of this.nodes)
       if (state.spec.health !== undefined) this.view.enqueue(node, () => state.latest?.checks?.watch(true));
+  }
+
+  onReboot(node: NodeId): void {
+    const state = this.nodes.get(node);
+    if (state !== undefined) state.isRebooting = true;
+  }
+
+  /** By now the jobs have finished, and the servers have written their data. */
+  onEnd(): void {
+    const lasting = [...this.nodes.values()].filter(({ done, startedUs }) => done.size === 0 && startedUs !== undefined);
+    for (const text of platformWarnings(lasting)) remark("warning", text, 0);
   }
 
   /** Whether the node is a container that has yet to start for the first time. */

@@ -12,7 +12,7 @@ const faultsByKind: Readonly<Record<string, readonly string[]>> = {
       " ",
     ),
   kill: ["crash", "crash-loop", "kill", "power-cut"],
-  stop: ["recreate", "rolling-restart", "terminate"],
+  stop: ["reboot", "recreate", "rolling-restart", "terminate"],
   pause: ["pause"],
   throttle: [],
   clock: [],

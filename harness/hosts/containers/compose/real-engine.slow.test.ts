@@ -6,6 +6,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { type StartedEngine, startEngine } from "../../../dev/testing/docker/engine.ts";
 import { whyNoEngine } from "../../../dev/testing/docker/namespaces.ts";
+import { leftDownByReboot } from "../../apps/lifetime/restarts.ts";
 import type { Service } from "../../images/compose/model.ts";
 import { shellFiles, writeArchive } from "../../images/testing/build.ts";
 import { composeProject, report, script } from "../common/testing/compose-project.ts";
@@ -96,6 +97,25 @@ describe("a real Docker engine", () => {
     const { said } = await seedquake();
     const simulated = /"events ([^"]*)"/.exec(said)?.[1]?.split(/\s+/) ?? [said];
     expect(phasesOf(simulated)).toEqual(phasesOf(real));
+  });
+
+  it("starts the same containers after a reboot, without waiting for their dependencies", async () => {
+    const stops = { clean: ["exit 0", 0], failing: ["exit 3", 3], killed: ["", undefined] } as const;
+    const policies = [undefined, "no", "always", "unless-stopped", "on-failure", "on-failure:2"];
+    const all = policies.flatMap((restart, i) =>
+      Object.entries(stops).map(([stop, [action, code]]) => ({ name: `${stop}${i}`, restart, action, code })),
+    );
+    const services = all.map(({ name, restart, action }) => {
+      const keys = { restart, stop_grace_period: "1s", network_mode: "none", depends_on: name === "clean0" ? [] : ["clean0"] };
+      return [name, script(`trap '${action}' TERM; sleep 9999 & wait`, keys)];
+    });
+    const file = { name: "reboot", services: Object.fromEntries(services) };
+    await compose(file, "up", "--detach");
+    await engine.restartDaemon();
+    const returning = all.filter(({ restart, code }) => !leftDownByReboot(restartPolicyOf({ restart } as Service), code));
+    const running = async () => (await compose(file, "ps", "--services", "--status", "running")).trim().split("\n").sort();
+    await expect.poll(running).toEqual(returning.map(({ name }) => name).sort());
+    await compose(file, "down", "--timeout", "0");
   });
 
   it.each([

@@ -41,8 +41,9 @@ export function disruptionRuns(context: PlanContext, app: AppFacts): RowName[][]
   const containers = Object.fromEntries(context.containers ?? []);
   const { fronts = [], listeners = [] } = app.replication ?? {};
   const hostFailure = context.scenario.toleratesHostFailure && { listeners };
+  const reboots = context.scenario.toleratesReboot;
   const hasOwnJobs = context.scenario.roundTrip === "own";
-  return serviceRuns({ services, containers, items: app.targets, fronts, hostFailure, hasOwnJobs });
+  return serviceRuns({ services, containers, items: app.targets, fronts, hostFailure, hasOwnJobs, reboots });
 }
 
 /** It leaves out jobs, and the services that faults must spare. */
@@ -158,7 +159,11 @@ export function disruptions(draft: Draft): void {
     serverCount: app.roles.flat().length,
     entries: scenario.servers.flatMap((server) => (server.role === role && server.spare !== true ? server.id : [])),
     ...routineOf(context, runs[index]!),
-    ...(services && { traffic: replication?.traffic, sparedServices: sparedServicesOf(context, app) }),
+    ...(services && {
+      allServices: scenario.services!,
+      traffic: replication?.traffic,
+      sparedServices: sparedServicesOf(context, app),
+    }),
     ...interruptedStartsOf(draft, isRepeat ? Math.floor(turn / runs.length) : 0),
     indispensable: replication?.indispensable ?? {},
     timeoutUs: Math.ceil(scenario.policy.timeoutMs * 1_000),

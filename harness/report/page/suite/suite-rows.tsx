@@ -177,7 +177,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
       </td>
       <td data-name="runs">
         {runs}
-        {invalid > 0 && <p>{invalid} invalid</p>}
+        {invalid > 0 && <p>{invalid} failed</p>}
         {unknown > 0 && <p>{unknown} unknown</p>}
       </td>
       <td data-name="operations">{answered}</td>

@@ -79,7 +79,7 @@ export function failuresCell(row: Disruption, limits: readonly Limit[]): Cell {
   if (haveAllFailed && !Number.isFinite(limit) && !allowsNone) return { text: "all" };
   let text = `${range(minFailed, failed)} of ${sent}`;
   const upTo = row.samples !== undefined && judged > 0 ? "up to " : "";
-  if (judged < failed) text += ` (${upTo}${judged} ${afterFault})`;
+  if (judged < failed && worst.requests!.failedAfterFault !== undefined) text += ` (${upTo}${judged} ${afterFault})`;
   const resent = Math.max(...counts.map((one) => one.resent ?? 0));
   if (resent > 0) text += `; ${row.samples === undefined ? "" : "up to "}${resent} sent again`;
   if (allowsNone && failed > 0) return cellOf(text, worstSample(row, ({ requests }) => requests?.failed)!, true);

@@ -7,7 +7,6 @@ import type { RecordedOperation, Recording } from "../../../check/checkers/recor
 import { isFinalRequest } from "../../../check/final-requests.ts";
 import { firstJobs, valueOfJob } from "../../../check/servers/requests.ts";
 import { sessionsLast } from "../../../check/servers/sessions.ts";
-import { formatUs } from "../../../text/units.ts";
 import { lostFromOutput } from "../../lost-writes.ts";
 import type { Timed } from "../../timed.ts";
 import type { Op, RoundTripKind, Workload } from "../../workload.ts";
@@ -76,8 +75,8 @@ function lostAtDeadline(nameOf: (job: number) => string): FindLosses {
     if (lost === undefined) return fates.length === 0 ? noFinalRead : describeDoubt(doubtful);
     const { write, read } = lost;
     const job = write.input["job"] as number;
-    const waited = formatUs(Math.floor((read.invokedAtUs - faultsEndUs) / 1_000_000) * 1_000_000);
-    const sentence = `${nameOf(job)} was acknowledged at ${formatUs(write.returnedAtUs)}, but was still missing ${waited} after the last fault had ended. If a queue delivers it again even later, raise \`settle\`.`;
+    const waited = `${Math.floor((read.invokedAtUs - faultsEndUs) / 1_000_000)} s`;
+    const sentence = `${nameOf(job)} was acknowledged at ${(write.returnedAtUs / 1_000_000).toFixed(3)} s, but was still missing ${waited} after the last fault had ended. If a queue delivers it again even later, raise \`settle\`.`;
     found.add("lost", [history.indexOf(write), history.indexOf(read)], () => sentence, [job]);
     return undefined;
   };

@@ -36,10 +36,11 @@ export function disruptionDirector(plan: ReactivePlan, facts: ClientFacts): Dire
   };
 }
 
-function setRow(run: DisruptionRun, row: Disruption): void {
+function setRow(run: DisruptionRun, row: Disruption): Disruption {
   const { findings } = run.stage;
   const own = { ...withReach(run, row), seed: run.plan.seed };
   findings.disruptions = findings.disruptions!.map((old) => (old.name === row.name ? own : old));
+  return own;
 }
 
 function setUntested(run: DisruptionRun, names: readonly RowName[], why: Untested): void {
@@ -72,11 +73,13 @@ function playAll(run: DisruptionRun): void {
     const later = own.slice(i + 1);
     setUntested(run, [name], { reason: "the run failed during it" });
     setSkipped(run, later, failedEarlier);
+    const missingBefore = run.overdueJobs.size;
     const played = play(run, name);
     const result = "reason" in played ? played : measure(run, played, later.length > 0 ? list.restUs : list.lastRestUs);
     if ("action" in played) last = played;
     if ("row" in result) {
-      setRow(run, result.row);
+      const row = setRow(run, result.row);
+      if (list.services) run.stage.onRow?.({ ...row, missingValues: run.overdueJobs.size - missingBefore });
       obstacle = result.obstacle;
     } else if (load.isExhausted && i > 0) setSkipped(run, [name], tooFewWrites);
     else setUntested(run, [name], result);

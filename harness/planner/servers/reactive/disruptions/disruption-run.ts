@@ -54,7 +54,8 @@ export class DisruptionRun {
     const serviceRequests = list.services && operations.flatMap(({ op }) => (isMaintenance(op) ? [] : op));
     this.load = new Load(stage, this.requests, { entries, timeoutUs: list.timeoutUs, clients: facts.clients, serviceRequests });
     if (list.services) this.load.streak = successStreakOf(list.services);
-    if (list.services && list.traffic) this.silenceWatch = new SilenceWatch(stage, list.services, list.traffic.regular);
+    if (list.services && list.traffic)
+      this.silenceWatch = new SilenceWatch(stage, list.allServices ?? list.services, list.traffic.regular);
   }
 
   /** Faults may strike these servers, which include the proxies. */
@@ -262,6 +263,6 @@ export class DisruptionRun {
   }
 
   private idOf(word: string): string {
-    return this.plan.items[word]?.id ?? (word === "gone" ? "failover-gone" : `host-failure-${word}`);
+    return this.plan.items[word]?.id ?? { gone: "failover-gone", reboot: "reboot" }[word] ?? `host-failure-${word}`;
   }
 }

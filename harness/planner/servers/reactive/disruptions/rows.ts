@@ -1,9 +1,10 @@
 /** Looks up the definition of a row, in the table of a store or of a service. */
 
-import { type DisruptionName, isDisruptionName, type RowName } from "../../../../check/servers/disruptions.ts";
+import { type DisruptionName, isDisruptionName, type RowName, rebootRow } from "../../../../check/servers/disruptions.ts";
 import type { DisruptionPlan, ReactivePlan } from "../../../../worlds/scenario.ts";
 import type { Action, RowDefinition } from "./actions.ts";
 import { standardDisruptions } from "./list.ts";
+import { rebootDefinition } from "./reboot.ts";
 import { serviceRowOf } from "./services.ts";
 
 const subjects = {
@@ -21,6 +22,7 @@ function labelOf({ leaders, serverCount }: DisruptionPlan, name: DisruptionName,
 }
 
 export function definitionOf(plan: ReactivePlan, name: RowName): RowDefinition {
+  if (name === rebootRow.name) return rebootDefinition;
   if (!isDisruptionName(name)) return serviceRowOf(plan, name);
   const list = plan.disruptions!;
   const { subject, overlapsPrevious = false, play } = standardDisruptions[name];

@@ -1,6 +1,11 @@
 /** The standard disruptions of an HTTP service, which go through each service of its stack by name. */
 
-import { type RowName, type ServiceDisruptionName, serviceDisruptionNames } from "../../../../check/servers/disruptions.ts";
+import {
+  type RowName,
+  rebootRow,
+  type ServiceDisruptionName,
+  serviceDisruptionNames,
+} from "../../../../check/servers/disruptions.ts";
 import type { NodeId } from "../../../../protocol.ts";
 import { formatUs } from "../../../../text/units.ts";
 import type { ReactivePlan } from "../../../../worlds/scenario.ts";
@@ -31,6 +36,8 @@ export interface Stack extends PlanFacts {
   readonly fronts: readonly NodeId[];
   /** Whether an app file submits jobs, which must also survive a power cut. */
   readonly hasOwnJobs?: boolean;
+  /** It is set by `supports: [reboot]`. */
+  readonly reboots?: boolean | undefined;
   /** It is given with `supports: [host-failure]`. The `listeners` have had an open port in the dry run. */
   readonly hostFailure?: { readonly listeners: readonly NodeId[] } | undefined;
 }
@@ -135,6 +142,8 @@ export function serviceRuns(stack: Stack): RowName[][] {
     const index = Math.floor((i * maxRuns) / ordered.length);
     runs[index]!.push(...kinds.map((kind): RowName => `${service.name}:${kind}`));
   }
+  // A run of its own would cost another start of the stack.
+  if (stack.reboots === true && ordered.length > 0) (runs.findLast(({ length }) => length > 0) ?? runs[0]!).push(rebootRow.name);
   return runs.filter(({ length }) => length > 0);
 }
 

@@ -1,5 +1,6 @@
 /** Watches after each disruption whether the services that talk regularly do so again. All times are in µs. */
 
+import { rebootRow } from "../../../../check/servers/disruptions.ts";
 import { slowRecoveryUs } from "../../../../sim/servers/health.ts";
 import type { Link, RegularLink, Service, Silence } from "../../../../worlds/servers/services.ts";
 import type { Stage } from "../../../../worlds/servers/stage.ts";
@@ -101,7 +102,7 @@ export class SilenceWatch {
   private reviewSilences(disrupted: string | undefined): readonly Silence[] {
     const { findings } = this.stage;
     const { silences = [] } = findings;
-    for (const silence of silences) if (silence.from === disrupted) this.cured.add(silence);
+    for (const silence of silences) if (silence.from === disrupted || disrupted === rebootRow.service) this.cured.add(silence);
     findings.silences = silences.filter((one) => this.cured.has(one) || one.isShared || this.lastUsOf(one) < one.sinceUs);
     return findings.silences;
   }

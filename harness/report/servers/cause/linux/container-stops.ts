@@ -37,6 +37,10 @@ export function containerStopOf(trace: Trace, crash: Crash): ContainerStop | und
   const fault = faultOf(trace, crash);
   const isOrderly = crash.how === "terminate";
   if (!isPod(trace, crash.node)) {
+    if (fault === "reboot") {
+      const isBack = later.some(({ kind }) => kind === "log" || kind === "send");
+      return { text: `is ${isOrderly ? "stopped" : "killed"} for a reboot of the host`, duration: isBack ? undefined : "" };
+    }
     if (fault !== "recreate") return undefined;
     const { recreate, dependents = [] } = Object(beginOf(trace, crash)!.item);
     const recreated = [recreate].flat();
@@ -60,9 +64,9 @@ export function containerStopOf(trace: Trace, crash: Crash): ContainerStop | und
   return { text, duration: after("restarts", restart) ?? "" };
 }
 
-/** Whether the record `n` is the exit with code 0 by which a container has stopped to be recreated. The fault's step says that. */
+/** Whether the record `n` is the exit with code 0 by which a container has stopped to be recreated or rebooted. The fault's step says that. */
 export function isPartOfRecreation(trace: Trace, n: number): boolean {
   const [exit, next] = [trace[n - 1], trace[n]];
   if (exit?.kind !== "fact" || exit.exit?.code !== 0 || next?.kind !== "crash") return false;
-  return next.node === exit.node && faultOf(trace, next) === "recreate";
+  return next.node === exit.node && ["recreate", "reboot"].includes(faultOf(trace, next) ?? "");
 }

@@ -1,5 +1,6 @@
 /** Says how many acknowledged writes a run has lost, and which of the servers' advice fits the way in which it lost them. */
 
+import { isFinalRequest } from "../../../../check/final-requests.ts";
 import { failoversIn } from "../../../../check/servers/failovers.ts";
 import type { TracedRun } from "../../../../run/run.ts";
 import { describeDamage, describeLoss, withoutAnomaly, withTrueAnomaly } from "../../../../run/servers/damage.ts";
@@ -23,17 +24,20 @@ export function withDamage(run: TracedRun, sentence: string): string {
 }
 
 /** Undefined if no write is known to be lost or missed, beyond those that `withDamage` counts. */
-export function lostWritesSentence({ writes, writesAsFound: found, disruption }: TracedRun): string | undefined {
+export function lostWritesSentence({ writes, writesAsFound: found, disruption, history }: TracedRun): string | undefined {
   const missed = writes?.missed === undefined ? [] : [missedSentence(writes.missed, writes.acknowledged)];
+  // The size of a run counts only its planned operations.
+  const hasFinalWrites = history.some((one) => isFinalRequest(one) && one.input.f === "submit" && one.outcome === "ok");
+  const scope = hasFinalWrites ? " and its final requests" : "";
   if (disruption?.damage === "loss") {
     const all = found ?? writes;
     const hasMore = all !== undefined && all.lost > disruption.row.writes!.lost;
-    const total = hasMore ? [`In all disruptions of this seed, ${describeLoss(all)}.`] : [];
+    const total = hasMore ? [`In all disruptions of this seed${scope}, ${describeLoss(all)}.`] : [];
     return [...total, ...missed].join(" ") || undefined;
   }
   const isOther = found !== undefined && (found.lost !== writes?.lost || found.acknowledged !== writes.acknowledged);
   const sentences = [
-    ...(writes !== undefined && writes.lost > 0 ? [`In this run, ${describeLoss(writes)}.`] : []),
+    ...(writes !== undefined && writes.lost > 0 ? [`In this run${scope}, ${describeLoss(writes)}.`] : []),
     ...missed,
     ...(isOther && found.lost > 0 ? [`Before shrinking, ${describeLoss(found)}.`] : []),
   ];

@@ -49,8 +49,11 @@ it("names a former address only if a node has used it last", () => {
   expect(causeOf(records, { activity }).headline).toContain("web last tried to reach kv1 at its former address 10.0.0.2:5432.");
 });
 
-it("leaves the story alone if requests have recovered", () => {
-  expect(causeOf([...crash("f1"), ...failure("b", "HTTP 500"), heal, ...operation("c", "request")])).toBe(general);
+it("changes only the unit of time if requests have recovered", () => {
+  expect(causeOf([...crash("f1"), ...failure("b", "HTTP 500"), heal, ...operation("c", "request")])).toEqual({
+    ...general,
+    timeUnit: "s",
+  });
 });
 
 it("opens the shell behind the proxy, on a server that is silent or else logs errors", () => {
@@ -68,7 +71,7 @@ it("leaves out what other servers log after a container has exited for good", ()
   const violation = { check: "starts", code: "cannot-start", data: { node: "web" } };
   const run = runOf([log("shutting down"), exit, log("redo starts")], [], { violation });
   const steps = run.trace.map((record) => stepAt(record, record.kind, "operation"));
-  expect(serviceCause(run, { ...general, steps }).steps).toEqual(steps.slice(0, 2));
+  expect(serviceCause(run, { ...general, steps }).steps).toMatchObject(steps.slice(0, 2));
 });
 
 it("shows the last exit of a container that stays down", () => {

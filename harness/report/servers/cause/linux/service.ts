@@ -145,8 +145,14 @@ function withLastExit(run: TracedRun, general: Cause): Cause {
   return { ...general, steps: steps.sort((a, b) => a.atUs - b.atUs || a.n - b.n) };
 }
 
-/** If requests fail at the end, it keeps only the faults and the platform's events of the `general` story. */
+/** The run of a service takes minutes, so all its stories count in seconds. */
 export function serviceCause(run: TracedRun, general: Cause): Cause {
+  const cause = causeOfFailure(run, general);
+  return { ...cause, steps: cause.steps.map((step) => ({ ...step, time: `${seconds(step.atUs)} s` })), timeUnit: "s" };
+}
+
+/** If requests fail at the end, it keeps only the faults and the platform's events of the `general` story. */
+function causeOfFailure(run: TracedRun, general: Cause): Cause {
   const { violation, trace, history, disruption } = run;
   if (violation?.code === "cannot-start") return withLastExit(run, general);
   const healUs = trace.find(({ kind }) => kind === "heal")?.atUs;
@@ -170,10 +176,7 @@ export function serviceCause(run: TracedRun, general: Cause): Cause {
     ...general,
     inspection: inspection && { ...inspection, stop },
     headline: [asSentence(sentence), ...addresses, ...halfOpenSentences(run), threads.sentence].filter(Boolean).join(" "),
-    steps: [...events, failureStep(run, failures[0]!)]
-      .sort((a, b) => a.atUs - b.atUs)
-      .map((step) => ({ ...step, time: `${seconds(step.atUs)} s` })),
-    timeUnit: "s",
+    steps: [...events, failureStep(run, failures[0]!)].sort((a, b) => a.atUs - b.atUs),
     sections: sections.filter(({ lines }) => lines.length > 0),
   };
 }

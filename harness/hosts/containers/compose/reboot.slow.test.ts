@@ -1,0 +1,60 @@
+/** What Docker would not bring back: the reboot of the host, and the warnings about policies, volumes and hidden crashes. */
+
+import { expect, it } from "vitest";
+import { composeProject, script } from "../common/testing/compose-project.ts";
+
+const { describe, seedquake, write, read } = composeProject();
+
+const server = (lines: string, more: object) => script(`trap 'exit 0' TERM; ${lines}; sleep 99999 & wait`, more);
+const db = (more: object) => server("echo 1 > /tmp/index.html; httpd -h /tmp", more);
+/** It exits if it cannot reach db at its start. */
+const web = (more: object = {}) =>
+  server("wget -qO /tmp/index.html db; httpd -h /tmp", { restart: "always", depends_on: ["db"], ...more });
+const ofService = { connect: "http://web/", workload: undefined, faults: ["tolerated"] };
+
+it("leaves a service without a policy down, and passes the same counterexample once that has one", async () => {
+  const stack = (restart?: string) => ({ services: { web: web(), db: db({ restart }) } });
+  describe(stack(), { ...ofService, supports: ["reboot"], runs: 2 });
+  const { status, said } = await seedquake();
+  expect(status, said).toBe(1);
+  expect(said).toContain("seed 1 disrupts db, seed 2 disrupts web and the host");
+  expect(said).toMatch(/the host reboots +never/);
+  expect(said).toContain("db was not started after the reboot of its host, because it has no `restart` policy");
+  expect(said).toContain("warning: db has no restart policy, although web has one");
+
+  write("compose.yaml", JSON.stringify({ name: "test", ...stack("unless-stopped") }));
+  expect(read("reports/s-2/counterexample.yaml")).toContain("reboot:");
+  const replayed = await seedquake("replay reports/s-2/counterexample.yaml");
+  expect(replayed.said).toMatch(/^valid: nothing was violated/);
+});
+
+it("starts all services at once, so that one may use up its restarts before its dependency is back", async () => {
+  const slow = server("sleep 3; echo 1 > /tmp/index.html; httpd -h /tmp", {
+    restart: "always",
+    healthcheck: { test: "wget -qO- localhost", interval: "1s", retries: 9 },
+  });
+  const limited = script("wget -qO /tmp/index.html db; httpd -f -h /tmp", {
+    restart: "on-failure:2",
+    depends_on: { db: { condition: "service_healthy" } },
+  });
+  describe({ services: { web: limited, db: slow } }, { ...ofService, faults: [{ reboot: "all", for: "12s" }] });
+  const { status, said } = await seedquake();
+  expect(status, said).toBe(1);
+  expect(said).toContain("and has used up those restarts");
+});
+
+it("warns first of a crash that a policy hides, and of data in an anonymous volume, but not of a job", async () => {
+  const fragile = script(
+    "until wget -qO /tmp/index.html db; do sleep 1; done; httpd -h /tmp; while wget -qO- db; do sleep 1; done; exit 7",
+    {
+      restart: "always",
+    },
+  );
+  const services = { web: fragile, db: db({ restart: "always", volumes: ["/tmp", "/unused"] }), job: script("true") };
+  describe({ services }, { ...ofService, faults: [{ kill: "db", for: "5s" }] });
+  const { status, said } = await seedquake();
+  expect(status, said).toBe(0);
+  expect(said).toMatch(/as expected [^:]* warning: web crashed, and only its restart policy brought it back/);
+  expect(said.match(/data in the anonymous volume \S+/g)).toEqual(["data in the anonymous volume /tmp,"]);
+  expect(said).not.toContain("no restart policy");
+});
