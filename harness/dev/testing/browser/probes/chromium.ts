@@ -133,6 +133,12 @@ export class ChromiumProfile {
         });
         return page.waitForFunction(`document.hidden === ${action === "hide"}`, undefined, { polling: 50 });
       }
+      case "fill disk":
+      case "free disk":
+        return session.send("Storage.overrideQuotaForOrigin", {
+          origin: this.origin,
+          ...(action === "fill disk" && { quotaSize: 1 }),
+        });
       default:
         return this.context.setOffline(action === "offline");
     }

@@ -92,10 +92,22 @@ function inOrder(how: "reload" | "close"): Probe[] {
   ];
 }
 
+const afterKill: Readonly<Record<string, NonNullable<Probe["permitted"]>>> = {
+  "localStorage, sessionStorage and a cookie": {
+    outcomes: [[["local", "session", ["=1"]]]],
+    reason: "The simulation reloads a crashed tab, which keeps its sessionStorage. Playwright can only open a new tab.",
+  },
+  "a WebSocket and an EventSource": {
+    outcomes: [[["socket closed with 1006", "stream closed"]]],
+    reason: "RFC 6455 lets a connection end without a close frame. Chromium sends one, from a process that has not crashed.",
+  },
+};
+
 function anyWay(how: "reload" | "close" | "kill"): Probe[] {
   const probe = (name: string, before: Step[], ...after: Step[]): Probe => ({
     name: `${how}: ${name}`,
     steps: [...before, ["a", how], ...after],
+    ...(how === "kill" && name in afterKill && { permitted: afterKill[name]! }),
   });
   const listen = `for (const type of ["beforeunload", "pagehide", "visibilitychange", "unload"])
     addEventListener(type, () => localStorage.setItem(key, (localStorage.getItem(key) ?? "") + type + " " + document.visibilityState + ";"))`;

@@ -211,4 +211,20 @@ export const indexedDbProbes: readonly Probe[] = [
       ["b", "return [await heard(1), (await indexedDB.databases()).some(({ name }) => name === key)]"],
     ],
   },
+  {
+    name: "over the quota, a put fails at its commit, and a delete succeeds",
+    steps: [
+      ["a", `await connect(); await ending(store().put(1, "old").transaction)`],
+      ["a", "fill disk"],
+      // Chromium remembers for 30 s how much space it had.
+      [
+        "a",
+        `await wait(31000);
+         const put = store().put(1, "new");
+         watch(put, "put", "success", "error");
+         return [await ending(put.transaction), seen, await ending(store().delete("old").transaction), await storedKeys()];`,
+      ],
+      ["a", "free disk"],
+    ],
+  },
 ];

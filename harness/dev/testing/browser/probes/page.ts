@@ -77,6 +77,13 @@ export const pageProbes: readonly Probe[] = [
   alone(
     "the globals of a page, and none of Node.js",
     `return [window === globalThis, self === window, document.readyState, document.visibilityState, isSecureContext,
-       indexedDB instanceof IDBFactory, typeof process, typeof Buffer, typeof setImmediate, typeof global, typeof crypto.randomUUID()]`,
+       indexedDB instanceof IDBFactory, typeof process, typeof Buffer, typeof setImmediate, typeof crypto.randomUUID()]`,
   ),
+  {
+    ...alone("the variable global", "return [typeof global, typeof window.global]"),
+    permitted: {
+      outcomes: [[["object", "undefined"]]],
+      reason: "The simulation also bundles the page, and defines it as webpack does.",
+    },
+  },
 ];

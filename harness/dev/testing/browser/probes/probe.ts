@@ -11,13 +11,15 @@ export const actions = [
   "reload",
   "close",
   "kill",
+  "await reload",
   "stop",
   "resume",
   "hide",
   "show",
   "offline",
   "online",
-  "await reload",
+  "fill disk",
+  "free disk",
 ] as const;
 export type Action = (typeof actions)[number];
 export type TabName = "a" | "b" | "c";
@@ -84,7 +86,7 @@ const storedKeys = () => result(store("readonly").getAllKeys());
 function hold(s) {
   if (!my.isDone) s.get(0).onsuccess = () => hold(s);
 }
-const socketUrl = (query) => "ws://" + location.host + "/socket?" + query;
+const socketUrl = (query) => location.origin.replace("http", "ws") + "/socket?" + query;
 /** What the server has recorded for this probe, once it is this much. */
 async function recorded(count) {
   let entries;
