@@ -21,6 +21,7 @@ import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
 import { enumeratedEffect, enumerates, rootSeed, strategyOf } from "./seeds.ts";
 import { record } from "./simulate.ts";
+import { abandonable } from "./stoppable.ts";
 
 /** What planning runs and dry runs have shown: of the scenario, or of each cluster that it generates. */
 export interface DryRuns {
@@ -140,7 +141,8 @@ export class Plans implements SeedPlans {
       startUpUs: () => 0,
       counts: () => (this.dryRuns.counts ??= this.countEvents()),
       observe: (seed, plan, observer) => this.observe(prepared, seed, plan, observer),
-      observeWithoutBug: (seed, plan, observer) => this.observe(withoutPlantedBug(prepared), seed, plan, observer),
+      observeWithoutBug: (seed, plan, observer, untilUs) =>
+        this.observeUntil(withoutPlantedBug(prepared), seed, plan, observer, untilUs),
     };
   }
 
@@ -157,6 +159,24 @@ export class Plans implements SeedPlans {
       forReason("dry-run", () => record(this.forDryRuns(), seed, { plan, observer: census.begin() }));
     }
     return census.counts();
+  }
+
+  /** The rest of a run of Node.js processes is worth saving. That of Linux servers may be reused by a later run. */
+  private observeUntil(prepared: Prepared, seed: number, plan: Plan, observer: Observer, untilUs: number | undefined): void {
+    const { hasProcesses, hasExecutables } = prepared.world.policy;
+    if (untilUs === undefined || !hasProcesses || hasExecutables) {
+      this.observe(prepared, seed, plan, observer);
+      return;
+    }
+    let isOver = false;
+    const watching: Observer = (node, handler, effects, handled) => {
+      isOver ||= handled.atUs >= untilUs;
+      observer(node, handler, effects, handled);
+    };
+    abandonable(
+      () => isOver,
+      () => this.observe(prepared, seed, plan, watching),
+    );
   }
 
   /** Runs a plan for a strategy. */

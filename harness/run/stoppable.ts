@@ -20,13 +20,15 @@ export function stoppable<T>(interrupted: (() => boolean) | undefined, work: () 
 /** What `work` returns; undefined if `abandoned` was true at an event of one of its runs. That run is left unfinished. */
 export function abandonable<T>(abandoned: (() => boolean) | undefined, work: () => T): T | undefined {
   if (abandoned === undefined) return work();
+  // Calls may be nested, and each catches only its own.
+  const own = Symbol("abandoned");
   const beat = (): void => {
-    if (abandoned()) throw stopped;
+    if (abandoned()) throw own;
   };
   try {
     return watchingRuns({ beat }, work);
   } catch (error) {
-    if (error === stopped) return undefined;
+    if (error === own) return undefined;
     throw error;
   }
 }

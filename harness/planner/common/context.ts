@@ -127,8 +127,8 @@ export interface PlanContext {
   counts(): EventCounts;
   /** Runs a plan under a seed's network, with the code that is under test. */
   observe(seed: number, plan: Plan, observer: Observer): void;
-  /** Like `observe`, but without a planted bug, so that runs with and without it get the same plan and can be compared. */
-  observeWithoutBug(seed: number, plan: Plan, observer: Observer): void;
+  /** Like `observe`, but without a planted bug, so that runs with and without it get the same plan and can be compared. The run may end at `untilUs`. */
+  observeWithoutBug(seed: number, plan: Plan, observer: Observer, untilUs?: number): void;
 }
 
 /** Whether the nodes are processes that exchange messages, as Maelstrom's do. */

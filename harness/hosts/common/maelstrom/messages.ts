@@ -58,5 +58,6 @@ export function readMessage(line: string, isNode?: (dest: string) => boolean): E
 }
 
 export function writeMessage(envelope: Envelope & { readonly id: number }): string {
-  return jsonLine(envelope).replace(/(?<!\\)"int64:(-?\d{16,})"/g, "$1");
+  const line = jsonLine(envelope);
+  return line.includes("int64:") ? line.replace(/(?<!\\)"int64:(-?\d{16,})"/g, "$1") : line;
 }

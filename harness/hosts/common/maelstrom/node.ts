@@ -129,6 +129,17 @@ function replace(this: Body, key: string, value: unknown): unknown {
   return reviverOf(value) === undefined ? value : { $object: Object.entries(value as object) };
 }
 
+/** Whether `replace` would change nothing in this value. Looking is quicker than a replacer. `depth` also ends a cycle. */
+function isPlainJson(value: unknown, depth = 0): boolean {
+  if (typeof value === "number") return Number.isFinite(value);
+  if (typeof value !== "object" || value === null) return typeof value !== "bigint" && typeof value !== "function";
+  if (depth > 30 || "toJSON" in value) return false;
+  if (Array.isArray(value)) return value.every((item) => isPlainJson(item, depth + 1));
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  for (const key in value) if (key[0] === "$" || !isPlainJson((value as Body)[key], depth + 1)) return false;
+  return true;
+}
+
 function revive(_key: string, value: unknown): unknown {
   const rebuild = reviverOf(value);
   return rebuild === undefined ? value : rebuild(Object.values(value as object)[0] as never);
@@ -282,7 +293,7 @@ class Connection {
   /** The first line break ends whatever a library has printed without one. */
   private write(dest: NodeId, body: Body): void {
     if (typeof dest !== "string") throw new TypeError(`expected the name of a node such as "${this.ctx.id}", found ${dest}`);
-    process.stdout.write(`\n${JSON.stringify({ src: this.ctx.id, dest, body }, replace)}\n`);
+    process.stdout.write(`\n${JSON.stringify({ src: this.ctx.id, dest, body }, isPlainJson(body) ? undefined : replace)}\n`);
   }
 }
 
@@ -308,7 +319,8 @@ export function runNode<Msg = unknown, Op = unknown, Result = unknown, Responses
 function runOnWire(create: Parameters<NodeHost["run"]>[0]): void {
   let connection: Connection | undefined;
   readLines(async (line) => {
-    const { src, body } = JSON.parse(line, revive) as { src: NodeId; body: Body };
+    // A reviver makes parsing several times slower.
+    const { src, body } = JSON.parse(line, line.includes('{"$') ? revive : undefined) as { src: NodeId; body: Body };
     if (connection !== undefined) return connection.receive(src, body);
     if (body["incarnation"] === undefined)
       throw new Error('seedquake did not find the import of "seedquake/node"; import it by that name in one of your own files');

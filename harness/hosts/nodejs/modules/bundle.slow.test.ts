@@ -146,7 +146,7 @@ describe("the command", () => {
 
   it.each([
     ["a real timer", 'Object.getPrototypeOf(process).getBuiltinModule("timers").setTimeout(() => {}, 1);'],
-    ["work in Node's thread pool", 'require("node:crypto").checkPrime(7n, () => {});'],
+    ["work in Node's thread pool", 'Object.getPrototypeOf(process).getBuiltinModule("crypto").checkPrime(7n, () => {});'],
   ])("names the line that reaches %s, and gives no verdict", (what, line) => {
     const { stdout, stderr, status } = run(["", line]);
     expect([status, stdout]).toEqual([3, expect.stringContaining(`src/server.cjs:2 reaches ${what}`)]);

@@ -10,6 +10,7 @@ import { endOfWrapper, mapComment, noteSource } from "../places.ts";
 import { withPageEnv } from "./browser.ts";
 import type { PackedProgram } from "./bundle.ts";
 import { areUnchanged, type LateLoad, type Lookup, lateLoadOf } from "./late-loads.ts";
+import { memoized } from "./memoized.ts";
 import { hashOfCode } from "./outline.ts";
 import type { LoadKind } from "./resolve.ts";
 import { isProvided, type Source, Sources } from "./sources.ts";
@@ -17,8 +18,15 @@ import { isProvided, type Source, Sources } from "./sources.ts";
 /** Reassigns one of a module's global variables. */
 export type Rebind = (name: PropertyKey, value: unknown) => void;
 
-/** Takes the globals of a process and what a module has of its own, and returns that module's function. */
-export type Compiled = (globals: object, own: object) => readonly [run: (...args: unknown[]) => unknown, rebind: Rebind];
+export interface Compiled {
+  /** Takes the globals of a process and what a module has of its own, and returns that module's function. */
+  readonly bind: (globals: object, own: object) => readonly [run: (...args: unknown[]) => unknown, rebind?: Rebind];
+  /** What its text may use. Most modules need none of these, and every start of a process would make them for each. */
+  readonly usesMeta: boolean;
+  readonly usesMembersOfRequire: boolean;
+  /** Whether an ES module has exports. */
+  readonly hasExports: boolean;
+}
 
 /** A file of a package is no longer what it was when the program was bundled. */
 export class ChangedPackageError extends Error {}
@@ -39,6 +47,7 @@ export class Code {
   private readonly late = new Map<string, LateLoad>();
   private readonly packages = new Map<string, string | undefined>();
   private readonly data = new Map<string, AddedFiles>();
+  private readonly isProvided = memoized((name) => isProvided(name, this.packed));
   private readonly written = new Map<string, Source>();
   /** What names lead to, by the importing file, including those that were computed. */
   private readonly links: Record<LoadKind, Map<string, Map<string, string | undefined>>> = {
@@ -55,7 +64,7 @@ export class Code {
 
   /** Whether the simulation makes the module of this name. */
   provides(name: string): boolean {
-    return isProvided(name, this.packed);
+    return this.isProvided(name);
   }
 
   /** Whether the name stands in the file's text. */
@@ -169,7 +178,7 @@ export class Code {
     if (isNative !== true) own.push("module", "exports");
     const rebind = names.map((name) => `if (name === "${name}") ${name} = value;`).join(" ");
     const head = `var { ${names} } = __globals, { ${own} } = __own; return [${heads[kind]}`;
-    const body = `${code}\n}, (name, value) => { ${rebind} }];`;
+    const body = `${code}\n}${names.length === 0 ? "" : `, (name, value) => { ${rebind} }`}];`;
     outsideProcess(() => noteSource(file, code, map));
     // Debuggers show the wrong line in a script with a line offset, and find a source map only in the script's text.
     const [text, lineOffset] =
@@ -177,7 +186,12 @@ export class Code {
         ? [`${head}\n${body}`, -1]
         : [`${head}${endOfWrapper}${body}\n${map === undefined ? "" : mapComment(map)}`, 0];
     // An import() that was not translated throws in such a function, where it would otherwise load a real module.
-    const compiled = compileFunction(text, ["__globals", "__own"], { filename: file, lineOffset }) as Compiled;
+    const compiled: Compiled = {
+      bind: compileFunction(text, ["__globals", "__own"], { filename: file, lineOffset }) as Compiled["bind"],
+      usesMeta: map !== undefined && code.includes("__importMeta"),
+      usesMembersOfRequire: /\brequire\b(?!\()|\beval\b|\barguments\[1\]\./.test(code),
+      hasExports: code.includes("__module.exports = "),
+    };
     if (this.compiled.size < 100_000) this.compiled.set(source, compiled);
     return compiled;
   }

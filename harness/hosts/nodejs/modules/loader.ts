@@ -6,6 +6,7 @@
 import { builtinModules, isBuiltin, SourceMap } from "node:module";
 import { posix } from "node:path";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
+import type { Files } from "../../machine/disk/files.ts";
 import { refuseAddOn } from "../add-ons/refusal.ts";
 import type { AppProcess } from "../app-process.ts";
 import { fileURLToPath } from "../builtins/url.ts";
@@ -16,6 +17,7 @@ import { isObserving, observe } from "../diagnostics/observations.ts";
 import { callingFile } from "../places.ts";
 import { ChangedPackageError, type Code, type Rebind } from "./code.ts";
 import { watchDataFiles } from "./data-files.ts";
+import { memoized } from "./memoized.ts";
 import { laterWayOf, wayOf } from "./outline.ts";
 import { isInPackage, isPath, type LoadKind, splitName } from "./resolve.ts";
 import type { Source } from "./sources.ts";
@@ -63,6 +65,32 @@ type Linked = readonly [unknown];
 const errorWith = (code: string, message: string, Type = Error): Error => Object.assign(new Type(message), { code });
 const toPath = (name: unknown): string => (String(name).startsWith("file:") ? fileURLToPath(String(name)) : String(name));
 
+const folderOf = memoized(posix.dirname);
+const endingOf = memoized(posix.extname);
+const mayBePackage = memoized((name) => !isPath(name) || name.includes("node_modules"));
+/** A query makes no new instance of the module. */
+const withoutQuery = memoized((name) => toPath(name).replace(/(?<=\.[cm]?[jt]s)\?.*$/, ""));
+
+function isFileIn(files: Files, path: string): boolean {
+  try {
+    return files.find(files.split(path))?.kind === "file";
+  } catch {
+    return false;
+  }
+}
+
+function initialize(module: Module, id: string, parent: Module["parent"], filename: string | null = null): Module {
+  module.id = id;
+  module.path = folderOf(id);
+  module.exports = {};
+  module.filename = filename;
+  module.loaded = false;
+  module.children = [];
+  module.parent = parent;
+  parent?.children?.push(module);
+  return module;
+}
+
 const nodeModulePaths = (folder: string): string[] =>
   [...folder.matchAll(/\/|$/g)]
     .map(({ index }) => folder.slice(0, index))
@@ -84,11 +112,10 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
 
   // A function and no class, as packages call it without `new` and copy its members.
   function construct(this: Module, id = "", parent?: Module | null): void {
-    Object.assign(this, { id, path: posix.dirname(id), exports: {}, filename: null, loaded: false, children: [], parent });
-    parent?.children?.push(this);
+    initialize(this, id, parent);
   }
   const create = (path: string, parent?: Module | null): Module =>
-    Object.assign(Reflect.construct(construct, [path, parent]) as Module, { filename: path });
+    initialize(Object.create(construct.prototype) as Module, path, parent, path);
   const ofScript = (module: Module, path: string): void => {
     const source = sourceAt(path);
     if (module._compile === compile) evaluate(module, source);
@@ -164,7 +191,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     },
     load(this: Module, path: string): void {
       this.filename = path;
-      (api._extensions[posix.extname(path)] ?? api._extensions[".js"]!)(this, path);
+      (api._extensions[endingOf(path)] ?? api._extensions[".js"]!)(this, path);
       this.loaded = true;
     },
     _compile: compile,
@@ -183,20 +210,15 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   function find(name: string, from: string, loadKind: LoadKind): string | undefined {
     if (code.provides(name)) return name;
     const path = code.find(name, from, loadKind);
-    if (path !== undefined && (!isPath(name) || name.includes("node_modules"))) dataFiles.onResolved(path);
+    if (path !== undefined && mayBePackage(name)) dataFiles.onResolved(path);
     // A JSON file with a computed name is often data, which the program may have changed.
     const mayBeData = path?.endsWith(".json") === true && !code.isWritten(name, from, loadKind);
-    if (!isPath(name) || (path !== undefined && !mayBeData)) return path;
+    if ((path !== undefined && !mayBeData) || !isPath(name)) return path;
     const { files } = proc.host;
     const stem = posix.resolve(posix.dirname(from), name);
-    const isFile = (one: string): boolean => {
-      try {
-        return files.find(files.split(one))?.kind === "file";
-      } catch {
-        return false;
-      }
-    };
-    const written = (path === undefined ? [stem, `${stem}.js`, `${stem}.json`, `${stem}/index.js`] : [path]).find(isFile);
+    const written = (path === undefined ? [stem, `${stem}.js`, `${stem}.json`, `${stem}/index.js`] : [path]).find((one) =>
+      isFileIn(files, one),
+    );
     if (written !== undefined) onDisk.add(written);
     return written ?? path;
   }
@@ -236,8 +258,9 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     return fresh;
   }
 
-  function requireOf(module: Module): unknown {
+  function requireOf(module: Module, hasMembers = true): unknown {
     const require = (name: string): unknown => module.require(name);
+    if (!hasMembers) return require;
     const resolve = (name: string, options?: object): string => api._resolveFilename(name, module, false, options);
     resolve.paths = (name: string) => api._resolveLookupPaths(name, module);
     require.resolve = resolve;
@@ -256,12 +279,13 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
       return;
     }
     runtime.proc.modules++;
-    const [folder, require] = [posix.dirname(path), requireOf(module)];
     const measured = proc.host.instruments && coverageRecorder?.load(source, code.packed.root);
-    const [run, rebind] = code.compile(measured?.source ?? source)(runtime.variables, {
+    const { bind, usesMeta, usesMembersOfRequire, hasExports } = code.compile(measured?.source ?? source);
+    const [folder, require] = [folderOf(path), requireOf(module, usesMembersOfRequire)];
+    const [run, rebind] = bind(runtime.variables, {
       __mark: measured?.mark,
       __import: (name: unknown) => importLater(name, module, laterWayOf(source)),
-      __importMeta: source.map === undefined ? undefined : metaOf(path),
+      __importMeta: usesMeta ? metaOf(path) : undefined,
       __link: (name: string, isWhole: boolean) => link(name, module, wayOf(source), isWhole),
       __module: module,
       __filename: path,
@@ -270,11 +294,11 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
       module,
       exports: module.exports,
     });
-    runtime.rebindWith(rebind);
+    if (rebind !== undefined) runtime.rebindWith(rebind);
     if (source.kind === "script") return void run.call(module.exports, module.exports, require, module, path, folder);
     const own: Progress = {};
     // A module with import statements may still assign to `module.exports`, if a compiler would make CommonJS of it.
-    if (source.isNative === true || source.code.includes("__module.exports = ")) progress.set(module, own);
+    if (source.isNative === true || hasExports) progress.set(module, own);
     const rest = source.kind === "awaiting" ? (run() as Promise<void>) : advance(run() as Steps, module, wayOf(source));
     if (rest === undefined) return;
     progress.set(module, own);
@@ -321,8 +345,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   }
 
   function findImport(given: string, from: string, loadKind: LoadKind): string {
-    // A query makes no new instance of the module.
-    const name = toPath(given).replace(/(?<=\.[cm]?[jt]s)\?.*$/, "");
+    const name = withoutQuery(given);
     const path = find(name, from, loadKind);
     if (path !== undefined) return path;
     noteUnresolved(proc, name, from);

@@ -147,7 +147,7 @@ function withAwaitsMarked(text: string, errors: readonly Esbuild.Message[]): str
 /** esbuild begins with its helpers and the exports, and moves all imports behind them, one a line. */
 const headLine = /^(?:"use strict";|var __| |\}|\)\);|var [\w$]+_exports = \{\};|__export\(|module\.exports = __toCommonJS\()/;
 const importLine =
-  /^(var [\w$]+ = |__reExport\([\w$]+, )(?:__toESM\(require\((".*")\)(?:, 1)?\)|require\((".*")\))(;|, module\.exports\);)$/;
+  /^(var [\w$]+ = |__reExport\([\w$]+, )(?:__toESM\(require\((".*")\)(?:, 1)?\)|require\((".*")\))(\)?;|, module\.exports\);)$/;
 
 function withImportsLinked(code: string, isNative: boolean, awaits: boolean): Translation {
   const lines = code.split("\n");
@@ -158,7 +158,7 @@ function withImportsLinked(code: string, isNative: boolean, awaits: boolean): Tr
   );
   if (!isModule && !isNative && !awaits) return { kind: "script", code };
   const imports: string[] = [];
-  const linked = head.map((line) => {
+  const linked = withOneExportsObject(head).map((line) => {
     const [, before, whole, named, after] = importLine.exec(line) ?? [];
     const name = whole ?? named;
     if (name === undefined) return line.replace(/^module\.exports/, "__module.exports");
@@ -167,6 +167,21 @@ function withImportsLinked(code: string, isNative: boolean, awaits: boolean): Tr
     return `${before}(${awaits ? `await __link(${asked})` : `yield [${asked}]`})[0]${after!.replace("module", "__module")}`;
   });
   return { kind: awaits ? "awaiting" : "module", code: [...linked, ...lines.slice(end)].join("\n"), isNative, imports };
+}
+
+/**
+ * esbuild makes an object with a getter for each export, and then a second one with getters for those. Every start of a process would pay
+ * for both, and every use of an import too. So the first one serves as the module's exports.
+ */
+function withOneExportsObject(head: readonly string[]): readonly string[] {
+  const name = head.map((line) => /^module\.exports = __toCommonJS\(([\w$]+)\);$/.exec(line)?.[1]).find(Boolean);
+  const isUsual = [`var ${name} = {};`, "var __defProp = Object.defineProperty;"].every((line) => head.includes(line));
+  if (!isUsual || head.some((line) => line.startsWith("  __esModule:"))) return head;
+  return head.map((line) => {
+    if (line === `var ${name} = {};`) return `var ${name} = __defProp({}, "__esModule", { value: true });`;
+    if (line.startsWith("module.exports = ")) return `module.exports = ${name};`;
+    return line.startsWith("__reExport(") ? line.replace(/, module\.exports\);$/, ");") : line;
+  });
 }
 
 /** The source map that a compiled file names, so that reports show the lines that the user wrote. */

@@ -5,6 +5,7 @@
  * run with many clients they do: those that have worked before ask the server that responded to them last, and new ones ask any server.
  */
 
+import type { Observer } from "../../../sim/index.ts";
 import { momentOf } from "../../../sim/index.ts";
 import type { Plan } from "../../../worlds/scenario.ts";
 import type { Chance } from "../../common/chance.ts";
@@ -47,7 +48,7 @@ function rareEventsOf(context: PlanContext, plan: Plan, seed: number): number[][
   const fromUs = Math.max(quietUs, plan.faults.find(({ atUs }) => atUs > 0)?.atUs ?? 0);
   const previousUs = new Map<string, number>();
   const times = new Map<string, number[]>();
-  context.observeWithoutBug(seed, plan, (node, _handler, { count, kinds, subjects, details, numbers }, { atUs }) => {
+  const observer: Observer = (node, _handler, { count, kinds, subjects, details, numbers }, { atUs }) => {
     if (node.isClient || atUs >= plan.healAtUs) return;
     for (let i = 0; i < count; i++) {
       const moment = momentOf(kinds[i]!, subjects[i], details[i], numbers[i]!);
@@ -57,6 +58,7 @@ function rareEventsOf(context: PlanContext, plan: Plan, seed: number): number[][
       if (atUs >= fromUs && atUs - (previousUs.get(key) ?? 0) >= quietUs) times.set(kind, [...(times.get(kind) ?? []), atUs]);
       previousUs.set(key, atUs);
     }
-  });
+  };
+  context.observeWithoutBug(seed, plan, observer, plan.healAtUs);
   return [...times.values()];
 }
