@@ -43,6 +43,7 @@ it.each([
   ["rxdb", "faulty"],
   ["rxdb", "latest"],
   ["rxdb", "overlapping"],
+  ["rxdb", "one-resync"],
   ["mqtt", "faulty"],
 ])("finds the bug in %s %s", (file, name) => run(file, "--case", name), 3_600_000);
 
