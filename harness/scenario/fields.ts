@@ -133,7 +133,7 @@ const conditions = z.strictObject({
   ).optional(),
   "stream-timeout": doc(
     duration,
-    "A connection breaks after this time without traffic (default: 3s). Only for protocols on streams, for reliable links (default: never), and for simulated apps, where it limits how long TCP retransmits (default: 5s; Linux: 15m).",
+    "A connection breaks after this time without traffic (default: 3s). Only for protocols on streams, for reliable links (default: never), and for simulated apps, where it limits how long TCP retransmits (default: 5s; Linux, and an app with devices: 15m).",
     "500ms",
   ).optional(),
   links: doc(

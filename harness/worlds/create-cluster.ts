@@ -5,6 +5,7 @@ import type { ClusterView } from "../protocol.ts";
 import { type Cluster, type Roots, roots } from "../sim/index.ts";
 import type { ClusterOptions } from "../sim/options.ts";
 import { assertionsCheck } from "../sim/servers/assertions.ts";
+import { linuxTimeoutUs } from "../sim/servers/health.ts";
 import { isMaintenance } from "../workloads/servers/maintenance.ts";
 import { membershipOf } from "./membership.ts";
 import type { Monitoring } from "./monitored.ts";
@@ -19,6 +20,15 @@ export const halted = Symbol("halted");
 export function rootsOf(seed: number, { diskSalt = 0 }: WorldOptions): Roots {
   const own = roots(seed);
   return { ...own, disks: (own.disks + diskSalt) >>> 0 };
+}
+
+/**
+ * Without `stream-timeout`, a reliable link never times out. Devices get the timeouts of Linux: they are offline for seconds in most
+ * runs, and must not be blamed for a dead connection that a real one would have outlived.
+ */
+function usualTimeoutUs({ scenario, protocol }: Setup): number | undefined {
+  if (scenario.hasReliableLinks === true) return Number.POSITIVE_INFINITY;
+  return protocol.hasLocalRequests === true ? linuxTimeoutUs : undefined;
 }
 
 /** `firstFaultUs`: when the first fault is due that the ordinary network could not have made. */
@@ -38,7 +48,7 @@ export function createCluster(
   // A mutant of the servers keeps the protocol's own clients.
   const clients = mutant?.createClient === undefined ? protocol : mutant;
   const { observer } = options;
-  const { streamTimeoutUs = scenario.streamTimeoutUs ?? (scenario.hasReliableLinks && Number.POSITIVE_INFINITY) } = plan;
+  const { streamTimeoutUs = scenario.streamTimeoutUs ?? usualTimeoutUs(setup) } = plan;
   const beat = heartbeatOf(options, () => cluster);
   let sharedView: ClusterView | undefined;
   const cluster: Cluster = make({

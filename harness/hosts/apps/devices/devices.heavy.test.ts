@@ -103,6 +103,17 @@ it("gives no operation to a device that is late, loading or down", async () => {
   expect(ready.size).toBe(2);
 });
 
+it.each([
+  ["", false],
+  ["network: { stream-timeout: 5s }", true],
+])("with %j, whether TCP gives up during 8 s offline is %s", async (network, givesUp) => {
+  const code = device().replace(".setTimeout(1500)", "");
+  const run = await traced(`${network}\nstrategy: random\nsettle: 30s\nfaults: [{ partition: device1, at: 1s, for: 8s }]`, {
+    code,
+  });
+  expect(JSON.stringify(factsOf(run, "failed")).includes("ETIMEDOUT")).toBe(givesUp);
+});
+
 it("judges the state of a role, and aims at its facts", async () => {
   const keys = "strategy: random\ncheck: invariants\ninvariants: [{ only-grows: size }]";
   expect((await traced(`${keys}\nfaults: [{ pause: loaded, at: 1s, for: 1s }]`)).verdict).toBe("valid");
