@@ -9,6 +9,8 @@ export interface ClusterView {
   /** Servers that run from the start but are not members. */
   readonly spares: readonly NodeId[];
   role(node: NodeId): string;
+  /** The profile of a node that is a tab of a browser. Absent without pages. */
+  readonly profileOf?: ((node: NodeId) => string | undefined) | undefined;
   /** The protocol's options, as the nodes get them. */
   readonly options?: Options;
   /** The protocol's `catchUp`. */

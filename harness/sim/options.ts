@@ -49,6 +49,8 @@ export interface ClusterOptions {
    * retried or redirected. A request fails without being delivered unless its server `isAvailable`.
    */
   readonly localRequests?: LocalRequests | undefined;
+  /** The profile of a server that is a tab of a browser. */
+  readonly profileOf?: ((server: { readonly id: NodeId; readonly role: string }) => string | undefined) | undefined;
   /** How servers exchange messages; default: datagrams. */
   readonly transport?: "datagram" | "stream";
   /** When these servers start. They also never restart in the same millisecond. Default: all at time 0. */

@@ -297,7 +297,7 @@ function monitorsOf({ monitoring, hiddenClient }: ClusterOptions): Map<string, M
   return new Map([monitoring, hiddenClient].flatMap((one) => (one === undefined ? [] : [[one.id, one]])));
 }
 
-function createMonitors({ servers, invariants, selectors, operator }: ClusterOptions, recorder: Recorder): Monitors {
+function createMonitors({ servers, invariants, selectors, operator, profileOf }: ClusterOptions, recorder: Recorder): Monitors {
   const roles = new Map(servers.map(({ id, role }) => [id, role]));
   // An invariant may fail while its monitor is being created.
   let monitors: Monitors | undefined;
@@ -306,6 +306,7 @@ function createMonitors({ servers, invariants, selectors, operator }: ClusterOpt
       nodes: Object.freeze(servers.filter(({ spare }) => spare !== true).map(({ id }) => id)),
       spares: Object.freeze(servers.filter(({ spare }) => spare === true).map(({ id }) => id)),
       role: (node) => roles.get(node) ?? "client",
+      ...(profileOf && { profileOf: (id: string) => profileOf({ id, role: roles.get(id) ?? "client" }) }),
     },
     invariants,
     operator === undefined ? selectors : { leader: likelyLeader, ...selectors },

@@ -62,6 +62,7 @@ export function createCluster(
     ...(streamTimeoutUs === undefined ? {} : { streamTimeoutUs }),
     policy: scenario.policy,
     localRequests: localRequestsOf(setup, () => cluster),
+    profileOf: protocol.world?.profileOf,
     transport: transportOf(protocol, scenario),
     create: (ctx) =>
       setup.old?.world === undefined && cluster.versions?.of(ctx.id) === "old"

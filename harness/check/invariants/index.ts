@@ -48,6 +48,11 @@ function dataOf(earlier: Sighting, later: Sighting): Record<string, string | num
 }
 
 function sentenceOf(shape: PromiseShape, code: BreachCode, earlier: Sighting, later: Sighting): string {
+  if ("one-at-a-time" in shape && code === "missing") {
+    const { profile } = later.data;
+    const who = profile === undefined ? "no node" : `no tab of ${profile}`;
+    return `${who} had ${shape["one-at-a-time"]} ${shape.is ?? true} at the end, although all faults have ended.`;
+  }
   if ("one-at-a-time" in shape && (shape.at === "end" || later.fact !== undefined)) {
     const when = shape.at === "end" ? "at the end, although all faults have ended" : "at once";
     return `${earlier.node} and ${later.node} both had ${shape["one-at-a-time"]} ${later.value} ${when}: ${describeSighting(earlier)}, and ${describeSighting(later)}.`;

@@ -33,7 +33,12 @@ export function monitorOf(shape: PromiseShape, cluster: ClusterView, verdicts: V
   if ("at-most-one" in shape) return atMostOne(shape, verdicts);
   if ("equal-at-end" in shape)
     return equalAtEnd(shape, cluster, (...both) => verdicts.broken("different", ...both), verdicts.kept);
-  if ("one-at-a-time" in shape) return oneAtATime(shape, (...both) => verdicts.broken("two-nodes", ...both), verdicts.kept);
+  if ("one-at-a-time" in shape)
+    return oneAtATime(shape, cluster, {
+      onOverlap: (...both) => verdicts.broken("two-nodes", ...both),
+      onVacancy: (vacancy) => verdicts.broken("missing", vacancy, vacancy),
+      onTaken: verdicts.kept,
+    });
   if ("agree" in shape) return agree(shape, verdicts);
   if ("only-grows" in shape) return onlyGrows(shape, verdicts);
   if ("survives-restart" in shape) return survivesRestart(shape, verdicts);

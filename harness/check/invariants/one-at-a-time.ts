@@ -1,6 +1,6 @@
 /** The monitor of `one-at-a-time`: no two nodes have the same state at once, also between events. */
 
-import type { Interval, Monitor, NodeId } from "../../protocol.ts";
+import type { ClusterView, Interval, Monitor, NodeId } from "../../protocol.ts";
 import { lastingShare } from "./equal-at-end.ts";
 import { type OneAtATime, perOf, splitValue } from "./promise.ts";
 import { Reader, type Sighting, textOf } from "./sightings.ts";
@@ -22,25 +22,36 @@ type Holders = Map<string, Sighting>;
 /** Follows the nodes' state or facts. `lacking` says which field it did not find. */
 type Source = Monitor & { lacking(): string | undefined };
 
-/** `onOverlap` gets the sightings from which two nodes have had the state. */
-export function oneAtATime(
-  shape: OneAtATime,
-  onOverlap: (first: Sighting, second: Sighting) => void,
-  onTaken: () => void,
-): Monitor {
-  const { "one-at-a-time": subject, is = true, at } = shape;
+export interface Outcomes {
+  /** Gets the sightings from which two nodes have had the state. */
+  onOverlap(first: Sighting, second: Sighting): void;
+  /** With `at-least-one`: no node has it at the end. The sighting names a node that might, and has its profile as data. */
+  onVacancy(vacancy: Sighting): void;
+  onTaken(): void;
+}
+
+export function oneAtATime(written: OneAtATime, cluster: ClusterView, { onOverlap, onVacancy, onTaken }: Outcomes): Monitor {
+  const { "one-at-a-time": subject, is = true, at } = written;
+  const isPerProfile = cluster.profileOf !== undefined && perOf(written).includes("profile");
+  const shape = isPerProfile ? { ...written, per: perOf(written).filter((name) => name !== "profile") } : written;
+  /** The nodes of one group exclude each other. */
+  const groupOf = (node: NodeId): string | undefined => (isPerProfile ? cluster.profileOf!(node) : "");
+  const areRivals = (one: Sighting, other: Sighting): boolean =>
+    one.key === other.key && groupOf(one.node) === groupOf(other.node);
   const holders: Holders = new Map();
+  const changedAtMs: Holdings["changedAtMs"] = new Map();
   let wasTaken = false;
-  let healedAtMs: number | undefined;
 
   // Only a state that lasts counts, so one node may take it in the same microsecond in which another gives it up, in either order.
   const apply = (changes: readonly Change[]): void => {
     for (const { holder, atUs, held } of changes) {
+      const changed = held ?? holders.get(holder);
+      if (changed !== undefined) changedAtMs.set(groupOf(changed.node), atUs / 1000);
       holders.delete(holder);
       if (held === undefined) continue;
       const staysUnchanged = (other: string, since: Sighting): boolean =>
         since.atMs === held.atMs || !changes.some((change) => change.holder === other && change.atUs === atUs);
-      const [, rival] = [...holders].find(([other, since]) => since.key === held.key && staysUnchanged(other, since)) ?? [];
+      const [, rival] = [...holders].find(([other, since]) => areRivals(since, held) && staysUnchanged(other, since)) ?? [];
       if (rival !== undefined && at === undefined) {
         onOverlap(rival, held);
         return;
@@ -51,22 +62,62 @@ export function oneAtATime(
     }
   };
   const { lacking, ...source } = (splitValue(subject).fact === undefined ? fromState : fromFacts)(shape, holders, apply);
-  let away: ReadonlySet<NodeId> = new Set();
+  const judgesEnd = at === "end" || shape["at-least-one"] !== undefined;
   return {
     ...source,
-    ...(at === "end" && {
-      onHeal(atMs, gone) {
-        [healedAtMs, away] = [atMs, gone];
-      },
-      end(atMs) {
-        // A leader that keeps changing may always be in the middle of a handover.
-        const sinceMs = atMs - lastingShare * (atMs - (healedAtMs ?? 0));
-        const lasting = [...holders.values()].filter((held) => held.atMs <= sinceMs && !away.has(held.node));
-        const second = lasting.find((held) => lasting.find(({ key }) => key === held.key) !== held);
-        if (second !== undefined) onOverlap(lasting.find(({ key }) => key === second.key)!, second);
-      },
-    }),
+    ...(judgesEnd && atEnd(shape, { cluster, holders, changedAtMs, groupOf, areRivals, lacking }, { onOverlap, onVacancy })),
     unexercised: () => (wasTaken ? [] : [lacking() ?? `a node whose ${subject} is ${is}`]),
+  };
+}
+
+interface Holdings {
+  readonly cluster: ClusterView;
+  readonly holders: Holders;
+  /** By group: when one of its nodes last took the state or gave it up. */
+  readonly changedAtMs: Map<string | undefined, number>;
+  /** Undefined for a node that is in no group. */
+  groupOf(node: NodeId): string | undefined;
+  areRivals(one: Sighting, other: Sighting): boolean;
+  lacking(): string | undefined;
+}
+
+/** The part of the monitor that judges the end of the run. */
+function atEnd(shape: OneAtATime, holdings: Holdings, { onOverlap, onVacancy }: Omit<Outcomes, "onTaken">): Monitor {
+  const { cluster, holders, changedAtMs, groupOf, areRivals, lacking } = holdings;
+  let healedAtMs = 0;
+  let away: ReadonlySet<NodeId> = new Set();
+  const present = (): Sighting[] => [...holders.values()].filter(({ node }) => !away.has(node));
+  /** A node of a group that has had no holder since that time. A misspelt field is no vacancy. */
+  const findVacancy = (sinceMs = Number.POSITIVE_INFINITY): NodeId | undefined => {
+    if (shape["at-least-one"] === undefined || lacking() !== undefined) return undefined;
+    const taken = new Set(present().map(({ node }) => groupOf(node)));
+    const isVacant = (group: string | undefined): boolean =>
+      group !== undefined && !taken.has(group) && (changedAtMs.get(group) ?? 0) <= sinceMs;
+    return cluster.nodes.find((node) => !away.has(node) && isVacant(groupOf(node)));
+  };
+  return {
+    onHeal(atMs, gone) {
+      [healedAtMs, away] = [atMs, gone];
+    },
+    // Two lasting holders show only after the whole time to settle.
+    ...(shape.at === undefined && { awaits: () => findVacancy() !== undefined }),
+    end(atMs) {
+      // A leader that keeps changing may always be in the middle of a handover.
+      const sinceMs = atMs - lastingShare * (atMs - healedAtMs);
+      const lasting = shape.at === "end" ? present().filter((held) => held.atMs <= sinceMs) : [];
+      const second = lasting.find((held) => lasting.find((other) => areRivals(other, held)) !== held);
+      const node = findVacancy(sinceMs);
+      if (second !== undefined) onOverlap(lasting.find((other) => areRivals(other, second))!, second);
+      else if (node !== undefined)
+        onVacancy({
+          node,
+          atMs,
+          fact: undefined,
+          data: groupOf(node) === "" ? {} : { profile: groupOf(node) },
+          value: "",
+          key: "",
+        });
+    },
   };
 }
 

@@ -76,7 +76,10 @@ export interface OneAtATime extends Named {
   readonly "one-at-a-time": string;
   readonly is?: string | number | boolean;
   readonly at?: "end";
+  /** `profile` is that of a browser's tab. */
   readonly per?: Per;
+  /** Some node, or some tab of each profile, must also come to have the value once the faults have ended. */
+  readonly "at-least-one"?: "end";
 }
 
 /** One item under `invariants:`. */
@@ -109,7 +112,7 @@ export function promiseName(shape: PromiseShape): string {
   const written = new Map<string, unknown>(Object.entries(shape));
   // As text, since `is: false` is a value, and not a flag that is off.
   if ("is" in shape && shape.is !== undefined) written.set("is", String(shape.is));
-  const all = [...keys, "equal-at-end", "one-at-a-time", "is", "per", "at", "within", "strictly", "once", "by"];
+  const all = [...keys, "equal-at-end", "one-at-a-time", "is", "per", "at", "at-least-one", "within", "strictly", "once", "by"];
   const used = all.filter((key) => (written.get(key) ?? false) !== false);
   return shape.name ?? used.map((key) => `${key}${words(written.get(key))}`).join(" ");
 }
@@ -119,8 +122,10 @@ export function promiseSentence(shape: PromiseShape): string {
   const per = perOf(shape).length === 0 ? "" : ` for each ${perOf(shape).join(" and ")}`;
   if ("never" in shape) return `No node records "${shape.never}".`;
   if ("equal-at-end" in shape) return `After the faults have ended, all members come to have the same ${shape["equal-at-end"]}.`;
-  if ("one-at-a-time" in shape)
-    return `${shape.at === "end" ? "After the faults have ended" : "At any moment"}, ${shape["one-at-a-time"]} is ${shape.is ?? true} on at most one node${per}.`;
+  if ("one-at-a-time" in shape) {
+    const least = shape["at-least-one"] === undefined ? "" : ", and in the end on one";
+    return `${shape.at === "end" ? "After the faults have ended" : "At any moment"}, ${shape["one-at-a-time"]} is ${shape.is ?? true} on at most one node${per}${least}.`;
+  }
   if ("before" in shape) {
     const who = shape.by === undefined ? "some node" : "a majority";
     return `No node records "${shape.before}" until ${who} has recorded "${shape.always}"${per}.`;

@@ -16,8 +16,11 @@ import { inMacrotask } from "../../sim/tasks/drain.ts";
 const root = join(import.meta.dirname, "../../..");
 const released = join(import.meta.dirname, "released");
 const registry = new URL("../../registry.ts", import.meta.url).href;
-// Apps and programs came later, and have tests of their own.
-const files = findScenarioFiles([join(root, "scenarios")]).filter((file) => !isExample(file));
+// Other apps and programs came later, and have tests of their own.
+const isPinned = (file: string): boolean => !isExample(file) || file.endsWith("tabs.yaml");
+const files = findScenarioFiles([join(root, "scenarios")]).filter(isPinned);
+/** The first seed of the workload `edits` has no faults. */
+const seedOf = (file: string): number => (isExample(file) ? 2 : 1);
 const catalogue = await catalogueFor(registry, files);
 
 describe("a seed is a seed", () => {
@@ -28,7 +31,7 @@ describe("a seed is a seed", () => {
       // Its first case: the failures of the others are pinned by their counterexamples.
       const [scenario] = readAny(file, catalogue);
       digests[file.slice(file.lastIndexOf("scenarios/"))] = await inMacrotask(
-        () => runOnce(prepare(scenario!, catalogue), 1).digest,
+        () => runOnce(prepare(scenario!, catalogue), seedOf(file)).digest,
       );
     }
     if (process.env["SEEDQUAKE_UPDATE"] !== undefined) writeFileSync(pins, `${JSON.stringify(digests, null, 2)}\n`);

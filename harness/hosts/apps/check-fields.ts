@@ -2,7 +2,7 @@
 
 import { warning } from "../../text/notes.ts";
 import { didYouMean } from "../../text/suggest.ts";
-import type { App, AppRole } from "../common/define.ts";
+import type { App, AppRole, PageRole } from "../common/define.ts";
 import { type HostName, readHosts } from "../common/hosts.ts";
 import { executableClientFields, goClientFields, isContainer, isNative } from "../common/native-roles.ts";
 import { BundleError } from "../nodejs/modules/bundle.ts";
@@ -82,6 +82,8 @@ export const roleFields = [
   "envFile",
   "persistent",
 ] as const satisfies (keyof AppRole)[];
+
+export const pageFields = ["page", "profiles", "tabs", "url", "env", "replace"] as const satisfies (keyof PageRole)[];
 
 /** @throws BundleError */
 export function checkFields(

@@ -7,10 +7,9 @@ import { findReplacements } from "../nodejs/add-ons/replace.ts";
 import { type Bundle, BundleError, bundleProgram, MissingEntry, rootOf, toSimulatedPath } from "../nodejs/modules/bundle.ts";
 import { nodeUseOf } from "../nodejs/modules/node-use.ts";
 import { packFiles } from "./bundle-role.ts";
-import { defaultPageHost, warnOfOthers } from "./check-fields.ts";
+import { defaultPageHost } from "./check-fields.ts";
 import type { HostedRole } from "./hosted-app.ts";
 
-const pageFields = ["page", "profiles", "tabs", "url", "env", "replace"] as const satisfies (keyof PageRole)[];
 /** As many as a scenario may give a role. */
 const maxTabs = 100;
 
@@ -21,7 +20,7 @@ function checkPage(whose: string, fields: PageRole): void {
     const shown = typeof found === "number" || typeof found === "bigint" ? String(found) : JSON.stringify(found);
     throw new BundleError(`${whose}: expected ${expected}, found ${shown}; write ${advice}`);
   };
-  const other = ["entry", "go", "executable", "command", "image", "services"].find((field) => field in fields);
+  const other = ["entry", "command"].find((field) => field in fields);
   if (other !== undefined) throw new BundleError(`${whose} has \`page\` and also \`${other}\`; remove one of them`);
   if ("nodes" in fields)
     throw new BundleError(`${whose} has \`page\` and also \`nodes\`; write \`profiles\` and \`tabs\` instead`);
@@ -37,15 +36,13 @@ function checkPage(whose: string, fields: PageRole): void {
 
 export interface PreparedPage {
   readonly hosted: HostedRole;
-  readonly bundles: readonly Bundle<string | Buffer>[];
-  readonly notes: readonly string[];
+  readonly bundles: Bundle<string | Buffer>[];
 }
 
 /** `name` and `path`: those of the app's file. @throws BundleError */
 export async function preparePage(name: string, path: string, role: string, fields: PageRole): Promise<PreparedPage> {
   const whose = `${name}: the role ${role}`;
   checkPage(whose, fields);
-  const notes = warnOfOthers(name, `the role ${role}`, fields, pageFields);
   const { page, profiles = 1, tabs = 1, url = `https://${defaultPageHost}/` } = fields;
   const [root, from] = [rootOf(path), dirname(path)];
   const options = { root, from, pageGlobals, replace: findReplacements(whose, fields.replace, path, true) };
@@ -61,6 +58,5 @@ export async function preparePage(name: string, path: string, role: string, fiel
   return {
     hosted: { name: role, nodes: profiles * tabs, ...files, ...(nodeUse && { nodeUse }), page: { tabs, url } },
     bundles: [program, disk],
-    notes,
   };
 }

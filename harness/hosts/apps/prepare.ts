@@ -45,6 +45,7 @@ import {
   checkFields,
   hostsOf,
   maintenanceOf,
+  pageFields,
   roleFields,
   untoleratedOf,
   warnOfClientFields,
@@ -151,13 +152,6 @@ export async function prepareApp(
       roles.push({ name: role, service: fields.service, built, hasReplica, migrations });
       continue;
     }
-    if ("page" in fields) {
-      const page = await (await import("./prepare-page.ts")).preparePage(name, path, role, fields);
-      for (const one of page.bundles) programs.set(one.name, one);
-      notes.push(...page.notes);
-      roles.push(page.hosted);
-      continue;
-    }
     if (isContainer(fields)) {
       notes.push(...warnOfOthers(name, `the role ${role}`, fields, "image" in fields ? imageRoleFields : composeRoleFields));
       continue;
@@ -168,7 +162,7 @@ export async function prepareApp(
       roles.push({ name: role, nodes: fields.nodes ?? 1, ...prepared, ...envFilesOf(name, role, fields, { root, from }) });
       continue;
     }
-    notes.push(...warnOfOthers(name, `the role ${role}`, fields, roleFields));
+    notes.push(...warnOfOthers(name, `the role ${role}`, fields, "page" in fields ? pageFields : roleFields));
     const { hosted, bundles } = await prepareNodeRole(name, path, role, fields, upgrade !== undefined);
     for (const one of bundles) programs.set(one.name, one);
     roles.push(hosted);
@@ -203,9 +197,10 @@ async function prepareNodeRole(
   name: string,
   path: string,
   role: string,
-  fields: AppRole,
+  fields: AppRole | PageRole,
   isUpgrade: boolean,
 ): Promise<{ hosted: HostedRole; bundles: Bundle<string | Buffer>[] }> {
+  if ("page" in fields) return (await import("./prepare-page.ts")).preparePage(name, path, role, fields);
   const [root, from] = [rootOf(path), dirname(path)];
   const { program, disk, entry, first } = await bundleRole(name, path, role, fields);
   const nodeUse = nodeUseOf(program);

@@ -134,7 +134,11 @@ export class PageLoad implements Neighbour {
     const isRead = note.mode === "readonly";
     const fact = isRead ? "storage-read" : note.abortReason === undefined ? "storage-commit" : "storage-abort";
     const whose = note.tab === this.id ? "" : `, which ${note.tab} began`;
-    this.state(fact, () => ({ text: `${describeNote(note)}${whose}`, line: note.line, stores: note.stores }));
+    this.state(fact, () => {
+      const used = note.accesses().filter(({ action }) => isRead || action !== "read");
+      const stores = used.length === 0 ? note.stores : [...new Set(used.map(({ store }) => store))];
+      return { text: `${describeNote(note)}${whose}`, line: note.line, stores };
+    });
   }
 
   /** States a fact. Call it in a task of this tab, or while it ends. `describe` is called only in a run with a trace. */

@@ -1,10 +1,10 @@
 /** A page as the process of a tab's machine, from its load to its end. It neither exits when it is idle, nor dies of an error. */
 
+import type { Version } from "../../sim/model/rollout.ts";
 import type { MachineOptions } from "../machine/options.ts";
 import type { ProcessHost } from "../machine/process.ts";
 import type { Runtime } from "../nodejs/modules/loader.ts";
 import { type NodeMachineOptions, NodeProcess } from "../nodejs/node-process.ts";
-import type { Program } from "../nodejs/program.ts";
 import type { BrowserRun } from "./browser-run.ts";
 import { PageLoad } from "./page-load.ts";
 import type { Departure } from "./profile.ts";
@@ -14,6 +14,7 @@ import { openWindow, type PageWindow } from "./window.ts";
 export interface PageOptions extends NodeMachineOptions {
   /** The page's address, which decides its origin. */
   readonly url: string;
+  readonly version: Version;
 }
 
 /** How long tasks go on after `beforeunload` or `location.reload()`, in ms. Chromium always finished a short transaction in that time. */
@@ -52,7 +53,7 @@ export class PageProcess extends NodeProcess {
 
   constructor(run: BrowserRun, machine: ProcessHost, options: PageOptions) {
     const { program } = options;
-    super(machine, { ...options, program: { ...program, start: ([runtime]) => this.evaluate(program, runtime as Runtime) } });
+    super(machine, { ...options, program: { ...program, start: ([runtime]) => this.evaluate(options, runtime as Runtime) } });
     this.run = run;
     this.load = new PageLoad(run, machine, this.app, new URL(options.url));
   }
@@ -88,7 +89,7 @@ export class PageProcess extends NodeProcess {
   }
 
   /** Runs the page's modules with the globals of a window. Those of Node.js remain for the simulation's own use. */
-  private evaluate(program: Program, node: Runtime): unknown {
+  private evaluate({ program, version }: PageOptions, node: Runtime): unknown {
     const { load } = this;
     const { slot } = load;
     slot.load = load;
@@ -96,7 +97,8 @@ export class PageProcess extends NodeProcess {
     const window = openWindow(load, node, () => this.leave({ how: "reload" }, true));
     this.window = window;
     load.machine.ctx.noteLife(load.isHidden ? "hidden" : "shown");
-    load.state("page-load", () => ({ text: `loads the page${slot.isOpen ? " again" : ""}${load.isHidden ? ", hidden" : ""}` }));
+    const what = this.run.cluster.versions === undefined ? "the page" : `the ${version} version of the page`;
+    load.state("page-load", () => ({ text: `loads ${what}${slot.isOpen ? " again" : ""}${load.isHidden ? ", hidden" : ""}` }));
     slot.isOpen = true;
     window.finishLoading();
     return program.start([window.runtime]);

@@ -49,8 +49,29 @@ defineHandlers(Window, ["error"], (handler, target, event) => {
 const ownNames: ReadonlySet<PropertyKey> = new Set(pageGlobals);
 const hiddenNames: ReadonlySet<PropertyKey> = new Set([...hiddenGlobals, "global"]);
 
+/** The copies of the global variables in a page's modules. Dexie replaces `Promise` thousands of times a second, so each name has its own list. */
+class Bindings {
+  private readonly all: Rebind[] = [];
+  private readonly users = new Map<string, Rebind[]>();
+
+  add(rebind: Rebind): void {
+    this.all.push(rebind);
+    for (const users of this.users.values()) users.push(rebind);
+  }
+
+  set(name: string, value: unknown): void {
+    const users = this.users.get(name);
+    if (users === undefined)
+      this.users.set(
+        name,
+        this.all.filter((rebind) => rebind(name, value)),
+      );
+    else for (const rebind of users) rebind(name, value);
+  }
+}
+
 /** Each property that the page defines on the result becomes a global variable. */
-function asGlobalObject(target: Window, node: Runtime, missing: MissingApis, rebinds: readonly Rebind[]): Window {
+function asGlobalObject(target: Window, node: Runtime, missing: MissingApis, bindings: Bindings): Window {
   const holderOf = (name: PropertyKey): object => {
     const isShared = typeof name === "string" && !(name in target) && !hiddenNames.has(name) && !isStandard("window", name);
     return isShared ? globalThis : target;
@@ -66,7 +87,7 @@ function asGlobalObject(target: Window, node: Runtime, missing: MissingApis, reb
     defineProperty(_, name, descriptor) {
       if (!Reflect.defineProperty(target, name, descriptor)) return false;
       if (typeof name !== "string" || !("value" in descriptor)) return true;
-      if (ownNames.has(name)) for (const rebind of rebinds) rebind(name, descriptor.value);
+      if (ownNames.has(name)) bindings.set(name, descriptor.value);
       else publish(node.proc, name, descriptor.value);
       return true;
     },
@@ -113,10 +134,10 @@ function connectEvents(load: PageLoad, window: Window, document: PageDocument): 
 export function openWindow(load: PageLoad, node: Runtime, reload: () => void): PageWindow {
   const ofNode = node.variables as Readonly<Record<string, unknown>>;
   const missing = new MissingApis(load.app);
-  const rebinds: Rebind[] = [];
+  const bindings = new Bindings();
   const target = new Window();
   Object.defineProperty(target, nodeHostKey, { value: load.app.nodeHost });
-  const window = asGlobalObject(target, node, missing, rebinds);
+  const window = asGlobalObject(target, node, missing, bindings);
   const { fetch, Request } = createFetch(load, node.builtin);
   const { WebSocket, closeAll } = createWebSocket(load, ofNode["WebSocket"] as ClientClass);
   const location = createLocation(load, missing, reload);
@@ -150,7 +171,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
       variables: Object.assign(Object.create(target) as object, { global: window, [pageEnv]: { ...load.app.env } }),
       meta: metaOf(load),
       builtin: (name) => (name === emptyModule ? {} : node.builtin(name)),
-      rebindWith: (rebind) => void rebinds.push(rebind),
+      rebindWith: (rebind) => bindings.add(rebind),
     },
     finishLoading: connectEvents(load, window, document),
     hasListener: (type) => getEventListeners(target, type).length > 0,

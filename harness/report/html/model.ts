@@ -241,8 +241,10 @@ export interface FaultBand {
 
 export interface Lane {
   readonly id: string;
-  readonly kind: "server" | "spare" | "client";
+  readonly kind: "server" | "spare" | "client" | "storage";
   readonly role: string;
+  /** For a tab of a browser, and for the storage of its profile. */
+  readonly profile?: string;
 }
 
 export interface Diagram {

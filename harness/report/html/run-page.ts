@@ -16,6 +16,7 @@ import { wordsOf } from "../reporter.ts";
 import { inspectionCommands } from "../servers/failure/inspection.ts";
 import { clusterPart, withoutLeaders } from "../servers/html/cluster-part.ts";
 import { pageDisruptions } from "../servers/html/disruptions-part.ts";
+import { asDrawn, profilesIn, withoutPageMoments, withProfileLanes } from "../servers/html/profiles.ts";
 import { correlationLines, dashboardPart } from "../telemetry/index.ts";
 import { baselineMark, withExample } from "../words/sentences.ts";
 import { endedEarly, isFromSearch } from "../words/sizes.ts";
@@ -50,7 +51,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   const { steps, left } = cause === undefined ? outlineOf(run, words, longestStory) : { steps: [], left: 0 };
   const { source } = setting;
   const correlation = correlationLines(run, scenario);
-  const held = setting.holders?.(scenario, run.trace, run.virtualUs) ?? [];
+  const held = withoutPageMoments(setting.holders?.(scenario, run.trace, run.virtualUs) ?? []);
   const servers = scenario.servers.map(({ id }) => id);
   const hasCluster = run.story === "servers";
   const otherHolders = hasCluster ? withoutLeaders(held) : held;
@@ -203,11 +204,13 @@ function focusOf({ disruption }: ReportedRun["run"], steps: readonly StoryStep[]
 }
 
 function diagram({ scenario, run }: ReportedRun, trace: readonly TraceRecord[], steps: readonly StoryStep[] = []): Diagram {
-  const { records: drawn, complete } = drawnRecords(trace, run.story === "servers" ? focusOf(run, steps) : undefined);
+  const profiles = profilesIn(trace);
+  const focus = run.story === "servers" || profiles.size > 0 ? focusOf(run, steps) : undefined;
+  const { records: drawn, complete } = drawnRecords(trace, focus);
   const lastN = complete === undefined ? Number.POSITIVE_INFINITY : drawn.at(-1)!.n;
   const firstN = drawn[0]?.n ?? 0;
   const values = new Values();
-  const packed = pack(drawn, values);
+  const packed = pack(drawn.map(asDrawn), values);
   // What nodes were like before the first record that is drawn counts too.
   const states = run.states
     .filter(({ n }) => n <= lastN)
@@ -216,7 +219,7 @@ function diagram({ scenario, run }: ReportedRun, trace: readonly TraceRecord[], 
   const faultsEndUs = run.violation?.data?.["faultsEndUs"];
   return {
     ...(typeof faultsEndUs === "number" && { faultsEndUs }),
-    lanes: lanesOf(scenario, trace),
+    lanes: withProfileLanes(lanesOf(scenario, trace), profiles),
     trace: packed,
     states,
     left: trace.length - drawn.length,

@@ -88,7 +88,10 @@ export function StatesPanel({
   states,
   cursor,
 }: Pick<Props, "view" | "cursor"> & { readonly states: readonly NodeState[] }): JSX.Element {
-  const servers = useMemo(() => view.lanes.filter(({ kind }) => kind !== "client").map(({ id }) => id), [view]);
+  const servers = useMemo(
+    () => view.lanes.filter(({ kind }) => kind !== "client" && kind !== "storage").map(({ id }) => id),
+    [view],
+  );
   const nodes = useMemo(() => nodesAt(servers, states, view.records, cursor), [servers, states, view, cursor]);
   const names = [...new Set(nodes.flatMap(({ fields }) => fields.map(({ name }) => name)))];
   const record = recordOf(view, cursor);

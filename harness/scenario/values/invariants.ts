@@ -33,13 +33,18 @@ const item = z.strictObject({
     "With one-at-a-time: nodes may overlap under faults, but not at the end of the time to settle.",
     "end",
   ).optional(),
+  "at-least-one": doc(
+    z.literal("end", { error: "expected end" }),
+    "With one-at-a-time: after the faults, some node must also come to have the value; with per: profile, some tab of each profile.",
+    "end",
+  ).optional(),
   by: doc(
     z.enum(["majority", "all"]),
     "majority, with before: more than half of the servers of a role have recorded the earlier fact. all, with after: every server records the later fact.",
   ).optional(),
   per: doc(
     z.union([text, z.array(text).min(1)], { error: "expected a field such as term, or a list such as [node, term]" }),
-    "The invariant holds for each value of these fields. node is the node itself.",
+    "The invariant holds for each value of these fields. node is the node itself. With one-at-a-time, profile is the profile of a tab.",
     "term",
   ).optional(),
   within: doc(
@@ -76,7 +81,7 @@ const shapes = {
   after: ["eventually", "per", "once", "by"],
   before: ["always", "per", "by"],
   "equal-at-end": [],
-  "one-at-a-time": ["is", "per", "at"],
+  "one-at-a-time": ["is", "per", "at", "at-least-one"],
 } as const;
 const words = Object.keys(shapes) as (keyof typeof shapes)[];
 
@@ -98,9 +103,9 @@ export function compileInvariants(
   }
   const key = file.invariants === undefined ? "promises" : "invariants";
   const taken = new Set([...checks, ...protocol.invariants.map(({ name }) => name), "invariants", "liveness", "contract", "any"]);
-  const { nodeKind, stateRoles = [] } = worldOf(protocol);
+  const { nodeKind, stateRoles = [], profileOf } = worldOf(protocol);
   return (file[key] ?? []).flatMap((written, i) => {
-    const error = errorOf(written, nodeKind === "machines" && stateRoles.length === 0, settles);
+    const error = errorOf(written, nodeKind === "machines" && stateRoles.length === 0, settles, profileOf !== undefined);
     if (error !== undefined) {
       report([key, i, ...error[0]], "wrong-value", error[1]);
       return [];
@@ -114,7 +119,12 @@ export function compileInvariants(
   });
 }
 
-function errorOf(written: Item, showsOnlyFacts: boolean, settles: boolean): readonly [Path, string] | undefined {
+function errorOf(
+  written: Item,
+  showsOnlyFacts: boolean,
+  settles: boolean,
+  hasProfiles: boolean,
+): readonly [Path, string] | undefined {
   const [word, second] = words.filter((one) => written[one] !== undefined);
   if (word === undefined)
     return [[], `expected one of ${words.join(", ")}, found none; write for example { at-most-one: leader, per: term }`];
@@ -148,7 +158,9 @@ function errorOf(written: Item, showsOnlyFacts: boolean, settles: boolean): read
     return [["per"], 'at most one node for each node always holds; remove "node", or add "once: true"'];
   if (word === "one-at-a-time" && perOf(written as PromiseShape).includes("node"))
     return [["per"], 'one node at a time for each node always holds; remove "node"'];
-  if ((word === "equal-at-end" || written.at === "end") && !settles)
+  if (written["at-least-one"] !== undefined && perOf(written as PromiseShape).some((name) => name !== "profile" || !hasProfiles))
+    return [["per"], 'with "at-least-one", per can only be the profile of a role with `page`; remove one of the two keys'];
+  if ((word === "equal-at-end" || (written.at ?? written["at-least-one"]) === "end") && !settles)
     return [
       [word],
       "the runs of this workload end with their last response, so servers get no time to agree; use another workload",

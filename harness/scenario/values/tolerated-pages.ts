@@ -38,6 +38,8 @@ function aimedItems(percent: Percent): Item[] {
     ...aim("pause", "page-load", [10], { delay: "5ms" }, stopping),
     ...aim("close", "lock-grant", [0, 50], { nth: "1..3" }, { "back-after": percent(1, 20) }),
     ...aim("pause", "lock-grant", [20], { nth: "1..3" }, stopping),
+    // Any later load could take the lock, and so hide that no open tab does.
+    { name: "leave-holder-closed", close: "lock-grant", reopen: false, every: percent(95, 99), ...reloading },
   ];
 }
 

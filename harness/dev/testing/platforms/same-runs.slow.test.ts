@@ -78,7 +78,21 @@ interface Summary {
 
 /** The system and the digest of each case. One run is too few for a verdict, so the exit status does not count. */
 function digestsOn(computer: Computer, project: string, paths: readonly string[]): Record<string, [string, string]> {
-  const { text } = runSeedquake(computer, project, "run", ...paths, "--runs", "1", "--workers", "1", "--shrink", "none");
+  // The first seed of the workload `edits` has no faults.
+  const { text } = runSeedquake(
+    computer,
+    project,
+    "run",
+    ...paths,
+    "--seed",
+    "2",
+    "--runs",
+    "1",
+    "--workers",
+    "1",
+    "--shrink",
+    "none",
+  );
   expect(text).toContain("reports in");
   const { campaigns } = JSON.parse(readFileSync(join(project, "reports/summary.json"), "utf8")) as Summary;
   for (const { events, digest } of campaigns)
@@ -86,10 +100,10 @@ function digestsOn(computer: Computer, project: string, paths: readonly string[]
   return Object.fromEntries(campaigns.map(({ scenario: one, digest }) => [`${one.name} ${one.case}`, [one.protocol, digest]]));
 }
 
-const apps = ["scenarios/apps/counter/counter.yaml", "scenarios/apps/gossip/gossip.yaml"];
-const sample = ["scenarios/{abd-register-zones,caspaxos-calm,failure-detector-harsh}.yaml", apps[0]!];
+const apps = ["scenarios/apps/counter/counter.yaml", "scenarios/apps/gossip/gossip.yaml", "scenarios/apps/tabs/tabs.yaml"];
+const sample = ["scenarios/{abd-register-zones,caspaxos-calm,failure-detector-harsh}.yaml", apps[0]!, apps[2]!];
 
-describe("every included protocol, and two apps", () => {
+describe("every included protocol, two apps and a page", () => {
   const paths = ["scenarios/*-harsh.yaml", "scenarios/primary-backup.yaml", ...apps];
   let expected: ReturnType<typeof digestsOn>;
   beforeAll(() => {

@@ -12,7 +12,7 @@ export function loadPageRole(app: BundledApp, role: HostedRole): RoleHost {
   const image = app.emptyDisk;
   return {
     openBrowsers: (cluster, seed, profiles) => new BrowserRun(cluster, seed, profiles),
-    releaseOn(ctx, fromScenario) {
+    releaseOn(ctx, fromScenario, version) {
       const { env } = app.definition.roles[role.name] as PageRole;
       const options = {
         ...app.machineOptions,
@@ -21,6 +21,7 @@ export function loadPageRole(app: BundledApp, role: HostedRole): RoleHost {
         image,
         entry: role.entry,
         url: role.page!.url,
+        version,
       };
       return {
         image,

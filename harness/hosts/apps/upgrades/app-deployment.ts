@@ -41,6 +41,9 @@ export class AppDeployment implements Deployment {
   private readonly first: Version;
   private readonly migrators = new Map<NodeId, Migrator>();
   private readonly setUp = new Set<NodeId>();
+  /** The version that the rollout had given each tab at its last load, and by role the version that a load gets. */
+  private readonly tabVersions = new Map<NodeId, Version>();
+  private readonly servedVersions = new Map<string, Version>();
   private readonly lockWaits = new LockWaits();
   /** By node: when its last statement ended. Infinity while one waits. */
   private readonly activeUntilUs = new Map<NodeId, number>();
@@ -108,12 +111,21 @@ export class AppDeployment implements Deployment {
       ctx,
       { ...optionsOf(first), image: roles[first].firstDisk(shared) },
       {
-        current: () => this.cluster.versions!.of(ctx.id),
+        current: () => this.versionAtStart(ctx),
         optionsOf,
         pendingSetup: () => (hasNewSetup && !setUp.has(ctx.id) ? current.setup?.launcher(shared) : undefined),
         onSetupDone: () => setUp.add(ctx.id),
       },
     );
+  }
+
+  /** A page is served, and not installed. So once the rollout has changed one tab, every load of its role gets that version. */
+  private versionAtStart({ id, role }: Context): Version {
+    const own = this.cluster.versions!.of(id);
+    if (!this.releases.new.pageRoles.includes(role)) return own;
+    if (own !== (this.tabVersions.get(id) ?? this.first)) this.servedVersions.set(role, own);
+    this.tabVersions.set(id, own);
+    return this.servedVersions.get(role) ?? own;
   }
 
   private migratorOf(ctx: Context, database: NodeId): Migrator {

@@ -2,6 +2,7 @@
 
 import { inspect } from "node:util";
 import { shortened } from "../../../text/data.ts";
+import { clone } from "../clone.ts";
 import type { PageLoad } from "../page-load.ts";
 import { defineHandlers, dispatch, eventClasses, PageTarget } from "./events.ts";
 
@@ -22,7 +23,7 @@ const show = (data: unknown): string => shortened(inspect(data, { depth: 2, brea
 
 function broadcast({ open }: Channels, sender: OpenChannel, message: unknown): void {
   const { name, load } = sender;
-  const data: unknown = structuredClone(message);
+  const data = clone(message);
   const receivers = [...open.values()].filter((other) => other !== sender && other.name === name);
   load.state("channel-post", () => ({
     text: `broadcasts ${show(data)} on ${JSON.stringify(name)}`,
@@ -33,7 +34,7 @@ function broadcast({ open }: Channels, sender: OpenChannel, message: unknown): v
   for (const { load: other, target, pending } of receivers) {
     pending.push({ from: load.id, data });
     const deliver = (): void => {
-      const init = { data: structuredClone(pending.shift()!.data), origin: load.url.origin };
+      const init = { data: clone(pending.shift()!.data), origin: load.url.origin };
       if (open.has(target)) dispatch(other, target, new eventClasses.MessageEvent("message", init));
     };
     other.post("broadcast", deliver, other === load ? 0 : other.hopMs());

@@ -11,6 +11,10 @@ import { sendDetached } from "./keepalive.ts";
 
 export const userAgent = "Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36";
 
+/** Node.js has other values and another order for these in each version, and a page cannot set them. */
+const usualFields = { "user-agent": userAgent, "accept-encoding": "gzip, deflate" };
+const browserFields = /^(?:cookie|origin|user-agent|accept-encoding|sec-.*)$/i;
+
 export type PageFetch = (input: unknown, init?: RequestInit) => Promise<Response>;
 
 /** Returns the head without its Set-Cookie fields, which a page never sees, and the values of those. */
@@ -66,8 +70,8 @@ function createSender(load: PageLoad, builtin: (name: string) => unknown): (init
       const isSameOrigin = url.origin === load.url.origin;
       const usesCookies = credentials === "include" || (credentials === "same-origin" && isSameOrigin);
       const cookie = usesCookies ? profile.cookies.textFor(url, app.host.now()) : "";
-      const own = Object.entries(outgoing.headers).filter(([name]) => !/^(?:cookie|origin|user-agent)$/i.test(name));
-      const headers = { ...Object.fromEntries(own), "user-agent": userAgent, ...(cookie !== "" && { cookie }) };
+      const own = Object.entries(outgoing.headers).filter(([name]) => !browserFields.test(name));
+      const headers = { ...Object.fromEntries(own), ...usualFields, ...(cookie !== "" && { cookie }) };
       if (!isSameOrigin || (method !== "GET" && method !== "HEAD")) Object.assign(headers, { origin: load.url.origin });
       const onHead = (head: Head): Head => {
         const [shown, cookies] = takeCookies(head);

@@ -8,7 +8,7 @@ import { inMacrotask } from "../../nodejs/drain.ts";
 import { prepareFile, writeFiles } from "../../nodejs/testing/project.ts";
 
 export interface PageRun {
-  /** The page's script. `process.env.HOSTNAME` is the name of its tab. */
+  /** The page's script. `process.env.HOSTNAME` is the name of its tab. It gets the operations if it calls `runNode`. */
   readonly page: string;
   /** Further fields of the role `tab`. */
   readonly role?: object;
@@ -16,7 +16,7 @@ export interface PageRun {
   readonly server?: string;
   readonly files?: Readonly<Record<string, string>>;
   /** Items of a scenario, each with its time. */
-  readonly faults?: readonly object[];
+  readonly faults?: readonly (object | string)[];
   readonly forMs?: number;
   readonly seeds?: number;
   /** Further keys of the scenario. */
@@ -33,21 +33,22 @@ export async function runPages({ page, role, server, files, faults = [], forMs =
     "package.json": '{ "type": "module" }',
     "page.js": page,
     "server.js": server ?? "",
-    "test.app.js": `import { defineApp } from "seedquake/app";\nexport default defineApp({ roles: ${JSON.stringify(roles)}, operate: () => 0 });`,
+    "test.app.js": `import { defineApp } from "seedquake/app";\nexport default defineApp({ roles: ${JSON.stringify(roles)}, ${page.includes("runNode") ? "" : "operate: () => 0"} });`,
     "test.yaml": JSON.stringify(keys),
     ...files,
   });
   try {
     const prepared = await prepareFile(join(folder, "test.yaml"));
     const results = [];
-    for (let seed = 1; seed <= seeds; seed++) {
+    // The first seed of `edits` has no faults.
+    for (let seed = 2; seed <= seeds + 1; seed++) {
       const run = await inMacrotask(() => runTraced(prepared, seed));
       if ((await inMacrotask(() => runOnce(prepared, seed))).digest !== run.digest) throw new Error("two runs of a page differ");
       const logs = run.trace.filter((record) => record.kind === "log").filter(({ event }) => event === undefined);
       const of = (node: string) => logs.filter((record) => record.node === node);
       const lines = (node: string): string[] => of(node).map(({ message }) => message);
       const timed = (node: string): string[] => of(node).map(({ atUs, message }) => `${Math.round(atUs / 1_000)} ${message}`);
-      results.push({ run, lines, timed });
+      results.push({ run, lines, timed, prepared });
     }
     return results;
   } finally {

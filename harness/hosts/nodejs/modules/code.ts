@@ -15,8 +15,8 @@ import { hashOfCode } from "./outline.ts";
 import type { LoadKind } from "./resolve.ts";
 import { isProvided, type Source, Sources } from "./sources.ts";
 
-/** Reassigns one of a module's global variables. */
-export type Rebind = (name: PropertyKey, value: unknown) => void;
+/** Reassigns one of a module's global variables. Returns true if the module uses that variable. */
+export type Rebind = (name: PropertyKey, value: unknown) => unknown;
 
 export interface Compiled {
   /** Takes the globals of a process and what a module has of its own, and returns that module's function. */
@@ -176,7 +176,7 @@ export class Code {
     const names = [...new Set(code.match(this.globals))];
     const own = ["__import", "__importMeta", "__link", "__mark", "__module", "require", "__filename", "__dirname"];
     if (isNative !== true) own.push("module", "exports");
-    const rebind = names.map((name) => `if (name === "${name}") ${name} = value;`).join(" ");
+    const rebind = names.map((name) => `if (name === "${name}") return (${name} = value), true;`).join(" ");
     const head = `var { ${names} } = __globals, { ${own} } = __own; return [${heads[kind]}`;
     const body = `${code}\n}${names.length === 0 ? "" : `, (name, value) => { ${rebind} }`}];`;
     outsideProcess(() => noteSource(file, code, map));

@@ -17,6 +17,7 @@ import { Labels } from "./labels.ts";
 import { drawFolds, drawLanes } from "./lanes.ts";
 import { drawMessage } from "./messages.ts";
 import { font, line } from "./pen.ts";
+import { drawProfileNames, drawProfiles } from "./profiles.ts";
 import { drawOperation, drawSign } from "./signs.ts";
 import { drawStepNumbers } from "./step-numbers.ts";
 
@@ -79,6 +80,7 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   startSheet(scene, surface);
   drawTicks(scene, surface);
   drawBands({ ...surface, gutter }, strips, x);
+  drawProfiles(view.lanes, surface, sheet);
   drawFolds(closed, surface, sheet);
   drawLanes([...scene.roles, ...view.spans], surface, sheet);
   drawOperations(scene, surface, sheet, ({ isDisputed, fromUs }) => isDisputed !== true && foldAt(closed, fromUs) === undefined);
@@ -108,7 +110,7 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   // For tests: the positions of the labels and of the closed folds.
   const folds = closed.map(({ fromUs, toUs }) => ({ fromUs, from: x(fromUs), to: x(toUs) }));
   Object.assign(pen.canvas, { labels: sheet.labels.draw(surface), folds });
-  drawGutter(scene, surface, () => drawNames(scene, surface, lanes, y));
+  drawGutter(scene, surface, () => drawNames(scene, surface, sheet));
   return (px, py) => nearest(spots, segments, px, py) ?? (isDense ? nearestIn(view, shown, sheet, px, py) : undefined);
 }
 
@@ -336,13 +338,15 @@ export function laneNames({ lanes }: Scene["view"]): string[] {
   return shortNames(ids, 13);
 }
 
-function drawNames({ view }: Scene, { pen, colours }: Surface, lanes: readonly number[], y: (lane: number) => number): void {
+function drawNames({ view }: Scene, surface: Surface, sheet: Sheet): void {
+  const { pen, colours } = surface;
   const names = laneNames(view);
-  for (const lane of lanes) {
+  drawProfileNames(view.lanes, surface, sheet);
+  for (const lane of sheet.rowOf.keys()) {
     const { kind } = view.lanes[lane]!;
     pen.fillStyle = kind === "client" ? colours.client : colours.server;
     pen.font = "bold 12px system-ui, sans-serif";
-    pen.fillText(names[lane]!, 4, y(lane));
+    pen.fillText(kind === "storage" ? "storage" : names[lane]!, 4, sheet.y(lane));
     pen.font = font;
   }
 }

@@ -20,7 +20,8 @@ export function drawStepNumbers(
   for (const { step, record } of found.sort((a, b) => a.record.atUs - b.record.atUs)) {
     // A change of role has no record, so its step refers to that of any node at the same time.
     const own = view.laneOf.get(record.node);
-    const lane = own === undefined ? undefined : (view.laneOf.get(story[step - 1]?.who ?? "") ?? own);
+    const lane =
+      own === undefined || view.lanes[own]!.kind === "storage" ? own : (view.laneOf.get(story[step - 1]?.who ?? "") ?? own);
     if (lane === undefined ? record.kind !== "fault" : !rowOf.has(lane)) continue;
     const [at, row] = [x(record.atUs), lane === undefined ? top - 5 : y(lane) - 16];
     const badges = rows.get(row) ?? [];

@@ -74,7 +74,7 @@ export function actsOf({ trace, history, goals }: TracedRun): Act[] {
         },
       ];
     }
-    if (record.kind !== "fact") return [];
+    if (record.kind !== "fact" || record.page !== undefined) return [];
     const { text } = eventWords(record, noOperations);
     if (record.request === undefined) {
       const kind = goals.includes(record.name) ? "stated" : "other";

@@ -17,6 +17,7 @@ import { jobStartsIn } from "./jobs.ts";
 import { logSteps } from "./log-lines.ts";
 import { shownMaintenance } from "./maintenance.ts";
 import { ownersOf } from "./owners.ts";
+import { withPageSteps } from "./pages.ts";
 
 export interface AppStory {
   readonly steps: readonly CauseStep[];
@@ -79,12 +80,16 @@ export function appStory(run: TracedRun, words: Words, { named, culprit, isMinim
   ];
   const steps = hasServers
     ? common
-    : [
-        ...common,
-        ...resent.slice(-maxResent),
-        ...logSteps(run.trace, faults, acts, clients).filter(({ atUs }) => atUs <= endUs),
-        ...handlerSteps(run, acts, handler),
-      ];
+    : withPageSteps(
+        run,
+        [
+          ...common,
+          ...resent.slice(-maxResent),
+          ...logSteps(run.trace, faults, acts, clients).filter(({ atUs }) => atUs <= endUs),
+          ...handlerSteps(run, acts, handler),
+        ],
+        chosen.operations,
+      );
   const heading = ({ id, client }: RecordedOperation): string =>
     `${client}: ${cut(jobs.get(id)?.name ?? withShortIds(operations.asked(id)), longestOperation)}`;
   return {

@@ -1,0 +1,179 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { globSync } from "tinyglobby";
+import { describe, expect, it } from "vitest";
+import { causeOf } from "../../report/cause/cause.ts";
+import { asDrawn, profilesIn, withProfileLanes } from "../../report/servers/html/profiles.ts";
+import { edits } from "../../workloads/edits/index.ts";
+import { runPage, runPages } from "./testing/pages.ts";
+
+/** A page that keeps its items in IndexedDB. `setUp` runs before the handlers are returned, and may replace `add` and `inspect`. */
+const pageWith = (setUp = "", version = "1"): string => `import { runNode } from "seedquake/node";
+  runNode(async (ctx) => {
+    const done = (request) => new Promise((resolve, reject) => Object.assign(request, { onsuccess: () => resolve(request.result), onerror: reject }));
+    const opening = indexedDB.open("db", ${version});
+    opening.onupgradeneeded = ({ oldVersion }) => opening.result.createObjectStore(oldVersion === 0 ? "items" : "more");
+    opening.onblocked = () => console.log("blocked");
+    const db = await done(opening);
+    const store = () => db.transaction("items", "readwrite").objectStore("items");
+    let add = (item) => new Promise((resolve) => (store().put(1, item).transaction.oncomplete = resolve));
+    let inspect;
+    ${setUp}
+    return {
+      inspect,
+      async onRequest(request) {
+        const { f, item } = request.op;
+        ctx.reply(request, f === "read" ? await done(db.transaction("items").objectStore("items").getAllKeys()) : await add(item));
+      },
+    };
+  });`;
+
+const editing = (more = {}, settings = {}) => ({
+  workload: { edits: { operations: 6, within: "2s", mix: { add: 1 }, ...settings } },
+  check: undefined,
+  settle: "3s",
+  ...more,
+});
+
+describe("tolerated", () => {
+  it("does everything to tabs without a declaration, and a correct page passes", async () => {
+    const results = await runPages({ page: pageWith(), role: { tabs: 3 }, faults: ["tolerated"], scenario: editing(), seeds: 8 });
+    expect(results.map(({ run }) => run.verdict)).not.toContain("invalid");
+    const words = results.flatMap(({ run }) => run.plan.faults.flatMap(({ id, fault }) => (run.effects[id] ? fault : [])));
+    expect(words).toEqual(expect.arrayContaining(["terminate", "close", "kill", "hide", "pause", "offline"]));
+    expect(words).not.toContain("full-disk");
+    const aimed = results.flatMap(({ run }) => run.plan.faults.flatMap(({ moment }) => moment?.name ?? []));
+    expect(new Set(aimed)).toEqual(new Set(["storage-commit", "page-load", "lock-grant"]));
+  });
+
+  it("restarts no server for a page's sake", async () => {
+    const server = 'import { createServer } from "node:http"; createServer().listen(80);';
+    const { prepared } = await runPage({ page: pageWith(), server, faults: ["tolerated"], scenario: editing() });
+    const stops = prepared.scenario.faults.filter(({ fault }) => /^(?:terminate|close|kill|power-cut)$/.test(fault));
+    const targets = new Set(stops.flatMap(({ fault, item }) => Object(item)[fault]));
+    expect(targets).toEqual(new Set(["tab", "storage-commit", "page-load", "lock-grant"]));
+  });
+});
+
+describe("edits", () => {
+  it("finds what only reopening the tabs shows", async () => {
+    const page = `import { runNode } from "seedquake/node";
+      const items = [];
+      runNode((ctx) => ({ onRequest: (request) => ctx.reply(request, request.op.f === "read" ? items : items.push(request.op.item)) }));`;
+    expect((await runPage({ page, scenario: editing() })).run.violation?.sentence).toContain("closed and reopened");
+  });
+
+  it("opens no tab again before all have closed", async () => {
+    const setUp = 'addEventListener("beforeunload", () => {});';
+    const { run } = await runPage({ page: pageWith(setUp), role: { tabs: 3 }, scenario: editing() });
+    const ends = run.trace.filter(({ kind }) => kind === "crash" || kind === "restart").map(({ kind }) => kind);
+    expect(ends).toEqual(["crash", "crash", "crash", "restart", "restart", "restart"]);
+  });
+
+  describe("a new schema", () => {
+    const upgrading = (setUp: string) =>
+      runPage({
+        page: pageWith(`console.log("version", db.version); ${setUp}`, "Number(process.env.VERSION)"),
+        role: { tabs: 2 },
+        faults: [{ upgrade: "tab1", at: "500ms" }],
+        scenario: editing({ env: { VERSION: "2" }, old: { env: { VERSION: "1" } } }),
+      });
+
+    it("is blocked by an old tab that keeps its connection", async () => {
+      const { lines, run } = await upgrading("");
+      expect([lines("tab1"), lines("tab2")]).toEqual([["version 1", "blocked"], ["version 1"]]);
+      expect(run.violation?.sentence).toMatch(/tab1 was not ready .* with the new version/);
+    });
+
+    it("reaches an old tab that reloads itself", async () => {
+      const { lines, run } = await upgrading("db.onversionchange = () => { db.close(); location.reload(); };");
+      expect(lines("tab2").slice(0, 2)).toEqual(["version 1", "version 2"]);
+      expect(run.verdict).toBe("valid");
+    });
+  });
+});
+
+describe("one-at-a-time", () => {
+  const leading = (options: string): string => `import { runNode } from "seedquake/node";
+    let isLeader = false;
+    navigator.locks.request("leader", ${options}, (lock) => (isLeader = lock !== null) && new Promise(() => {}));
+    runNode((ctx) => ({ onRequest: (request) => ctx.reply(request, 0), inspect: () => ({ isLeader }) }));`;
+  const sentenceOf = async (options: string, invariant: object) => {
+    const invariants = [{ "one-at-a-time": "isLeader", ...invariant }];
+    const faults = [{ close: "lock-grant", reopen: false, at: "1s", for: "1ms" }];
+    const scenario = { invariants, settle: "3s" };
+    return (await runPage({ page: leading(options), role: { profiles: 2, tabs: 2 }, faults, scenario })).run.violation?.sentence;
+  };
+
+  it("holds for each profile", async () => {
+    expect(await sentenceOf("{}", { per: "profile", "at-least-one": "end" })).toBeUndefined();
+    expect(await sentenceOf("{}", {})).toMatch(/tab\d and tab\d both had/);
+    expect(await sentenceOf('{ mode: "shared" }', { per: "profile" })).toMatch(/tab[12] and tab[12]|tab[34] and tab[34]/);
+  });
+
+  it.each([{}, { at: "end" }])("can demand a leader at the end, with %j", async (more) => {
+    const once = "{ ifAvailable: true }";
+    expect(await sentenceOf(once, { per: "profile", ...more })).toBeUndefined();
+    expect(await sentenceOf(once, { per: "profile", "at-least-one": "end", ...more })).toMatch(
+      /no tab of profile\d had isLeader true/,
+    );
+  });
+});
+
+describe("a report", () => {
+  const setUp = `const channel = new BroadcastChannel("c");
+    navigator.locks.request("l", () => {});
+    add = (item) => { channel.postMessage(item); addEventListener("pagehide", () => store().put(1, item)); };`;
+  const failing = () =>
+    runPage({
+      page: pageWith(setUp),
+      role: { tabs: 2 },
+      faults: [{ terminate: "all", at: "1999ms", for: "1ms" }],
+      scenario: editing({}, { operations: 1 }),
+    });
+
+  it("tells a story of transactions, loads and locks", async () => {
+    const { run } = await failing();
+    const story = causeOf(run, edits, undefined, true)!.steps.map(({ text }) => text);
+    expect(story).toEqual(
+      expect.arrayContaining([
+        expect.stringMatching(/^is reloaded, and loads again after/),
+        expect.stringMatching(/^a transaction in db is aborted, because its tab was reloaded: put "\w+" in items \(page.js:8\)$/),
+        "loads the page again",
+        'gets the lock "l" (page.js:12)',
+      ]),
+    );
+  });
+
+  it("has a lane for the storage of each profile", async () => {
+    const { trace } = (await failing()).run;
+    const lanes = ["tab1", "server", "tab2"].map((id) => ({ id, kind: "server", role: "" }) as const);
+    expect(withProfileLanes(lanes, profilesIn(trace)).map(({ id }) => id)).toEqual(["tab1", "tab2", "profile1", "server"]);
+    const stored = trace.map(asDrawn).filter(({ node }) => node === "profile1");
+    expect(stored).toContainEqual(
+      expect.objectContaining({ name: expect.stringMatching(/^tab\d fails to write items: a transaction in db is aborted/) }),
+    );
+  });
+
+  it("shows a broadcast that a tab has missed", async () => {
+    const page = pageWith(`const channel = new BroadcastChannel("c");
+      const save = add;
+      add = async (item) => { await save(item); channel.postMessage(item); addEventListener("pagehide", () => store().clear().transaction.commit()); };`);
+    const faults = [{ kill: "tab2", between: "handlers", at: "1ms", for: "1998ms" }];
+    const { run } = await runPage({ page, role: { tabs: 2 }, faults, scenario: editing() });
+    expect(causeOf(run, edits)!.steps.map(({ text }) => text)).toContainEqual(
+      expect.stringMatching(/^broadcasts '\w+' on "c".*tab2 is not listening$/),
+    );
+  });
+});
+
+it("only an app with a page loads the browser's code", () => {
+  const harness = join(import.meta.dirname, "../..");
+  const importersOf = (pattern: string): string[] =>
+    globSync("**/*.ts", { cwd: harness, ignore: ["**/*.test.ts", "**/testing/**", "dev/**", "hosts/browser/**"] }).filter(
+      (file) =>
+        new RegExp(`^import (?!type )[^;]*from "[^"]*${pattern}[^"]*";`, "m").test(readFileSync(join(harness, file), "utf8")),
+    );
+  expect(importersOf("/browser/").sort()).toEqual(["hosts/apps/prepare-page.ts", "hosts/apps/roles/page.ts"]);
+  expect(importersOf("(?:prepare-page|roles/page)\\.ts")).toEqual([]);
+});

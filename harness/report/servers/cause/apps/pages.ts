@@ -1,0 +1,139 @@
+/**
+ * The steps of a story that show what the tabs of a browser did: transactions, loads, lock grants, missed broadcasts and uncaught errors.
+ * A page may commit hundreds of transactions, so those are chosen that lie next to something else in the story.
+ */
+
+import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
+import type { PageEvent, PageFact } from "../../../../sim/model/pages.ts";
+import type { TraceRecord } from "../../../../sim/model/trace.ts";
+import { groupBy } from "../../../../text/group-by.ts";
+import { endOfStop } from "../../../cause/faults/crash.ts";
+import type { CauseStep } from "../../../cause/step.ts";
+import { type RecordOf, shortSite } from "../../../words/events.ts";
+import { cut, formatRoughDuration, visible } from "../../../words/text.ts";
+
+type TabFact = RecordOf<"fact"> & { readonly name: PageFact; readonly page: PageEvent };
+
+const max = { steps: 14, ofGroup: 5, length: 220 } as const;
+/** The same write this often in a run is a heartbeat or a poll. */
+const minRepeats = 6;
+/** How long after an operation its transaction may come, or before the end of a tab its last one, in µs. */
+const nearUs = 1_000_000;
+
+export const isTabFact = (record: TraceRecord): record is TabFact => record.kind === "fact" && record.page !== undefined;
+
+const named = (facts: readonly TabFact[], ...names: PageFact[]): TabFact[] => facts.filter(({ name }) => names.includes(name));
+
+/** The first of `facts` at this node after a record. */
+function firstAfter(
+  facts: readonly TabFact[],
+  node: string,
+  { n, atUs }: Pick<TraceRecord, "n" | "atUs">,
+  withinUs = nearUs,
+): TabFact[] {
+  return facts.filter((fact) => fact.node === node && fact.n > n && fact.atUs - atUs <= withinUs).slice(0, 1);
+}
+
+function lastBefore(facts: readonly TabFact[], { node, n, atUs }: TraceRecord): TabFact[] {
+  return facts.filter((fact) => fact.node === node && fact.n < n && atUs - fact.atUs <= nearUs).slice(-1);
+}
+
+const withoutRepeats = (facts: readonly TabFact[]): TabFact[] => [
+  ...new Map(facts.map((fact) => [`${fact.node} ${fact.page.text}`, fact])).values(),
+];
+
+/** The facts that are worth showing, the most important first. */
+function rankFacts(
+  { trace, violation }: TracedRun,
+  facts: readonly TabFact[],
+  shown: readonly TraceRecord[],
+  operations: readonly RecordedOperation[],
+): TabFact[] {
+  const times = groupBy(named(facts, "storage-commit"), ({ page }) => page.text.replace(/\d+/g, "#"));
+  const allCommits = named(facts, "storage-commit");
+  const item = violation!.data?.["item"];
+  const ofItem = typeof item === "string" ? facts.filter(({ page }) => page.text.includes(item)) : [];
+  const rare = [...times.values()].flatMap((same) => (same.length < minRepeats ? same : [])).sort((a, b) => a.n - b.n);
+  const stops = shown.filter(({ kind }) => kind === "crash" || kind === "pause");
+  const ids = new Set(operations.filter(({ input }) => input.f !== "read").map(({ id }) => id));
+  const requests = trace.filter((record) => record.kind === "deliver" && ids.has(Object(record.message).id));
+  const ofEdits = requests.flatMap((request) => firstAfter(allCommits, request.node, request));
+  const beforeStops = stops.flatMap((stop) => lastBefore(allCommits, stop));
+  const beginsAt = Math.min(...[...requests, ...stops].map(({ n }) => n));
+  // The last comparison of `edits` follows a close of all tabs, which its sentence mentions.
+  const reopensAt = trace.find((record) => record.kind === "order" && record.by === "")?.n ?? Number.POSITIVE_INFINITY;
+  const isDuring = ({ n }: TabFact): boolean => n > beginsAt && n < reopensAt;
+  const loads = named(facts, "page-load").filter(isDuring);
+  const writes = [...named(ofItem, "storage-commit"), ...ofEdits, ...beforeStops];
+  const posts = writes.flatMap((write) => firstAfter(named(facts, "channel-post"), write.node, write));
+  const isSameStore = (one: TabFact, other: TabFact): boolean =>
+    one.page.profile === other.page.profile && one.page.stores!.some((store) => other.page.stores!.includes(store));
+  const groups = [
+    withoutRepeats(named(facts, "uncaught-error")).slice(0, 2),
+    withoutRepeats(named(facts, "storage-abort")),
+    named(ofItem, "storage-commit"),
+    beforeStops,
+    ofEdits,
+    loads,
+    [...named(facts, "channel-miss").filter(isDuring), ...posts.filter(({ page }) => page.missedBy!.length > 0)].slice(-2),
+    withoutRepeats(named(facts, "lock-grant").filter((fact) => isDuring(fact) || operations.length === 0)).slice(-3),
+    named(facts, "page-visibility", "page-network"),
+    // What may have overwritten those writes.
+    allCommits.filter((one) => writes.some((write) => write.n < one.n && isSameStore(write, one))).slice(-1),
+    rare.filter(isDuring),
+    loads.flatMap((load) => firstAfter(named(facts, "storage-read"), load.node, load, nearUs / 10)),
+  ];
+  return [...new Set(groups.flatMap((group) => group.slice(-max.ofGroup).reverse()))];
+}
+
+function factStep({ n, atUs, node, name, page }: TabFact): CauseStep {
+  const { line, missedBy = [] } = page;
+  const missed = missedBy.length === 0 ? "" : `; ${missedBy.join(" and ")} ${missedBy.length === 1 ? "is" : "are"} not listening`;
+  const text = cut(visible(page.text), max.length);
+  const step = { n, atUs, who: node, changes: [], weight: "fact" } as const;
+  if (line === undefined) return { ...step, text: `${text}${missed}` };
+  const isMarked = name === "storage-abort" || name === "uncaught-error";
+  return {
+    ...step,
+    text: `${text} (${shortSite(line)})${missed}`,
+    site: line,
+    ...(isMarked && { marks: [{ site: line, says: `${node}: ${text}` }] }),
+  };
+}
+
+/** The end of a tab in a browser's terms. Where it fell among the simulator's effects says nothing about a page. */
+function endStep(trace: readonly TraceRecord[], facts: readonly TabFact[], step: CauseStep, end: RecordOf<"crash">): CauseStep {
+  const unload =
+    end.how === "terminate"
+      ? facts.findLast(({ node, n, name }) => node === end.node && n < end.n && name === "page-unload")
+      : undefined;
+  const restart = endOfStop(trace, end);
+  const isForGood = restart === undefined && trace.some(({ kind }) => kind === "heal");
+  const then = restart ? `, and loads again after ${formatRoughDuration(restart.atUs - end.atUs)}` : isForGood ? " for good" : "";
+  const { n, atUs } = unload ?? end;
+  const text =
+    end.by === ""
+      ? "is closed and reopened, as all tabs are for the last comparison"
+      : `${unload?.page.text ?? "crashes"}${then}`;
+  return { n, atUs, who: step.who, changes: [], weight: "fault", text };
+}
+
+/** Adds the steps of tabs to those of an app's story. `operations`: those that it shows. */
+export function withPageSteps(
+  run: TracedRun,
+  steps: readonly CauseStep[],
+  operations: readonly RecordedOperation[],
+): readonly CauseStep[] {
+  const { trace } = run;
+  const facts = trace.filter(isTabFact).filter(({ atUs }) => atUs <= run.violation!.atUs);
+  if (facts.length === 0) return steps;
+  const tabs = new Set(facts.map(({ node }) => node));
+  const shown = steps.flatMap(({ n, weight }) => (weight === "fault" ? (trace[n - 1] ?? []) : []));
+  const reworded = steps.map((step) => {
+    const record = trace[step.n - 1];
+    return step.weight === "fault" && record?.kind === "crash" && tabs.has(record.node)
+      ? endStep(trace, facts, step, record)
+      : step;
+  });
+  return [...reworded, ...rankFacts(run, facts, shown, operations).slice(0, max.steps).map(factStep)];
+}
