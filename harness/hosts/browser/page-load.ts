@@ -131,7 +131,7 @@ export class PageLoad implements Neighbour {
   }
 
   note(note: StorageNote): void {
-    const isRead = note.mode === "readonly";
+    const isRead = note.mode === "readonly" || (!note.hasWrites && note.abortReason === undefined);
     const fact = isRead ? "storage-read" : note.abortReason === undefined ? "storage-commit" : "storage-abort";
     const whose = note.tab === this.id ? "" : `, which ${note.tab} began`;
     this.state(fact, () => {

@@ -39,6 +39,8 @@ export interface StorageNote {
   readonly tab: string;
   readonly database: string;
   readonly mode: "readonly" | "readwrite" | "versionchange" | "delete";
+  /** False if it has only read, whatever its mode allows. */
+  readonly hasWrites: boolean;
   readonly stores: readonly string[];
   /** The line that began it. */
   readonly line: string | undefined;

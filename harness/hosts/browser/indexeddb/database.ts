@@ -143,7 +143,7 @@ export class Database implements SharedDatabase {
     this.schema = absent();
     if (oldVersion > 0) {
       const details = { stores: [...stores.keys()], line, abortReason: undefined, accesses: () => [] };
-      actor.tab.note({ tab: request.session.tab.id, database: this.name, mode: "delete", ...details });
+      actor.tab.note({ tab: request.session.tab.id, database: this.name, mode: "delete", hasWrites: true, ...details });
     }
     this.respond(opening, () => {
       request.succeed(undefined);

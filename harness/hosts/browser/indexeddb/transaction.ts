@@ -237,7 +237,8 @@ export class Transaction extends Target {
     if (this.isAborted) for (const step of steps.reverse()) step();
     if (mode === "versionchange") db.upgradeSettled();
     const details = { mode, stores: this.scope, line: this.line, abortReason, accesses: () => accesses.map(showAccess) };
-    actor.tab.note({ tab: session.tab.id, database: db.name, ...details });
+    const hasWrites = mode === "versionchange" || accesses.some(({ action }) => action !== "read");
+    actor.tab.note({ tab: session.tab.id, database: db.name, hasWrites, ...details });
     session.post(() => {
       this.state = "finished";
       this.error = error;
