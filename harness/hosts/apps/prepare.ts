@@ -108,22 +108,8 @@ export async function prepareApp(
   const listed = Object.entries(
     definition.roles as Record<string, AppRole | PageRole | GoRole | ExecutableRole | ImageRole | ComposeRole | ServiceRole>,
   );
-  const prepareNative = async (whose: string, fields: GoRole | ExecutableRole): Promise<HostedNative> => {
-    const { files = [], empty = [] } = fields;
-    const disk = packFiles(listRoleFiles(files, from).plain, root, emptyFiles([...empty, "./"], root, from), true);
-    const placed = { files: disk.name, directory: posix.resolve(toSimulatedPath(from, root)) };
-    programs.set(disk.name, disk);
-    if ("executable" in fields) return fields.args === idleProgram.args ? { ...placed, isTester: true } : placed;
-    const {
-      hosted,
-      executable,
-      others = [],
-      notes: more,
-    } = await prepareGoRole(`${name}: ${whose}`, fields, from, compiles, goBuilds);
-    for (const one of executable === undefined ? [] : [executable, ...others]) programs.set(one.name, one);
-    notes.push(...more);
-    return { go: hosted, ...placed };
-  };
+  const prepareNative = (whose: string, fields: GoRole | ExecutableRole): Promise<HostedNative> =>
+    prepareNativeRole(`${name}: ${whose}`, fields, { root, from, compiles, goBuilds, programs, notes });
   // Services come last, because they load what the programs will ask of them.
   const servicesLast = listed.toSorted(([, a], [, b]) => Number("service" in a) - Number("service" in b));
   for (const [role, fields] of servicesLast) {
@@ -215,6 +201,30 @@ async function prepareNodeRole(
     ...(first && { setup: setupOf({ program: first, disk, entry }, fields, root, isUpgrade) }),
   };
   return { hosted, bundles: [...(first === undefined ? [] : [first]), program, disk] };
+}
+
+interface NativeSite {
+  readonly root: string;
+  readonly from: string;
+  readonly compiles: boolean;
+  readonly goBuilds: GoBuilds;
+  /** The role's files and notes are added to these. */
+  readonly programs: Map<string, Bundle<string | Buffer>>;
+  readonly notes: string[];
+}
+
+/** `whose` begins its error messages. @throws BundleError */
+async function prepareNativeRole(whose: string, fields: GoRole | ExecutableRole, site: NativeSite): Promise<HostedNative> {
+  const { root, from, compiles, goBuilds, programs, notes } = site;
+  const { files = [], empty = [] } = fields;
+  const disk = packFiles(listRoleFiles(files, from).plain, root, emptyFiles([...empty, "./"], root, from), true);
+  const placed = { files: disk.name, directory: posix.resolve(toSimulatedPath(from, root)) };
+  programs.set(disk.name, disk);
+  if ("executable" in fields) return fields.args === idleProgram.args ? { ...placed, isTester: true } : placed;
+  const { hosted, executable, others = [], notes: more } = await prepareGoRole(whose, fields, from, compiles, goBuilds);
+  for (const one of executable === undefined ? [] : [executable, ...others]) programs.set(one.name, one);
+  notes.push(...more);
+  return { go: hosted, ...placed };
 }
 
 function functionsOf({ operate, client, status }: App): Pick<HostedApp, "operates" | "hasStatus"> {
