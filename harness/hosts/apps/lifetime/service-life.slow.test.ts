@@ -90,7 +90,7 @@ it("counts from the end of the last fault, and prints no table directly before t
     { faults: ["tolerated"], supports: ["persistence"] },
     "run s.yaml --workers 1 --shrink none",
   );
-  expect(said).toMatch(/failed, 1\d\ds after the last fault had ended/);
+  expect(said).toMatch(/failed, 1\d\d s after the last fault had ended/);
   expect(said).toMatch(/Since the last fault ended at [1-9]\.\d{3} s/);
   expect(said).not.toContain("all rows so far");
 });
