@@ -12,7 +12,7 @@ import type { Target } from "./target.ts";
 export type { Target };
 
 /** What `operate` gets. */
-interface ClientContext<Connection> extends OperationContext<unknown, Connection> {
+export interface ClientContext<Connection> extends OperationContext<unknown, Connection> {
   /** Set for the last reads and the final requests, which are no part of the plan. */
   readonly isFinal?: boolean;
   /** This is the result of `learn`. */

@@ -4,9 +4,11 @@ import { readSteps } from "../../apps/connect/steps.ts";
 import { type Handler, start } from "../testing/http-service.ts";
 
 // The first step waits for some seconds.
+let stepMs = 0;
 beforeEach(() => {
   let nowMs = 0;
-  vi.spyOn(performance, "now").mockImplementation(() => (nowMs += 6_000));
+  stepMs = 60_000;
+  vi.spyOn(performance, "now").mockImplementation(() => (nowMs += stepMs));
 });
 afterEach(() => void vi.restoreAllMocks());
 
@@ -44,6 +46,16 @@ it("runs each step once, in one session, and gives its values to the requests of
     ["/owner", undefined, undefined],
     ["/users/7/projects", "sid=1", "7"],
   ]);
+});
+
+it("sends no step to a waiting page that every path gets", async () => {
+  stepMs = 6_000;
+  let waiting = 2;
+  const { seen } = await start({ setup }, (request, response) => {
+    if (waiting-- > 0) return response.end("starting up");
+    return request.path.includes("unknown") ? response.writeHead(404).end() : handle(request, response);
+  });
+  expect(seen.findIndex(({ method }) => method === "POST")).toBe(4);
 });
 
 it("retries only the step that has met a server error", async () => {

@@ -16,9 +16,10 @@ import { startError, tokenIn } from "./session.ts";
 
 /**
  * A service that is starting may respond to any request with a waiting page. So the first step waits until the URL of `connect` has had
- * one status for this long, in ms. A server error must last longer, since it may or may not need the steps to end.
+ * one status for this long, in ms. A server error and a page that every path gets must last longer, since either may also be final.
  */
-const settlingMs = { usual: 5_000, serverError: 30_000 } as const;
+const settlingMs = { usual: 5_000, doubtful: 60_000 } as const;
+const unknownPath = "/seedquake-unknown-path";
 const pollMs = 1_000;
 
 /** It turns each number into a string with this mark, so that a long id keeps its digits. */
@@ -61,7 +62,7 @@ export class Setup {
   private readonly browser: Browser;
   private readonly issued = new IssuedSecrets();
   private done = 0;
-  private status: { readonly value: number; readonly sinceMs: number } | undefined;
+  private state: { readonly status: number; readonly isDoubtful: boolean; readonly sinceMs: number } | undefined;
   private isSettled = false;
   /** The next step has had this error, although the service may have performed it. */
   private firstProblem: Error | undefined;
@@ -88,12 +89,15 @@ export class Setup {
   }
 
   private async awaitSettling(send: Send): Promise<void> {
-    const { status } = await send(requestOf(this.target, { headers: this.headers })).catch((error) => {
-      this.status = undefined;
-      throw error;
-    });
-    if (this.status?.value !== status) this.status = { value: status, sinceMs: performance.now() };
-    this.isSettled = performance.now() - this.status.sinceMs >= settlingMs[classOf(status) === 5 ? "serverError" : "usual"];
+    const { target, headers, state: earlier } = this;
+    // A request without a response begins the wait again.
+    this.state = undefined;
+    const { status, body } = await send(requestOf(target, { headers }));
+    const other = classOf(status) === 2 ? await send(requestOf(target, { headers, path: unknownPath })) : undefined;
+    const isDoubtful = classOf(status) === 5 || (other?.status === status && other.body === body);
+    const isSame = earlier?.status === status && earlier.isDoubtful === isDoubtful;
+    this.state = isSame ? earlier : { status, isDoubtful, sinceMs: performance.now() };
+    this.isSettled = performance.now() - this.state.sinceMs >= settlingMs[isDoubtful ? "doubtful" : "usual"];
     if (this.isSettled) return;
     await sleep(pollMs);
     throw new Error(`\`setup\` waits until the URL of \`connect\` keeps its status, which is HTTP ${status}`);

@@ -8,6 +8,7 @@ import { onTestFinished } from "vitest";
 import type { HttpRequests } from "../../../scenario/servers/http-requests.ts";
 import { readSteps, withSavedNames } from "../../apps/connect/steps.ts";
 import type { Operation } from "../../common/define.ts";
+import type { ClientContext, ClientFunctions } from "../client.ts";
 import { parseConnectionString } from "../connection-string.ts";
 import { http } from "../http/client.ts";
 
@@ -16,7 +17,17 @@ export type Handler = (request: Request, response: ServerResponse) => unknown;
 
 const host = "127.0.0.1";
 
-export async function start(requests: HttpRequests, handle: Handler, variables = {}, url = "http://web/") {
+interface Started {
+  /** It returns the text of an error in place of throwing it. */
+  operate(op: Operation): Promise<unknown>;
+  readonly seen: Request[];
+  readonly warnings: string[];
+  readonly context: ClientContext<unknown>;
+  /** Returns another client. */
+  create(): ClientFunctions;
+}
+
+export async function start(requests: HttpRequests, handle: Handler, variables = {}, url = "http://web/"): Promise<Started> {
   const seen: Request[] = [];
   const server = createServer(async (message, response) => {
     const { pathname: path, searchParams: query } = new URL(message.url!, "http://web");
