@@ -7,7 +7,7 @@ import { lostFromSet } from "../../workloads/lost-writes.ts";
 import { findLostValues } from "../../workloads/servers/back-ends/read-values.ts";
 import type { Findings } from "../../worlds/scenario.ts";
 import { disruptionFigures } from "../metrics/figures.ts";
-import { completeDisruptions, type Evidence, missedWrites, withSparedVolumes } from "./disruptions.ts";
+import { completeDisruptions, type DisruptionEvidence, missedWrites, withSparedVolumes } from "./disruptions.ts";
 import { addSearches } from "./metrics/search.ts";
 
 /** One operation every 10 µs: a number is added, and a list is read. The last one is a final read. */
@@ -34,8 +34,8 @@ const row = (name: Disruption["name"], more: Partial<Disruption> = {}): Disrupti
   ...more,
 });
 
-function rowsOf(findings: Findings, history: RecordedOperation[], more: Partial<Evidence> = {}) {
-  const evidence: Evidence = {
+function rowsOf(findings: Findings, history: RecordedOperation[], more: Partial<DisruptionEvidence> = {}) {
+  const evidence: DisruptionEvidence = {
     history,
     findLostWrites: lostFromSet("add"),
     isWrite: ({ input }) => input.f === "add",

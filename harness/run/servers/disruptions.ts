@@ -12,7 +12,7 @@ import { resumedLate } from "./late-resumption.ts";
 type FindLostWrites = Workload["findLostWrites"];
 
 /** What the clients of a run have seen, and how their workload reads it. */
-export interface Evidence {
+export interface DisruptionEvidence {
   readonly history: readonly RecordedOperation[];
   readonly findLostWrites: FindLostWrites;
   readonly isWrite: (operation: RecordedOperation) => boolean;
@@ -65,7 +65,7 @@ export function missedWrites(findLostWrites: FindLostWrites, history: readonly R
 }
 
 /** Returns all rows of the table, each with the ids of the writes that its disruption has lost. */
-export function completeDisruptions(findings: Findings, evidence: Evidence): { row: Disruption; lost: string[] }[] {
+export function completeDisruptions(findings: Findings, evidence: DisruptionEvidence): { row: Disruption; lost: string[] }[] {
   const periods = periodsOf(findings);
   const { counted, final } = countedPeriods(periods, evidence);
   if (final !== undefined) attributeWrites(counted, final, evidence);
@@ -110,7 +110,7 @@ function periodsOf({ disruptions = [], periods = {} }: Findings): Period[] {
 /** Returns the periods whose writes were read back, and what the last of those reads have shown. */
 function countedPeriods(
   periods: readonly Period[],
-  { findLostWrites, history, isRoundTrip }: Evidence,
+  { findLostWrites, history, isRoundTrip }: DisruptionEvidence,
 ): { counted: readonly Period[]; final: LostWrites | undefined } {
   const read = isRoundTrip === true ? untilLastValues(findLostWrites, history) : history;
   if (read === history) return { counted: periods, final: finalLosses(findLostWrites, history) };
@@ -137,7 +137,7 @@ function lostIn({ writes = [] }: Period): string[] {
  * final read returns [4]. The pause has lost 0 of 2 writes, and the kill 3 of 4. Without the read after the pause, either could
  * have lost 1 and 2. Neither then has counts, and the three losses are uncounted.
  */
-function attributeWrites(periods: readonly Period[], final: LostWrites, evidence: Evidence): void {
+function attributeWrites(periods: readonly Period[], final: LostWrites, evidence: DisruptionEvidence): void {
   const ends = periods.map((period) => {
     const found = period === periods.at(-1) ? final : evidence.findLostWrites?.(historyUntil(period.endUs, evidence));
     return { period, covered: new Set(found?.acknowledged), lost: new Set(found?.lost) };
@@ -169,14 +169,14 @@ function attributeWrites(periods: readonly Period[], final: LostWrites, evidence
 }
 
 /** The writes until this time, and the reads after the last of them. An earlier read may still have seen what was lost later. */
-function historyUntil(endUs: number, { history, isWrite }: Evidence): RecordedOperation[] {
+function historyUntil(endUs: number, { history, isWrite }: DisruptionEvidence): RecordedOperation[] {
   const begun = history.filter(({ invokedAtUs }) => invokedAtUs <= endUs);
   const lastWrite = begun.findLastIndex(isWrite);
   return begun.filter((one, i) => i > lastWrite || isWrite(one));
 }
 
 /** Whether the loss of a period reaches back to the last restart, which may have made all earlier writes durable. */
-function losesAll({ writes = [] }: Period, final: LostWrites, { history, restartsUs }: Evidence): boolean {
+function losesAll({ writes = [] }: Period, final: LostWrites, { history, restartsUs }: DisruptionEvidence): boolean {
   const first = writes.find(({ isLost }) => isLost)?.write;
   if (first === undefined || restartsUs === undefined) return false;
   const restartUs = restartsUs.findLast((atUs) => atUs <= first.returnedAtUs) ?? 0;
@@ -191,7 +191,7 @@ function countUncountedLosses(periods: readonly Period[], final: LostWrites | un
   return final.lost.length - periods.flatMap(lostIn).length;
 }
 
-function countMissed(period: Period, periods: readonly Period[], { history, missed }: Evidence): number {
+function countMissed(period: Period, periods: readonly Period[], { history, missed }: DisruptionEvidence): number {
   return history.filter((one) => missed.includes(one.id) && periodOf(one, periods) === period).length;
 }
 
@@ -211,7 +211,7 @@ function countWrites(writes: readonly CountedWrite[], missed: number): WriteCoun
 }
 
 /** Corrects the last row if its writes have resumed only after its period. The rows that its run has left out then say so. */
-function withLateResumption(findings: Findings, last: Period | undefined, evidence: Evidence): readonly Disruption[] {
+function withLateResumption(findings: Findings, last: Period | undefined, evidence: DisruptionEvidence): readonly Disruption[] {
   const { disruptions: rows = [], successStreak } = findings;
   const late = last && resumedLate(last.row, last.endUs, evidence.history.filter(evidence.isWrite), successStreak);
   if (last === undefined || late === undefined) return rows;
