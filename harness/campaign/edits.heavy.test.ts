@@ -62,6 +62,22 @@ describe("a correct engine", () => {
     ]);
   });
 
+  it("is not blamed for the time in which its disk is slow", () => {
+    const faults =
+      "faults: [{ slow-sync: all, extra: 2s, at: 0s, for: 4s }, { crash: any, between: handlers, every: 300ms..900ms, back-after: 50ms }]";
+    expect(campaign({ savesAfterMs: 300 }, "saved: after 500ms", faults).failures).toEqual([]);
+  });
+
+  it.each([
+    [{ bug: "finds-nothing" }, "", "", 'the operation "remove" was sent'],
+    [{ bug: "finds-nothing", hasText: true }, "mix: { custom: 1 }", "", 'the operation "custom-edit erase" was sent'],
+    [{ bug: "n2-refuses" }, "", "", 'the operation "edit at n2" was sent'],
+    [{}, "", "nodes: 1", "not tested: synchronization"],
+  ] as const)("says what was never done (%j, %s, %s)", (traits, settings, keys, words) => {
+    expect(campaign(traits, settings, keys).notes?.join()).toContain(words);
+    expect(campaign({ ...traits, bug: undefined }, settings, "").notes?.join() ?? "").not.toContain(words);
+  });
+
   it("waits at the end until its edits can count as saved", () => {
     expect(campaign({}, "saved: after 3m", "")).toMatchObject({ verdict: "as expected" });
   });
@@ -117,7 +133,10 @@ describe("custom edits", () => {
     const { run, scenario } = campaign({ hasText: true, bug: "keeps-order-of-arrival" }, "mix: { custom: 1 }").failures[0]!;
     expect(scenario.explicit!.plan.operations.map(({ op }) => op["choices"])).toEqual([Array(6).fill(0), Array(6).fill(0)]);
     expect(run.violation!.sentence).toMatch(/^diverged: n\d has "\w+0 \w+0", but n\d has "\w+0 \w+0"/);
-    expect(run.history.find(({ input }) => input.f === "custom-edit")!.output).toMatch(/^append \w+0$/);
+    expect(run.history.find(({ input }) => input.f === "custom-edit")!.output).toEqual({
+      edit: "append",
+      made: expect.stringMatching(/^append \w+0$/),
+    });
   });
 });
 

@@ -4,8 +4,7 @@ import { type Choices, type CustomEdits, handleCustomRequest, maxChoice } from "
 async function respond(edits: unknown, choices: readonly number[]): Promise<unknown> {
   let response: unknown;
   const ctx = {
-    reply: (_: unknown, result: unknown) => (response = result),
-    fail: (_: unknown, why: string) => (response = `failed: ${why}`),
+    reply: (_: unknown, result: unknown) => (response = Object(result).made),
   };
   await handleCustomRequest(edits as CustomEdits, { op: { f: "custom-edit", choices, word: "amberFox" } }, ctx);
   return response;
@@ -30,8 +29,8 @@ it("spreads a choice over its range, and has more choices than the plan", async 
   for (const none of [[0, 0], []]) expect(new Set(await numbersOf(none))).toEqual(new Set([10]));
 });
 
-it("fails a request whose edit found nothing to do", async () => {
-  expect(await respond({ erase: { make: () => undefined } }, [0])).toBe("failed: erase found nothing to edit");
+it("says that an edit found nothing to do", async () => {
+  expect(await respond({ erase: { make: () => undefined } }, [0])).toBe(null);
 });
 
 it.each([

@@ -45,6 +45,12 @@ export type CustomOperation =
   | { readonly f: "custom-edit"; readonly choices: readonly number[]; readonly word: string }
   | { readonly f: "list-custom-edits" };
 
+/** The response to a custom edit: its name, and what it says that it did, or null if it found nothing to edit. */
+export interface CustomResult {
+  readonly edit: string;
+  readonly made: string | null;
+}
+
 export const maxChoice = 999_999;
 
 export function isCustomRequest<Request extends { readonly op: unknown }>(
@@ -56,7 +62,6 @@ export function isCustomRequest<Request extends { readonly op: unknown }>(
 
 interface Responder<Request> {
   reply(request: Request, result: never): void;
-  fail(request: Request, reason: string): void;
 }
 
 /**
@@ -72,8 +77,8 @@ export function handleCustomRequest<Request extends { readonly op: CustomOperati
   if (op.f === "list-custom-edits") return void ctx.reply(request, Object.keys(edits ?? {}) as never);
   const [name, edit] = selectEdit(edits, op.choices[0] ?? 0);
   const respond = (description: unknown): void => {
-    if (description === undefined) ctx.fail(request, `${name} found nothing to edit`);
-    else if (typeof description === "string") ctx.reply(request, description as never);
+    if (description === undefined || typeof description === "string")
+      ctx.reply(request, { edit: name, made: description ?? null } satisfies CustomResult as never);
     else
       throw new TypeError(
         `the custom edit "${name}" returned ${typeof description}; return a text that says what it did, or undefined if it did nothing`,

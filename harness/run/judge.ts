@@ -72,7 +72,7 @@ function activityOf(recorded: Recorded<Prepared>, finding: Finding): RunActivity
     operations: countOperations(recorded),
     effects: countEffects(recorded, finding),
     goals: [...goals].sort(),
-    ...(prepared.workload.script === undefined && { operationKinds: countKinds(history) }),
+    ...(prepared.workload.script === undefined && { operationKinds: countKinds(history, prepared.workload) }),
     ...(settled?.tookUs !== undefined && { settledUs: settled.tookUs }),
     ...(membership && { membership }),
     ...(mixtures && { mixtures }),

@@ -252,12 +252,17 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
 
   addDiskFault(id: FaultId, node: NodeId, defect: DiskFault): void {
     this.parts.diskFaults.addDiskFault(id, this.find(node), defect);
+    if (defect.kind === "slow") this.lives?.setThrottled(this.find(node), `disk ${id}`, true);
     if (defect.kind === "slow" && defect.extraUs >= minStallUs)
       this.stalls.push({ id, node, extraUs: defect.extraUs, untilUs: Number.POSITIVE_INFINITY });
   }
 
   removeDiskFault(id: FaultId, node: NodeId): void {
-    this.parts.diskFaults.removeDiskFault(id, this.find(node));
+    const [found, { lives }] = [this.find(node), this];
+    const defect = found.disk.defects.get(id);
+    if (lives !== undefined && defect?.kind === "slow")
+      this.at(this.nowUs + defect.extraUs, () => lives.setThrottled(found, `disk ${id}`, false));
+    this.parts.diskFaults.removeDiskFault(id, found);
     // A sync that has just begun still takes its time, and the server may notice that only afterwards.
     for (const stall of this.stalls)
       if (stall.id === id && stall.node === node) stall.untilUs = this.nowUs + stall.extraUs + minStallUs;

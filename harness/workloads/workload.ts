@@ -192,6 +192,8 @@ export interface Workload<Settings = unknown> {
    * The standard disruptions send them through built-in clients. An app's own client may know only the workload's keys.
    */
   markerWrite?(number: number): Op;
+  /** The kinds under which an operation is counted, each with whether it has succeeded as such. Default: its `f`, and its outcome. */
+  kindsOf?(operation: RecordedOperation): readonly (readonly [kind: string, hasSucceeded: boolean])[];
   /** Whether an operation changes nothing, where neither a model nor its kind says so. */
   onlyReads?(op: Op): boolean;
   /** Judges histories of (op, result); absent when only monitors judge. */

@@ -1,6 +1,7 @@
 /** The checker of the workload `edits`: after the faults, the replicas agree and hold every saved edit. */
 
 import { shortened } from "../../text/data.ts";
+import { notTested } from "../../text/notes.ts";
 import { show } from "../anomaly.ts";
 import { type Checker, type Finding, valid } from "../checkers/checker.ts";
 import { anomalyEvidence } from "../checkers/consistency.ts";
@@ -24,7 +25,7 @@ export const keepsEdits: Checker = {
   },
   judge(recording, reruns) {
     const finding = judge(recording, (reruns?.firstFaultUs(recording) ?? 0) < Number.POSITIVE_INFINITY);
-    const notes = noteUnusedEdits(recording);
+    const notes = [...noteUnusedEdits(recording), ...noteSingleReplica(recording)];
     return notes.length === 0 ? finding : { ...finding, notes };
   },
 };
@@ -65,6 +66,11 @@ function hasSavedEdit({ history, edits }: Recording): boolean {
   const rest = ({ output }: RecordedOperation): unknown => (edits.hasItems ? { ...Object(output), items: [] } : output);
   if (!edits.hasCustomEdits) return isSaved("add");
   return isSaved("custom-edit") && others.some((other) => findDifference(rest(first!), rest(other)) !== undefined);
+}
+
+function noteSingleReplica({ edits }: Recording): string[] {
+  if (edits?.replicaCount !== 1) return [];
+  return [notTested("synchronization, because there is only one replica; give its role more `nodes`")];
 }
 
 function noteUnusedEdits({ history }: Recording): string[] {

@@ -7,7 +7,7 @@ import { show } from "../anomaly.ts";
 import type { RecordedOperation } from "../checkers/operations.ts";
 import type { Problem, Reading } from "./compare.ts";
 import type { Comparison, EditsRecording } from "./recording.ts";
-import { explainSaved, formatTime, replicaOf } from "./saved.ts";
+import { explainSaved, formatTime, replicaOf, wasMade } from "./saved.ts";
 import { stateOf } from "./states.ts";
 
 export interface Circumstances {
@@ -87,7 +87,9 @@ export function describeProblem(problem: Exclude<Problem, { name: "malformed" }>
       const { one, other, difference } = problem;
       const where = difference.path === "" ? "" : ` at ${shortened(difference.path, 80)}`;
       const found = `${one.replica} has ${difference.one}${where}, but ${other.replica} has ${difference.other}`;
-      const made = circumstances.history.filter(({ input, outcome }) => input.f === "custom-edit" && outcome !== "fail");
+      const made = circumstances.history.filter(
+        (one) => one.input.f === "custom-edit" && (one.outcome === "ok" ? wasMade(one) : one.outcome !== "fail"),
+      );
       return { code: "diverged", sentence: `${found} ${waited}.`, operations: [other.read, one.read, ...made], data: {} };
     }
   }

@@ -24,6 +24,8 @@ export interface EditsRecording {
   /** Whether the scenario adds items, and whether it makes custom edits. */
   readonly hasItems: boolean;
   readonly hasCustomEdits: boolean;
+  /** How many replicas the scenario has, whether or not they run at the end. */
+  readonly replicaCount?: number;
   readonly lives: readonly LifeEvent[];
   /** By replica: the group that shares its storage, if it has one. */
   readonly profiles: Readonly<Record<NodeId, string>>;

@@ -8,6 +8,7 @@
  * so the edit is not saved. Without the kill, it is saved at 5.6 s.
  */
 
+import type { CustomResult } from "../../protocol/edits.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { LifeEvent } from "../../sim/model/lives.ts";
 import { formatUs } from "../../text/units.ts";
@@ -22,6 +23,12 @@ type Edit = Pick<RecordedOperation, "input" | "outcome" | "output" | "invokedAtU
 
 export const replicaOf = ({ input }: Pick<RecordedOperation, "input">): NodeId => input["replica"] as NodeId;
 
+/** Whether the replica has responded that it made the edit. It may instead have found nothing to remove or to edit. */
+export function wasMade({ input, outcome, output }: Pick<Edit, "input" | "outcome" | "output">): boolean {
+  if (outcome !== "ok") return false;
+  return input.f === "custom-edit" ? (output as CustomResult).made !== null : input.f !== "remove" || output !== false;
+}
+
 /** Whether two replicas are the same, or share their storage. */
 function sharesStorage({ profiles }: Circumstances, one: NodeId, other: NodeId): boolean {
   return one === other || (Object.hasOwn(profiles, one) && profiles[one] === profiles[other]);
@@ -35,8 +42,7 @@ export function savedAtUs(edit: Edit, circumstances: Circumstances, compared: re
   const { saved, destroyed } = circumstances;
   const replica = replicaOf(edit);
   const isShared = (other: NodeId): boolean => sharesStorage(circumstances, replica, other);
-  const isDone = edit.outcome === "ok" && !(edit.input.f === "remove" && edit.output === false);
-  if (!isDone || !compared.some(isShared) || destroyed.some(isShared)) return Number.POSITIVE_INFINITY;
+  if (!wasMade(edit) || !compared.some(isShared) || destroyed.some(isShared)) return Number.POSITIVE_INFINITY;
   const repliedUs = edit.returnedAtUs - responseUs;
   if (saved.kind === "on-reply") return repliedUs;
   const life = { replica, isShared, invokedAtUs: edit.invokedAtUs, repliedUs };

@@ -177,6 +177,7 @@ export class NodeProcess implements Process, Host {
   /** Without a listener for SIGTERM the process dies at once, and its `exit` listeners do not run. */
   terminate(): boolean {
     let isHandled = true;
+    if (this.roleNode !== undefined) this.roleNode.awaitsRequests = false;
     this.app.act(() => {
       isHandled = this.app.emit("SIGTERM", "SIGTERM", 15);
     });

@@ -17,6 +17,8 @@ const onOneLine = { breakLength: Number.POSITIVE_INFINITY, compact: true, depth:
 export class RoleNode implements NodeHost, LocalNode {
   /** Whether the program has called `runNode`. */
   isUsed = false;
+  /** It keeps the process alive, as a server's port does. After SIGTERM, the process ends once it has nothing else to do. */
+  awaitsRequests = true;
   private readonly proc: AppProcess;
   private readonly machine: MachineContext;
   /** Set once `create` and `onStart` have ended. */
@@ -35,8 +37,7 @@ export class RoleNode implements NodeHost, LocalNode {
   run(create: Parameters<NodeHost["run"]>[0]): void {
     const { proc } = this;
     this.isUsed = true;
-    // It waits for requests, as a server waits on its port.
-    proc.handles.add(() => true);
+    proc.handles.add(() => this.awaitsRequests);
     const ctx = this.createContext();
     this.ctx = ctx;
     const start = async (): Promise<void> => {

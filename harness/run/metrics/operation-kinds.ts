@@ -2,6 +2,7 @@
 
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { warning } from "../../text/notes.ts";
+import type { Workload } from "../../workloads/workload.ts";
 
 /** For each `f`: how many operations were sent, and how many of them succeeded. */
 export type KindCounts = readonly (readonly [kind: string, sent: number, ok: number])[];
@@ -9,8 +10,9 @@ export type KindCounts = readonly (readonly [kind: string, sent: number, ok: num
 /** Fewer operations may all have met a fault. */
 const minSent = 20;
 
-export function countKinds(history: readonly RecordedOperation[]): KindCounts {
-  return sumKinds(history.map(({ input, outcome }) => [input.f, 1, outcome === "ok" ? 1 : 0]));
+export function countKinds(history: readonly RecordedOperation[], workload?: Pick<Workload, "kindsOf">): KindCounts {
+  const kinds = history.flatMap((one) => workload?.kindsOf?.(one) ?? [[one.input.f, one.outcome === "ok"] as const]);
+  return sumKinds(kinds.map(([kind, hasSucceeded]) => [kind, 1, hasSucceeded ? 1 : 0]));
 }
 
 /** Has one entry for each kind, in alphabetical order. */

@@ -274,7 +274,8 @@ export class EffectRunner {
       if (node.killedBy !== undefined) {
         const by = node.killedBy;
         node.killedBy = undefined;
-        crashes.endProcess(node, { by, cause, place });
+        // Another fault of the same moment may have cut its power.
+        if (node.up) crashes.endProcess(node, { by, cause, place });
         return false;
       }
     }

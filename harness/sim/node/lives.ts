@@ -2,10 +2,11 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { EventLoop } from "../core/loop.ts";
+import type { FaultId } from "../model/fault-target.ts";
 import type { LifeChange, LifeEvent, LifeNote } from "../model/lives.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
 
-type ThrottleReason = "hidden" | "slow" | "clock";
+type ThrottleReason = "hidden" | "slow" | "clock" | `disk ${FaultId}`;
 
 export class Lives {
   /** In the order of time. */

@@ -40,6 +40,7 @@ export class EditsCourse implements Course {
   private get edits(): EditsRecording {
     const { servers, lives, destroyed } = this.cluster;
     const profiles = Object.fromEntries(servers.map((id) => [id, lives!.profileOf(id)]).filter(([, name]) => name !== undefined));
-    return { ...this.rules, lives: [...lives!.events], profiles, destroyed, comparison: this.comparison };
+    const replicaCount = this.context.servers().length;
+    return { ...this.rules, replicaCount, lives: [...lives!.events], profiles, destroyed, comparison: this.comparison };
   }
 }

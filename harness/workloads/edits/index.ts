@@ -4,7 +4,8 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import { show } from "../../check/anomaly.ts";
 import { keepsEdits } from "../../check/edits/checker.ts";
-import { maxChoice } from "../../protocol/edits.ts";
+import { wasMade } from "../../check/edits/saved.ts";
+import { type CustomResult, maxChoice } from "../../protocol/edits.ts";
 import type { NodeId } from "../../protocol.ts";
 import { generateKind, generateTimed, withinUs } from "../timed.ts";
 import type { Op, PlannedOperation, Workload } from "../workload.ts";
@@ -78,10 +79,23 @@ function describe({ f, item, replica }: Op, result: unknown): string {
   const name = f === "custom-edit" ? "edit" : f === "list-custom-edits" ? "list the custom edits" : f;
   const asked = `${name}${item === undefined ? "" : ` ${String(item)}`} at ${String(replica)}`;
   if (result === undefined) return asked;
-  if (f === "custom-edit") return `${asked} -> ${String(result)}`;
+  if (f === "custom-edit") {
+    const { edit, made } = result as CustomResult;
+    return `${asked} -> ${made ?? `${edit} found nothing to edit`}`;
+  }
   if (item === undefined) return `${asked} -> ${show(result)}`;
   return `${asked} -> ${f === "remove" && result === false ? "it was gone" : "ok"}`;
 }
+
+/** An edit also counts for its replica, and a custom one for its name, so that a pass can say which of these never worked. */
+const kindsOf: NonNullable<Workload["kindsOf"]> = (operation) => {
+  const { input, outcome, output } = operation;
+  if (input.f === "read" || input.f === "list-custom-edits") return [[input.f, outcome === "ok"]];
+  const kind = input.f === "custom-edit" && outcome === "ok" ? `custom-edit ${(output as CustomResult).edit}` : input.f;
+  const isMade = wasMade(operation);
+  // A custom edit without a response has no name.
+  return [...(kind === "custom-edit" ? [] : [[kind, isMade] as const]), [`edit at ${String(input["replica"])}`, isMade]];
+};
 
 export const edits: Workload<EditSettings> = {
   name: "edits",
@@ -97,6 +111,7 @@ export const edits: Workload<EditSettings> = {
   course: (settings, cluster, context) => new EditsCourse(settings, cluster, context),
   probes: () => [],
   onlyReads: ({ f }) => f === "read" || f === "list-custom-edits",
+  kindsOf,
   checkers: [keepsEdits],
   simpler: () => [],
   shrinkValues: shrinkChoices,

@@ -124,10 +124,16 @@ it("a socket delivers once and in order, a synced write survives, and a stopped 
   });
   const scenario = await load("numbers.yaml", { app: "./numbers.app.mjs", ...appKeys });
   const templates = [...ofLinks, ...ofNodes, ...ofConnections, ...ofProcesses, { "full-disk": target }, { "slow-sync": target }];
-  await assertForAll(...scenario, faultLists(templates, appNodes, ["send", "timer", "write", "sync"]), 50, ({ trace }) => {
-    assertIdleWhileStopped(trace, ["write", "append"]);
-    assertSyncsSurvive(trace);
-  });
+  await assertForAll(
+    ...scenario,
+    faultLists(templates, appNodes, ["send", "timer", "write", "sync"]),
+    50,
+    ({ trace }) => {
+      assertIdleWhileStopped(trace, ["write", "append"]);
+      assertSyncsSurvive(trace);
+    },
+    [["kill", "power-cut"].map((word) => ({ [word]: "app1", before: { sync: "any", by: "app1", nth: 3 } }))],
+  );
 });
 
 it("data reaches a process that nothing else wakes, as long as its connection lasts", async () => {

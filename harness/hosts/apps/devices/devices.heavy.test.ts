@@ -114,6 +114,16 @@ it.each([
   expect(JSON.stringify(factsOf(run, "failed")).includes("ETIMEDOUT")).toBe(givesUp);
 });
 
+it("lets a device end by itself after SIGTERM", async () => {
+  const code = `import { runNode } from "seedquake/node";
+    process.on("SIGTERM", () => setTimeout(() => {}, 50));
+    runNode((ctx) => ({ onRequest: (request) => ctx.reply(request, []) }));`;
+  const { trace } = await traced("strategy: random\ncheck: invariants\nfaults: [{ terminate: device1, at: 1s, grace: 1s }]", {
+    code,
+  });
+  expect(trace.flatMap((record) => (record.kind === "crash" ? record.how : []))).toEqual(["terminate"]);
+});
+
 it("judges the state of a role, and aims at its facts", async () => {
   const keys = "strategy: random\ncheck: invariants\ninvariants: [{ only-grows: size }]";
   expect((await traced(`${keys}\nfaults: [{ pause: loaded, at: 1s, for: 1s }]`)).verdict).toBe("valid");

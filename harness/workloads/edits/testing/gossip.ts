@@ -13,7 +13,9 @@ export type Bug =
   | "n2-is-silent"
   | "all-are-silent"
   | "keeps-order-of-arrival"
-  | "reads-a-constant";
+  | "reads-a-constant"
+  | "n2-refuses"
+  | "finds-nothing";
 
 export interface Traits {
   readonly bug?: Bug;
@@ -44,6 +46,7 @@ class Replica implements Node<{ readonly entries: readonly Entry[] }, EditOperat
     if (this.#traits.hasText !== true) return {};
     return {
       never: { weight: 0, make: () => "never" },
+      ...(this.#traits.bug === "finds-nothing" && { erase: { make: () => undefined } }),
       append: { make: (choose) => append(`${choose.word}${choose.integer(0, 9)}`) },
     };
   }
@@ -57,6 +60,8 @@ class Replica implements Node<{ readonly entries: readonly Entry[] }, EditOperat
     const { op } = request;
     const { bug } = this.#traits;
     if (bug === "all-are-silent" || (bug === "n2-is-silent" && this.#ctx.id === "n2")) return;
+    if (bug === "n2-refuses" && this.#ctx.id === "n2" && op.f !== "read") return void this.#ctx.fail(request, "no");
+    if (bug === "finds-nothing" && op.f === "remove") return void this.#ctx.reply(request, false);
     if (op.f !== "read") this.edit(`${op.f === "add" ? "+" : "-"}${op.item}`);
     this.#ctx.reply(request, op.f === "read" ? this.read() : null);
   }
