@@ -62,7 +62,9 @@ export class EndPhase {
     }
     if (result === undefined) return { settled: { unanswered: [] } };
     const { comparison, problem } = result;
-    if (problem?.name !== "unresponsive") return { comparison, settled: { tookUs, unanswered: [] } };
+    // Glue that has never responded says nothing about the library's liveness. The checker explains that instead.
+    const hasResponded = this.context.history().some(({ outcome }) => outcome === "ok");
+    if (problem?.name !== "unresponsive" || !hasResponded) return { comparison, settled: { tookUs, unanswered: [] } };
     const unanswered = problem.replicas.map((server) => {
       const client = this.clientOf(Object.keys(comparison.reads).indexOf(server));
       return { client, server, asking: "read", sinceUs: comparison.sinceUs };
