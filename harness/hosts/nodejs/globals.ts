@@ -9,6 +9,7 @@ import zlib from "node:zlib";
 import { fixLocale } from "../../sim/contract/locale.ts";
 import { type AppProcess, currentProcess } from "./app-process.ts";
 import { absentGlobals, globalsOfThisNode } from "./builtins/absent.ts";
+import { blobStream } from "./builtins/blob.ts";
 import { temporalClock } from "./builtins/date.ts";
 import { closeParsers } from "./builtins/parsers.ts";
 import { compileHere, webAssembly } from "./builtins/webassembly.ts";
@@ -91,6 +92,14 @@ export function leadGlobals({ warns = true, hasUserCode = true } = {}): () => vo
   };
 }
 
+/** Replacements for functions whose work Node would finish in real time. */
+function withoutRealWaits(): (readonly [holder: object, name: string, value: unknown])[] {
+  const isInProcess = (): boolean => currentProcess() !== undefined;
+  const stream = blobStream(isInProcess);
+  const compilers = Object.entries(compileHere(isInProcess)).map(([name, call]) => [webAssembly, name, call] as const);
+  return stream === undefined ? compilers : [...compilers, [Blob.prototype, "stream", stream]];
+}
+
 function redirectedDate(RealDate: DateConstructor): DateConstructor {
   const now = (): number => ((currentProcess()?.globals["Date"] as DateConstructor | undefined) ?? RealDate).now();
   return new Proxy(RealDate, {
@@ -151,7 +160,7 @@ function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
     get: () => currentProcess()?.globals["process"] ?? process,
   });
 
-  for (const [name, call] of Object.entries(compileHere(() => currentProcess() !== undefined))) put(webAssembly, name, call);
+  for (const replacement of withoutRealWaits()) put(...replacement);
 
   put(globalThis, "Date", redirectedDate(globalThis.Date));
 

@@ -152,6 +152,17 @@ const probes: Readonly<Record<string, Probe>> = {
     const isExported = require<typeof threads>("node:worker_threads").BroadcastChannel === Channel;
     return [early, heard.slice(0, 4), heard[1]![0] === heard[2]![0], channels[3]!.name, errors, isExported];
   },
+  async "fetch sends a Blob, an empty one, and a form with a file"({ require, fetch }) {
+    const server = require<typeof http>("node:http").createServer((request, response) => request.pipe(response));
+    const url = `http://${loopback}:${await listen(server)}`;
+    const form = new FormData();
+    form.set("file", new Blob(["contents"]));
+    const echoes: string[] = [];
+    for (const body of [new Blob(["a", new Blob(["b"]), "c"]), new Blob([]), form])
+      echoes.push(await (await fetch(url, { method: "POST", body })).text());
+    server.close().closeAllConnections();
+    return [echoes[0], echoes[1], echoes[2]!.includes("\r\n\r\ncontents\r\n")];
+  },
   "AbortSignal is a class": ({ AbortSignal }) => [typeof AbortSignal, AbortSignal.abort() instanceof AbortSignal],
 };
 
