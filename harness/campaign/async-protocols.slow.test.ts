@@ -33,11 +33,13 @@ it("runScenarios runs them at the top level of a module", () => {
 });
 
 it("reports an error after a wait for something unknown outside, and only in its own case", async () => {
-  const port = "const { port1, port2 } = new MessageChannel(); port2.postMessage(1)";
-  const wait = 'await new Promise((done) => port1.once("message", done)); port1.close()';
-  const outside = `if (bug === "outside") { ctx.reply(request, (value = request.op.value ?? value)); ${port}; ${wait}; } throw new Error(bug)`;
+  // The handler creates no resource: the module polls for it.
+  const timer =
+    "const waiting = []; (function poll() { for (const done of waiting.splice(0)) done(); setImmediate(poll).unref(); })();";
+  const wait = "await new Promise((done) => waiting.push(done))";
+  const outside = `if (bug === "outside") { ctx.reply(request, (value = request.op.value ?? value)); ${wait}; } throw new Error(bug)`;
   const options = 'options: { bug: { default: "outside", choices: ["outside", "inside"], doc: "" } },';
-  write("port.js", asyncProtocolThat(outside, options).replace("(ctx) =>", "(ctx, { bug }) =>"));
+  write("port.js", timer + asyncProtocolThat(outside, options).replace("(ctx) =>", "(ctx, { bug }) =>"));
   write("port.yaml", scenarioOf("port.js", "runs: 2\ncases: { outside: {}, inside: { options: { bug: inside } } }"));
   const { said } = await run("port.yaml");
   expect(said).toContain("outside the simulation; it continued after the end of the run, and threw Error: outside");
@@ -63,4 +65,22 @@ it("shows the step that sent a response before its write was durable", async () 
   write("early.yaml", scenarioOf("early.js", more.join("\n")));
   const { said } = await run("early.yaml", "--bail");
   expect(said).toMatch(/writes next; waits at .* ends a flush; [^;]*; sends next-response .* n1 crashes; 1 unsynced write lost/);
+});
+
+it("names a package whose pool of random bytes outlives a run, and still blames the user's own variable", async () => {
+  const send = (id) => protocolThat(`ctx.send(ctx.id, { type: "id", id: ${id} })`);
+  write("counter.js", `let count = 0; ${send("count++ + crypto.getRandomValues(new Uint8Array(1))[0]")}`);
+  write("counter.yaml", scenarioOf("counter.js"));
+  const own = await run("counter.yaml");
+  expect(own.said).toContain("determinism is violated");
+  expect(own.said).not.toContain("process.cwd");
+
+  const pool =
+    "let pool = []; export const id = () => (pool.length ? pool : (pool = [...crypto.getRandomValues(new Uint8Array(999))])).pop();";
+  write("node_modules/@ids/pool/index.js", pool);
+  write("pooled.js", `import { id } from "@ids/pool"; ${send("id()")}`);
+  write("pooled.yaml", scenarioOf("pooled.js"));
+  const { said } = await run("pooled.yaml");
+  expect(said).toMatch(/\? unknown .* random bytes through @ids\/pool\. .* seedquake\/node/);
+  expect(said).not.toContain("violated");
 });

@@ -7,7 +7,7 @@ import { isMainThread } from "node:worker_threads";
 import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Selector } from "../protocol.ts";
 import { type Catalogue, type OwnFiles, withOwn } from "../scenario/index.ts";
-import { importing, takeImportTimers } from "../sim/index.ts";
+import { importing, takeImportCalls } from "../sim/index.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { System } from "../worlds/world.ts";
 import { finishedImport } from "./foreign-code.ts";
@@ -67,7 +67,7 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles, mak
   let modules: Readonly<Record<string, OwnModule>>;
   try {
     modules = await importBundle(own.url);
-    warnOfImportTimers(own.url, Object.values(modules));
+    warnOfImportCalls(own.url, Object.values(modules));
     if (makesRuns) await loadSystems(Object.values(modules));
   } catch (error) {
     if (error instanceof UserModuleError) throw error;
@@ -100,13 +100,14 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles, mak
   return whole;
 }
 
-/** Such a timer never fires during a run, so the code behind it is not tested. Every worker imports the same files. */
-function warnOfImportTimers(url: string, modules: readonly OwnModule[]): void {
-  const timers = takeImportTimers(url);
+/** Such a timer never fires during a run, and such a date is later than any in a run. Every worker imports the same files. */
+function warnOfImportCalls(url: string, modules: readonly OwnModule[]): void {
+  const calls = takeImportCalls(url);
   if (!isMainThread || !modules.some(({ protocol }) => protocol !== undefined && protocol.world === undefined)) return;
-  const lines = timers.map(
-    ({ call, site = "a module" }) =>
-      `warning: ${site} calls ${call} while it is imported. That timer belongs to no node, and never fires during a run; set it in the node's constructor or in a handler\n`,
+  const lines = calls.map(({ call, site = "a module" }) =>
+    call === "Date"
+      ? `warning: ${site} reads Date while it is imported, and gets 1 January 2000. The clocks of nodes start in 1970, so do not compare the two; read it in the node's constructor or in a handler\n`
+      : `warning: ${site} calls ${call} while it is imported. That timer belongs to no node, and never fires during a run; set it in the node's constructor or in a handler\n`,
   );
   for (const line of new Set(lines)) writeSync(2, line);
 }

@@ -1,6 +1,6 @@
 /** The loop over the seeds of one batch: it plans each seed, runs and judges it, and checks that runs repeat. */
 
-import { checkRepetition, runAgain, withLeakedState } from "../../run/failure/forensics.ts";
+import { checkRepetition, excusePackages, runAgain, suspectedPackages, withLeakedState } from "../../run/failure/forensics.ts";
 import type { FirstRuns } from "../../run/failure/leaked-state.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import type { Corrections, Run } from "../../run/run.ts";
@@ -85,14 +85,16 @@ export class SeedLoop {
   private checkedForLeaks(run: Run): Run {
     if (run.verdict !== "invalid" && this.task.scenario.explicit === undefined) return run;
     this.hasLeaked ??= this.firstRuns.hasLeaked(this.prepared);
-    return this.hasLeaked ? withLeakedState(run) : run;
+    if (this.hasLeaked) return excusePackages(this.prepared, withLeakedState(run));
+    // The first run need not have used the package.
+    return suspectedPackages(this.prepared).length > 0 ? this.checkedByRepeating(run) : run;
   }
 
   /** Returns the run, or a violation of determinism if its seed gives another run the second time. */
   private checkedByRepeating(run: Run): Run {
     const { prepared } = this;
     if (!prepared.world.repeats || run.resembles !== undefined) return run;
-    return checkRepetition(prepared, run, runAgain(prepared, run.seed));
+    return excusePackages(prepared, checkRepetition(prepared, run, runAgain(prepared, run.seed)));
   }
 
   private announce(run: Run): void {

@@ -11,6 +11,7 @@ import { text } from "node:stream/consumers";
 import type threads from "node:worker_threads";
 import { gzipSync } from "node:zlib";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { useChannels } from "../../sim/testing/channels.ts";
 import { codeOf, expectAsInNode, hostedResult, type Probe } from "./testing/twin.ts";
 
 const packed = gzipSync("hello");
@@ -163,6 +164,7 @@ const probes: Readonly<Record<string, Probe>> = {
     server.close().closeAllConnections();
     return [echoes[0], echoes[1], echoes[2]!.includes("\r\n\r\ncontents\r\n")];
   },
+  "channels have Node's interface": ({ globalThis: own, require }) => useChannels(own, require("node:worker_threads")),
   "AbortSignal is a class": ({ AbortSignal }) => [typeof AbortSignal, AbortSignal.abort() instanceof AbortSignal],
 };
 

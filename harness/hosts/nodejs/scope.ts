@@ -2,10 +2,10 @@
 
 import { isBuiltin, Module } from "node:module";
 import nodeTimers from "node:timers";
+import { makeBroadcastChannel, makeMessageChannel } from "../../sim/ambient/channels.ts";
 import { nodeHostKey } from "../common/node-host.ts";
 import type { AppProcess } from "./app-process.ts";
 import { withAbsentRest } from "./builtins/absent.ts";
-import { makeBroadcastChannel, makeMessageChannel } from "./builtins/channels.ts";
 import { type Fork, makeCluster } from "./builtins/cluster.ts";
 import { makeDate, makeIntl } from "./builtins/date.ts";
 import { like } from "./builtins/like.ts";
@@ -99,7 +99,7 @@ export function makeScope(
     WeakRef: StrongRef,
     FinalizationRegistry: SilentRegistry,
     WebSocket: makeWebSocket(builtin),
-    BroadcastChannel: makeBroadcastChannel(proc, timers.setImmediate),
+    BroadcastChannel: makeBroadcastChannel(timers.setImmediate, proc.handles),
     MessageChannel: makeMessageChannel(timers.setImmediate),
   };
   proc.globals = Object.assign(globals, timers);

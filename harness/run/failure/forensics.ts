@@ -3,6 +3,7 @@
  * was used.
  */
 
+import { packagesWithRandomBytes } from "../../sim/index.ts";
 import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
 import { formatUs } from "../../text/units.ts";
 import { forReason } from "../../worlds/reasons.ts";
@@ -51,7 +52,8 @@ const hasGo = ({ world }: Prepared): boolean => world.policy.hasGoroutines;
 /** A Go process is new in each run, and the simulator cannot intercept these instructions. */
 function suspectsIn(prepared: Prepared): string {
   const inGo = " in JavaScript, or for Go assembly that uses RDRAND, RDSEED or CPUID";
-  return `a variable at module level${hasGo(prepared) ? inGo : ""}`;
+  const packages = suspectedPackages(prepared);
+  return `a variable at module level${hasGo(prepared) ? inGo : ""}${packages.length > 0 ? `, also in ${packages.join(" and ")}` : ""}`;
 }
 
 /** The first field of a node that had another value before anything could be seen of it. */
@@ -108,6 +110,23 @@ export function withDivergence(prepared: Prepared, first: Run, second: Run, wher
       atUs: first.virtualUs,
     },
   };
+}
+
+/** A process has new modules in each run. */
+export const suspectedPackages = ({ world }: Prepared): readonly string[] =>
+  world.policy.hasProcesses ? [] : packagesWithRandomBytes();
+
+/** Takes back a violation of determinism that a package may have caused, since such a package is correct outside the simulation. */
+export function excusePackages(prepared: Prepared, run: Run): Run {
+  const packages = suspectedPackages(prepared);
+  if (run.violation?.check !== "determinism" || packages.length === 0) return run;
+  const { violation: _violation, ...rest } = run;
+  const unknown =
+    `a run went differently when it was repeated, and handlers draw random bytes through ${packages.join(" and ")}. ` +
+    "Such a package may keep bytes or its last id at module level, where they outlive the run. Make ids with crypto.randomUUID(), " +
+    "or run the code as a program with seedquake/node, which has its own modules in each process. " +
+    "A variable at module level in your own code has the same effect";
+  return { ...rest, verdict: "unknown", unknown, unknownCode: "ambient" };
 }
 
 /** Replaces the verdict of a run whose code has kept state from earlier runs: see leaked-state.ts. */

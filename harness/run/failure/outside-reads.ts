@@ -4,6 +4,7 @@
  */
 
 import { createRequire, syncBuiltinESMExports } from "node:module";
+import { outsideCaller } from "../../sim/index.ts";
 
 /** What responds differently at another time or on another machine. The traps of a run handle the rest (Date, Math.random, timers ...). */
 const functions: Readonly<Record<string, readonly string[]>> = {
@@ -34,21 +35,28 @@ const functions: Readonly<Record<string, readonly string[]>> = {
 };
 const ofProcess = ["memoryUsage", "cpuUsage", "resourceUsage", "cwd"] as const;
 
-const ours = /node:internal|[\\/]harness[\\/]run[\\/]failure[\\/]outside-reads\./;
-
 /**
- * Calls `play` and notes which of these sources were used in it, each with the line that did so. Everything goes on working; the line is
- * the nearest one outside of Node's own.
+ * Calls `play` and notes which of these sources were used in it, each with the line that did so. Everything goes on working; what
+ * seedquake itself uses, such as the working directory for a source map, is left out.
  */
 export function recordOutsideReads<T>(play: () => T): { readonly result: T; readonly touched: readonly string[] } {
   const touched = new Set<string>();
   const undo: (() => void)[] = [];
+  let isNoting = false;
+  const note = (name: string): void => {
+    // Finding the line may read a source map.
+    if (isNoting) return;
+    isNoting = true;
+    const site = outsideCaller();
+    isNoting = false;
+    if (site !== undefined) touched.add(`${name} at ${site.slice(site.lastIndexOf("/") + 1)}`);
+  };
   const watch = (holder: Record<string, unknown>, key: string, name: string): void => {
     const real = holder[key];
     if (typeof real !== "function") return;
     const call = real as (...args: unknown[]) => unknown;
     const noted = function (this: unknown, ...args: unknown[]): unknown {
-      touched.add(`${name}${place(new Error().stack)}`);
+      note(name);
       return Reflect.apply(call, this, args);
     };
     holder[key] = Object.assign(noted, real);
@@ -65,7 +73,7 @@ export function recordOutsideReads<T>(play: () => T): { readonly result: T; read
   const { env } = process;
   process.env = new Proxy(env, {
     get(target, key) {
-      if (typeof key === "string") touched.add(`process.env.${key}${place(new Error().stack)}`);
+      if (typeof key === "string") note(`process.env.${key}`);
       return Reflect.get(target, key) as unknown;
     },
   });
@@ -76,14 +84,4 @@ export function recordOutsideReads<T>(play: () => T): { readonly result: T; read
     for (const back of undo) back();
     syncBuiltinESMExports();
   }
-}
-
-/** " at mine.ts:12": the nearest line that is not Node's and not this file's. */
-function place(stack: string | undefined): string {
-  const line = (stack ?? "")
-    .split("\n")
-    .slice(1)
-    .find((frame) => !ours.test(frame) && /:\d+:\d+\)?$/.test(frame));
-  const at = /([^\s()/\\]+:\d+):\d+\)?$/.exec(line ?? "");
-  return at === null ? "" : ` at ${at[1]}`;
 }

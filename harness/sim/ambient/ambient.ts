@@ -7,13 +7,18 @@ import type { AsyncLocalStorage } from "node:async_hooks";
 import crypto from "node:crypto";
 import { format } from "node:util";
 import type { AmbientError, RealCall, StandardCalls } from "../contract/guards.ts";
-import { userSite } from "../contract/sites.ts";
+import { isCalledByNode, userSite } from "../contract/sites.ts";
+import { temporalNow } from "../contract/temporal.ts";
+import { ContractError, describeUnsimulated } from "../contract/violation.ts";
+import { type Later, MessagePort, makeBroadcastChannel, makeMessageChannel } from "./channels.ts";
 import { AmbientClock } from "./clock.ts";
 import type { Incarnation } from "./incarnation.ts";
 import { AmbientRandom } from "./random.ts";
+import { Timeline } from "./timeline.ts";
 import { abortAfter, intervalsOf, waitFor } from "./timer-promises.ts";
 import { AmbientTimers } from "./timers.ts";
 
+type ChannelClass = new (...args: unknown[]) => object;
 type Implementation = (ambient: Ambient, args: unknown[], real: RealCall, self: unknown) => unknown;
 
 /** Node accepts so many random bytes in every function. Its own check is skipped up to there, since it starts a job that must be watched. */
@@ -21,6 +26,22 @@ const usualBytes = 65_536;
 
 const clear: Implementation = ({ timers }, [handle], real) => timers.clear(handle, real);
 const print: Implementation = (ambient, args) => ambient.print(args);
+const stamped: Implementation = (ambient, args, real) => {
+  const event = real(...args) as object;
+  ambient.timeOf(event);
+  return event;
+};
+
+/** Ends the run without a verdict. */
+const unsimulated =
+  (what: string, instead: string): Implementation =>
+  (ambient, args, real) =>
+    ambient.incarnation.isInspected ? real(...args) : ambient.giveUp(what, instead);
+
+const allUnsimulated = (prefix: string, keys: readonly string[], instead: string): Record<string, Implementation> =>
+  Object.fromEntries(keys.map((key) => [prefix + key, unsimulated(prefix + key, instead)]));
+
+const postOutside = unsimulated("a channel that no node has created", "create it in the node's constructor or in a handler");
 
 /** By the names of the traps. `real` is Node's own function. It checks the arguments, so that the errors are Node's. */
 const implementations: Readonly<Record<string, Implementation>> = {
@@ -30,6 +51,43 @@ const implementations: Readonly<Record<string, Implementation>> = {
   "process.uptime": ({ clock }) => clock.elapsedUs() / 1_000_000,
   "process.hrtime": ({ clock }, [since], real) => clock.hrtime(since, real),
   "process.hrtime.bigint": ({ clock }) => BigInt(clock.elapsedUs()) * 1000n,
+  ...Object.fromEntries(
+    Object.entries(temporalNow).map(([key, read]): [string, Implementation] => [
+      `Temporal.Now.${key}`,
+      ({ clock }, [zone]) => read(() => clock.dateNow(), zone),
+    ]),
+  ),
+  File: ({ clock }, args, real) =>
+    args.length < 2
+      ? real(...args)
+      : real(args[0], args[1], { ...Object(args[2]), lastModified: Object(args[2]).lastModified ?? clock.dateNow() }),
+  Event: stamped,
+  CustomEvent: stamped,
+  "Event.timeStamp": (ambient, _args, _real, event) => ambient.timeOf(event as object),
+
+  PerformanceMark: ({ timeline }, args, real) => real(...timeline.withTime(args)),
+  "performance.mark": ({ timeline }, args) => timeline.mark(args),
+  "performance.measure": ({ timeline }, args, real) => timeline.measure(args, real),
+  "performance.clearMarks": ({ timeline }, [name]) => timeline.clear(name, "mark"),
+  "performance.clearMeasures": ({ timeline }, [name]) => timeline.clear(name, "measure"),
+  "performance.getEntries": ({ timeline }) => timeline.find(undefined, undefined),
+  "performance.getEntriesByName": ({ timeline }, [name, type]) => timeline.find(name, type),
+  "performance.getEntriesByType": ({ timeline }, [type]) => timeline.find(undefined, type),
+
+  MessageChannel: (ambient, _args, _real, type) =>
+    ambient.createChannel("MessageChannel", makeMessageChannel(ambient.later), [], type),
+  BroadcastChannel: (ambient, args, _real, type) =>
+    ambient.createChannel("BroadcastChannel", ambient.broadcastChannel, args, type),
+  receiveMessageOnPort: (_ambient, [port], real) => (port instanceof MessagePort ? MessagePort.receive(port) : real(port)),
+  // In a worker, Node sends what is printed through a port.
+  "MessagePort.postMessage": (ambient, args, real, self) =>
+    isCalledByNode() ? real(...args) : postOutside(ambient, args, real, self),
+  "BroadcastChannel.postMessage": postOutside,
+
+  ...allUnsimulated("performance.", ["timerify", "eventLoopUtilization", "toJSON"], "use performance.now()"),
+  ...allUnsimulated("PerformanceObserver.", ["observe"], "use performance.getEntries()"),
+  ...allUnsimulated("navigator.locks.", ["request", "query"], "keep a queue of promises in the node"),
+  ...allUnsimulated("Storage.", ["getItem", "setItem", "removeItem", "clear", "key"], "use ctx.disk"),
 
   "Math.random": ({ random }) => random.fraction(),
   "crypto.randomUUID": ({ random }) => random.uuid(),
@@ -90,12 +148,45 @@ export class Ambient implements StandardCalls {
   readonly clock: AmbientClock;
   readonly random: AmbientRandom;
   readonly timers: AmbientTimers;
+  readonly timeline: Timeline;
+  readonly later: Later = (run) => this.timers.immediate(run, []);
+  private broadcastClass: ChannelClass | undefined;
+  private readonly eventTimes = new WeakMap<object, number>();
 
   constructor(incarnation: Incarnation) {
     this.incarnation = incarnation;
     this.clock = new AmbientClock(incarnation);
     this.random = new AmbientRandom(incarnation);
     this.timers = new AmbientTimers(incarnation);
+    this.timeline = new Timeline(this.clock);
+  }
+
+  get broadcastChannel(): ChannelClass {
+    this.broadcastClass ??= makeBroadcastChannel(this.later);
+    return this.broadcastClass;
+  }
+
+  /** `type` is the class after `new`. The channel becomes an instance of it, with simulated members. */
+  createChannel(name: string, simulated: ChannelClass, args: unknown[], type: unknown): object {
+    const { prototype } = type as ChannelClass;
+    if (type !== Reflect.get(globalThis, name)) this.giveUp(`a subclass of ${name}`, "keep the channel in a field");
+    Object.setPrototypeOf(simulated.prototype, prototype);
+    return new simulated(...args);
+  }
+
+  /** In ms. An event that Node itself has created gets the time at which it is first asked for. */
+  timeOf(event: object): number {
+    const ms = this.eventTimes.get(event) ?? this.clock.elapsedUs() / 1000;
+    if (!this.incarnation.isInspected) this.eventTimes.set(event, ms);
+    return ms;
+  }
+
+  /** Ends the run without a verdict, whether or not the node catches the error. */
+  giveUp(what: string, advice: string): never {
+    const { deps, node } = this.incarnation;
+    const sentence = describeUnsimulated(node.id, deps.handler.taskLabel(), what, advice, userSite());
+    deps.handler.endWithoutVerdict(sentence);
+    throw new ContractError(sentence);
   }
 
   call(name: string, args: unknown[], real: RealCall, self: unknown): unknown {

@@ -2,9 +2,11 @@
 
 import { Readable, Transform, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import threads from "node:worker_threads";
 import { describe, expect, it } from "vitest";
 import { stream } from "../core/chance.ts";
 import { alone } from "../testing/async-world.ts";
+import { useChannels } from "../testing/channels.ts";
 
 const microtasks = {
   tick: (run) => process.nextTick(run),
@@ -64,6 +66,32 @@ describe("callbacks run in Node's order", () => {
       expect(simulated, `seed ${seed}`).toEqual(real);
     }
   });
+});
+
+it("channels have Node's interface", async () => {
+  const [simulated, real] = await inBoth(() => useChannels(globalThis, threads));
+  expect(simulated).toEqual(real);
+  expect(real).toContainEqual(["early", 1, 2]);
+});
+
+it("marks and measures have Node's results", async () => {
+  const [simulated, real] = await inBoth(() => {
+    performance.mark("b", { startTime: 7 });
+    performance.mark("a", { startTime: 2, detail: { n: 1 } });
+    performance.measure("marks", "a", "b");
+    performance.measure("from", { start: "b", duration: 3 });
+    performance.measure("until", { end: 4, duration: 1 });
+    const all = performance
+      .getEntries()
+      .map((entry) => [entry.name, entry.entryType, entry.startTime, entry.duration, entry.detail]);
+    performance.clearMarks("a");
+    const left = [performance.getEntriesByType("mark").length, performance.getEntriesByName("from").length];
+    performance.clearMarks();
+    performance.clearMeasures();
+    expect(() => performance.measure("none", "a")).toThrow('The "a" performance mark has not been set');
+    return [all.sort(), left, performance.getEntries()];
+  });
+  expect(simulated).toEqual(real);
 });
 
 describe("Node's streams", () => {

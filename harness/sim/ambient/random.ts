@@ -3,7 +3,8 @@
  * makes unique ids of them, and among 10,000 hashes of 32 bits two are equal in every hundredth run. So their state is wider.
  */
 
-import { uuidOf } from "../contract/importing.ts";
+import { bytesOf, uuidOf } from "../contract/importing.ts";
+import { noteRandomBytes } from "../contract/random-packages.ts";
 import { finish, mix, stream } from "../core/chance.ts";
 import { randomKey } from "../node/context-random.ts";
 import type { Incarnation } from "./incarnation.ts";
@@ -25,23 +26,23 @@ export class AmbientRandom {
   }
 
   uuid(): string {
-    return uuidOf([...this.fill(new Uint8Array(16))]);
+    return uuidOf([...this.overwrite(new Uint8Array(16))]);
   }
 
   /** Overwrites an ArrayBuffer or a view of one. `offset` and `size` count its elements, as in `randomFillSync`. */
-  fill<Target>(target: Target, offset: unknown = 0, size?: unknown): Target {
-    const all = ArrayBuffer.isView(target)
-      ? new Uint8Array(target.buffer, target.byteOffset, target.byteLength)
-      : new Uint8Array(target as ArrayBuffer);
-    const width = (target as Partial<Uint8Array>).BYTES_PER_ELEMENT ?? 1;
-    const from = (offset as number) * width;
-    const bytes = all.subarray(from, size === undefined ? undefined : from + (size as number) * width);
+  fill<Target>(target: Target, offset?: unknown, size?: unknown): Target {
+    noteRandomBytes();
+    this.overwrite(bytesOf(target, offset, size));
+    return target;
+  }
+
+  private overwrite(bytes: Uint8Array): Uint8Array {
     const next = stream("bytes", this.incarnation.node.id, ...this.nextKey());
     for (let i = 0, word = 0; i < bytes.length; i++, word >>>= 8) {
       if (i % 4 === 0) word = next();
       bytes[i] = word;
     }
-    return target;
+    return bytes;
   }
 
   /** The key of ctx.random, and the millisecond and the counter that it is a hash of. */

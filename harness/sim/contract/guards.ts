@@ -7,12 +7,15 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
+import perfHooks from "node:perf_hooks";
 import timers from "node:timers";
 import timerPromises from "node:timers/promises";
 import { promisify } from "node:util";
+import threads from "node:worker_threads";
 import { engineTraps } from "./engine-jobs.ts";
-import { createReplacements, type GlobalReplacements, noteImportTimer } from "./importing.ts";
+import { createReplacements, type GlobalReplacements, noteImportCall } from "./importing.ts";
 import { fixLocale } from "./locale.ts";
+import { temporal, temporalNow } from "./temporal.ts";
 
 /** Thrown when protocol code uses a source of nondeterminism. */
 export class AmbientError extends Error {
@@ -126,8 +129,8 @@ function trapOf(real: unknown, name: string, path = name.replace("node:", "")): 
     }
     if (args[0] instanceof SimulatedHandle && path.startsWith("clear")) return undefined;
     if (fixed === undefined) return real.apply(this, args);
-    const result: unknown = (fixed[path] ?? real).apply(this, args);
-    if (path === "setTimeout" || path === "setInterval") noteImportTimer(path, result);
+    const result: unknown = path in fixed ? fixed[path]!(args, real.bind(this) as RealCall) : real.apply(this, args);
+    if (path === "setTimeout" || path === "setInterval") noteImportCall(path, result);
     return result;
   };
   // A method of the function (process.hrtime.bigint) is guarded as well. Other properties stay as they are.
@@ -153,13 +156,41 @@ function trapOfDate(RealDate: DateConstructor): unknown {
   });
 }
 
+/** Inside a node, `new` goes to the node, and `real` constructs. Other uses of the class, such as `instanceof`, stay as they are. */
+function trapOfClass(real: object, name: string): unknown {
+  const known = made.get(name);
+  if (known?.real === real) return known.trap;
+  const trap = new Proxy(real as new (...args: unknown[]) => object, {
+    construct: (target, args, self) => {
+      const construct = (...given: unknown[]): object => Reflect.construct(target, given, self) as object;
+      return (current()?.ambient?.call(name, args, construct, self) as object | undefined) ?? construct(...args);
+    },
+  });
+  made.set(name, { real, trap });
+  return trap;
+}
+
+export const guardedClasses = ["MessageChannel", "BroadcastChannel", "Event", "CustomEvent", "File", "PerformanceMark"];
+
+const prototypeOf = (type: unknown): unknown => (type as { readonly prototype?: unknown } | undefined)?.prototype;
+const readTimeStamp = Object.getOwnPropertyDescriptor(Event.prototype, "timeStamp")!.get!;
+
 const timerFunctions = ["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"];
 
 /** The guarded functions: what holds them, the prefix of their names, and their keys. No name that begins with "node:" is refused. */
 function guardedFunctions(world: Holder): readonly (readonly [holder: unknown, prefix: string, keys: readonly string[]])[] {
   return [
     [Math, "Math.", ["random"]],
-    [world["performance"], "performance.", ["now"]],
+    [world["performance"], "performance.", ["now", "mark", "measure", "clearMarks", "clearMeasures"]],
+    [world["performance"], "performance.", ["getEntries", "getEntriesByName", "getEntriesByType"]],
+    [world["performance"], "performance.", ["timerify", "eventLoopUtilization", "toJSON"]],
+    [perfHooks.PerformanceObserver.prototype, "PerformanceObserver.", ["observe"]],
+    [temporal?.Now, "Temporal.Now.", Object.keys(temporalNow)],
+    [threads, "", ["receiveMessageOnPort"]],
+    [threads.MessagePort.prototype, "MessagePort.", ["postMessage"]],
+    [prototypeOf(threads.BroadcastChannel), "BroadcastChannel.", ["postMessage"]],
+    [Reflect.get(threads, "locks"), "navigator.locks.", ["request", "query"]],
+    [prototypeOf(world["Storage"]), "Storage.", ["getItem", "setItem", "removeItem", "clear", "key"]],
     [world["process"], "process.", ["nextTick", "hrtime", "uptime"]],
     [world["crypto"], "crypto.", ["randomUUID", "getRandomValues"]],
     // Its getRandomValues calls that of the global.
@@ -172,6 +203,11 @@ function guardedFunctions(world: Holder): readonly (readonly [holder: unknown, p
     [AsyncLocalStorage.prototype, "AsyncLocalStorage.", ["enterWith"]],
     [world["console"], "console.", ["log", "info", "warn", "error", "debug"]],
   ];
+}
+
+function timeStamp(this: Event): unknown {
+  const real = (): unknown => readTimeStamp.call(this);
+  return current()?.ambient?.call("Event.timeStamp", [], real, this) ?? real();
 }
 
 function traps(): Trap[] {
@@ -188,6 +224,13 @@ function traps(): Trap[] {
       if (typeof real === "function") put(holder as Holder, key, trapOf(real, prefix + key));
     }
   }
+  for (const name of guardedClasses) {
+    const real = world[name] as { readonly prototype: Holder };
+    const trap = trapOfClass(real, name);
+    for (const holder of [world, threads, perfHooks] as Holder[]) if (holder[name] === real) put(holder, name, trap);
+    put(real.prototype, "constructor", trap);
+  }
+  define(Event.prototype as unknown as Holder, "timeStamp", { get: timeStamp });
   const { timeOrigin } = performance;
   const get = (): unknown => current()?.ambient?.call("performance.timeOrigin", [], () => timeOrigin, undefined) ?? timeOrigin;
   define(world["performance"] as Holder, "timeOrigin", { get });

@@ -3,11 +3,16 @@
  * then, such as an id, and must not make each process run differently.
  */
 
+import crypto from "node:crypto";
 import { stream } from "../core/chance.ts";
-import { callingFiles, userSite } from "./sites.ts";
+import { callingFiles, callingPackage, userSite } from "./sites.ts";
+import { temporalNow } from "./temporal.ts";
 
-/** Replacements for the real functions, by the names that the guards use. */
-export type GlobalReplacements = Readonly<Record<string, (...args: unknown[]) => unknown>>;
+/** Replacements for the real functions, by the names that the guards use. `real` is Node's own function. */
+export type GlobalReplacements = Readonly<Record<string, (args: unknown[], real: Call) => unknown>>;
+type Call = (...args: unknown[]) => unknown;
+
+const realFill = crypto.randomFillSync;
 
 /** 1 January 2000: an arbitrary fixed date. */
 const firstMs = 946_684_800_000;
@@ -17,19 +22,66 @@ export function createReplacements(): GlobalReplacements {
   // Time advances with each read, so a module that waits for a later time does not hang.
   let looks = 0;
   const bytes = (count: number): number[] => Array.from({ length: count }, () => nextRandom() & 0xff);
+  const now = (): number => {
+    if (callingPackage() === undefined) noteImportCall("Date", undefined);
+    return firstMs + looks++;
+  };
   return {
-    now: () => firstMs + looks++,
+    ...createCryptoReplacements(),
+    ...Object.fromEntries(
+      Object.entries(temporalNow).map(([key, read]) => [`Temporal.Now.${key}`, ([zone]: unknown[]) => read(now, zone)]),
+    ),
+    now,
     "Math.random": () => nextRandom() / 2 ** 32,
     "performance.now": () => looks++,
     "process.hrtime": () => [0, 1_000_000 * (looks++ % 1_000)],
     "process.hrtime.bigint": () => 1_000_000n * BigInt(looks++),
     "crypto.randomUUID": () => uuidOf(bytes(16)),
-    "crypto.getRandomValues": (array) => {
+    "crypto.getRandomValues": ([array]) => {
       const { buffer, byteOffset, byteLength } = array as Uint8Array;
       new Uint8Array(buffer, byteOffset, byteLength).set(bytes(byteLength));
       return array;
     },
   };
+}
+
+/** These have a stream of their own, so that calling them changes no other value. Node's functions check the arguments. */
+function createCryptoReplacements(): GlobalReplacements {
+  const next = stream("seedquake", "importing", "node:crypto");
+  const fill = (target: unknown, offset?: unknown, size?: unknown): unknown => {
+    const bytes = bytesOf(target, offset, size);
+    for (let i = 0; i < bytes.length; i++) bytes[i] = next();
+    return target;
+  };
+  const integer = (...range: unknown[]): number => {
+    const [min, max] = (range[1] === undefined ? [0, range[0]] : range) as [number, number];
+    return min + Math.floor(((next() * 2 ** 20 + (next() >>> 12)) / 2 ** 52) * (max - min));
+  };
+  /** `replace` gets Node's result and the arguments. Callbacks run in the order of their calls, and not in that of Node's threads. */
+  const replacing =
+    (replace: (result: unknown, args: unknown[]) => unknown, sync?: Call) =>
+    (args: unknown[], real: Call): unknown => {
+      const callback = typeof args.at(-1) === "function" ? (args.pop() as Call) : undefined;
+      const result = replace(((callback && sync) ?? real)(...args), args);
+      return callback === undefined ? result : process.nextTick(callback, null, result);
+    };
+  const fillPart = (target: unknown, [, offset, size]: unknown[]): unknown => fill(target, offset, size);
+  return {
+    "crypto.randomBytes": replacing((buffer) => fill(buffer)),
+    "crypto.randomFillSync": replacing(fillPart),
+    "crypto.randomFill": replacing(fillPart, realFill as Call),
+    "crypto.randomInt": replacing((_, range) => integer(...range)),
+  };
+}
+
+/** A part of an ArrayBuffer or of a view of one. `offset` and `size` count its elements, as in `randomFillSync`. */
+export function bytesOf(target: unknown, offset: unknown = 0, size?: unknown): Uint8Array {
+  const all = ArrayBuffer.isView(target)
+    ? new Uint8Array(target.buffer, target.byteOffset, target.byteLength)
+    : new Uint8Array(target as ArrayBuffer);
+  const width = (target as Partial<Uint8Array>).BYTES_PER_ELEMENT ?? 1;
+  const from = (offset as number) * width;
+  return all.subarray(from, size === undefined ? undefined : from + (size as number) * width);
 }
 
 /** A UUID of version 4, from 16 random bytes. */
@@ -42,19 +94,19 @@ export function uuidOf(bytes: readonly number[]): string {
     .join("-");
 }
 
-/** A timer that a module has set while it was imported. It belongs to no node, so it is a real one. */
-export interface ImportTimer {
+/** A timer that a module has set while it was imported, or its reading of `Date`. Neither belongs to a node. */
+export interface ImportCall {
   readonly call: string;
   readonly site: string | undefined;
 }
 
-const importTimers: (ImportTimer & { readonly handle: unknown; readonly files: readonly string[] })[] = [];
+const importCalls: (ImportCall & { readonly handle: unknown; readonly files: readonly string[] })[] = [];
 
-export function noteImportTimer(call: string, handle: unknown): void {
-  importTimers.push({ call, handle, site: userSite(), files: callingFiles() });
+export function noteImportCall(call: string, handle: unknown): void {
+  importCalls.push({ call, handle, site: userSite(), files: callingFiles() });
 }
 
-/** Those that the module at `url` has set since the last call, and that are still pending. */
-export function takeImportTimers(url: string): readonly ImportTimer[] {
-  return importTimers.splice(0).filter(({ handle, files }) => files.includes(url) && Object(handle)._destroyed !== true);
+/** Those that the module at `url` has made since the last call, without the timers that are over. */
+export function takeImportCalls(url: string): readonly ImportCall[] {
+  return importCalls.splice(0).filter(({ handle, files }) => files.includes(url) && Object(handle)._destroyed !== true);
 }

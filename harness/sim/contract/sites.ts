@@ -109,6 +109,37 @@ export function userSite(): string | undefined {
   return knownUsers.get(place);
 }
 
+const knownPackages = new Map<string, string | undefined>();
+
+/** The package that has called a standard function. Undefined if the user's own code has. */
+export function callingPackage(): string | undefined {
+  const place = captureStack(callingPackage, usualDepth, (_error, frames) =>
+    frames.map((frame) => `${frame.getFileName()}:${frame.getPosition()}`),
+  ).join(" ");
+  if (knownPackages.has(place)) return knownPackages.get(place);
+  const caller = writtenFrames(callingPackage, usualDepth).find(({ file }) => !simulator.test(file));
+  knownPackages.set(place, /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(caller?.file ?? "")?.[1]);
+  return knownPackages.get(place);
+}
+
+/** Whether Node itself has called the trap that is running. */
+export function isCalledByNode(): boolean {
+  const files = captureStack(isCalledByNode, usualDepth, (_error, frames) =>
+    frames.map((frame) => writtenIn(frame, frame.getFileName() ?? "").file),
+  );
+  return files.find((file) => file.startsWith("node:") || !simulator.test(file))?.startsWith("node:") === true;
+}
+
+const harness = /\/harness\/(?!(?:.*\/)?testing\/|.*\.test\.)|\/dist\/bundle\//;
+
+/** For a function that wraps one of Node's: the nearest line outside Node that has called it. Undefined if that is seedquake's. */
+export function outsideCaller(): string | undefined {
+  const frames = writtenFrames(outsideCaller, usualDepth);
+  // The wrapper and its helper come first.
+  const caller = frames.slice(2).find(({ file }) => !file.startsWith("node:"));
+  return caller === undefined || harness.test(caller.file) ? undefined : formatLine(caller);
+}
+
 /** The files on the stack, as V8 names them. */
 export function callingFiles(): readonly string[] {
   return captureStack(callingFiles, deepest, (_error, frames) => frames.map((frame) => frame.getFileName() ?? ""));

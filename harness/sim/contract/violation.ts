@@ -76,6 +76,17 @@ export function describeCaughtRefusal(node: string, handler: string, error: Ambi
   return `${node} caught the error of a refused call${site === undefined ? "" : ` at ${site}`}, in ${handler}, so the code behind it was not tested: ${error.message}`;
 }
 
+/** Why a run has no verdict after a handler has used `what`. */
+export function describeUnsimulated(
+  node: string,
+  handler: string,
+  what: string,
+  advice: string,
+  site: string | undefined,
+): string {
+  return `${node}, in ${handler.trimEnd()}, used ${what}${site === undefined ? "" : ` at ${site}`}, which is not simulated; ${advice}`;
+}
+
 /** A handler returned `result`, which is not undefined. */
 export function violationFromResult(node: string, handler: string, result: unknown): ContractViolation {
   const value = result === null ? "null" : `${typeof result === "object" ? "an" : "a"} ${typeof result}`;

@@ -126,8 +126,13 @@ export class ActiveHandler {
 
   /** Unless the refusal has ended the run as a violation, the node has caught it. What it does then says nothing about its real behaviour. */
   endAfterRefusal(): void {
-    this.deps.recorder.halt("budget", "ambient", this.refusal!);
+    this.endWithoutVerdict(this.refusal!);
     this.refusal = undefined;
+  }
+
+  /** The node has used something that is not simulated. */
+  endWithoutVerdict(sentence: string): void {
+    this.deps.recorder.halt("budget", "ambient", sentence);
   }
 
   /** Ends the run, and returns the error to throw. */

@@ -375,7 +375,7 @@ export class HandlerCalls {
   /** The call has returned: its effects are applied. */
   private end(node: SimNode, result: unknown, cause: number): void {
     const { loop, handler, promises, effectRunner, faultEffects, mutation, monitors, states, intervals, observer } = this.deps;
-    if (promises.isUsed || result !== undefined) result = promises.settle(node, result);
+    if (promises.mustSettle || result !== undefined) result = promises.settle(node, result);
     leaveHandler();
     handler.context = undefined;
     if (result !== undefined) handler.reportViolation(violationFromResult(node.id, handler.label(), result));

@@ -4,7 +4,7 @@ import { AsyncResource, createHook } from "node:async_hooks";
 import { engineJob } from "../contract/engine-jobs.ts";
 import { handlerLabel } from "../contract/handler-kinds.ts";
 import { builtinCall, siteOf } from "../contract/sites.ts";
-import type { ContractViolation } from "../contract/violation.ts";
+import { type ContractViolation, describeUnsimulated } from "../contract/violation.ts";
 import { isInWebCrypto, isJob, PoolJob } from "./pool-jobs.ts";
 import type { Task } from "./task.ts";
 
@@ -17,6 +17,9 @@ const resources: readonly (readonly [type: RegExp, what: string, instead: string
   [/^ZLIB$|REQUEST$/, "Node's thread pool", "the synchronous function"],
 ];
 
+/** These call no code in real time: ticks are drained, a Blob is in memory, and the others serve the standard streams and signals. */
+const harmless = /^(?:TickObject|BLOBREADER|PIPEWRAP|TTYWRAP|WRITEWRAP|SIGNALWRAP)$/;
+
 /** Node numbers its resources, such as timers and requests for files. This takes the next number. */
 export const nextResourceId = (): number => new AsyncResource("seedquake", { requireManualDestroy: true }).asyncId();
 
@@ -27,9 +30,13 @@ interface Escape {
   readonly site: string | undefined;
   /** For work that the synchronous function creates too. */
   readonly job?: PoolJob | undefined;
+  /** Whether nothing shows that the node waits for it. Then the run has no verdict, instead of a violation. */
+  readonly isUncertain?: boolean;
 }
 
 export class Escapes {
+  /** Whether a node has used a promise in this run. Until then, none can wait for a resource. */
+  canWait = false;
   private readonly currentTask: () => Task | undefined;
   private readonly started: Escape[] = [];
   /** The waits for promises that the node has not created. They are harmless if those are already settled. */
@@ -67,15 +74,26 @@ export class Escapes {
       return;
     }
     const found = resources.find(([types]) => types.test(type));
-    if (found === undefined) return;
-    if (isJob(type)) this.lastJob = new PoolJob(type, resource);
-    this.add(task, found[1], found[2], this.lastJob);
+    if (found !== undefined) {
+      if (isJob(type)) this.lastJob = new PoolJob(type, resource);
+      this.add(task, found[1], found[2], this.lastJob, !this.canWait);
+    } else if (!harmless.test(type) && !(resource instanceof AsyncResource)) {
+      // An AsyncResource only carries a context, and starts nothing.
+      this.add(task, `Node's resource ${type}`, "the functions of ctx, or test the code as an app", undefined, true);
+    }
   }
 
-  private add(task: Task, what: string, instead: string, job?: PoolJob): void {
+  private add(task: Task, what: string, instead: string, job?: PoolJob, isUncertain = false): void {
     const { name, site, isPrinting } = builtinCall();
     if (isPrinting) return;
-    this.started.push({ task, what: name === undefined ? what : `${what} (${name})`, advice: `use ${instead}`, site, job });
+    this.started.push({
+      task,
+      what: name === undefined ? what : `${what} (${name})`,
+      advice: `use ${instead}`,
+      site,
+      job,
+      isUncertain,
+    });
   }
 
   waitsForOther(promise: object, task: Task, site: string | undefined): void {
@@ -87,12 +105,19 @@ export class Escapes {
     if (this.waits.size > 0) this.waits.delete(promise);
   }
 
-  /** After the callbacks of a handler have run: the first escape among them. */
-  take(): ContractViolation | undefined {
-    if (this.started.length + this.waits.size === 0) return undefined;
-    const found = [...this.started.splice(0), ...this.waits.values()].find(({ job }) => job?.mayBeInPool ?? true);
+  get isEmpty(): boolean {
+    return this.started.length + this.waits.size === 0;
+  }
+
+  /** After the callbacks of a handler have run: the first escape among them, or the sentence of why the run has no verdict. */
+  take(): ContractViolation | string | undefined {
+    if (this.isEmpty) return undefined;
+    const found = [...this.started.splice(0), ...this.waits.values()].filter(({ job }) => job?.mayBeInPool ?? true);
     this.waits.clear();
-    return found && violationOf(found);
+    const certain = found.find(({ isUncertain }) => isUncertain !== true);
+    if (certain !== undefined || found.length === 0) return certain && violationOf(certain);
+    const { task, what, advice, site } = found[0]!;
+    return describeUnsimulated(task.context.id, handlerLabel(task.kind, task.subject), what, advice, site);
   }
 }
 

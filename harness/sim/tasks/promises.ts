@@ -49,8 +49,7 @@ export class Promises {
   /** Whether the run was started inside a microtask. That matters only once a promise of a node has a callback. */
   private isMisplaced = false;
   private hasCallbacks = false;
-  private watchesResources = true;
-  /** Set at the first promise, if resources are only counted. */
+  /** Set if resources are only counted. */
   private firstResourceId: number | undefined;
   /** The asynchronous context in which the run was started. */
   private outerScope: AsyncResource | undefined;
@@ -67,9 +66,10 @@ export class Promises {
    * Without `watchesResources`, that function returns whether there were any, so that the run has to be repeated with it.
    */
   watch(watchesResources: boolean): () => boolean {
-    this.watchesResources = watchesResources;
     this.servesProtocol = true;
     this.outerScope = this.captureScope();
+    if (watchesResources) this.releases.push(this.escapes.watch());
+    else this.firstResourceId = nextResourceId();
     this.releases.push(promiseHooks.onInit(this.created) as () => void);
     return () => {
       const hasMissedResources = this.firstResourceId !== undefined && nextResourceId() > this.firstResourceId + 1;
@@ -92,7 +92,10 @@ export class Promises {
     const { handler } = this;
     // A handler cannot tell a call from another message, so it may return a response to either.
     const rest = isPromise || handler.kind === handlerKind.message ? undefined : result;
-    if (!this.isUsed) return rest;
+    if (!this.isUsed) {
+      if (!this.escapes.isEmpty) this.reportEscape();
+      return rest;
+    }
     this.node = node;
     this.leaveCallback();
     findRunningWith(this.findMicrotaskOwner);
@@ -102,14 +105,25 @@ export class Promises {
     if (this.entered.size > 0) this.leaveStores();
     this.node = undefined;
     if (this.isMisplaced && this.hasCallbacks) throw new Error(misplaced);
-    // It may start jobs of its own, which are not the node's.
-    const escaped = this.escapes.take();
-    this.isOutside = false;
-    if (escaped !== undefined) handler.reportViolation(escaped);
+    this.reportEscape();
     this.trace?.settled(handler.record);
     this.totalBefore = this.total;
     handler.task = undefined;
     return rest;
+  }
+
+  /** Whether `settle` has work to do after a handler that has returned nothing. */
+  get mustSettle(): boolean {
+    return this.isUsed || !this.escapes.isEmpty;
+  }
+
+  private reportEscape(): void {
+    // `take` may start jobs of its own, which are not the node's.
+    this.leaveCallback();
+    const escaped = this.escapes.take();
+    this.isOutside = false;
+    if (typeof escaped === "string") this.handler.endWithoutVerdict(escaped);
+    else if (escaped !== undefined) this.handler.reportViolation(escaped);
   }
 
   /** Waits for the promise that the running handler has returned. `respond` is given if its value is the response to a call. */
@@ -206,8 +220,7 @@ export class Promises {
 
   private begin(): void {
     this.isUsed = true;
-    if (this.watchesResources) this.releases.push(this.escapes.watch());
-    else this.firstResourceId = nextResourceId();
+    this.escapes.canWait = true;
   }
 
   private drainFirst(): void {

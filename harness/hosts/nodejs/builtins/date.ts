@@ -1,6 +1,7 @@
 /** Date and Intl on the wall clock of the machine. Its time zone is UTC and its locale en-US, whatever the real machine has. */
 
 import { localFormatters, parseInUtc, timeInUtc } from "../../../sim/contract/locale.ts";
+import { temporal, temporalNow } from "../../../sim/contract/temporal.ts";
 import type { AppProcess } from "../app-process.ts";
 import { like } from "./like.ts";
 
@@ -29,24 +30,9 @@ export function makeIntl(proc: AppProcess): object {
   return like(Intl, localFormatters(now));
 }
 
-type Zoned = Record<"toPlainDateTime" | "toPlainDate" | "toPlainTime", () => unknown>;
-interface Temporal {
-  readonly Now: object;
-  readonly Instant: { fromEpochMilliseconds(ms: number): { toZonedDateTimeISO(zone: unknown): Zoned } };
-}
 type Reading = readonly [holder: object, name: string, read: (clock: DateConstructor) => (zone?: unknown) => unknown];
 
 /** The functions of `Temporal.Now`, which Node.js 26 has, on the clock of a process. */
-export const temporalClock = ((temporal: Temporal | undefined): readonly Reading[] => {
-  if (temporal === undefined) return [];
-  const instant = (clock: DateConstructor) => temporal.Instant.fromEpochMilliseconds(clock.now());
-  const zoned = (clock: DateConstructor, zone: unknown = "UTC") => instant(clock).toZonedDateTimeISO(zone);
-  return [
-    [temporal.Now, "instant", (clock) => () => instant(clock)],
-    [temporal.Now, "timeZoneId", () => () => "UTC"],
-    [temporal.Now, "zonedDateTimeISO", (clock) => (zone) => zoned(clock, zone)],
-    [temporal.Now, "plainDateTimeISO", (clock) => (zone) => zoned(clock, zone).toPlainDateTime()],
-    [temporal.Now, "plainDateISO", (clock) => (zone) => zoned(clock, zone).toPlainDate()],
-    [temporal.Now, "plainTimeISO", (clock) => (zone) => zoned(clock, zone).toPlainTime()],
-  ];
-})(Reflect.get(globalThis, "Temporal") as Temporal | undefined);
+export const temporalClock = Object.entries(temporalNow).flatMap(([name, read]): Reading[] =>
+  temporal === undefined ? [] : [[temporal.Now, name, (clock) => (zone) => read(() => clock.now(), zone)]],
+);

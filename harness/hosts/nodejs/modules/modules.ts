@@ -8,6 +8,7 @@ import { createRequire, isBuiltin } from "node:module";
 import util from "node:util";
 import v8 from "node:v8";
 import threads from "node:worker_threads";
+import { MessagePort } from "../../../sim/ambient/channels.ts";
 import { systemErrorName, systemErrors } from "../../machine/linux-numbers.ts";
 import { makeStandIn } from "../add-ons/stand-ins.ts";
 import type { AppProcess } from "../app-process.ts";
@@ -86,6 +87,8 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
       parentPort: null,
       workerData: null,
       MessageChannel: proc.globals["MessageChannel"],
+      MessagePort: threads.MessagePort,
+      receiveMessageOnPort: MessagePort.receive,
       BroadcastChannel: proc.globals["BroadcastChannel"],
       ...("locks" in threads && { locks: { request: refuseLocks, query: refuseLocks } }),
       markAsUncloneable() {},
