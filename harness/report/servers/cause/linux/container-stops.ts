@@ -37,10 +37,8 @@ export function containerStopOf(trace: Trace, crash: Crash): ContainerStop | und
   const fault = faultOf(trace, crash);
   const isOrderly = crash.how === "terminate";
   if (!isPod(trace, crash.node)) {
-    if (fault === "reboot") {
-      const isBack = later.some(({ kind }) => kind === "log" || kind === "send");
-      return { text: `is ${isOrderly ? "stopped" : "killed"} for a reboot of the host`, duration: isBack ? undefined : "" };
-    }
+    // The fault orders every container to start again, but only those with a restart policy do.
+    if (fault === "reboot") return { text: `is ${isOrderly ? "stopped" : "killed"} for a reboot of the host`, duration: "" };
     if (fault !== "recreate") return undefined;
     const { recreate, dependents = [] } = Object(beginOf(trace, crash)!.item);
     const recreated = [recreate].flat();
