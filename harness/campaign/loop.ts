@@ -49,7 +49,7 @@ export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: C
   // Seeds: run and judge their plans. With a time limit, a new failure gets the later steps at once.
   const ran = yield* runSeeds(course, failedStart, options);
 
-  // Confirm: run the failures of Linux servers again with a trace, which must have the same digest.
+  // Confirm: prepare the task that shrinks each failure. That of Linux servers first runs again, and must have the same digest.
   const groups = yield* shrinker.select(totals);
   const confirmed = yield* shrinker.confirm(groups, [totals]);
 
@@ -57,8 +57,8 @@ export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: C
   const shrunk = yield* shrinker.shrink(confirmed);
   options.onRan?.();
 
-  // Explain: collect each story and what similar runs show, and merge the failures of one bug.
-  const failures = yield* shrinker.explain(groups, shrunk, totals);
+  // Collect: wait for the traced run of each shrunk failure, and merge the failures of one bug. report/ later makes their stories.
+  const failures = yield* shrinker.collect(groups, shrunk, totals);
   return judge(course, ran, failures, options);
 }
 

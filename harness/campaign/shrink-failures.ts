@@ -55,8 +55,8 @@ type Parts = readonly CampaignTotals[];
 /** How to wait for each failure, by its seed. */
 type Shrunk = Map<number, Pending<FoundFailure>>;
 
-/** Whether the failures are the findings of a search, which are distinct already. */
-const hasFindings = ({ coverage }: CampaignTotals): boolean => (coverage?.findings ?? 0) > 0;
+/** Whether the workload has searched for failing plans by itself, as `api` does. Those are distinct already. A protocol has none. */
+const hasWorkloadFindings = ({ coverage }: CampaignTotals): boolean => (coverage?.findings ?? 0) > 0;
 
 export class Shrinker {
   private readonly dispatch: Dispatch;
@@ -78,9 +78,9 @@ export class Shrinker {
     this.isLocal = isLocal;
   }
 
-  /** The groups whose shrinking has not begun. The findings of a search wait for `select`, which sorts them. */
+  /** The groups whose shrinking has not begun. The findings of a workload wait for `select`, which sorts them. */
   findNew(parts: Parts): FailureGroup[] {
-    if (parts.some(hasFindings)) return [];
+    if (parts.some(hasWorkloadFindings)) return [];
     const firsts = parts.flatMap(({ failureGroups }) => [...failureGroups]).sort(([, a], [, b]) => b.first.seed - a.first.seed);
     const byKey = new Map(firsts);
     const groups = this.groupsByBug ? failuresToShrink(byKey) : [...byKey.values()].sort((a, b) => a.first.seed - b.first.seed);
@@ -116,9 +116,9 @@ export class Shrinker {
   *select(totals: CampaignTotals): Steps<FailureGroup[]> {
     const { dispatch } = this;
     const { scenario } = this.prepared;
-    const byBug = !hasFindings(totals) && this.groupsByBug;
+    const byBug = !hasWorkloadFindings(totals) && this.groupsByBug;
     const groups: FailureGroup[] = byBug ? failuresToShrink(totals.failureGroups) : [...totals.failureGroups.values()];
-    if (hasFindings(totals)) groups.sort((a, b) => (findingOf(a.first) ?? 0) - (findingOf(b.first) ?? 0));
+    if (hasWorkloadFindings(totals)) groups.sort((a, b) => (findingOf(a.first) ?? 0) - (findingOf(b.first) ?? 0));
     if (this.options.shrink === "all") {
       // The totals keep only the first run of each group, so the others are made again.
       const seeds = groups.flatMap(({ others }) => others);
@@ -146,7 +146,7 @@ export class Shrinker {
     return all;
   }
 
-  /** Makes the first cuts of each failure, and submits the task that takes the last steps and records the story. */
+  /** Makes the first cuts of each failure, and submits the task that takes the last steps and makes a traced run. */
   *shrink(all: readonly Confirmed[]): Steps<Shrunk> {
     const shrunk: Shrunk = new Map();
     for (const one of all) {
@@ -156,14 +156,14 @@ export class Shrinker {
     return shrunk;
   }
 
-  /** All failures of the campaign with their stories, in the order of its report. */
-  *explain(groups: readonly FailureGroup[], shrunk: Shrunk, totals: CampaignTotals): Steps<Failure[]> {
+  /** All failures of the campaign with their traced runs, in the order of its report. */
+  *collect(groups: readonly FailureGroup[], shrunk: Shrunk, totals: CampaignTotals): Steps<Failure[]> {
     const failures: Failure[] = [];
     for (const group of groups) {
       const found = this.done.get(group.first.seed) ?? (yield* wait(shrunk.get(group.first.seed)!));
       failures.push({ ...this.steps.withEvidence(found, [totals]), ...otherSeedsOf(group) });
     }
-    if (hasFindings(totals)) return failures;
+    if (hasWorkloadFindings(totals)) return failures;
     failures.sort(compareFailures);
     return this.groupsByBug ? distinctBugs(failures) : failures;
   }

@@ -64,6 +64,7 @@ export async function runSuite(
       // With an even share, every search of a suite might end before it has tested anything.
       searchMs: remainingMs,
       turn,
+      // A caller with `onAnalysing` prints each story first. The analyses of findings/analyses.ts then follow below, after the campaign.
       analyses: onAnalysing === undefined,
       interrupted,
       onRan,

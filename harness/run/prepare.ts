@@ -71,6 +71,7 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
   };
   const plans: SeedPlans = new Plans(prepared, catalogue, shared);
   if (scenario.fewest === undefined) return prepared;
+  // With a range such as `nodes: 3..5`, each seed picks a size, and each size has plans of its own.
   return { ...prepared, ...plansBySize(scenario, catalogue, shared), learn: () => {}, covered: () => undefined };
 }
 

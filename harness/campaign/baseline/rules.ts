@@ -110,7 +110,7 @@ const rules = [
   {
     name: "counterexample-passes",
     status: "new",
-    when: "The check is listed, but its recorded counterexample now passes, also with other timing. The rule does not apply if the failure shrinks to the recorded story, or to a similar one after timers have changed.",
+    when: "The check is listed, but its recorded counterexample now passes, also with other timing. The rule does not apply if the failure shrinks to the recorded story, or, after timers have changed, to one with the same signature or most of its steps.",
     history: "A commit fixes the known stale read and drops writes. Both bugs violate linearizability.",
     action: fixOrRecord,
     reason: ({ isAccepted, replays = [] }) =>
@@ -121,7 +121,7 @@ const rules = [
   {
     name: "more-frequent",
     status: "new",
-    when: "The check fails in at least twice the recorded share of runs, and chance does not explain that (Fisher's test, p < 0.001).",
+    when: "The check fails in at least twice as large a share of the scenario's own seeds as of all recorded ones, and chance does not explain that (Fisher's test, p < 0.001).",
     history: "A stale read in 8 of 40 runs is known. After a commit, all 40 fail.",
     action: fixOrRecord,
     reason: ({ rates: { now, before, expected } = {}, file }) =>
