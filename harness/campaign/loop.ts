@@ -83,6 +83,7 @@ function* prepareCourse(given: Dispatch, prepared: Prepared, options: CampaignOp
   const totals = emptyTotals(prepared);
   const recorded = options.journal?.entries ?? [];
   const { timeMs } = options;
+  // Only a workload such as `api` searches for failing plans by itself, and calls them findings. A protocol skips those steps.
   // Runs from other shards or from a journal rest on the whole search.
   const limitsSearch = timeMs !== undefined && options.shard === undefined && options.gather !== true && recorded.length === 0;
   const searched = limitsSearch

@@ -87,6 +87,7 @@ function checkersFor(scenario: Scenario, workload: Prepared["workload"], world: 
 }
 
 function invariantsFor(scenario: Scenario, protocol: Prepared["protocol"], catalogue: Catalogue): Prepared["invariants"] {
+  // A lemma is an invariant that fails earlier than the others, at the cause. See `lemma` in protocol/monitor.ts.
   return [
     ...protocol.invariants.filter(
       ({ name, lemma }) =>

@@ -35,13 +35,13 @@ export function runOnce(prepared: Prepared, seed: number, options: RunOptions = 
   const recorded = play(prepared, seed, options);
   options.onRecording?.(recorded.recording);
   const judge = prepared.world.repeats ? judgeRun : judgeTraced;
-  return judge(confirm(recorded, options), rerunsFor(recorded, options));
+  return judge(correctByControlRuns(recorded, options), rerunsFor(recorded, options));
 }
 
 /** Runs a seed and keeps its trace, history, states and evidence. Where runs repeat, its digest equals that of `runOnce`. */
 export function runTraced(prepared: Prepared, seed: number, options: RunOptions = {}): TracedRun {
   const recorded = play(prepared, seed, { ...options, trace: true });
-  return judgeTraced(confirm(recorded, options), rerunsFor(recorded, options));
+  return judgeTraced(correctByControlRuns(recorded, options), rerunsFor(recorded, options));
 }
 
 export interface MutatedRun {
@@ -98,7 +98,11 @@ function forSeed(prepared: Prepared, seed: number, plan: Plan): Prepared {
   return scenario === prepared.scenario ? prepared : { ...prepared, scenario };
 }
 
-function confirm(recorded: Recorded<Prepared>, { corrections, onCorrections }: RunOptions): Recorded<Prepared> {
+/**
+ * A control run repeats a run without its faults, and shows what is wrong even then. The recording of a service is corrected by it before
+ * it is judged. A protocol has no control runs.
+ */
+function correctByControlRuns(recorded: Recorded<Prepared>, { corrections, onCorrections }: RunOptions): Recorded<Prepared> {
   const { prepared, seed, recording, plan } = recorded;
   if (corrections?.digest === recording.digest) return { ...recorded, recording: { ...recording, ...corrections } };
   const corrected = prepared.kind.confirm(prepared, seed, recording, plan);
