@@ -79,7 +79,7 @@ interface Worsening {
 interface Context {
   /** See `timingOf`. */
   readonly timing?: Timing;
-  /** For the seeds whose recorded runs ended early: the time of that in µs. A later violation has no recorded run to be paired with. */
+  /** For the seeds whose recorded runs ended early: the time of that in µs. From then on, a violation has no recorded run to be paired with. */
   readonly endedUs?: ReadonlyMap<number, number>;
   /** Whether the seeds vary one saved run. A shift of timing changes them all together, so no test of significance applies. */
   readonly areVariations?: boolean;
@@ -119,7 +119,8 @@ export class SeedComparison {
     this.records = records;
     this.range = range;
     this.before = new Map([...occurrencesIn(records)].filter(([seed]) => this.isInBoth(seed)));
-    const wasReached = (seed: number, atUs = Number.POSITIVE_INFINITY): boolean => atUs <= (endedUs?.get(seed) ?? atUs);
+    const wasReached = (seed: number, atUs = Number.POSITIVE_INFINITY): boolean =>
+      endedUs?.has(seed) !== true || atUs < endedUs.get(seed)!;
     const now = [...finding.seeds].filter(
       ([seed, { atUs }]) => this.before.has(seed) || (this.isInBoth(seed) && wasReached(seed, atUs)),
     );

@@ -132,7 +132,7 @@ const rules = [
   {
     name: "worse-figures",
     status: "new",
-    when: "A limit, a row of the standard disruptions, or the share of runs that test something is [clearly worse](#worse-figures).",
+    when: "A limit, a row of the standard disruptions, or the share of runs that test something is [clearly worse](#figures-that-count-as-worse).",
     history: "A power cut is known to lose a second of writes. After a commit, it loses all of them.",
     action: fixOrRecord,
     reason: ({ figure }) => (figure?.isNew === true ? figure.sentence : undefined),

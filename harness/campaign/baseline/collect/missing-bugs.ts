@@ -1,7 +1,8 @@
 /** Looks for the known bugs that no failure of a campaign has shown. The seeds may have missed them by chance. */
 
 import { coversCause, qualifiedCheck } from "../../../run/failure/identity.ts";
-import { plainSymptom } from "../../../run/failure/symptom.ts";
+import { shapeIn } from "../../../run/failure/signature.ts";
+import { isAfterLoss, plainSymptom, shapeInSymptom } from "../../../run/failure/symptom.ts";
 import type { NearbySearch } from "../../../run/servers/failure/nearby.ts";
 import type { Catalogue } from "../../../scenario/index.ts";
 import { loadSavedRun, type Unusable } from "../../../scenario/saved-runs.ts";
@@ -11,10 +12,10 @@ import type { Executor } from "../../executors/executor.ts";
 import { idOf } from "../../failure-groups.ts";
 import { unlessHung } from "../../unfinished-runs.ts";
 import { conclusionOf, currentEntries, hasSameCheck, isComplete, replayFor } from "../entries.ts";
-import type { Example, KnownBug, RecordedSeeds, RemainingBug, Sample } from "../evidence.ts";
+import type { Example, KnownBug, Occurrence, RecordedSeeds, RemainingBug, Sample } from "../evidence.ts";
 import { isUnjudged, seedsOf } from "../figures.ts";
 import type { BaselineEntry } from "../file.ts";
-import { isEntryOf } from "../known-seeds.ts";
+import { isEntryOf, isHiddenByExits } from "../known-seeds.ts";
 import { occurrencesIn, recordSeeds } from "../recorded-seeds.ts";
 import { extendSample } from "./all-findings.ts";
 import { Comparer, unfinished } from "./counterexamples.ts";
@@ -38,14 +39,18 @@ export async function withRemainingBugs(
   const stillFailing = new Map<Example | RecordedSeeds, RemainingBug>();
   for (const entry of known) {
     const key = entry.example ?? entry.seeds;
-    if (key === undefined || isRecordedAgain(entry, campaign)) continue;
+    if (key === undefined || isRecordedAgain(entry, known, campaign)) continue;
     const sample = entry.seeds && (await sampleOf(entry.seeds));
     if (entry.seeds !== undefined && sample === undefined) return { ...campaign, verdict: "interrupted" };
-    const seeds = sample && seedsNow(entry, sample);
+    const seeds = sample && seedsNow(entry, known, sample);
     const failing = occurrencesIn(seeds ? [seeds] : []).size;
+    const unclear = failing === 0 && sample !== undefined ? whyUnclear(entry, known, campaign, sample) : undefined;
     const why =
-      failing > 0 ? `it still fails in ${countOf(failing, "recorded seed")}` : await whyNotFixed(entry, campaign, comparer);
-    if (why !== undefined) stillFailing.set(key, { why, seeds: seeds && inRangeOfNewEntries(seeds, entry, campaign) });
+      failing > 0
+        ? `it still fails in ${countOf(failing, "recorded seed")}`
+        : (unclear ?? (await whyNotFixed(entry, campaign, comparer)));
+    const kept = unclear === undefined ? seeds : entry.seeds;
+    if (why !== undefined) stillFailing.set(key, { why, seeds: kept && inRangeOfNewEntries(kept, entry, campaign) });
   }
   return stillFailing.size === 0 ? campaign : { ...campaign, stillFailing };
 }
@@ -59,8 +64,8 @@ function ranOf(campaign: Campaign, first: number, last: number): Sample {
 }
 
 /** Whether a new entry takes the place of this one: it has the same story or one of its symptoms, or that is all one can compare. */
-function isRecordedAgain(entry: BaselineEntry, campaign: Campaign): boolean {
-  const symptoms = symptomsIn(entry.seeds);
+function isRecordedAgain(entry: BaselineEntry, known: readonly BaselineEntry[], campaign: Campaign): boolean {
+  const symptoms = ownSymptoms(entry, known).map(plainSymptom);
   return currentEntries(campaign).some((found) => {
     const replay = replayFor(entry, found);
     if (replay?.error === "renamed" || replay?.error === "reclassified") return true;
@@ -86,13 +91,55 @@ function isOfSameFinding(entry: BaselineEntry, found: BaselineEntry): boolean {
 
 const symptomsIn = (seeds: RecordedSeeds | undefined): string[] => Object.keys(seeds?.symptoms ?? {}).map(plainSymptom);
 
-/** The seeds of the sample that have one of the entry's symptoms. Other symptoms are not accepted without a report. */
-function seedsNow(entry: BaselineEntry, sample: Sample): RecordedSeeds {
-  const known = symptomsIn(entry.seeds);
-  const all = sample.findings.filter((finding) => isEntryOf(entry, finding)).flatMap(({ seeds }) => [...seeds]);
-  const seeds = new Map(all.filter(([, { symptom }]) => known.includes(plainSymptom(symptom))).sort(([a], [b]) => a - b));
-  const symptoms = new Set([...Object.keys(entry.seeds!.symptoms), ...[...seeds.values()].map(({ symptom }) => symptom)]);
-  return recordSeeds({ seeds }, [...symptoms], sample);
+const siblingsOf = (entry: BaselineEntry, known: readonly BaselineEntry[]): BaselineEntry[] =>
+  known.filter((other) => other !== entry && isOfSameFinding(entry, other));
+
+/** Releases up to 0.12.0 may have listed a symptom under the entry of another error. */
+function ownSymptoms(entry: BaselineEntry, known: readonly BaselineEntry[]): string[] {
+  const reports = ({ check, signature }: BaselineEntry, symptom: string): boolean =>
+    signature !== undefined && shapeIn(signature) === `${check}: ${shapeInSymptom(symptom)}`;
+  const siblings = siblingsOf(entry, known);
+  const listed = Object.keys(entry.seeds?.symptoms ?? {});
+  return listed.filter((symptom) => reports(entry, symptom) || !siblings.some((other) => reports(other, symptom)));
+}
+
+/** The seeds of the sample that have one of the entry's symptoms. Other errors and lost writes are not accepted without a report. */
+function seedsNow(entry: BaselineEntry, known: readonly BaselineEntry[], sample: Sample): RecordedSeeds {
+  const own = ownSymptoms(entry, known);
+  const taken = siblingsOf(entry, known).flatMap((other) => ownSymptoms(other, known));
+  const isOwn = (symptom: string): boolean =>
+    own.includes(symptom) ||
+    (!taken.includes(symptom) && !isAfterLoss(symptom) && own.map(plainSymptom).includes(plainSymptom(symptom)));
+  const seeds = new Map(
+    occurrencesOf(entry, sample)
+      .filter(([, { symptom }]) => isOwn(symptom))
+      .sort(([a], [b]) => a - b),
+  );
+  return recordSeeds({ seeds }, [...new Set([...own, ...[...seeds.values()].map(({ symptom }) => symptom)])], sample);
+}
+
+function occurrencesOf(entry: BaselineEntry, { findings }: Sample): [number, Occurrence][] {
+  return findings.filter((finding) => isEntryOf(entry, finding)).flatMap(({ seeds }) => [...seeds]);
+}
+
+/** Why the recorded seeds show no fix, although none has a symptom of the entry. Undefined if they do show it. */
+function whyUnclear(
+  entry: BaselineEntry,
+  known: readonly BaselineEntry[],
+  campaign: Campaign,
+  sample: Sample,
+): string | undefined {
+  if (isHiddenByExits(entry, sample.findings, sample))
+    return "another error now ends all its recorded runs. If it is fixed, delete its line";
+  const current = currentEntries(campaign).filter((found) => isOfSameFinding(entry, found));
+  const listed = [...siblingsOf(entry, known).map(({ seeds }) => seeds), ...current.map(({ evidence }) => evidence?.seeds)];
+  const [symptoms, recorded] = [listed.flatMap(symptomsIn), occurrencesIn([entry.seeds!])];
+  const [seed] =
+    occurrencesOf(entry, sample).find(([one, { symptom }]) => recorded.has(one) && !symptoms.includes(plainSymptom(symptom))) ??
+    [];
+  return seed === undefined
+    ? undefined
+    : `its recorded seed ${seed} still violates the check, with another symptom. To record that, update with --seed ${seed}`;
 }
 
 /** Undefined if the counterexample passes, or if there is none. */

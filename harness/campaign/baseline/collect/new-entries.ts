@@ -1,7 +1,7 @@
 /** Prepares what `--update-baseline` keeps of a campaign: a counterexample and the failing seeds of each bug. */
 
 import { causesOf, violationShape } from "../../../run/failure/identity.ts";
-import { isAfterLoss, withoutLoss } from "../../../run/failure/symptom.ts";
+import { isAfterLoss, shapeInSymptom, withoutLoss } from "../../../run/failure/symptom.ts";
 import { findingIdOf } from "../../../sim/model/finding-id.ts";
 import type { Campaign, Failure } from "../../campaign.ts";
 import { idOf } from "../../failure-groups.ts";
@@ -75,14 +75,18 @@ function entryKeyOf({ signature, shrinkRuns, violation, scenario }: Failure): st
   return JSON.stringify([findingIdOf(violation, scenario.servers), shrinkRuns > 0 && signature, causesOf(violation)]);
 }
 
-/** Each symptom of a finding belongs to the entry that has its first seed, or else to the first entry. */
+/** Each symptom of a finding belongs to the entry that has its first seed, among those that report its error. */
 function seedsOfEntry(failure: Failure, all: readonly Failure[], sample: Sample): Pick<FailureEvidence, "seeds" | "failed"> {
   const finding = sample.findings.find((one) => isFailureOf(failure, one));
   if (finding === undefined) return {};
-  const rivals = all.filter((one) => isFailureOf(one, finding));
+  const ofFinding = all.filter((one) => isFailureOf(one, finding));
   const owners = new Map<string, string>();
   for (const [seed, { symptom }] of finding.seeds) {
     if (owners.has(symptom)) continue;
+    const ofError = ofFinding.filter(
+      ({ violation }) => violationShape(violation) === `${finding.kind}: ${shapeInSymptom(symptom)}`,
+    );
+    const rivals = ofError.length > 0 ? ofError : ofFinding;
     const owner = rivals.findLast((one) => one.seed === seed || one.otherSeeds.includes(seed));
     owners.set(symptom, entryKeyOf(rivals.find((one) => one.seed === seed) ?? owner ?? rivals[0]!));
   }
