@@ -261,7 +261,7 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
     const [found, { lives }] = [this.find(node), this];
     const defect = found.disk.defects.get(id);
     if (lives !== undefined && defect?.kind === "slow")
-      this.at(this.nowUs + defect.extraUs, () => lives.setThrottled(found, `disk ${id}`, false));
+      this.later(defect.extraUs, () => lives.setThrottled(found, `disk ${id}`, false));
     this.parts.diskFaults.removeDiskFault(id, found);
     // A sync that has just begun still takes its time, and the server may notice that only afterwards.
     for (const stall of this.stalls)

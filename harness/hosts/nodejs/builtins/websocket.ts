@@ -11,6 +11,9 @@ import { compileFunction } from "node:vm";
 
 type Client = new (...args: unknown[]) => EventEmitter & { binaryType: string; readonly readyState: number };
 
+/** Node.js waits this long for the response to a handshake. The package itself would wait forever. */
+const handshakeTimeoutMs = 300_000;
+
 const compiled = new Map<string, ReturnType<typeof compileFunction>>();
 
 function compile(name: string): ReturnType<typeof compileFunction> {
@@ -33,8 +36,10 @@ function loadClient(builtin: (name: string) => unknown): Client {
     return modules.get(name)!.exports;
   };
   return class WebSocket extends (require("./websocket") as Client) {
-    constructor(...args: unknown[]) {
-      super(...args);
+    constructor(...[url, protocols, options]: unknown[]) {
+      const isInit = typeof protocols === "object" && protocols !== null && !Array.isArray(protocols);
+      const own = { handshakeTimeout: handshakeTimeoutMs, ...(isInit ? protocols : (options as object | undefined)) };
+      super(url, isInit ? [] : protocols, own);
       this.binaryType = "blob";
       // By the standard, an error that nobody listens for is not thrown.
       this.on("error", () => {});
