@@ -19,6 +19,8 @@ const max = { steps: 14, ofGroup: 5, length: 220 } as const;
 const minRepeats = 6;
 /** How long after an operation its transaction may come, or before the end of a tab its last one, in µs. */
 const nearUs = 1_000_000;
+/** Libraries put hashes in the names of databases. */
+const longHash = /([0-9a-f]{8})[0-9a-f]{32,}/g;
 
 export const isTabFact = (record: TraceRecord): record is TabFact => record.kind === "fact" && record.page !== undefined;
 
@@ -89,7 +91,7 @@ function rankFacts(
 function factStep({ n, atUs, node, name, page }: TabFact): CauseStep {
   const { line, missedBy = [] } = page;
   const missed = missedBy.length === 0 ? "" : `; ${missedBy.join(" and ")} ${missedBy.length === 1 ? "is" : "are"} not listening`;
-  const text = cut(visible(page.text), max.length);
+  const text = cut(visible(page.text).replace(longHash, "$1~"), max.length);
   const step = { n, atUs, who: node, changes: [], weight: "fact" } as const;
   if (line === undefined) return { ...step, text: `${text}${missed}` };
   const isMarked = name === "storage-abort" || name === "uncaught-error";
@@ -102,7 +104,7 @@ function factStep({ n, atUs, node, name, page }: TabFact): CauseStep {
 }
 
 /** The end of a tab in a browser's terms. Where it fell among the simulator's effects says nothing about a page. */
-function endStep(trace: readonly TraceRecord[], facts: readonly TabFact[], step: CauseStep, end: RecordOf<"crash">): CauseStep {
+function endStep(trace: readonly TraceRecord[], facts: readonly TabFact[], end: RecordOf<"crash">): CauseStep {
   const unload =
     end.how === "terminate"
       ? facts.findLast(({ node, n, name }) => node === end.node && n < end.n && name === "page-unload")
@@ -115,7 +117,18 @@ function endStep(trace: readonly TraceRecord[], facts: readonly TabFact[], step:
     end.by === ""
       ? "is closed and reopened, as all tabs are for the last comparison"
       : `${unload?.page.text ?? "crashes"}${then}`;
-  return { n, atUs, who: step.who, changes: [], weight: "fault", text };
+  return { n, atUs, who: end.node, changes: [], weight: "fault", text };
+}
+
+/** The ends of tabs just after they had written the item of the violation. A run that was not shrunk has too many faults to show all. */
+function endsAfterItem({ trace, violation }: TracedRun, facts: readonly TabFact[]): RecordOf<"crash">[] {
+  const item = violation!.data?.["item"];
+  if (typeof item !== "string") return [];
+  const writes = named(facts, "storage-commit").filter(({ page }) => page.text.includes(item));
+  return trace
+    .filter((record) => record.kind === "crash")
+    .filter((end) => lastBefore(writes, end).length > 0)
+    .slice(0, max.ofGroup);
 }
 
 /** Adds the steps of tabs to those of an app's story. `operations`: those that it shows. */
@@ -131,9 +144,9 @@ export function withPageSteps(
   const shown = steps.flatMap(({ n, weight }) => (weight === "fault" ? (trace[n - 1] ?? []) : []));
   const reworded = steps.map((step) => {
     const record = trace[step.n - 1];
-    return step.weight === "fault" && record?.kind === "crash" && tabs.has(record.node)
-      ? endStep(trace, facts, step, record)
-      : step;
+    return step.weight === "fault" && record?.kind === "crash" && tabs.has(record.node) ? endStep(trace, facts, record) : step;
   });
-  return [...reworded, ...rankFacts(run, facts, shown, operations).slice(0, max.steps).map(factStep)];
+  const ends = endsAfterItem(run, facts).filter((end) => !shown.includes(end));
+  const ranked = rankFacts(run, facts, [...shown, ...ends], operations).slice(0, max.steps);
+  return [...reworded, ...ends.map((end) => endStep(trace, facts, end)), ...ranked.map(factStep)];
 }
