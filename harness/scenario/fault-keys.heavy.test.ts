@@ -45,13 +45,17 @@ const tolerant = {
   bears: faults.flatMap(({ traits }) => traits?.byzantine ?? []),
 };
 
-/** Together, they accept every key. */
+const ids = base.servers.map(({ id }) => id);
+const app = { ...machines, refuses: () => undefined };
+
+/** Together, they accept every key. The last is only tried for faults that need its devices, tabs or services. */
 const systems = [
   { world: simulated, transport: "datagram" as const },
-  { world: { ...machines, refuses: () => undefined }, transport: "stream" as const },
-].map(({ world, transport }) => {
+  { world: app, transport: "stream" as const },
+  { world: { ...app, profileOf: () => "profile1" }, transport: "stream" as const, parts: { devices: ids, hasServices: true } },
+].map(({ world, transport, parts }) => {
   const catalogue = { ...small, faults, protocols: [{ ...small.protocols[0]!, ...tolerant, world, transport }] };
-  return { world, catalogue, cluster: clusterOf(base, catalogue) };
+  return { world, catalogue, cluster: { ...clusterOf(base, catalogue), ...parts } };
 });
 type System = (typeof systems)[number];
 
@@ -121,6 +125,7 @@ describe.each([
     const ignored = new Map<string, string>();
     const effective = new Set<string>();
     for (const system of systems) {
+      if (system === systems.at(-1) && effective.size > 0) break;
       const all = itemsOf(fault, system);
       for (const key of keys) {
         const tried = valuesOf(fault, key, system);

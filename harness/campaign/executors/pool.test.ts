@@ -82,7 +82,10 @@ beforeAll(() => {
         onMessage() {}
         onRequest(request) {
           this.ctx.reply(request, 1);
-          if (request.serial === 2) process.getBuiltinModule("node:fs").stat(".", () => { try { this.ctx.log("later"); } catch {} });
+          if (request.serial !== 2) return;
+          // Timers are simulated, but the event loop also calls back in its next turn when a handle has closed.
+          const watcher = process.getBuiltinModule("node:fs").watch(".");
+          watcher._handle.close(() => { try { this.ctx.log("later"); } catch {} });
         }
       }
       class Unreplicated {

@@ -58,7 +58,7 @@ it("warns of fields that have no effect, and goes on", async () => {
   warn.mockRestore();
   expect(warnings).toEqual([
     'counter: the app has a field `timeout`, which has no effect; did you mean "timeoutMs"?',
-    "counter: the role api has a field `port`, which has no effect; expected one of entry, env, args, nodes, files, empty, modules, replace, setup, hosts, envFile",
+    "counter: the role api has a field `port`, which has no effect; expected one of entry, env, args, nodes, files, empty, modules, replace, setup, hosts, envFile, persistent",
   ]);
 });
 

@@ -70,12 +70,16 @@ it("leaves out only the faults that are meant to break a guarantee, or that do n
   const destroyData = ["bit-rot", "lost-sync", "old-disk", "gone", "corrupt", "equivocate", "replay"];
   const needMore = ["add-server", "remove-others", "remove-server", "replace-server", "operate", "upgrade", "downgrade"];
   const ofOthers = [
+    "close",
     "delay-goroutine",
     "delay-thread",
     "fail-over",
+    "hide",
     "kill",
     "late-start",
+    "offline",
     "power-cut",
+    "reboot",
     "recreate",
     "sync-error",
     "terminate",
