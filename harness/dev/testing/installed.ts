@@ -73,6 +73,7 @@ describe("the package", () => {
       "harness/hosts/common/sql-lists.js",
       "harness/hosts/common/maelstrom/node.js",
       "harness/protocol/calls.js",
+      "harness/protocol/edits.js",
       "harness/text/issued-secrets.js",
       "harness/text/suggest.js",
       "harness/check/servers/requests.js",
@@ -222,7 +223,13 @@ describe("the package", () => {
     });
 
     inGate("has the types of every release in its bundled declarations", () => {
-      const entryOf: Record<string, string> = { index: "", protocol: "/protocol", vitest: "/vitest", define: "/app" };
+      const entryOf: Record<string, string> = {
+        index: "",
+        protocol: "/protocol",
+        vitest: "/vitest",
+        define: "/app",
+        node: "/node",
+      };
       const released = readdirSync(join(import.meta.dirname, "released")).filter((name) => name.endsWith(".ts"));
       expect(released).toContain("types-0.3.0.ts");
       const sources = Object.fromEntries(

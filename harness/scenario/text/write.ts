@@ -32,7 +32,9 @@ export function writeExplicit(
   const { plan, seed } = explicit;
   const protocol = protocolOf(scenario, catalogue);
   const { name, settings } = scenario.workload;
-  const lines = comment.flatMap((text) => text.split("\n")).map((line) => `# ${line.replace(/[\p{C}\u2028\u2029]/gu, "")}`.trimEnd());
+  const lines = comment
+    .flatMap((text) => text.split("\n"))
+    .map((line) => `# ${line.replace(/[\p{C}\u2028\u2029]/gu, "")}`.trimEnd());
   const modules = Object.values(catalogue.own?.names ?? {}).flatMap((names) => Object.values(names));
   const paths = Object.fromEntries(modules.map((path) => [path, pathOf(path)]));
   const write = (value: unknown): string => flow(replacePathsWithNames(value, paths));

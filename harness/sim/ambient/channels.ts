@@ -125,7 +125,7 @@ export class MessagePort extends NodeEventTarget {
   override removeEventListener(...[type, listener, options]: Arguments): void {
     const before = this.#count("message");
     super.removeEventListener(type, listener, options);
-    const wrapper = this.#wrappers.get(listener);
+    const wrapper = listener ? this.#wrappers.get(listener) : undefined;
     if (wrapper !== undefined) super.removeEventListener(type, wrapper);
     this.#stopIfUnheard(before);
   }
