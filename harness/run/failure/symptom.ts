@@ -43,6 +43,9 @@ export const isBeforeFaults = (symptom: string): boolean => symptom.endsWith(bef
 /** The part of `violationShape` after the check, if the check has several shapes. */
 export const shapeInSymptom = (symptom: string): string => symptom.split(" | ")[0]!;
 
+/** The `violationShape` of a violation with this qualified check and this symptom. */
+export const shapeOfSymptom = (check: string | undefined, symptom: string): string => `${check}: ${shapeInSymptom(symptom)}`;
+
 /** Names the operation with the wrong response, and the kinds of the fewest others that contradict it. */
 function conflictIn(history: readonly RecordedOperation[], evidence: (() => Evidence) | undefined): string {
   const { culprit, core = [] } = evidenceUnlessThrown(evidence) ?? {};

@@ -36,7 +36,7 @@ export class EndPhase {
     this.recording = recording;
   }
 
-  /** There is no comparison if the run has ended early. `isExcused`: monitors may wait in vain. */
+  /** There is no comparison if the run has ended early. If `isExcused`, a monitor that still waits at the end reports no violation. */
   run(isExcused: boolean): { readonly comparison?: Comparison; readonly settled: Settled } {
     const { cluster } = this;
     const { saved, hasCustomEdits } = this.recording();

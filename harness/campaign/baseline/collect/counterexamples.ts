@@ -5,7 +5,7 @@ import { type Fingerprint, missingShare, type Recurrence } from "../../../run/fa
 import { causesOf, coversCause, exitCause, qualifiedCheck, violationShape } from "../../../run/failure/identity.ts";
 import { sameKind } from "../../../run/failure/shrink/search.ts";
 import { shapeIn } from "../../../run/failure/signature.ts";
-import { shapeInSymptom } from "../../../run/failure/symptom.ts";
+import { shapeOfSymptom } from "../../../run/failure/symptom.ts";
 import { withKnown } from "../../../run/known-findings.ts";
 import type { Violation } from "../../../run/run.ts";
 import type { Catalogue, Scenario } from "../../../scenario/index.ts";
@@ -186,7 +186,7 @@ function differsInNames(known: Recorded, failure: Failure): boolean {
 function hasShape({ check, signature, seeds }: Recorded, violation: Violation): boolean {
   const shape = violationShape(violation);
   const symptoms = Object.keys(seeds?.symptoms ?? {});
-  return shapeIn(signature) === shape || symptoms.some((symptom) => `${check}: ${shapeInSymptom(symptom)}` === shape);
+  return shapeIn(signature) === shape || symptoms.some((symptom) => shapeOfSymptom(check, symptom) === shape);
 }
 
 function compareStories({ signature, example }: Recorded, failure: Failure, found: Fingerprint): Replay["story"] {

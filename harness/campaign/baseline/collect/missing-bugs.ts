@@ -2,7 +2,7 @@
 
 import { coversCause, qualifiedCheck } from "../../../run/failure/identity.ts";
 import { shapeIn } from "../../../run/failure/signature.ts";
-import { isAfterLoss, plainSymptom, shapeInSymptom } from "../../../run/failure/symptom.ts";
+import { isAfterLoss, plainSymptom, shapeOfSymptom } from "../../../run/failure/symptom.ts";
 import type { NearbySearch } from "../../../run/servers/failure/nearby.ts";
 import type { Catalogue } from "../../../scenario/index.ts";
 import { loadSavedRun, type Unusable } from "../../../scenario/saved-runs.ts";
@@ -97,7 +97,7 @@ const siblingsOf = (entry: BaselineEntry, known: readonly BaselineEntry[]): Base
 /** Releases up to 0.12.0 may have listed a symptom under the entry of another error. */
 function ownSymptoms(entry: BaselineEntry, known: readonly BaselineEntry[]): string[] {
   const reports = ({ check, signature }: BaselineEntry, symptom: string): boolean =>
-    signature !== undefined && shapeIn(signature) === `${check}: ${shapeInSymptom(symptom)}`;
+    signature !== undefined && shapeIn(signature) === shapeOfSymptom(check, symptom);
   const siblings = siblingsOf(entry, known);
   const listed = Object.keys(entry.seeds?.symptoms ?? {});
   return listed.filter((symptom) => reports(entry, symptom) || !siblings.some((other) => reports(other, symptom)));

@@ -1,7 +1,7 @@
 /** Prepares what `--update-baseline` keeps of a campaign: a counterexample and the failing seeds of each bug. */
 
 import { causesOf, violationShape } from "../../../run/failure/identity.ts";
-import { isAfterLoss, shapeInSymptom, withoutLoss } from "../../../run/failure/symptom.ts";
+import { isAfterLoss, shapeOfSymptom, withoutLoss } from "../../../run/failure/symptom.ts";
 import { findingIdOf } from "../../../sim/model/finding-id.ts";
 import type { Campaign, Failure } from "../../campaign.ts";
 import { idOf } from "../../failure-groups.ts";
@@ -83,9 +83,7 @@ function seedsOfEntry(failure: Failure, all: readonly Failure[], sample: Sample)
   const owners = new Map<string, string>();
   for (const [seed, { symptom }] of finding.seeds) {
     if (owners.has(symptom)) continue;
-    const ofError = ofFinding.filter(
-      ({ violation }) => violationShape(violation) === `${finding.kind}: ${shapeInSymptom(symptom)}`,
-    );
+    const ofError = ofFinding.filter(({ violation }) => violationShape(violation) === shapeOfSymptom(finding.kind, symptom));
     const rivals = ofError.length > 0 ? ofError : ofFinding;
     const owner = rivals.findLast((one) => one.seed === seed || one.otherSeeds.includes(seed));
     owners.set(symptom, entryKeyOf(rivals.find((one) => one.seed === seed) ?? owner ?? rivals[0]!));

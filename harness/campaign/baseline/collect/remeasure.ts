@@ -5,10 +5,16 @@ import type { Run } from "../../../run/run.ts";
 import type { Catalogue } from "../../../scenario/index.ts";
 import type { Campaign } from "../../campaign.ts";
 import type { Executor } from "../../executors/executor.ts";
+import type { CampaignOptions } from "../../options.ts";
 import { runCampaign } from "../../run-campaign.ts";
 import { runBatch } from "../../unfinished-runs.ts";
 import { compareLimits, hasFigures, hasKnownSeeds, type KnownFigures, seedsOf, seedsToRemeasure } from "../figures.ts";
 import { widerGaps } from "../gaps.ts";
+
+/** The options of a campaign that only repeats the recorded runs. */
+function optionsToRepeat({ baseSeed, runs }: KnownFigures, interrupted: () => boolean): CampaignOptions {
+  return { baseSeed, runs, shrink: "none", analyses: false, interrupted };
+}
 
 /** Adds `remeasured` to a failing campaign whose seeds are not those of its baseline. */
 export async function withRemeasured(
@@ -29,10 +35,9 @@ export async function withRemeasured(
   // Limits and gaps concern all runs together. Those runs also supply the rows.
   let whole: Omit<NonNullable<Campaign["remeasured"]>, "rows"> = {};
   if (compareLimits(campaign, known).filter(({ isNew }) => isNew).length + widerGaps(campaign, known).length > 0) {
-    const { baseSeed, runs } = known;
-    const options = { baseSeed, runs, shrink: "none", analyses: false, interrupted } as const;
+    const options = optionsToRepeat(known, interrupted);
     const again = await runCampaign(executor, scenario, catalogue, pending.size > 0 ? { ...options, onRun } : options);
-    const isComplete = seedsOf(again).runs >= runs;
+    const isComplete = seedsOf(again).runs >= known.runs;
     // Without all recorded runs, nothing clears the campaign's own gaps.
     whole = isComplete ? { figures: again.figures, gaps: again } : { gaps: campaign };
   }
@@ -52,9 +57,8 @@ export async function withRecordedRuns(
   known: KnownFigures,
   interrupted: () => boolean,
 ): Promise<Campaign> {
-  const { baseSeed, runs, digest } = known;
+  const { digest } = known;
   if (digest === undefined || campaign.findings === undefined || hasKnownSeeds(campaign, known)) return campaign;
-  const options = { baseSeed, runs, shrink: "none", analyses: false, interrupted } as const;
-  const again = await runCampaign(executor, campaign.scenario, catalogue, options);
+  const again = await runCampaign(executor, campaign.scenario, catalogue, optionsToRepeat(known, interrupted));
   return again.digest === digest ? { ...campaign, isUnchanged: true } : campaign;
 }

@@ -1,4 +1,4 @@
-/** Checks that Chromium still does what probes/chromium.jsonl says. SEEDQUAKE_UPDATE=1 records it anew. */
+/** Checks that Chromium still does what probes/chromium.jsonl says. SEEDQUAKE_UPDATE=1 records it again. */
 
 import { writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
