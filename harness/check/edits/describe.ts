@@ -2,6 +2,7 @@
 
 import type { NodeId, ViolationData } from "../../protocol.ts";
 import { shortened } from "../../text/data.ts";
+import { listWords } from "../../text/lists.ts";
 import { formatUs } from "../../text/units.ts";
 import { show } from "../anomaly.ts";
 import type { RecordedOperation } from "../checkers/operations.ts";
@@ -26,12 +27,9 @@ export interface Description {
   readonly data: ViolationData;
 }
 
-const listed = (names: readonly string[]): string =>
-  names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
-
 /** "n1 has", "n1 and n2 have" */
 const withVerb = (readings: readonly Reading[], singular: string, plural: string): string =>
-  `${listed(readings.map(({ replica }) => replica))} ${readings.length === 1 ? singular : plural}`;
+  `${listWords(readings.map(({ replica }) => replica))} ${readings.length === 1 ? singular : plural}`;
 
 /** "n1 added amberFox at 1.2s" */
 function describeEdit(edit: RecordedOperation): string {
@@ -78,7 +76,7 @@ export function describeProblem(problem: Exclude<Problem, { name: "malformed" }>
       const { item, having, lacking, edit } = problem;
       const found = edit.input.f === "add" ? withVerb(lacking, "lacks", "lack") : withVerb(having, "has", "have");
       const [behind, ahead] = edit.input.f === "add" ? [lacking, having] : [having, lacking];
-      const unlike = listed(ahead.map(({ replica }) => replica));
+      const unlike = listWords(ahead.map(({ replica }) => replica));
       const sentence = `${describeEdit(edit)}, but ${found} it ${waited}, unlike ${unlike}.${describeIsolated(behind, circumstances)}`;
       const operations = [behind[0]!.read, ahead[0]!.read, edit];
       return { code: "diverged", sentence, operations, data: { item, node: behind[0]!.replica } };
@@ -122,7 +120,7 @@ function describeIsolated(behind: readonly Reading[], { history, edits, hasFault
   const hasOthers = (replica: NodeId): boolean => [...origins.values()].some((origin) => origin !== replica);
   const isolated = behind.map(({ replica }) => replica).filter((replica) => hasOthers(replica) && !synchronized.has(replica));
   if (isolated.length === 0) return "";
-  return ` ${listed(isolated)} never synchronized: no read there showed an item of another replica. If that is so in every run, check that the glue starts the library's synchronization, with the right URL and document.`;
+  return ` ${listWords(isolated)} never synchronized: no read there showed an item of another replica. If that is so in every run, check that the glue starts the library's synchronization, with the right URL and document.`;
 }
 
 /** Says what became of the last read of the first of these replicas. It has no full stop. */
@@ -130,7 +128,7 @@ export function describeSilence(replicas: readonly NodeId[], circumstances: Circ
   const { history, comparison } = circumstances;
   const isOwn = (operation: RecordedOperation): boolean => replicaOf(operation) === replicas[0];
   const last = history.findLast(({ id }) => id === comparison.reads[replicas[0]!]);
-  const who = listed(replicas);
+  const who = listWords(replicas);
   const waited = describeWait(circumstances);
   if (last?.outcome !== "fail") return `${who} did not respond to a read ${waited}; the glue must respond with ctx.reply`;
   if (!comparison.unavailable.includes(replicas[0]!))
