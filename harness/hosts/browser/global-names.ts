@@ -18,15 +18,10 @@ export const sharedWithNode = [
 ];
 
 /** What some version of Node.js has, and a simulated page does not. */
-export const hiddenGlobals = [
-  "process",
-  "Buffer",
-  "setImmediate",
-  "clearImmediate",
-  "Navigator",
-  "PerformanceObserver",
-  "URLPattern",
-];
+export const hiddenGlobals = ["process", "Buffer", "setImmediate", "clearImmediate", "Navigator"];
+
+/** The same for standard APIs. They are no variables of a module, so that their use can be seen. */
+export const hiddenClasses = ["PerformanceObserver", "URLPattern"];
 
 export const pageGlobals: readonly string[] = [
   ...sharedWithNode,

@@ -141,9 +141,21 @@ describe("errors", () => {
     expect(run.verdict).toBe("invalid");
   });
 
-  it("cost a violation its verdict if the page has caught the error of a missing API", async () => {
-    const page = 'try { new Worker("w.js"); } catch {}\nthrow 1;';
+  it.each([
+    'new Worker("w.js")',
+    'new MouseEvent("click")',
+    "new PerformanceObserver(() => {})",
+    "document.domain.length",
+  ])("cost a violation its verdict if the page has caught the error of %s", async (use) => {
+    const page = `try { ${use}; } catch {}\nthrow 1;`;
     const { run } = await runPage({ page, scenario: { invariants: [{ never: "uncaught-error" }] } });
     expect(run.verdict).toBe("unknown");
+  });
+
+  it("do not come from a polyfill, which neither another tab nor the server sees", async () => {
+    const print = "try { console.log(String(FileReader)); } catch (error) { console.log(error.name); }";
+    const page = `if (process.env.HOSTNAME === "tab1") self.FileReader = 1;\nsetTimeout(() => { ${print} }, 100);`;
+    const { lines } = await runPage({ page, role: { tabs: 2 }, server: `setInterval(() => { ${print} }, 2000);` });
+    expect(["tab1", "tab2", "server"].map((node) => lines(node)[0])).toEqual(["1", "undefined", "ReferenceError"]);
   });
 });

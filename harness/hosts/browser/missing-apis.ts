@@ -9,7 +9,8 @@ import { type AppProcess, currentProcess } from "../nodejs/app-process.ts";
 import { type AbsentApi, readAbsent } from "../nodejs/lacking.ts";
 import { afterRun } from "../nodejs/leftovers.ts";
 import { lineOfError } from "../nodejs/places.ts";
-import { commonGlobals, isStandard } from "./standard-names.ts";
+import { hiddenClasses } from "./global-names.ts";
+import { isStandard } from "./standard-names.ts";
 
 /** A chain of calls may continue on the next lines. */
 const maxLineDistance = 3;
@@ -31,22 +32,54 @@ function sentenceFor(api: string, line?: string): string {
 const described = new Map<string, AbsentApi>();
 const ofProcess = new WeakMap<AppProcess, MissingApis>();
 
-/** Until the run ends, the common ones among the missing globals are variables without a value, whose reads can be seen. */
+/** The running page's own value for a missing global, such as a polyfill. Without one, the read is noted. */
+function readGlobal(proc: AppProcess, name: string): unknown {
+  const own = proc.published.get(name);
+  if (own === undefined) ofProcess.get(proc)?.noteRead("window", name);
+  return own;
+}
+
+/** The running process, if it is a page and this is a standard global. */
+function pageLacking(name: PropertyKey): AppProcess | undefined {
+  const proc = currentProcess();
+  return proc !== undefined && typeof name === "string" && ofProcess.has(proc) && isStandard("window", name) ? proc : undefined;
+}
+
+/**
+ * Until the run ends, each missing global is a variable without a value in pages, whose reads can be seen. There are about a thousand, so
+ * they are not defined one by one. V8 looks for an unknown variable in the prototypes of the global object, and finds a proxy there.
+ */
 export function watchMissingGlobals(): void {
-  const names = commonGlobals.filter((name) => !(name in globalThis));
-  for (const name of names) {
-    const get = (): unknown => {
-      const proc = currentProcess();
-      const own = proc?.published.get(name);
-      if (proc !== undefined && own === undefined) ofProcess.get(proc)?.noteRead("window", name);
-      return own;
-    };
-    const set = (value: unknown): void => void currentProcess()?.published.set(name, value);
-    Object.defineProperty(globalThis, name, { configurable: true, get, set });
-  }
-  afterRun(() => {
-    for (const name of names) Reflect.deleteProperty(globalThis, name);
+  const prototype = Object.getPrototypeOf(globalThis) as object;
+  const base = Object.getPrototypeOf(prototype) as object;
+  const watcher = new Proxy(base, {
+    has: (_, name) => name in base || pageLacking(name) !== undefined,
+    get(_, name, receiver) {
+      const proc = pageLacking(name);
+      return proc === undefined ? (Reflect.get(base, name, receiver) as unknown) : readGlobal(proc, String(name));
+    },
+    set: (_, name, value, receiver) =>
+      pageLacking(name)?.published.set(name, value) !== undefined || Reflect.set(base, name, value, receiver),
   });
+  Object.setPrototypeOf(prototype, watcher);
+  afterRun(() => Object.setPrototypeOf(prototype, base));
+  for (const name of hiddenClasses) hideFromPages(name);
+}
+
+/** For a global that this Node.js has, so that V8 never reaches the proxy. */
+function hideFromPages(name: string): void {
+  const before = Object.getOwnPropertyDescriptor(globalThis, name);
+  if (before === undefined) return;
+  const usual: unknown = Reflect.get(globalThis, name);
+  Object.defineProperty(globalThis, name, {
+    configurable: true,
+    get() {
+      const proc = pageLacking(name);
+      return proc === undefined ? (currentProcess()?.published.get(name) ?? usual) : readGlobal(proc, name);
+    },
+    set: (value: unknown) => void currentProcess()?.published.set(name, value),
+  });
+  afterRun(() => Object.defineProperty(globalThis, name, before));
 }
 
 export class MissingApis {

@@ -85,6 +85,16 @@ describe("edits", () => {
       expect(run.violation?.sentence).toMatch(/tab1 was not ready .* with the new version/);
     });
 
+    it("is not rolled back by default, since the old script cannot open the new database", async () => {
+      const page = pageWith("db.onversionchange = () => { db.close(); location.reload(); };");
+      const scenario = editing({ env: { VERSION: "2" }, old: { env: { VERSION: "1" } } });
+      const { run, prepared } = await runPage({ page, role: { tabs: 3 }, scenario });
+      expect(run.verdict).toBe("valid");
+      const faults = Array.from({ length: 40 }, (_, seed) => prepared.plan(seed + 2).faults).flat();
+      expect(faults.filter(({ fault }) => fault === "upgrade")).toHaveLength(40);
+      expect(faults.filter(({ params }) => params.rollback)).toEqual([]);
+    });
+
     it("reaches an old tab that reloads itself", async () => {
       const { lines, run } = await upgrading("db.onversionchange = () => { db.close(); location.reload(); };");
       expect(lines("tab2").slice(0, 2)).toEqual(["version 1", "version 2"]);

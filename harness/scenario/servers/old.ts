@@ -41,14 +41,14 @@ export const old = doc(
  * The upgrade of a scenario that lists none. It is spread over the time in which clients work.
  * It rolls back no complete upgrade, because many systems turn on a new format once every server has the new version.
  */
-export function impliedUpgrade(withinUs: number, servers: number, hasDowngrade: boolean): object {
+export function impliedUpgrade(withinUs: number, servers: number, mayRollBack: boolean): object {
   const range = (from: number, to: number): string =>
     [from, to].map((share) => formatUs(Math.max(1, Math.round(withinUs * share)))).join("..");
   return {
     upgrade: "all",
     at: range(0.1, 0.3),
     pace: range(0.1 / servers, 0.5 / servers),
-    ...(!hasDowngrade && { rollback: "unfinished" }),
+    ...(mayRollBack && { rollback: "unfinished" }),
   };
 }
 

@@ -94,7 +94,9 @@ export function readImpliedUpgrade(
 ): ReadItem[] {
   const has = (word: string): boolean => items.some(({ fault }) => fault.word === word);
   if (file.old === undefined || file.format !== undefined || has("upgrade")) return [];
-  const implied = impliedUpgrade(withinUs, cluster.servers.length, has("downgrade"));
+  // IndexedDB cannot go back to a lower version, so a correct page may not survive a rollback.
+  const hasPages = Object.keys(cluster.profiles ?? {}).length > 0;
+  const implied = impliedUpgrade(withinUs, cluster.servers.length, !has("downgrade") && !hasPages);
   const item = readItem(
     hasController(cluster) ? { ...implied, pace: byController } : implied,
     ["old"],
