@@ -3,6 +3,7 @@
 import { Option } from "commander";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
+import { hintOf } from "../../campaign/findings/hints/add.ts";
 import { failureOfUnfinished, runBatch, unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { type RecordedDigest, readRecorded } from "../../project/load.ts";
@@ -18,6 +19,7 @@ import { withExample } from "../../report/words/sentences.ts";
 import { visible } from "../../report/words/text.ts";
 import { usualWidth } from "../../report/words/wrap.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
+import type { FailureAnalysis } from "../../run/failure/analysis.ts";
 import { isUnfinished, withoutTrace } from "../../run/failure/unfinished.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
@@ -83,7 +85,7 @@ export const add: Add = (cli, end) => {
     .addOption(new Option("--runs <n>", `with --live: how many times (default: ${usualTries})`).argParser(count(1)))
     .option(
       "--explain",
-      "make further runs to find what a counterexample needs, and the nearest run that passes; --futures implies it",
+      "make further runs to find what a counterexample needs, the nearest run that passes, and where failing runs differ; --futures implies it",
     )
     .addOption(futuresOption())
     .addOption(outOption())
@@ -123,6 +125,18 @@ function canAnalyse({ explicit }: Scenario, run: Run): boolean {
   const { violation } = run;
   if (explicit === undefined || violation === undefined || isUnfinished(run)) return false;
   return violation.check !== "determinism" && !isLate(violation);
+}
+
+/** What the failure of an explicit scenario needs, when it was decided, and where failing runs differ. */
+async function analyse(
+  executor: Executor,
+  scenario: Scenario,
+  catalogue: Catalogue,
+  { futures }: ReplayFlags,
+): Promise<FailureAnalysis> {
+  const analysis = await unlessHung(executor.submit({ kind: "why", scenario, futures }));
+  const hint = await hintOf(executor, scenario, catalogue);
+  return { ...analysis, ...(hint && { hint }) };
 }
 
 interface Replayed {
@@ -252,7 +266,6 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     const { logLevel } = flags;
     const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };
     const alone = reportedRun(scenario, traced);
-    const whyTask = { kind: "why", scenario, futures: flags.futures } as const;
     const width = how.width ?? usualWidth;
     const details = [
       ...(flags.timeline === true ? [...timeline(traced, scenario, wordsOf(scenario, how)), ""] : []),
@@ -263,7 +276,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     noteProblem(violation === undefined ? bare.unknownCode : codeOf(violation));
     if (violation !== undefined) for (const line of [...violationLines(alone, violation, how, bare.digest), ""]) out(line);
     const stored = earlier?.digest === bare.digest ? readAnalysis(earlier.failure) : undefined;
-    const why = (explains && canAnalyse(scenario, bare) ? await unlessHung(executor.submit(whyTask)) : stored) ?? {};
+    const why = (explains && canAnalyse(scenario, bare) ? await analyse(executor, scenario, catalogue, flags) : stored) ?? {};
     for (const line of whyLines(why, traced, width)) out(line);
     for (const line of scoreLines(traced.alerts, width, how.paint)) out(line);
     for (const line of correlationLines(traced, scenario)) out(`tracing   ${line}`);
