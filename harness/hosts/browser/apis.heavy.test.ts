@@ -127,6 +127,25 @@ describe("one page", () => {
     await expect(runPage({ page: 'import "node:fs";' })).rejects.toThrow(/page.js:1:8: .*a page has no modules of Node.js/);
   });
 
+  it("imports WebAssembly, with an instance for each tab", async () => {
+    // Every byte is below 128, so the text is the file. `next` adds the import `step` to a global variable, and returns that.
+    const section = (id: number, body: string): string => String.fromCharCode(id, body.length) + body;
+    const wasm = [
+      "\0asm\x01\0\0\0",
+      section(1, "\x01\x60\0\x01\x7f"),
+      section(2, "\x01\x09./host.js\x04step\0\0"),
+      section(3, "\x01\0"),
+      section(6, "\x01\x7f\x01\x41\0\x0b"),
+      section(7, "\x01\x04next\0\x01"),
+      section(10, "\x01\x0b\0\x23\0\x10\0\x6a\x24\0\x23\0\x0b"),
+    ].join("");
+    const page = 'import * as wasm from "./counter.wasm";\nconsole.log(wasm.next(), wasm.next());';
+    const files = { "counter.wasm": wasm, "host.js": "export const step = () => 3;" };
+    const { lines } = await runPage({ page, files, role: { tabs: 2 } });
+    expect([lines("tab1"), lines("tab2")]).toEqual([["3 6"], ["3 6"]]);
+    await expect(runPage({ page, files: { "counter.wasm": "<html>" } })).rejects.toThrow(/counter.wasm: .*not valid WebAssembly/);
+  });
+
   it.each([
     [{ tabs: 0 }, "expected a whole number above 0 as `tabs`, found 0"],
     [{ profiles: 11, tabs: 10 }, "at most 100 tabs in all, found 110"],

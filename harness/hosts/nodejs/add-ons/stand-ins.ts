@@ -1,6 +1,7 @@
 /** The modules that replace native code in a hosted program. Each process has its own. */
 
 import type { AppProcess } from "../app-process.ts";
+import { makeWasmLoader } from "../modules/wasm-imports.ts";
 import { makeArgon2, makeRustArgon2 } from "./argon2.ts";
 import { makeBcrypt, makeBcryptjsHelper, makeRustBcrypt } from "./bcrypt.ts";
 import { makeLineKeeper } from "./database-drivers.ts";
@@ -25,6 +26,7 @@ const makers = {
   },
   "add-on-used": () => refuseReplacedAddOn,
   prisma: makePrismaWrapper,
+  wasm: makeWasmLoader,
 } as const;
 
 export type StandIn = keyof typeof makers;

@@ -1,9 +1,14 @@
 /** Compiles WebAssembly synchronously, because Node's asynchronous compilation uses other threads. */
 
 interface Api {
-  readonly Module: { new (bytes: unknown): object; exports(module: object): { name: string; kind: string }[] };
+  readonly Module: {
+    new (bytes: unknown): object;
+    exports(module: object): { name: string; kind: string }[];
+    imports(module: object): { module: string }[];
+  };
   readonly Memory: new (pages: { initial: number; maximum: number }) => { readonly buffer: ArrayBuffer };
   readonly Instance: new (module: object, imports?: object) => { readonly exports: object };
+  validate(bytes: unknown): boolean;
   compile(bytes: unknown): Promise<object>;
   instantiate(source: unknown, imports?: object): Promise<object>;
 }

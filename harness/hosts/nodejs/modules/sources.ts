@@ -16,6 +16,7 @@ import { ownModules } from "./own-modules.ts";
 import { isInPackage, isPath, type LoadKind, Resolver } from "./resolve.ts";
 import { dataOfPackage, packageFolderOf } from "./shown.ts";
 import { type Translation, translate } from "./translate.ts";
+import { wasmAsModule } from "./wasm-imports.ts";
 
 export interface Source extends Translation {
   /** Its real path, which stack traces show. */
@@ -107,6 +108,7 @@ export class Sources {
   private load(file: string): Source {
     const asset = this.packed.pageGlobals && translateAsset(file);
     if (asset !== undefined) return { file, ...asset };
+    if (this.packed.pageGlobals !== undefined && file.endsWith(".wasm")) return { file, ...translateWasm(file) };
     return file.endsWith(".node") ? { file, kind: "add-on", code: "" } : this.translate(file, readWithStandIns(file));
   }
 
@@ -171,6 +173,13 @@ export function readCode(file: string): Buffer {
   const bytes = readFileSync(file);
   const isConverted = /\.(?:[cm]?[jt]sx?|json)$/.test(file) && !isInPackage(file) && bytes.includes("\r\n");
   return isConverted ? Buffer.from(withLf(bytes.toString("latin1")), "latin1") : bytes;
+}
+
+function translateWasm(file: string): Translation {
+  const text = wasmAsModule(readFileSync(file));
+  const why = "it is not valid WebAssembly";
+  if (text === undefined) return { kind: "broken", code: `: this cannot be bundled: ${why}`, syntaxError: `: ${why}` };
+  return translate(`${file}.mjs`, text, {});
 }
 
 /** A package is known by its folder, or else by the name in its package.json. */
