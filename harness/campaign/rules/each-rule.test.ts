@@ -19,6 +19,7 @@ interface Example {
   readonly keys?: string;
   readonly scenario?: Partial<Scenario>;
   readonly world?: Partial<World>;
+  readonly workload?: { readonly beginsWithoutFaults: true };
   /** The changes of each run. Default: one run without any. */
   readonly runs?: readonly Partial<Run>[];
   readonly interrupted?: true;
@@ -150,6 +151,7 @@ const examples: Readonly<Record<string, readonly [Example, ...Example[]]>> = {
   ],
   ineffectiveTolerated: [
     { keys: tolerated, reason: "none of the tolerated faults had an effect" },
+    { keys: tolerated, workload: { beginsWithoutFaults: true }, reason: "about them; seed 1 has no faults" },
     { keys: tolerated, runs: [missedKill, missedKill], reason: "none of 2 planned crashes had an effect" },
   ],
   refusedChanges: [
@@ -165,10 +167,11 @@ const examples: Readonly<Record<string, readonly [Example, ...Example[]]>> = {
   ],
 };
 
-function judge({ keys = "", scenario, world, runs = [{}], interrupted }: Omit<Example, "reason">) {
+function judge({ keys = "", scenario, world, workload, runs = [{}], interrupted }: Omit<Example, "reason">) {
   const loaded = prepare(scenarioWith(keys), catalogue);
   const protocol: System = { ...loaded.protocol, world: { ...loaded.world, ...world } };
-  const prepared = { ...loaded, protocol, scenario: { ...loaded.scenario, ...scenario } };
+  const changed = { scenario: { ...loaded.scenario, ...scenario }, workload: { ...loaded.workload, ...workload } };
+  const prepared = { ...loaded, protocol, ...changed };
   const totals = emptyTotals(prepared);
   for (const [i, changes] of runs.entries()) totals.add(runWith({ ...changes, seed: i + 1 }));
   return applyRules(prepared, totals, { interrupted: interrupted === true });

@@ -38,10 +38,13 @@ export const excludedCrashes: Rule = (prepared, { effects }) => {
 };
 
 /** No fault of `tolerated` had an effect, or none of its crashes. */
-export const ineffectiveTolerated: Rule = ({ scenario, faults }, { effects, runs }) => {
+export const ineffectiveTolerated: Rule = ({ scenario, faults, workload }, { effects, runs }) => {
   const optional = scenario.faults.filter(({ isOptional }) => isOptional === true);
-  if (optional.length > 0 && optional.every(({ id }) => effects.get(id)?.effective === 0))
-    return { code: "no-effect", reason: "none of the tolerated faults had an effect: the campaign shows nothing about them" };
+  if (optional.length > 0 && optional.every(({ id }) => effects.get(id)?.effective === 0)) {
+    const advice = runs === 1 && workload.beginsWithoutFaults === true ? "; seed 1 has no faults, so make more runs" : "";
+    const reason = `none of the tolerated faults had an effect: the campaign shows nothing about them${advice}`;
+    return { code: "no-effect", reason };
+  }
   const crashes = optional.filter(({ fault }) => faults.get(fault)?.traits?.stopsNode).flatMap(({ id }) => effects.get(id) ?? []);
   const planned = crashes.reduce((sum, crash) => sum + crash.planned, 0);
   if (runs <= 1 || planned <= 1 || crashes.some(({ effective }) => effective > 0)) return undefined;
