@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { runPage, runPages } from "./testing/pages.ts";
 
 const helpers = `
@@ -86,6 +86,16 @@ describe("one page", () => {
       await sleep(10);
       outer.port2.onmessage = ({ data, ports }) => { log(data.port === ports[0]); data.port.onmessage = (event) => log(event.data); };`;
     expect((await runPage({ page })).lines("tab")).toEqual(["true", "hello"]);
+  });
+
+  it("gets no warning of Node.js for many listeners", async () => {
+    const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    const page = `const { signal } = new AbortController();
+      for (let i = 0; i < 20; i++) signal.addEventListener("abort", () => i);
+      console.log("done");`;
+    expect((await runPage({ page })).lines("tab")).toEqual(["done"]);
+    expect(warn).not.toHaveBeenCalled();
   });
 
   it("does not stop the clock by polling", async () => {

@@ -162,6 +162,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
     dispatchEvent: dispatchEvent.bind(window),
   });
   handleErrors(load, window, missing);
+  node.proc.showsWarningsOfNode = false;
   const { BeforeUnloadEvent, PageTransitionEvent } = eventClasses;
   const types = { beforeunload: BeforeUnloadEvent, pagehide: PageTransitionEvent, unload: Event };
   return {

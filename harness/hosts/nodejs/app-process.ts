@@ -142,6 +142,8 @@ export class AppProcess {
   emit: (event: string, ...args: unknown[]) => boolean = () => false;
   /** The program's `process.emitWarning`. */
   warn: (message: string, type: string, code?: string) => void = () => {};
+  /** Whether Node's own warnings, such as that of many listeners, are printed. They mean nothing to a page. */
+  showsWarningsOfNode = true;
   /** The program's `process.exitCode`. */
   exitCode: () => number | undefined = () => undefined;
   private isLeaving = false;

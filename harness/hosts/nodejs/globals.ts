@@ -100,6 +100,13 @@ function withoutRealWaits(): (readonly [holder: object, name: string, value: unk
   return stream === undefined ? compilers : [...compilers, [Blob.prototype, "stream", stream]];
 }
 
+/** Node's classes call the real `process.emitWarning`, whoever uses them. */
+function warningFilter(): readonly [holder: object, name: string, value: unknown] {
+  const emit = process.emitWarning as Call;
+  const filtered: Call = (...args) => (currentProcess()?.showsWarningsOfNode === false ? undefined : emit.apply(process, args));
+  return [process, "emitWarning", filtered];
+}
+
 function redirectedDate(RealDate: DateConstructor): DateConstructor {
   const now = (): number => ((currentProcess()?.globals["Date"] as DateConstructor | undefined) ?? RealDate).now();
   return new Proxy(RealDate, {
@@ -160,7 +167,7 @@ function installRedirects(warns: boolean, hasUserCode: boolean): () => void {
     get: () => currentProcess()?.globals["process"] ?? process,
   });
 
-  for (const replacement of withoutRealWaits()) put(...replacement);
+  for (const replacement of [...withoutRealWaits(), warningFilter()]) put(...replacement);
 
   put(globalThis, "Date", redirectedDate(globalThis.Date));
 
