@@ -27,7 +27,7 @@ import { recordCoverage } from "../nodejs/coverage/recorder.ts";
 import { withHostLimit } from "../nodejs/diagnostics/limits.ts";
 import { watchRequests, withHungRequests } from "../nodejs/diagnostics/no-response.ts";
 import { withRequestLines } from "../nodejs/diagnostics/request-lines.ts";
-import { withTranscript } from "../nodejs/diagnostics/transcript.ts";
+import { type TranscriptOptions, withTranscript } from "../nodejs/diagnostics/transcript.ts";
 import { directedStartsOf } from "../nodejs/directed-starts.ts";
 import { afterRun } from "../nodejs/leftovers.ts";
 import { followJobs, followRequests } from "../nodejs/request-context.ts";
@@ -426,7 +426,14 @@ export class HostedRun {
 
   private explained(trace: Recording["trace"]): Recording["trace"] {
     const withStacks = this.stacks === undefined ? trace : withServerWords(this.stacks.resolve(trace));
-    return withSenders(withRequestLines(withTranscript(withStacks)));
+    const machines = this.app?.readiness.machines;
+    const { clients } = this.setup.scenario;
+    const decoderOf = (node: string) => machines?.get(node)?.process?.node?.decoder;
+    const options: TranscriptOptions = {
+      keepsContents: (from, to) => !clients.includes(from) && !clients.includes(to),
+      decoder: (bytes, from, to) => (decoderOf(from) ?? decoderOf(to))?.(bytes, from, to),
+    };
+    return withSenders(withRequestLines(withTranscript(withStacks, this.hasServers ? undefined : options)));
   }
 }
 

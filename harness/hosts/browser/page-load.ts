@@ -16,7 +16,7 @@ import type { ProcessHost } from "../machine/process.ts";
 import { type AppProcess, currentProcess } from "../nodejs/app-process.ts";
 import { lineNow } from "../nodejs/places.ts";
 import type { BrowserRun } from "./browser-run.ts";
-import { describeNote } from "./indexeddb/notes.ts";
+import { contentsOf, describeNote } from "./indexeddb/notes.ts";
 import type { Neighbour, Profile, TabSlot } from "./profile.ts";
 import type { StorageNote, TabEnding } from "./tab.ts";
 
@@ -137,7 +137,7 @@ export class PageLoad implements Neighbour {
     this.state(fact, () => {
       const used = note.accesses().filter(({ action }) => isRead || action !== "read");
       const stores = used.length === 0 ? note.stores : [...new Set(used.map(({ store }) => store))];
-      return { text: `${describeNote(note)}${whose}`, line: note.line, stores };
+      return { text: `${describeNote(note)}${whose}`, line: note.line, stores, ...(!isRead && { contents: contentsOf(note) }) };
     });
   }
 

@@ -31,6 +31,8 @@ export interface StorageAccess {
   readonly store: string;
   /** The key or range as text, such as `"cursor"` or `1 to 5`. Absent for a whole store. */
   readonly key: string | undefined;
+  /** What a put writes. */
+  readonly value?: unknown;
 }
 
 /** An IndexedDB transaction that has ended, or the deletion of a database. */

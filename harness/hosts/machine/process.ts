@@ -71,6 +71,8 @@ export interface LocalNode {
   /** Called inside `deliver`, and only if it is ready. */
   request(request: Request): void;
   inspect(): object;
+  /** Calls the glue's `decodeMessage`. Undefined if it has none. */
+  readonly decoder?: ((message: unknown, from: NodeId, to: NodeId) => unknown) | undefined;
 }
 
 /** The containers of a process that stands for several, and supervises them. */

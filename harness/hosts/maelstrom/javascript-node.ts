@@ -5,8 +5,10 @@ import { StringDecoder } from "node:string_decoder";
 import { format } from "node:util";
 import { leaveHandler } from "../../sim/contract/guards.ts";
 import { running } from "../machine/loop.ts";
+import type { Process } from "../machine/process.ts";
 import { isMutated } from "../nodejs/acts.ts";
 import type { AppProcess } from "../nodejs/app-process.ts";
+import type { Decoder } from "../nodejs/diagnostics/message-names.ts";
 import { type NodeMachineOptions, NodeProcess } from "../nodejs/node-process.ts";
 import { parameters } from "../nodejs/program.ts";
 import { mayNodeExit, type NodeRuntime } from "./simulated-node.ts";
@@ -56,6 +58,15 @@ export function javaScriptNode(optionsNow: () => NodeMachineOptions): NodeRuntim
       },
     }),
   };
+}
+
+/** The `decodeMessage` of a process that uses `seedquake/node`, if it has one. */
+export function decoderOf(process: Process | undefined): Decoder | undefined {
+  if (!(process instanceof NodeProcess)) return undefined;
+  const { app } = process;
+  const decoders: Decoder[] = [];
+  app.look(() => app.emit("seedquake:decoder", (decoder: Decoder) => decoders.push(decoder)));
+  return decoders[0] && ((...args) => app.look(() => decoders[0]!(...args)));
 }
 
 function attach(proc: AppProcess, wire: Wire, { stdin, stdout }: Streams, console: object): void {

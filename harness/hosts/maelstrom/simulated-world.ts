@@ -21,6 +21,7 @@ import type { Process } from "../machine/process.ts";
 import { watchActs } from "../nodejs/acts.ts";
 import { withAttributions } from "../nodejs/diagnostics/attribution.ts";
 import { withHostLimit } from "../nodejs/diagnostics/limits.ts";
+import { withShownMessages } from "../nodejs/diagnostics/message-names.ts";
 import { warnOfMissed } from "../nodejs/diagnostics/missed.ts";
 import { dropNotices, printNotices } from "../nodejs/diagnostics/notices.ts";
 import { leadGlobals } from "../nodejs/globals.ts";
@@ -28,7 +29,7 @@ import type { NodeMachineOptions } from "../nodejs/node-process.ts";
 import { loadProgram } from "../nodejs/program.ts";
 import { embeddedSqlite } from "../simulated-databases/sqlite/index.ts";
 import { diskWith, WasiProcess, type WasiProgram } from "../wasi/process.ts";
-import { javaScriptNode } from "./javascript-node.ts";
+import { decoderOf, javaScriptNode } from "./javascript-node.ts";
 import { faultsOn, type ProgramWorld, refusing, sharedOf } from "./run-parts.ts";
 import { SimulatedNode } from "./simulated-node.ts";
 import { wasiNode } from "./wasi-node.ts";
@@ -126,11 +127,17 @@ function simulatedWorld<Code>(runtime: Runtime<Code>, faults: readonly string[])
       return withRemarks(() =>
         withHostLimit(() => {
           const recording = named(simulate());
-          return complete(recording);
+          return complete(options.trace === true ? withMessagesShown(recording, nodes) : recording);
         }),
       );
     },
   };
+}
+
+/** All nodes run one program, so the decoder of any of them serves. */
+function withMessagesShown(recording: Recording, nodes: ReadonlyMap<string, ProgramNode>): Recording {
+  const decoder = [...nodes.values()].map(({ latestProcess }) => decoderOf(latestProcess)).find(Boolean);
+  return { ...recording, trace: withShownMessages(recording.trace, [...nodes.keys()], decoder) };
 }
 
 function runPhases(run: Simulation, options: WorldOptions, nodes: ReadonlyMap<string, ProgramNode>): Recording {

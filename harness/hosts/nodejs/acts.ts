@@ -39,7 +39,8 @@ export function watchActs(survey: MutationSiteCollector | undefined, mutation: M
  */
 export function isMutated(proc: AppProcess, word: Act["word"], later?: () => void, name = ""): boolean {
   if (watcher === undefined || proc.dead || proc.host.isClient) return false;
-  const line = lineNow() ?? proc.origin;
+  // Saved mutations name a line of a dependency by its last folder.
+  const line = (lineNow() ?? proc.origin)?.replace(/^node_modules\/(?:.*\/)?([^/]+\/[^/]+)$/, "$1");
   if (line === undefined) return false;
   const { survey, mutation } = watcher;
   const act = { word, name };

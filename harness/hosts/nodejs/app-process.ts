@@ -302,11 +302,11 @@ export class AppProcess {
   }
 
   /** Runs program code that only reads its state, outside of any turn of its event loop. */
-  look(work: () => void): void {
+  look<Result>(work: () => Result): Result {
     const before = current;
     current = this;
     try {
-      work();
+      return work();
     } finally {
       current = before;
     }

@@ -74,6 +74,11 @@ export class RoleNode implements NodeHost, LocalNode {
     return state;
   }
 
+  get decoder(): LocalNode["decoder"] {
+    const { handlers, proc } = this;
+    return handlers?.decodeMessage && ((...args) => proc.look(() => handlers.decodeMessage!(...args)));
+  }
+
   /** Any other error is an unhandled rejection of the program. */
   private async handle(work: () => unknown): Promise<void> {
     try {

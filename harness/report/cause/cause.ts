@@ -10,11 +10,14 @@ import { visible } from "../words/text.ts";
 import { headline } from "./headline.ts";
 import { type Narrator, narratorOf } from "./kinds.ts";
 import type { Account, Cause } from "./model.ts";
+import { neededFaultsSentence } from "./needed-faults.ts";
 import { findDeparture } from "./right-code.ts";
 import { sliceSteps } from "./slice/index.ts";
 import { stallOf } from "./stall/index.ts";
 import { missingStateSentence } from "./state-changes.ts";
 import type { CauseStep } from "./step.ts";
+import { trailOf } from "./trail/index.ts";
+import { trailSentence } from "./trail/words.ts";
 import { withVersionSteps } from "./versions.ts";
 
 /**
@@ -48,13 +51,17 @@ function generalCause(
   const stall = stallOf(run, operations);
   const account = narrator.account({ summary, stall, isMinimal, isShrunk });
   const sections = [...(account.sections ?? []), ...(stall?.sections ?? [])];
+  const trail = trailOf(run);
+  // These failures show long after their cause, so their other sentences are about a later time.
+  const showsLate = stall !== undefined || trail !== undefined;
+  const findings = [showsLate ? neededFaultsSentence(run, isMinimal) : undefined, ...account.findings];
   const draft: Cause = definedFields({
-    headline: headlineOf(account),
+    headline: headlineOf({ ...account, findings }),
     steps: account.steps ?? sliceSteps(run, operationWords(run, narrator.words), { operations, stall, isMinimal, correct }),
     sections: stall !== undefined || sections.length > 0 ? sections : undefined,
     departure: correct && findDeparture(correct, run),
     race: account.race,
-    nearest: joinSentences([...account.remarks, missingStateSentence(run.states)]),
+    nearest: joinSentences([trailSentence(trail), ...account.remarks, missingStateSentence(run.states)]),
     ...adviceOf(run.violation!),
   });
   const cause = account.extend?.(draft, completeSteps(run, [])) ?? draft;

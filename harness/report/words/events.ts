@@ -240,8 +240,9 @@ export function sentText(record: RecordOf<"statement">, isLost: boolean): string
     : `runs ${text}; it took effect, its response was lost`;
 }
 
-/** Shortens a source location to "raft.ts:214". */
+/** Shortens a source location to "raft.ts:214", and one in a dependency to "sharedb/lib/client/doc.js:12". */
 export function shortSite(site: string): string {
+  if (site.startsWith("node_modules/")) return visible(site.slice("node_modules/".length));
   return visible(site.slice(site.lastIndexOf("/") + 1));
 }
 

@@ -42,12 +42,15 @@ function typeName(message: unknown): string {
 }
 
 /** A protocol's message by its `type` and those of the messages that it wraps, a request by what is asked, a response by what it says. */
-export function messageName({ channel, message, tcp }: Carried): string {
+export function messageName({ channel, message, tcp, shown = message, contents }: Carried): string {
   switch (channel) {
-    case "message":
+    case "message": {
       if (typeof message === "string") return visible(message);
+      if (tcp === undefined) return visible(typeName(shown));
       // The other fields of a segment belong to TCP.
-      return visible(tcp === undefined ? typeName(message) : String(field(message, "type") ?? "message"));
+      const name = String(field(message, "type") ?? "message");
+      return visible(name === "message" ? (contents?.[0]?.name ?? name) : name);
+    }
     case "request": {
       const f = field(field(message, "op"), "f");
       return typeof f === "string" && f !== "request" ? `request ${visible(f)}` : "request";
@@ -60,10 +63,8 @@ export function messageName({ channel, message, tcp }: Carried): string {
 }
 
 /** The content of a message that has no fields, such as a string or a list. `seedquake/node` sends it in the field `$message`. */
-export function bareContentOf({ channel, message, tcp }: Carried): unknown {
-  return channel !== "message" || tcp !== undefined || wrapperFieldOf(message) !== undefined
-    ? undefined
-    : field(message, "$message");
+export function bareContentOf({ channel, message, tcp, shown = message }: Carried): unknown {
+  return channel !== "message" || tcp !== undefined || wrapperFieldOf(shown) !== undefined ? undefined : field(shown, "$message");
 }
 
 /** A string is written as in JavaScript. It often holds JSON, whose quotes need no escapes between single ones. */
@@ -78,7 +79,7 @@ export function formatBareContent(content: unknown): string {
  * show.
  */
 export function messageDetail(record: Carried): string {
-  const { channel, message, tcp } = record;
+  const { channel, tcp, shown: message = record.message } = record;
   const bare = bareContentOf(record);
   if (bare !== undefined) return formatBareContent(bare);
   if (channel !== "message" || typeof message !== "object" || message === null || Array.isArray(message)) return "";

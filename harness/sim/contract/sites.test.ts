@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import type { Context } from "../../protocol.ts";
 import { stormy } from "../testing/stormy.ts";
 import { at, boot, ms, records } from "../testing/world.ts";
-import { siteOf } from "./sites.ts";
+import { formatLine, siteOf } from "./sites.ts";
 
 const lines = readFileSync(import.meta.filename, "utf8").split("\n");
 /** The line of this file that ends in the given comment. */
@@ -116,4 +116,13 @@ describe("the line of an error", () => {
     ).toBe("src/server.ts:7");
     expect(siteOf("no error")).toBeUndefined();
   });
+});
+
+it.each([
+  ["/app/node_modules/sharedb/lib/client/doc.js", "node_modules/sharedb/lib/client/doc.js:12"],
+  ["/app/node_modules/.pnpm/a@1/node_modules/@scope/a/protocols/node.js", "node_modules/@scope/a/protocols/node.js:12"],
+  ["/app/node_modules/seedquake/protocols/raft/raft.ts", "protocols/raft/raft.ts:12"],
+  ["/app/src/node.js", "src/node.js:12"],
+])("names a line of %s with its package", (file, site) => {
+  expect(formatLine({ file, line: 12 })).toBe(site);
 });

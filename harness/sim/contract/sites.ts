@@ -160,7 +160,7 @@ export function callPath(): readonly string[] {
   const to = frames.findIndex(({ file }, i) => i > from && simulator.test(file));
   const path = from < 0 || simulator.test(frames[from]!.file) ? [] : frames.slice(from, to < 0 ? frames.length : to);
   for (const { file } of path) wholeNames.set(shortName(file), file);
-  const lines = path.map(formatLine);
+  const lines = path.map(({ file, line }) => `${shortName(file)}:${line}`);
   knownPaths.set(way, lines);
   return lines;
 }
@@ -277,11 +277,17 @@ function withoutDecoration(name: string): string {
     .replaceAll("\\", "/");
 }
 
-/** The same on every machine: the path from protocols/ or harness/ on, and for user files the folder and the name. */
+/**
+ * The same on every machine: the path from protocols/ or harness/ on, that of a dependency from its node_modules/ on, and for user files
+ * the folder and the name.
+ */
 export function formatLine({ file, line }: Frame): string {
-  return `${shortName(file)}:${line}`;
+  const inDependency = /^(?:.*\/)?(node_modules\/.+)$/.exec(file)?.[1];
+  const isOwn = inDependency === undefined || /^node_modules\/(?:\.|seedquake\/)/.test(inDependency);
+  return `${isOwn ? shortName(file) : inDependency}:${line}`;
 }
 
+/** Saved mutations name their lines by it, also those of a dependency. */
 function shortName(file: string): string {
   return /(?:^|\/)((?:protocols|harness)\/.+)$/.exec(file)?.[1] ?? file.split("/").slice(-2).join("/");
 }

@@ -1,6 +1,7 @@
 /** The simulated browsers of a run, as faults and reports see them. Each tab is a server, and a profile is a group of tabs. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { Content } from "./contents.ts";
 
 /** What faults can do to tabs. A change that is made under a fault's `id` lasts as long as any fault wants it. */
 export interface Browsers {
@@ -38,6 +39,8 @@ export interface PageEvent {
   readonly line?: string | undefined;
   /** For a transaction: the stores that it has read or written. */
   readonly stores?: readonly string[];
+  /** What a commit has written or deleted, or what a broadcast says. */
+  readonly contents?: readonly Content[];
   /** The channel or the lock. */
   readonly subject?: string;
   /** For a broadcast: the tabs of the profile that had no such channel open. */

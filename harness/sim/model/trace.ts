@@ -6,6 +6,7 @@ import type { FaultItem } from "../../text/fault-words.ts";
 import type { CallStack, NameChange, PathLoss } from "../servers/activity.ts";
 import type { Delay } from "../servers/delays.ts";
 import type { StepPass } from "../servers/disk-steps.ts";
+import type { Content } from "./contents.ts";
 import type { PageEvent } from "./pages.ts";
 
 /** The fields of every record. `n` counts the records of a run from 1. `cause` is the `n` of the record that led to this one, or 0. */
@@ -51,6 +52,10 @@ export interface Carried {
   readonly channel: Channel;
   readonly message: unknown;
   readonly tcp?: SegmentKind;
+  /** For a segment between the roles of an app: the messages that it completes. */
+  readonly contents?: readonly Content[];
+  /** For a program: what reports show in place of `message`, if the glue has decoded it or its name is in an unusual field. */
+  readonly shown?: unknown;
 }
 
 /** A fault breaks an app's connections with `peer`. `heard`: whether the peer learns of it at once. */

@@ -1,6 +1,7 @@
 /** BroadcastChannel. A message goes to the channels that are open when it is posted, and arrives even if its sender has ended meanwhile. */
 
 import { inspect } from "node:util";
+import { cloneContent } from "../../../sim/model/contents.ts";
 import { shortened } from "../../../text/data.ts";
 import { clone } from "../clone.ts";
 import type { PageLoad } from "../page-load.ts";
@@ -29,6 +30,7 @@ function broadcast({ open }: Channels, sender: OpenChannel, message: unknown): v
     text: `broadcasts ${show(data)} on ${JSON.stringify(name)}`,
     line: load.sourceLine(),
     subject: name,
+    contents: [cloneContent(data)],
     missedBy: load.profile.slots.flatMap(({ id }) => (id === load.id || receivers.some((one) => one.load.id === id) ? [] : id)),
   }));
   for (const { load: other, target, pending } of receivers) {
@@ -49,7 +51,7 @@ export function createBroadcastChannel(load: PageLoad): unknown {
       channels.open.delete(target);
       for (const { from, data } of pending) {
         const text = (): string => `ends before it gets the broadcast ${show(data)} from ${from} on ${JSON.stringify(name)}`;
-        load.state("channel-miss", () => ({ text: text(), subject: name }));
+        load.state("channel-miss", () => ({ text: text(), subject: name, contents: [cloneContent(data)] }));
       }
     }
   });

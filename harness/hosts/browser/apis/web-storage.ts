@@ -3,6 +3,7 @@
  * later. So two tabs can lose an update even under a Web Lock, as they do in Chromium. All copies end up in the order of the profile's own.
  */
 
+import { textContent } from "../../../sim/model/contents.ts";
 import { shortened } from "../../../text/data.ts";
 import type { PageLoad } from "../page-load.ts";
 import { dispatch, eventClasses } from "./events.ts";
@@ -142,7 +143,12 @@ class LocalCopy implements Area {
     this.ownVersions.set(key, version);
     apply(this.items, change);
     apply(shared.items, change);
-    load.state("storage-commit", () => ({ text: describe(change), line: load.sourceLine(), stores: ["localStorage"] }));
+    load.state("storage-commit", () => ({
+      text: describe(change),
+      line: load.sourceLine(),
+      stores: ["localStorage"],
+      contents: [{ ...textContent(value ?? ""), place: key === null ? ["localStorage"] : ["localStorage", JSON.stringify(key)] }],
+    }));
     for (const other of shared.copies) {
       if (other === this) continue;
       const receive = (): void => {

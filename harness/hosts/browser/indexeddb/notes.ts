@@ -1,5 +1,6 @@
 /** The words for a transaction in a story. */
 
+import { type Content, cloneContent } from "../../../sim/model/contents.ts";
 import type { StorageAccess, StorageNote } from "../tab.ts";
 import type { Key, Range } from "./keys.ts";
 
@@ -9,6 +10,8 @@ export interface Access {
   readonly store: string;
   readonly index?: string;
   range: Range;
+  /** What a put writes. */
+  readonly value?: unknown;
 }
 
 const maxKeyLength = 60;
@@ -27,9 +30,18 @@ function showRange({ lower, upper, lowerOpen, upperOpen }: Range): string | unde
   return [...from, ...to].join(" ") || undefined;
 }
 
-export function showAccess({ action, store, index, range }: Access): StorageAccess {
+export function showAccess({ action, store, index, range, value }: Access): StorageAccess {
   const key = showRange(range);
-  return { action, store, key: key !== undefined && index !== undefined ? `${index} ${key}` : key };
+  return { action, store, key: key !== undefined && index !== undefined ? `${index} ${key}` : key, value };
+}
+
+/** What a transaction has put or deleted. A deleted range is a place of its own, which no put has. */
+export function contentsOf(note: StorageNote): Content[] {
+  if (note.mode === "delete") return [{ text: "", place: [note.database] }];
+  return note.accesses().flatMap(({ action, store, key, value }) => {
+    const place = [note.database, store, ...(key === undefined ? [] : [key])];
+    return action === "read" ? [] : { ...(action === "put" ? cloneContent(value) : { text: "" }), place };
+  });
 }
 
 /** For example: `commits a transaction in notes: put "cursor" in meta, delete 4 in outbox`. It names neither tab nor line. */

@@ -16,7 +16,7 @@ export interface Destination {
 /** `value` must be a clone. */
 export function requestPut(to: Destination, source: Bound, value: unknown, key: Key | undefined, mayOverwrite: boolean): Request {
   const { transaction, store } = to;
-  const access: Access = { action: "put", store: store.name, range: key === undefined ? everything : only(key) };
+  const access: Access = { action: "put", store: store.name, range: key === undefined ? everything : only(key), value };
   return transaction.request(source, access, () => {
     const stored = store.put(value, key, mayOverwrite, transaction.undo);
     access.range = only(stored);

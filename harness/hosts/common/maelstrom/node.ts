@@ -32,6 +32,12 @@ export interface NodeHandlers<Msg = unknown, Op = unknown> {
   onDisconnect?(peer: NodeId): unknown;
   /** Returns the node's state for stories and invariants. It must change nothing, and may read the clock. Not called under `--live`. */
   inspect?(): object;
+  /**
+   * Returns what a story shows for a message, such as `{ type: "update", keys }`, or undefined to show it as it is. In a program it gets
+   * what `onMessage` gets. In a role of an app it gets the bytes of each binary message, as a Uint8Array. It is called only after a run
+   * that is reported, so it cannot change a verdict. If it throws, the message stays as it is.
+   */
+  decodeMessage?(message: Msg, from: NodeId, to: NodeId): unknown;
 }
 
 /**
@@ -213,6 +219,10 @@ class Connection {
       throw new TypeError(`the function given to runNode returned ${handlers}; return an object with handlers such as onMessage`);
     this.handlers = handlers;
     process.on("seedquake:inspect", (take: (state: object) => void) => this.isStarted && take({ ...handlers.inspect?.() }));
+    if (handlers.decodeMessage !== undefined)
+      process.on("seedquake:decoder", (take: (decode: (body: Body, from: NodeId, to: NodeId) => unknown) => void) =>
+        take((body, from, to) => handlers.decodeMessage!(fromBody(JSON.parse(JSON.stringify(body), revive)), from, to)),
+      );
     this.write(operator, { type: "init_ok", in_reply_to: this.init.msg_id });
     await this.handle(() => handlers.onStart?.());
     this.isStarted = true;

@@ -29,3 +29,14 @@ it("notes a message that is sent again over a new connection, and not one that i
   const trace = [...sent(1, "810141", "810141"), ...sent(2, "810142", "810141")];
   expect(read(trace, "firstSentUs").map((us) => us ?? "-")).toEqual(["-", "-", "-", "-", "-", 101]);
 });
+
+it("keeps each WebSocket message of a segment, but not the handshake, and decodes the binary ones", () => {
+  const trace = withTranscript(sent(1, "81014182020001"), {
+    keepsContents: () => true,
+    decoder: (bytes) => ({ type: "pair", last: Object(bytes)[1] }),
+  });
+  expect(trace.map((record) => "contents" in record && record.contents)).toEqual([
+    false,
+    [{ text: "A" }, { text: "\x00\x01", isBinary: true, name: "pair", decoded: { type: "pair", last: 1 } }],
+  ]);
+});

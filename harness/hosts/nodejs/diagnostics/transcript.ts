@@ -5,9 +5,13 @@
 
 import { isUtf8 } from "node:buffer";
 import { constants, inflateRawSync } from "node:zlib";
+import type { NodeId } from "../../../protocol.ts";
+import { type Content, textContent } from "../../../sim/model/contents.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { orElse } from "../../../text/or-else.ts";
 import type { Segment } from "../../machine/network/tcp.ts";
 import { withAttributions } from "./attribution.ts";
+import { type Decoder, decodeSafely, findNamingField, nameIn } from "./message-names.ts";
 
 /** One direction of a connection. */
 interface Stream {
@@ -19,12 +23,17 @@ interface Stream {
   isCompressed: boolean;
   /** The last bytes before compression, to which the next message may refer. */
   window: Buffer;
+  /** The method and target of the last HTTP request, or the status of the last response. */
+  head?: string;
 }
 
 interface Reading {
   readonly says: string;
   /** When the same message went over an earlier connection. */
   readonly firstSentUs?: number;
+  /** The WebSocket messages that it completes, or else its part of a body or of a stream. */
+  readonly messages: readonly Buffer[];
+  readonly head: string | undefined;
 }
 
 const httpHead = /^(?:HTTP\/1\.1 \d{3}|[A-Z]+ \S+ HTTP\/1\.[01]\r\n)/;
@@ -33,28 +42,70 @@ const maxTextLength = 400;
 const windowBytes = 32_768;
 const none = Buffer.alloc(0);
 
-/** Returns an app's trace with what the simulator cannot know: the kind of each segment, what it `says`, and which crashes are power cuts. */
-export function withTranscript(trace: readonly TraceRecord[]): TraceRecord[] {
-  const streams = new Map<number, Stream>();
-  const upgraded = new Set<number>();
-  const multiplexed = new Set<number>();
-  const firstSent = new Map<string, { readonly c: number; readonly atUs: number }>();
-  const read = (segment: Segment & { kind: "data" }, stream: Stream, { node, atUs }: TraceRecord): Reading => {
+export interface TranscriptOptions {
+  /** Whether the segments between these nodes get their `contents`. */
+  keepsContents(from: NodeId, to: NodeId): boolean;
+  /** Gets the bytes of each binary message among those. */
+  readonly decoder?: Decoder | undefined;
+}
+
+type DataSegment = Segment & { readonly kind: "data" };
+
+/** Reads the segments of a trace, which it gets in order. */
+class Reader {
+  private readonly streams = new Map<number, Stream>();
+  private readonly upgraded = new Set<number>();
+  private readonly multiplexed = new Set<number>();
+  private readonly firstSent = new Map<string, { readonly c: number; readonly atUs: number }>();
+
+  /** A segment first appears in the trace when it is sent, so the segments of a stream are read in order. */
+  readingOf(segment: DataSegment, record: TraceRecord): Reading {
+    const stream = this.streams.get(segment.c) ?? {
+      readings: new Map(),
+      rest: none,
+      fragments: [],
+      isCompressed: false,
+      window: none,
+    };
+    this.streams.set(segment.c, stream);
+    if (!stream.readings.has(segment.n)) stream.readings.set(segment.n, this.read(segment, stream, record));
+    return stream.readings.get(segment.n)!;
+  }
+
+  private read(segment: DataSegment, stream: Stream, { node, atUs }: TraceRecord): Reading {
+    const { upgraded, multiplexed, firstSent } = this;
     const { c } = segment;
     let bytes = Buffer.from(segment.bytes, "latin1");
     const isHttp = !upgraded.has(Math.abs(c)) && httpHead.test(segment.bytes);
-    if (isHttp) bytes = bytes.subarray(bytes.indexOf("\r\n\r\n") + 4);
+    if (isHttp) {
+      bytes = bytes.subarray(bytes.indexOf("\r\n\r\n") + 4);
+      stream.head = /^[A-Z]+ \S+(?= HTTP)/.exec(segment.bytes)?.[0] ?? segment.type;
+    }
     if (isHttp && segment.bytes.startsWith("HTTP/1.1 101")) upgraded.add(Math.abs(c));
-    const messages = upgraded.has(Math.abs(c)) ? readFrames(stream, bytes) : [withoutChunking(bytes)];
+    const isFramed = upgraded.has(Math.abs(c));
+    const messages = isFramed ? readFrames(stream, bytes) : [withoutChunking(bytes)];
     const says = messages.map(inWords).join(" ").slice(0, maxTextLength);
+    // A head without a body is a message too, unless it only opens a WebSocket.
+    const isBare = isHttp && !/^(?:upgrade|transfer-encoding):|^content-length: *[1-9]/im.test(segment.bytes);
+    const reading = {
+      says,
+      messages: messages.filter(({ length }) => length > 0 || isBare),
+      head: isFramed ? undefined : stream.head,
+    };
     // HTTP/2 sends the same preface, settings and pings on every connection.
     if (segment.bytes.startsWith(http2Preface)) multiplexed.add(Math.abs(c));
-    if (isHttp || says === "" || multiplexed.has(Math.abs(c))) return { says };
+    if (isHttp || says === "" || multiplexed.has(Math.abs(c))) return reading;
     const key = `${node} ${Buffer.concat(messages).toString("latin1")}`;
     const first = firstSent.get(key) ?? { c, atUs };
     firstSent.set(key, first);
-    return first.c === c || first.atUs === atUs ? { says } : { says, firstSentUs: first.atUs };
-  };
+    return first.c === c || first.atUs === atUs ? reading : { ...reading, firstSentUs: first.atUs };
+  }
+}
+
+/** Returns an app's trace with what the simulator cannot know: the kind of each segment, what it `says`, and which crashes are power cuts. */
+export function withTranscript(trace: readonly TraceRecord[], options?: TranscriptOptions): TraceRecord[] {
+  const reader = new Reader();
+  const contents = options && findContents(trace, reader, options);
   return withAttributions(trace).map((record) => {
     if (record.kind === "crash" && record.why === undefined) return { how: "power-cut", ...record };
     if (!("channel" in record)) return record;
@@ -65,27 +116,49 @@ export function withTranscript(trace: readonly TraceRecord[]): TraceRecord[] {
         message: { type: segment.type, port: segment.port, says: inWords(Buffer.from(segment.bytes, "latin1")) },
       };
     if (segment.kind !== "data") return { ...record, tcp: segment.kind };
-    const stream = streams.get(segment.c) ?? {
-      readings: new Map(),
-      rest: none,
-      fragments: [],
-      isCompressed: false,
-      window: none,
-    };
-    streams.set(segment.c, stream);
-    // A segment first appears in the trace when it is sent, so segments are read in order.
-    if (!stream.readings.has(segment.n)) stream.readings.set(segment.n, read(segment, stream, record));
+    const reading = reader.readingOf(segment, record);
+    const { says, firstSentUs } = reading;
     return {
       ...record,
       tcp: segment.bytes === "" ? "probe" : "data",
-      message: { ...segment, ...stream.readings.get(segment.n) },
+      message: { ...segment, says, ...(firstSentUs !== undefined && { firstSentUs }) },
+      ...(contents?.has(reading) && { contents: contents.get(reading)! }),
     };
   });
 }
 
+/** The connections of a simulated database are left out, since the trace has their statements. */
+function findContents(trace: readonly TraceRecord[], reader: Reader, options: TranscriptOptions): Map<Reading, Content[]> {
+  const ofDatabases = new Set(trace.flatMap((record) => (record.kind === "statement" ? record.connection : [])));
+  const found = new Map<Reading, Content[]>();
+  for (const record of trace) {
+    if (record.kind !== "send" || Object(record.message).kind !== "data") continue;
+    const segment = record.message as DataSegment;
+    const reading = reader.readingOf(segment, record);
+    if (found.has(reading) || ofDatabases.has(Math.abs(segment.c)) || !options.keepsContents(record.node, record.to)) continue;
+    const contentOf = (bytes: Buffer): Content => {
+      const name = reading.head === undefined ? {} : { name: reading.head };
+      if (isText(bytes)) return { ...textContent(bytes.toString().trim()), ...name };
+      const decoded = decodeSafely(options.decoder, new Uint8Array(bytes), record.node, record.to);
+      return { ...textContent(bytes.toString("latin1"), true), ...name, ...(decoded !== undefined && { decoded }) };
+    };
+    if (reading.messages.length > 0) found.set(reading, reading.messages.map(contentOf));
+  }
+  const dataOf = ({ text, decoded }: Content): unknown =>
+    decoded ?? (text.startsWith("{") ? orElse((): unknown => JSON.parse(text), undefined) : undefined);
+  const unnamed = [...found.values()].flat().filter(({ name }) => name === undefined);
+  const field = findNamingField(unnamed.map(dataOf), trace);
+  const withName = (content: Content): Content => {
+    const name = content.name ?? nameIn(dataOf(content), field);
+    return name === undefined ? content : { ...content, name };
+  };
+  return new Map([...found].map(([reading, all]) => [reading, all.map(withName)]));
+}
+
+const isText = (bytes: Buffer): boolean => isUtf8(bytes) && !bytes.some((byte) => byte < 9);
+
 function inWords(bytes: Buffer): string {
-  const isText = isUtf8(bytes) && !bytes.some((byte) => byte < 9);
-  return isText ? bytes.toString().trim() : `${bytes.length} bytes`;
+  return isText(bytes) ? bytes.toString().trim() : `${bytes.length} bytes`;
 }
 
 function withoutChunking(bytes: Buffer): Buffer {

@@ -13,6 +13,7 @@ import { describeChanges, describerOf } from "./describe.ts";
 import { type Event, type Events, eventsOf } from "./events.ts";
 import { slice } from "./slice.ts";
 import { type Named, startsOfFaults, startsOfViolation, violatingRecord } from "./starts.ts";
+import { trailInEvents } from "./trail.ts";
 
 export interface SliceOptions extends Named {
   /** Whether shrinking has shown that the failure needs every fault. */
@@ -51,7 +52,8 @@ export function sliceSteps(run: TracedRun, words: OperationWords, options: Slice
   const describe = describerOf(run, words);
   // The step of a crash shows its restart.
   const stepOf = (event: Event): CauseStep | undefined => (restarts.has(event) && !hasFacts(event) ? undefined : describe(event));
-  const whole = slice(events, [...starts, ...startsOfFaults(run, events)]);
+  const trail = trailInEvents(run, events);
+  const whole = trail.focus(slice(events, [...starts, ...startsOfFaults(run, events)]));
   const share = trace.some(({ task }) => task !== undefined) ? shareWithWaits : 1;
   const chosen = chooseEvents(events, whole, (event) => lengthOf(stepOf(event), share));
   // Any field of the message that led to the violation may have decided it. Those fields take no room from other steps.
@@ -59,6 +61,7 @@ export function sliceSteps(run: TracedRun, words: OperationWords, options: Slice
   const shown = [...chosen, ...findResponders(events, chosen).filter(stepOf)].map((event) => ({
     ...describe(event, event === violating)!,
     ...(restarts.has(event) && { changes: [] }),
+    ...trail.detailsOf(event),
   }));
   const steps = [...faults, ...shown];
   return [...steps, ...endSteps(run, words, steps)];

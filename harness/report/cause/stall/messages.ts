@@ -17,7 +17,8 @@ function ownFields(layer: unknown, depth: number): [string, unknown][] {
 }
 
 /** What a message says, without the fields that only address it. */
-function contentOf({ channel, message, tcp }: Carried): [string, unknown][] {
+function contentOf(record: Carried): [string, unknown][] {
+  const { channel, tcp, shown: message = record.message } = record;
   if (typeof message !== "object" || message === null || Array.isArray(message)) return [];
   const all = fields(message);
   if (tcp !== undefined) return all.filter(([name, value]) => name === "says" && value !== "");

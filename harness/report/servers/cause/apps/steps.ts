@@ -16,6 +16,7 @@ import { type Difference, differenceOf } from "./difference.ts";
 import { jobStartsIn } from "./jobs.ts";
 import { logSteps } from "./log-lines.ts";
 import { shownMaintenance } from "./maintenance.ts";
+import { withMessageSteps } from "./messages.ts";
 import { ownersOf } from "./owners.ts";
 import { withPageSteps } from "./pages.ts";
 
@@ -92,9 +93,11 @@ export function appStory(run: TracedRun, words: Words, { named, culprit, isMinim
       );
   const heading = ({ id, client }: RecordedOperation): string =>
     `${client}: ${cut(jobs.get(id)?.name ?? withShortIds(operations.asked(id)), longestOperation)}`;
+  // Each record is shown once. Its last step wins.
+  const once = [...new Map(steps.map((step) => [step.n, step])).values()];
+  const all = hasServers ? once : withMessageSteps(run, once, chosen.operations);
   return {
-    // Each record is shown once. Its last step wins.
-    steps: [...new Map(steps.map((step) => [step.n, { ...step, text: withShortIds(step.text) }])).values()],
+    steps: all.map((step) => ({ ...step, text: withShortIds(step.text) })),
     race: race && [heading(race[0]), heading(race[1])],
     difference,
     wrong,

@@ -1,0 +1,28 @@
+/** Names the faults that a failure is known to need, for its headline. */
+
+import type { TracedRun } from "../../run/run.ts";
+import { listWords } from "../../text/lists.ts";
+import { ms, visible } from "../words/text.ts";
+import { effectsOfFaults } from "./faults/effects.ts";
+import { isSearchFault } from "./unnamed.ts";
+
+const maxNamed = 3;
+
+/**
+ * "The failure needs the disconnect at 4400.000 ms." That is known of every fault if shrinking was complete (`isMinimal`), and otherwise only of
+ * one without which the run has passed.
+ */
+export function neededFaultsSentence({ trace, nearest, violation, story }: TracedRun, isMinimal: boolean): string | undefined {
+  // The story of Linux servers has sentences of its own on its faults, and no room for more.
+  if (story === "servers") return undefined;
+  const change = nearest?.change;
+  const needed = effectsOfFaults(trace).flatMap(({ id, begin, atNodes }) => {
+    if (begin?.fault === undefined || isSearchFault(begin) || begin.atUs > violation!.atUs) return [];
+    if (!isMinimal && (change?.kind !== "without-fault" || change.id !== id)) return [];
+    // A crash may wait for a write or a send, and the story has it when it strikes.
+    const crash = atNodes.find(({ kind }) => kind === "crash");
+    return `the ${visible(begin.fault)}${crash === undefined ? "" : ` of ${crash.node}`} at ${ms((crash ?? begin).atUs)} ms`;
+  });
+  if (needed.length === 0) return undefined;
+  return `The failure needs ${needed.length > maxNamed ? `${needed.length} faults, beginning with ${needed[0]}` : listWords(needed)}.`;
+}

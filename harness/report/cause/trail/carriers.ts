@@ -1,0 +1,190 @@
+/** Lists everything in a trace that can carry a value: messages between nodes, writes, broadcasts of tabs, and the states of nodes. */
+
+import type { TracedRun } from "../../../run/run.ts";
+import type { Content } from "../../../sim/model/contents.ts";
+import type { NodeState, TraceRecord } from "../../../sim/model/trace.ts";
+import { isRecord } from "../../../text/data.ts";
+import { orElse } from "../../../text/or-else.ts";
+import type { RecordOf } from "../../words/events.ts";
+import { messageName } from "../../words/messages.ts";
+
+export interface Carrier {
+  /** "miss": a tab ends before it gets a broadcast. "abort": a write that was rolled back. */
+  readonly kind: "message" | "write" | "broadcast" | "miss" | "abort" | "state";
+  /** The send or the write. For a state, the last record before it. */
+  readonly record: TraceRecord;
+  readonly node: string;
+  /** The kind of a message, or the place of a write. */
+  readonly name: string;
+  /** What a story shows of it. */
+  readonly data: unknown;
+  /** What was really sent, if `data` is decoded from it. */
+  readonly raw?: unknown;
+  /** A value may be in it without being visible. */
+  readonly isOpaque: boolean;
+  /** For a write or a state: what it replaces, which includes the places that begin with it. The first item is the owner. */
+  readonly place?: readonly string[];
+  readonly to?: string;
+  /** The deliveries with which a message became readable for its receiver. */
+  readonly arrivals: RecordOf<"deliver">[];
+  /** It arrived at a connection that was closed. */
+  isRefused?: true;
+}
+
+/** Bytes, with one character for each. */
+export class Bytes {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+}
+
+/** A text as plain data if it is JSON, and otherwise as it is. */
+export function parsed(text: string): unknown {
+  return /^[[{"]/.test(text) ? orElse((): unknown => JSON.parse(text), text) : text;
+}
+
+function fromContent({ text, isBinary, isCut, decoded }: Content, isClone = false): Pick<Carrier, "data" | "raw" | "isOpaque"> {
+  const data = isBinary && !isClone ? new Bytes(text) : parsed(text);
+  if (decoded === undefined) return { data, isOpaque: isBinary === true || isCut === true };
+  return { data: decoded, raw: data, isOpaque: isOnlyName(decoded) };
+}
+
+const isOnlyName = (decoded: unknown): boolean =>
+  !isRecord(decoded) || Object.entries(decoded).every(([key, value]) => key === "type" || key === "$message" || value === null);
+
+/** How a trace writes byte arrays, and what it leaves out of a state. */
+const hiddenPart = /"\$(?:Buffer|Uint8Array)":|"bytes:[\da-f]|"\(\d+ bytes\)"|"\.\.\.(?: \d+ more)?"/;
+const hasHiddenPart = (data: unknown): boolean => hiddenPart.test(orElse(() => JSON.stringify(data) ?? "", '"..."'));
+
+/** Control characters other than white space. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: they tell bytes from text
+export const control = /[\x00-\x08\x0e-\x1f\x7f-\x9f]/;
+
+function messagesIn(send: RecordOf<"send">): Carrier[] {
+  const { node, to, message, shown, contents, tcp } = send;
+  const common = { kind: "message", record: send, node, to } as const;
+  if (tcp !== undefined)
+    return (contents ?? []).map((one) => ({ ...common, name: one.name ?? "a message", ...fromContent(one), arrivals: [] }));
+  const isOpaque = hasHiddenPart(shown ?? message) || (shown !== undefined && hasHiddenPart(message) && isOnlyName(shown));
+  const data = shown ?? message;
+  return [{ ...common, name: messageName(send), data, ...(shown !== undefined && { raw: message }), isOpaque, arrivals: [] }];
+}
+
+const pageKinds: Readonly<Record<string, Carrier["kind"]>> = {
+  "storage-commit": "write",
+  "storage-abort": "abort",
+  "channel-post": "broadcast",
+  "channel-miss": "miss",
+};
+
+function writesIn(record: TraceRecord): Carrier[] {
+  const common = { kind: "write", record, node: record.node, arrivals: [] as Carrier["arrivals"] } as const;
+  if (record.kind === "fact" && record.page?.contents !== undefined) {
+    const { contents, profile, subject = "" } = record.page;
+    return contents.map(({ place, ...content }) => ({
+      ...common,
+      kind: pageKinds[record.name]!,
+      name: place === undefined ? subject : [place.at(-1), ...place.slice(-2, -1)].join(" in "),
+      ...fromContent(content, true),
+      ...(place !== undefined && record.name === "storage-commit" && { place: [profile, ...place] }),
+    }));
+  }
+  if (record.kind === "statement" && record.writes !== undefined && record.error === undefined && !record.blocked)
+    return [{ ...common, name: record.writes.join(", "), data: record.text, isOpaque: /(?:…|\.\.\.|~)$/.test(record.text) }];
+  if (record.kind === "write" && !record.record.endsWith("/")) {
+    const { value: data, record: name } = record;
+    return [{ ...common, name, data, isOpaque: hasHiddenPart(data), place: [record.node, "disk", name] }];
+  }
+  if (record.kind !== "append") return [];
+  const { bytes, oldSize } = Object(record.value);
+  const name = record.path ?? record.log;
+  if (typeof bytes !== "string" || oldSize === undefined)
+    return [{ ...common, name, data: record.value, isOpaque: hasHiddenPart(record.value) }];
+  const isOpaque = control.test(bytes);
+  return [
+    { ...common, name, data: isOpaque ? new Bytes(bytes) : parsed(Buffer.from(bytes, "latin1").toString().trim()), isOpaque },
+  ];
+}
+
+/** Returns a function that gets the states in order. */
+function stateReader(trace: readonly TraceRecord[]): (state: NodeState) => Carrier[] {
+  const latest = new Map<string, Readonly<Record<string, unknown>>>();
+  return ({ n, node, first, changed, gone = [] }) => {
+    const record = trace[n - 1];
+    const fields = Object.entries({ ...(!first && latest.get(node)), ...changed }).filter(([name]) => !gone.includes(name));
+    const data = Object.fromEntries(fields);
+    latest.set(node, data);
+    // A process shows no state while it is down or loading, or while its inspect() throws.
+    if (record === undefined || fields.length === 0 || "inspect() failed" in data || ("process" in data && "connections" in data))
+      return [];
+    return [
+      {
+        kind: "state",
+        record,
+        node,
+        name: "its state",
+        data,
+        isOpaque: hasHiddenPart(data),
+        place: [node, "state"],
+        arrivals: [],
+      },
+    ];
+  };
+}
+
+/** Follows messages to their receivers. TCP retransmits a segment, and gives it to a program only once and after all earlier ones. */
+class Deliveries {
+  private readonly sent = new Map<number | string, readonly Carrier[]>();
+  private readonly streams = new Map<number, { next: number; readonly early: Set<number> }>();
+  private readonly byArrival = new Map<number, Carrier[]>();
+
+  /** Returns the messages that are new. */
+  send(record: RecordOf<"send">): readonly Carrier[] {
+    const { c, n } = Object(record.message);
+    if (record.tcp === "reset") {
+      const refused = this.byArrival
+        .get(record.cause)
+        ?.filter((one) => Object((one.record as RecordOf<"send">).message).c === -c);
+      // A program that resets a connection after it has read from it does so at a line of its own.
+      for (const one of record.site === undefined ? (refused ?? []) : []) one.isRefused = true;
+    }
+    const key = record.tcp === undefined ? record.n : `${c} ${n}`;
+    if (this.sent.has(key) || (record.tcp !== undefined && record.tcp !== "data")) return [];
+    const messages = messagesIn(record);
+    this.sent.set(key, messages);
+    return messages;
+  }
+
+  deliver(record: RecordOf<"deliver">): void {
+    const keys = record.tcp === undefined ? [record.cause] : this.readable(record);
+    const messages = keys.flatMap((key) => this.sent.get(key) ?? []);
+    for (const { arrivals } of messages) arrivals.push(record);
+    if (record.tcp !== undefined) this.byArrival.set(record.n, messages);
+  }
+
+  private readable({ tcp, message }: RecordOf<"deliver">): string[] {
+    if (tcp !== "data" && tcp !== "probe") return [];
+    const { c, n } = message as { readonly c: number; readonly n: number };
+    const stream = this.streams.get(c) ?? this.streams.set(c, { next: 0, early: new Set() }).get(c)!;
+    const keys: string[] = [];
+    stream.early.add(n);
+    while (stream.early.has(stream.next)) keys.push(`${c} ${stream.next++}`);
+    return keys;
+  }
+}
+
+/** In the order of the run, up to the violation. What clients send and get is left out, since their operations show it. */
+export function carriersOf({ trace, states, history, violation }: TracedRun): Carrier[] {
+  const clients = new Set(history.map(({ client }) => client));
+  const deliveries = new Deliveries();
+  const all = trace.flatMap((record) => {
+    if (record.atUs > violation!.atUs || clients.has(record.node)) return [];
+    if (record.kind === "deliver") deliveries.deliver(record);
+    if (record.kind !== "send") return writesIn(record);
+    return record.channel === "message" && !clients.has(record.to) ? deliveries.send(record) : [];
+  });
+  const ofStates = states.filter(({ node }) => !clients.has(node)).flatMap(stateReader(trace));
+  return [...ofStates.filter(({ record }) => record.atUs <= violation!.atUs), ...all].sort((a, b) => a.record.n - b.record.n);
+}

@@ -1,0 +1,197 @@
+/** Stories follow a lost, repeated or revived value through real runs of devices, pages and programs. */
+
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
+import { prepareFile, writeFiles } from "../../../hosts/nodejs/testing/project.ts";
+import { withoutSecrets } from "../../../run/servers/secrets.ts";
+import { runOnce, runTraced } from "../../../run/simulate.ts";
+import { Secrets } from "../../../text/secrets.ts";
+import { causeOf } from "../cause.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "seedquake-trail-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+mkdirSync(join(folder, "node_modules"));
+symlinkSync(join(import.meta.dirname, "../../../.."), join(folder, "node_modules/seedquake"), "junction");
+
+const secret = "k3y-of-the-device";
+let count = 0;
+
+/** `files` gets the name under which this case is written. */
+async function tell(files: (name: string) => Readonly<Record<string, string>>, scenario: (name: string) => string) {
+  const name = `case${++count}`;
+  writeFiles(folder, { ...files(name), [`${name}.yaml`]: `format: 11\nseed: 1\nheal: 2s\nsettle: 3s\n${scenario(name)}` });
+  const prepared = await prepareFile(join(folder, `${name}.yaml`));
+  const run = await inMacrotask(() => runTraced(prepared, 1));
+  const { headline, steps, nearest } = causeOf(
+    withoutSecrets(run, new Secrets([{ KEY: secret }])),
+    prepared.workload,
+    undefined,
+    true,
+  )!;
+  const told = steps.flatMap(({ who, text, details = [] }) => [text, ...details].map((line) => `${who} ${line}`)).join("\n");
+  return { prepared, run, headline, told, ending: nearest };
+}
+
+const addition = "{ id: o1, client: c1, at: 1s, f: add, replica: device1, item: shyFly }";
+const glue = (code: string, handlers = ""): string => `import { runNode } from "seedquake/node";
+  runNode(async (ctx) => {
+    let items = [];
+    ${code}
+    return { ${handlers} async onRequest(request) {
+      if (request.op.f !== "read") await edit(request.op);
+      ctx.reply(request, request.op.f === "read" ? items : null);
+    } };
+  });`;
+
+function tellApp(device: string, server: string, { plan = addition, faults = "[]", role = "nodes: 2, entry" } = {}) {
+  const nodes = role.includes("page") ? "" : "nodes: { device: [device1, device2], server: [server] }\n";
+  return tell(
+    (name) => ({
+      [`${name}-device.mjs`]: device,
+      [`${name}-server.mjs`]: server,
+      [`${name}.app.mjs`]: `import { defineApp } from "seedquake/app";
+        export default defineApp({ roles: { device: { ${role}: "./${name}-device.mjs" }, server: { entry: "./${name}-server.mjs" } } });`,
+    }),
+    (name) => `app: ./${name}.app.mjs\n${nodes}clients: { names: [c1] }\nnetwork: { latency: 3ms }
+workload: { edits: { operations: 2, within: 2s } }\nfaults: ${faults}\nplan: [${plan}]`,
+  );
+}
+
+/** It acknowledges each write, and passes nothing on. */
+const forgetful = `import net from "node:net";
+  net.createServer((socket) => socket.on("error", () => {}).on("data", () => socket.write('{"a":"ack"}'))).listen(3000);`;
+const overSocket = (encode: string): string => `
+  const { connect } = await import("node:net");
+  const { deflateSync, inflateSync } = await import("node:zlib");
+  const socket = connect(3000, "server").on("error", () => {}).resume();
+  const edit = ({ item }) => { items.push(item); socket.write(${encode}); };`;
+const compressed = overSocket("deflateSync(JSON.stringify({ item, again: item }))");
+
+it("shows the message with a lost item and its response, by their names and without secrets", async () => {
+  const { told, ending } = await tellApp(glue(overSocket(`JSON.stringify({ a: "put", key: "${secret}", item })`)), forgetful);
+  expect(told).toMatch(/^device1 sends put \{key: "\$KEY", item: shyFly\} to server/m);
+  expect(told).toMatch(/^server receives what device1 sent at 1000.*\nserver sends ack to device1/m);
+  expect(ending).toMatch(
+    /^shyFly last appears at 1003\S+ ms, when server received it from device1\. It does not appear in any message that reached device2\.$/,
+  );
+});
+
+it("does not take a longer word for the item", async () => {
+  const { ending } = await tellApp(glue(overSocket("JSON.stringify({ item: item + 's' })")), forgetful);
+  expect(ending).toBe("shyFly does not appear in any message or write.");
+});
+
+it("says that a message never arrives, and names the fault in the headline", async () => {
+  const faults = "[{ partition: [[device1], [device2, server]], at: 500ms, for: 1s }, { disconnect: device1, at: 1.1s }]";
+  const { told, headline } = await tellApp(glue(overSocket("JSON.stringify({ item })")), forgetful, { faults });
+  expect(told).toMatch(/^device1 sends a message \{item: shyFly\} to server, which never arrives/m);
+  expect(headline).toMatch(/ The failure needs the partition at 500\.000 ms and the disconnect at 1100\.000 ms\.$/);
+});
+
+it("does not say that a compressed message lacks the item, also if the decoder throws", async () => {
+  const { ending } = await tellApp(glue(compressed, "decodeMessage() { throw new Error('no'); },"), forgetful);
+  expect(ending).toBe(
+    "shyFly does not appear in any readable message or write. It could not be seen in 1 message since its addition, which is binary or cut off.",
+  );
+});
+
+it("shows what the glue decodes, which changes nothing in the run", async () => {
+  const decoder = `decodeMessage(bytes, from) {
+    items.length = 0;
+    return { type: "zipped", from, ...JSON.parse(inflateSync(bytes)), again: undefined, key: "${secret}" };
+  },`;
+  const { told, run, prepared } = await tellApp(glue(compressed, decoder), forgetful);
+  expect(told).toMatch(/^device1 sends zipped \{from: device1, item: shyFly, key: "\$KEY"\} to server/m);
+  const untraced = await inMacrotask(() => runOnce(prepared, 1));
+  expect([untraced.digest, untraced.violation!.sentence]).toEqual([run.digest, run.violation!.sentence]);
+});
+
+it("shows both HTTP requests with an item that is repeated", async () => {
+  const server = `import http from "node:http"; import { json } from "node:stream/consumers";
+    const items = [];
+    http.createServer(async (request, response) => { items.push(...(await json(request))); response.end(JSON.stringify(items)); }).listen(3000);`;
+  const device = glue(`
+    const push = async (added) => { items = await (await fetch("http://server:3000/push", { method: "POST", body: JSON.stringify(added) })).json(); };
+    setInterval(push, 700, []);
+    const edit = async ({ item }) => { await push([item]); await push([item]); };`);
+  const { told, ending } = await tellApp(device, server);
+  expect(told).toMatch(/^device1 sends POST \/push \[shyFly\] to server/m);
+  expect(ending).toMatch(/^server received shyFly a second time at \S+ ms, from device1\.$/);
+});
+
+it("shows where a revived item comes back into a state", async () => {
+  const device = glue(
+    `const edit = ({ f, item }) => { items = f === "add" ? [item] : []; };
+    setTimeout(() => (items = ["shyFly"]), 1800);`,
+    "inspect: () => ({ items }),",
+  );
+  const plan = `${addition}, { id: o2, client: c1, at: 1.5s, f: remove, replica: device1, item: shyFly }`;
+  const { told, ending } = await tellApp(device, forgetful, { plan });
+  expect(told).toMatch(/^device1 no longer has shyFly in its state$[\s\S]*^device1 has shyFly in its state again$/m);
+  expect(ending).toMatch(/^shyFly came back into the state of device1 at /);
+});
+
+it("follows an item through the storage of a page, until it is overwritten", async () => {
+  const page = glue(`
+    const db = await new Promise((resolve) => {
+      const request = indexedDB.open("notes");
+      request.onupgradeneeded = () => request.result.createObjectStore("docs");
+      request.onsuccess = () => resolve(request.result);
+    });
+    const save = (list) => db.transaction("docs", "readwrite").objectStore("docs").put({ list: new Set(list) }, "doc");
+    const edit = ({ item }) => {
+      localStorage.setItem("draft", JSON.stringify([item]));
+      save([item]);
+      setTimeout(save, 200, []);
+    };`);
+  const { told, ending } = await tellApp(page, forgetful, { role: "profiles: 1, tabs: 2, page" });
+  expect(told).toMatch(/^device1 .*shyFly.*localStorage|^device1 .*localStorage.*shyFly/m);
+  expect(told).toMatch(/^device1 writes \{list: \[shyFly\]\} to "doc" in docs/m);
+  expect(told).toMatch(/^device1 overwrites "doc" in docs, which had shyFly, with \{list: \[\]\}/m);
+  expect(ending).toMatch(/when device1 wrote it to "doc" in docs\. It left "doc" in docs at /);
+});
+
+/** A node passes each value on, with numbers that look like values. Its peer ignores the second one. */
+function tellProgram(encode: string, handlers = "") {
+  const program = `import { runNode } from "seedquake/node";
+    runNode((ctx) => {
+      const items = [];
+      return { ${handlers}
+        onStart: () => ctx.broadcast({ a: "hello", version: 2 }),
+        onMessage(from, message) { if (message.a !== "hello" && items.length === 0) items.push(1); },
+        onRequest(request) {
+          const { f, value } = request.op;
+          if (f === "add") items.push(value), ctx.broadcast(${encode});
+          ctx.reply(request, f === "read" ? items : null);
+        },
+      };
+    });`;
+  return tell(
+    (name) => ({ [`${name}.mjs`]: program }),
+    (name) => `program: ./${name}.mjs\nnodes: [n0, n1]\nclients: { names: [c1], target: leader }\nnetwork: { latency: 1ms }
+workload: { g-set: { operations: 2, within: 2s } }\ncheck: [converges]
+plan: [{ id: o1, client: c1, at: 1s, f: add, value: 1 }, { id: o2, client: c1, at: 1.5s, f: add, value: 2 }]`,
+  );
+}
+
+it("finds a small number only in the field that has the submitted values", async () => {
+  const { told, ending } = await tellProgram('{ a: "put", version: 3 - value, insert: value }');
+  expect(told).toMatch(/^n\d sends put \{version: 1, insert: 2\} to n\d$/m);
+  expect(told).not.toMatch(/^n\d sends (?:hello|put) \{version: 2/m);
+  expect(ending).toMatch(
+    /^2 last appears at 150\S+ ms, when n\d received it from n\d\. So short a value was sought only in the field `insert`\.$/,
+  );
+});
+
+it("says nothing of a small number that it cannot find", async () => {
+  expect((await tellProgram("Uint8Array.of(value)")).ending).toBeUndefined();
+});
+
+it("shows what the glue of a program decodes", async () => {
+  const decoder = 'decodeMessage: (message) => (message.a ? undefined : { type: "put", insert: message[0] }),';
+  const { told } = await tellProgram("Uint8Array.of(value)", decoder);
+  expect(told).toMatch(/^n\d receives put \{insert: 2\} from n\d/m);
+});

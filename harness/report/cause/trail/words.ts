@@ -1,0 +1,150 @@
+/** Words the trail of a value: its steps, and the sentences on where it ends. */
+
+import { isRecord } from "../../../text/data.ts";
+import { groupBy } from "../../../text/group-by.ts";
+import { listWords } from "../../../text/lists.ts";
+import { count, cut, formatData, ms, visible } from "../../words/text.ts";
+import { createdAs } from "../faults/crash.ts";
+import { Bytes, type Carrier, control } from "./carriers.ts";
+import { isMessage, lastSighting, type Sighting, sinceRemoval, type Trail } from "./index.ts";
+import { tokenPattern, type Value } from "./match.ts";
+
+const longest = { contents: 150, head: 60, afterValue: 25 } as const;
+
+/** Bytes with their printable characters, and one dot for each run of others. */
+const printable = (bytes: string): string => bytes.replace(/[^ -~]+/g, ".");
+
+function withPrintableBytes(data: unknown): unknown {
+  if (typeof data === "string") return control.test(data) ? printable(data) : data;
+  if (Array.isArray(data)) return data.map(withPrintableBytes);
+  return isRecord(data) ? Object.fromEntries(Object.entries(data).map(([key, one]) => [key, withPrintableBytes(one)])) : data;
+}
+
+/** Without the field that its name already shows. */
+function textOf({ data, name, kind }: Carrier): string {
+  if (data instanceof Bytes) return printable(data.text);
+  if (typeof data === "string") return visible(withPrintableBytes(data) as string);
+  if (!isRecord(data) || kind !== "message") return formatData(withPrintableBytes(data));
+  const entries = Object.entries(data);
+  const naming = entries.find(([, one]) => one === name);
+  const rest = Object.fromEntries(entries.filter((entry) => entry !== naming && entry[1] !== null));
+  return formatData(withPrintableBytes(rest["$message"] ?? rest)).replace(/^\{\}$/, "");
+}
+
+/** What a carrier says. Of a long one, that is its beginning and the part with `value`. */
+export function contentsText(carrier: Carrier, value?: Value): string {
+  const text = textOf(carrier);
+  const token = value === undefined ? -1 : [...text.matchAll(new RegExp(tokenPattern(value), "g"))].at(-1)?.index;
+  const at = token ?? text.indexOf(String(value));
+  const end = at + String(value).length + longest.afterValue;
+  const short =
+    end <= longest.contents
+      ? cut(text, longest.contents)
+      : `${cut(text, longest.head)} ...${cut(text.slice(end - longest.contents + longest.head), longest.contents - longest.head)}`;
+  if (carrier.data instanceof Bytes) {
+    const size = count(carrier.data.text.length, "byte");
+    return /\w{4}/.test(text) ? `(${size}: ${short})` : `(${size})`;
+  }
+  return value === undefined || at >= 0 ? short : `${short} (its bytes contain ${formatData(value)})`.trim();
+}
+
+/** "op {seq: 1}". `value`: given if the message has it. */
+export const messageText = (carrier: Carrier, value?: Value): string =>
+  `${visible(cut(carrier.name, longest.head))} ${contentsText(carrier, value)}`.trim();
+
+/** What became of a message, as the end of a sentence. Empty if it arrived. */
+export function fateOf({ arrivals, isRefused }: Carrier): string {
+  return arrivals.length === 0 ? ", which never arrives" : isRefused ? ", which arrives after the connection has closed" : "";
+}
+
+const placeOf = ({ name, record }: Carrier): string => visible(record.kind === "append" ? createdAs(name) : name);
+
+/** A sighting as a step of its node. */
+export function sightingText({ how, carrier }: Sighting, value: Value): string {
+  const { kind, node, to, name, data } = carrier;
+  const item = formatData(value);
+  if (kind === "state")
+    return how === "drop" ? `no longer has ${item} in its state` : `has ${item} in its state${how === "back" ? " again" : ""}`;
+  if (how === "drop")
+    return data === ""
+      ? `deletes ${placeOf(carrier)}, which had ${item}`
+      : `overwrites ${placeOf(carrier)}, which had ${item}, with ${contentsText(carrier)}`;
+  if (how === "in") return `receives ${messageText(carrier, value)} from ${node}`;
+  if (kind === "message") return `sends ${messageText(carrier, value)} to ${to}${fateOf(carrier)}`;
+  const contents = contentsText(carrier, name.includes(String(value)) ? undefined : value);
+  if (kind === "write") return `writes ${contents} to ${placeOf(carrier)}`;
+  if (kind === "abort") return `does not write ${contents} to ${placeOf(carrier)}`;
+  return `${kind === "miss" ? "misses the broadcast" : "broadcasts"} ${contents} on ${JSON.stringify(name)}`;
+}
+
+/** "at 12.000 ms, when server received it from device2" */
+function occasionOf({ how, carrier, record, node }: Sighting): string {
+  const did = {
+    message:
+      how === "in" && !carrier.isRefused
+        ? `${node} received it from ${carrier.node}`
+        : `${carrier.node} sent it to ${carrier.to}`,
+    write: `${node} wrote it to ${placeOf(carrier)}`,
+    abort: `${node}'s write of it was aborted`,
+    broadcast: `${node} broadcast it`,
+    miss: `${node} missed its broadcast`,
+    state: `${node} had it in its state`,
+  }[carrier.kind];
+  return `at ${ms(record.atUs)} ms, when ${did}${carrier.kind === "message" ? fateOf(carrier).replace(", which", ", in a message that") : ""}`;
+}
+
+/** Counts the carriers since the edit in which the value may be hidden. */
+function hiddenSentence({ carriers, having, addition, removal }: Trail): string | undefined {
+  const sinceUs = (removal ?? addition).invokedAtUs;
+  const hidden = carriers.filter((one) => one.isOpaque && one.kind !== "state" && one.record.atUs >= sinceUs && !having.has(one));
+  if (hidden.length === 0) return undefined;
+  const other = having.size === 0 ? "" : "other ";
+  const kinds = groupBy(hidden, ({ kind }) => (kind === "write" || kind === "abort" ? "write" : "message"));
+  const counts = listWords([...kinds].map(([kind, all]) => count(all.length, `${other}${kind}`)));
+  return `It could not be seen in ${counts} since its ${removal ? "removal" : "addition"}, which ${hidden.length === 1 ? "is" : "are"} binary or cut off.`;
+}
+
+/** `hasHidden`: whether the value may be in something that could not be searched. */
+function endingOf(trail: Trail, last: Sighting, hasHidden: boolean): string[] {
+  const { fate, reader, sightings } = trail;
+  const item = formatData(trail.value);
+  const recent = sinceRemoval(trail, sightings);
+  const back = recent.findLast(({ how, node }) => how === "back" && node === (reader ?? node));
+  if (fate === "revived" && back !== undefined)
+    return [`${item} came back into the state of ${back.node} at ${ms(back.record.atUs)} ms.`];
+  const received = sightings.filter(({ how, carrier }) => how === "in" && !carrier.isRefused);
+  const [twice] = received.filter((one, i) => received.slice(0, i).some(({ node }) => node === one.node));
+  if (fate === "repeated" && twice !== undefined)
+    return [`${twice.node} received ${item} a second time at ${ms(twice.record.atUs)} ms, from ${twice.carrier.node}.`];
+  const drop = sightings.findLast(({ how, record }) => how === "drop" && record.n >= last.record.n);
+  const toReader = sinceRemoval(trail, received).findLast(({ node }) => node === reader);
+  const isElsewhere = reader !== undefined && sightings.some(isMessage) && ![last.node, sightings[0]!.node].includes(reader);
+  const since = trail.removal === undefined ? "" : " after its removal";
+  return [
+    `${item} last appears ${occasionOf(last)}.`,
+    ...(drop === undefined
+      ? []
+      : [
+          `It left ${drop.carrier.kind === "state" ? `the state of ${drop.node}` : placeOf(drop.carrier)} at ${ms(drop.record.atUs)} ms.`,
+        ]),
+    ...(!isElsewhere
+      ? []
+      : toReader === undefined
+        ? [`It does not appear in any ${hasHidden ? "readable " : ""}message that reached ${reader}${since}.`]
+        : [`It last reached ${reader} at ${ms(toReader.record.atUs)} ms.`]),
+  ];
+}
+
+/** Says where the trail ends, and what could not be searched. */
+export function trailSentence(trail: Trail | undefined): string | undefined {
+  if (trail === undefined) return undefined;
+  const { value, fields } = trail;
+  const last = lastSighting(trail);
+  const hidden = hiddenSentence(trail);
+  const absent = `${formatData(value)} does not appear in any ${hidden === undefined ? "" : "readable "}message or write.`;
+  const sentences = [...(last === undefined ? [absent] : endingOf(trail, last, hidden !== undefined)), hidden];
+  const where =
+    fields &&
+    `${fields.length === 1 ? "field" : "fields"} ${listWords([...new Set(fields)].map((one) => `\`${visible(one)}\``))}`;
+  return [...sentences, where && `So short a value was sought only in the ${where}.`].filter(Boolean).join(" ");
+}

@@ -1,0 +1,45 @@
+/** The contents of messages and writes, as a trace keeps them so that a story can search and show them. */
+
+export interface Content {
+  /** If `isBinary`, it has one character for each byte. Empty for a deletion. */
+  readonly text: string;
+  /** It has bytes that are no text, so a value may be in it without being visible. */
+  readonly isBinary?: true;
+  /** Only its beginning is kept. */
+  readonly isCut?: true;
+  /** The kind of message: "POST /notes", "op". */
+  readonly name?: string;
+  /** What the glue's `decodeMessage` has returned for it. */
+  readonly decoded?: unknown;
+  /** For a write: what it replaces, from the outside inwards, such as a database, a store and a key. */
+  readonly place?: readonly string[];
+}
+
+const longest = 32_000;
+
+/** Cuts a long text. The ellipsis lets a mask recognize the beginning of a secret before it. */
+export function textContent(text: string, isBinary = false): Content {
+  const kept = text.length <= longest ? { text } : { text: `${text.slice(0, longest)}...`, isCut: true as const };
+  return isBinary ? { ...kept, isBinary } : kept;
+}
+
+/** A structured clone as JSON, in which bytes are strings. */
+export function cloneContent(value: unknown): Content {
+  let isBinary = false;
+  const replace = (_key: string, one: unknown): unknown => {
+    if (one instanceof Map || one instanceof Set) return [...one];
+    if (typeof one === "bigint") return String(one);
+    if (typeof one !== "object" || one === null || Array.isArray(one)) return one;
+    if (Object.prototype.toString.call(one) === "[object Object]") return one;
+    // The contents of a Blob cannot be read here.
+    isBinary = true;
+    if (ArrayBuffer.isView(one)) return Buffer.from(one.buffer, one.byteOffset, one.byteLength).toString("latin1");
+    return one instanceof ArrayBuffer ? Buffer.from(one).toString("latin1") : one;
+  };
+  try {
+    return textContent(JSON.stringify(value, replace) ?? "", isBinary);
+  } catch {
+    // It has a cycle.
+    return { text: "...", isCut: true };
+  }
+}
