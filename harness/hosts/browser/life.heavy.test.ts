@@ -37,6 +37,20 @@ describe("the life of a tab", () => {
     for (const { lines } of await runPages({ page, seeds: 5 })) expect(lines("tab")).toEqual(["none", "a"]);
   });
 
+  it.each([
+    ["location.href = location.href", ["1 1", "2 2"]],
+    ['window.location = "/"', ["1 1", "2 2"]],
+    ['location.hash = "a"; console.log(location.href)', ["1 1", "https://app.test/#a"]],
+  ])("acts on %s", async (code, expected) => {
+    const { lines } = await runPage({ page: `${counting} if (localStorage.loads === "1") { ${code}; }` });
+    expect(lines("tab")).toEqual(expected);
+  });
+
+  it("gets no verdict if it navigates elsewhere", async () => {
+    const { run } = await runPage({ page: 'location.pathname = "/login";' });
+    expect(run.unknown).toContain("navigates to https://app.test/login");
+  });
+
   it("loses a write in pagehide at a reload, and mostly keeps it at a close", async () => {
     const page = `${withDatabase} addEventListener("pagehide", () => put("a"));`;
     const results = async (fault: string) =>

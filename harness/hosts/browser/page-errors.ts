@@ -1,5 +1,6 @@
 /** Errors that a page does not catch. As in a browser they end nothing: the page gets an event, and the run a fact. */
 
+import { CannotHostError } from "../../sim/contract/violation.ts";
 import { shortened } from "../../text/data.ts";
 import { withoutValues } from "../machine/crash.ts";
 import { notice } from "../nodejs/diagnostics/notices.ts";
@@ -24,7 +25,7 @@ export function handleErrors(load: PageLoad, window: EventTarget, missing: Missi
   const { app } = load;
   let isReporting = false;
   app.uncaught = (error, isRejection) => {
-    if (missing.blameUncaught(error)) return true;
+    if (error instanceof CannotHostError || missing.blameUncaught(error)) return true;
     blameLack(app, error);
     const message = describe(error);
     // A listener for errors that throws is not called again for its own error.

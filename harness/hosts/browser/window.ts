@@ -138,7 +138,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
   const target = new Window();
   Object.defineProperty(target, nodeHostKey, { value: load.app.nodeHost });
   const window = asGlobalObject(target, node, missing, bindings);
-  const { fetch, Request } = createFetch(load, node.builtin);
+  const { fetch, Request, sendBeacon } = createFetch(load, node.builtin);
   const { WebSocket, closeAll } = createWebSocket(load, ofNode["WebSocket"] as ClientClass);
   const location = createLocation(load, missing, reload);
   const document = createDocument(load, missing, window, location);
@@ -147,7 +147,7 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
     ...Object.fromEntries(sharedWithNode.map((name) => [name, ofNode[name]])),
     ...{ globalThis: window, window, self: window, top: window, parent: window, opener: null, name: "", closed: false, Window },
     ...{ origin: load.url.origin, isSecureContext: true, crossOriginIsolated: false, devicePixelRatio: 1, Promise },
-    ...{ document, location, navigator: createNavigator(load, missing, fetch) },
+    ...{ document, navigator: createNavigator(load, missing, sendBeacon) },
     ...{ fetch, Request, WebSocket, EventSource: createEventSource(load, fetch) },
     ...eventClasses,
     ...lockClasses,
@@ -161,6 +161,12 @@ export function openWindow(load: PageLoad, node: Runtime, reload: () => void): P
     removeEventListener: removeEventListener.bind(window),
     dispatchEvent: dispatchEvent.bind(window),
   });
+  for (const owner of [target, document])
+    Object.defineProperty(owner, "location", {
+      get: () => location,
+      set: (href) => Object.assign(location, { href }),
+      enumerable: true,
+    });
   handleErrors(load, window, missing);
   node.proc.showsWarningsOfNode = false;
   const { BeforeUnloadEvent, PageTransitionEvent } = eventClasses;

@@ -1,7 +1,8 @@
 /** `document`, `location` and `navigator`, as far as they do not need a DOM. */
 
+import { endRun } from "../../nodejs/builtins/refused.ts";
 import type { MissingApis } from "../missing-apis.ts";
-import { type PageFetch, userAgent } from "../network/fetch.ts";
+import { type PageRequests, userAgent } from "../network/fetch.ts";
 import type { PageLoad } from "../page-load.ts";
 import { defineHandlers, PageTarget } from "./events.ts";
 import { createLocks } from "./locks.ts";
@@ -34,13 +35,30 @@ export function createDocument(load: PageLoad, missing: MissingApis, window: obj
   return missing.watch("document", Object.assign(document, members));
 }
 
-export function createLocation({ url }: PageLoad, missing: MissingApis, reload: () => void): object {
-  const { href, origin, protocol, host, hostname, port, pathname, search, hash } = url;
-  const parts = { href, origin, protocol, host, hostname, port, pathname, search, hash };
-  return missing.watch("location", { ...parts, reload, toString: () => href });
+/** Assigning the page's own URL reloads it, and a new fragment changes nothing else. Any other navigation ends the run without a verdict. */
+export function createLocation({ url, app }: PageLoad, missing: MissingApis, reload: () => void): { href: string } {
+  let current = url;
+  const navigate = (next: URL): void => {
+    if (next.href.split("#")[0] !== current.href.split("#")[0])
+      endRun(
+        app,
+        `the page navigates to ${next.href}, and a simulated tab can only reload; leave that navigation out of the tested page`,
+      );
+    if (next.href.includes("#")) current = next;
+    else reload();
+  };
+  const location = { origin: url.origin, reload, toString: () => current.href };
+  for (const part of ["href", "protocol", "host", "hostname", "port", "pathname", "search", "hash"] as const) {
+    const set = (value: unknown): void => {
+      const text = part === "hash" ? `#${String(value).replace(/^#/, "")}` : String(value);
+      navigate(part === "href" || part === "hash" ? new URL(text, current) : Object.assign(new URL(current), { [part]: text }));
+    };
+    Object.defineProperty(location, part, { get: () => current[part], set, enumerable: true });
+  }
+  return missing.watch("location", location as typeof location & { href: string });
 }
 
-export function createNavigator(load: PageLoad, missing: MissingApis, fetch: PageFetch): object {
+export function createNavigator(load: PageLoad, missing: MissingApis, sendBeacon: PageRequests["sendBeacon"]): object {
   const later =
     <T>(value: T) =>
     (): Promise<T> =>
@@ -64,9 +82,6 @@ export function createNavigator(load: PageLoad, missing: MissingApis, fetch: Pag
     },
     locks: createLocks(load),
     storage: missing.watch("navigator.storage", storage),
-    sendBeacon(url: unknown, body: RequestInit["body"] = null): boolean {
-      fetch(url, { method: "POST", body, keepalive: true, credentials: "include" }).catch(() => {});
-      return true;
-    },
+    sendBeacon,
   });
 }

@@ -43,7 +43,10 @@ export class Database implements SharedDatabase {
     if (this.connections.delete(connection)) this.advance(connection.session);
   }
 
-  /** The tab has ended, as `reason` says. A deletion that it has asked for still takes place. */
+  /**
+   * The tab has ended, as `reason` says. A deletion that it has asked for still takes place. As in Chromium, an upgrade that waits for other
+   * connections keeps its place in the queue until they are closed, and is only then dropped.
+   */
   abandon(session: Session, reason: string): void {
     const connections = [...this.connections].filter((connection) => connection.session === session);
     const transactions = connections.flatMap((connection) => [...connection.transactions]);
@@ -51,8 +54,10 @@ export class Database implements SharedDatabase {
     for (const transaction of transactions) transaction.hurry();
     for (const transaction of transactions) transaction.abandon(reason);
     for (const connection of connections) this.connections.delete(connection);
-    for (const opening of this.queue)
-      if (opening.request.session === session && opening.version !== null) this.queue.delete(opening);
+    for (const opening of this.queue) {
+      const isWaiting = opening.stage === "waiting" || opening.stage === "blocked";
+      if (opening.request.session === session && opening.version !== null && !isWaiting) this.queue.delete(opening);
+    }
     this.advance(session);
   }
 
@@ -78,8 +83,9 @@ export class Database implements SharedDatabase {
       this.respond(opening, () => request.succeed(connection));
     } else if (this.connections.size > 0) {
       if (opening.stage === "queued") this.askToClose(opening, version);
-    } else if (version !== null) this.upgrade(opening, version);
-    else this.delete(opening, actor);
+    } else if (version === null) this.delete(opening, actor);
+    else if (session.hasEnded) opening.stage = "done";
+    else this.upgrade(opening, version);
   }
 
   private connect(session: Session): Connection {

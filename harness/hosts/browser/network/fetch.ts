@@ -7,13 +7,19 @@ import { fetchInFull, type Send } from "../../nodejs/fetch/dispatcher.ts";
 import { makeEncryption } from "../../nodejs/fetch/encryption.ts";
 import { exchange, type Flow, type Head, type Receiver } from "../../nodejs/fetch/exchange.ts";
 import type { PageLoad } from "../page-load.ts";
+import { sizeOfBody } from "./body-size.ts";
 import { sendDetached } from "./keepalive.ts";
+import { withBrowserErrors } from "./response.ts";
 
 export const userAgent = "Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36";
 
 /** Node.js has other values and another order for these in each version, and a page cannot set them. */
 const usualFields = { "user-agent": userAgent, "accept-encoding": "gzip, deflate" };
 const browserFields = /^(?:cookie|origin|user-agent|accept-encoding|sec-.*)$/i;
+
+/** The Fetch standard's limit for the bodies of all unfinished requests of a page that have `keepalive`, in bytes. */
+const keepaliveQuota = 65_536;
+const redirectStatuses: readonly number[] = [301, 302, 303, 307, 308];
 
 export type PageFetch = (input: unknown, init?: RequestInit) => Promise<Response>;
 
@@ -88,25 +94,49 @@ function createSender(load: PageLoad, builtin: (name: string) => unknown): (init
     };
 }
 
-export function createFetch(
-  load: PageLoad,
-  builtin: (name: string) => unknown,
-): { readonly fetch: PageFetch; readonly Request: unknown } {
+/** With `redirect: "manual"`, a page learns only that there was a redirect. */
+function opaqueRedirect({ url, body }: Response): Response {
+  body?.cancel().catch(() => {});
+  return Object.defineProperties(Response.error(), { type: { value: "opaqueredirect" }, url: { value: url } });
+}
+
+export interface PageRequests {
+  readonly fetch: PageFetch;
+  readonly Request: unknown;
+  sendBeacon(url: unknown, body?: RequestInit["body"]): boolean;
+}
+
+export function createFetch(load: PageLoad, builtin: (name: string) => unknown): PageRequests {
   const senderFor = createSender(load, builtin);
   const absolute = (input: unknown): URL | Request => (input instanceof Request ? input : new URL(String(input), load.url));
+  let keepaliveBytes = 0;
   const fetch: PageFetch = async (input, init) => {
-    const { credentials, keepalive } = input instanceof Request ? input : ({} as RequestInit);
+    const { credentials, keepalive, redirect } = input instanceof Request ? input : ({} as RequestInit);
+    const options = { credentials, keepalive, redirect, ...init } as RequestInit;
+    const bytes = options.keepalive ? sizeOfBody(options.body) : 0;
+    if (keepaliveBytes + bytes > keepaliveQuota) throw new TypeError("Failed to fetch");
+    keepaliveBytes += bytes;
     try {
-      return await fetchInFull(absolute(input), init, senderFor({ credentials, keepalive, ...init } as RequestInit));
+      const response = await fetchInFull(absolute(input), init, senderFor(options));
+      return options.redirect === "manual" && redirectStatuses.includes(response.status)
+        ? opaqueRedirect(response)
+        : withBrowserErrors(response);
     } catch (error) {
       // Libraries know a network error by Chromium's message.
       throw error instanceof TypeError && error.message === "fetch failed" ? new TypeError("Failed to fetch") : error;
+    } finally {
+      keepaliveBytes -= bytes;
     }
+  };
+  const sendBeacon: PageRequests["sendBeacon"] = (url, body = null) => {
+    if (keepaliveBytes + sizeOfBody(body) > keepaliveQuota) return false;
+    fetch(url, { method: "POST", body, keepalive: true, credentials: "include" }).catch(() => {});
+    return true;
   };
   class PageRequest extends Request {
     constructor(input: unknown, init?: RequestInit) {
       super(absolute(input), init);
     }
   }
-  return { fetch, Request: standingFor(Request, Object.defineProperty(PageRequest, "name", { value: "Request" })) };
+  return { fetch, sendBeacon, Request: standingFor(Request, Object.defineProperty(PageRequest, "name", { value: "Request" })) };
 }

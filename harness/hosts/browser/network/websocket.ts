@@ -3,6 +3,7 @@
 import type { EventEmitter } from "node:events";
 import { defineHandlers, dispatch, eventClasses, PageTarget } from "../apis/events.ts";
 import type { PageLoad } from "../page-load.ts";
+import { sizeOfBody } from "./body-size.ts";
 import { userAgent } from "./fetch.ts";
 
 interface Client extends EventEmitter {
@@ -39,6 +40,9 @@ class PageSocket extends PageTarget {
   readonly extensions = "";
   binaryType = "blob";
   #state: number = states.CONNECTING;
+  /** In bytes: what the current task has sent, and what was discarded because the socket was closing. Both count as buffered. */
+  #justSent = 0;
+  #discarded = 0;
   readonly #load: PageLoad;
   /** Undefined if the browser was offline. */
   readonly #client: Client | undefined;
@@ -79,15 +83,23 @@ class PageSocket extends PageTarget {
     return this.#client?.protocol ?? "";
   }
   get bufferedAmount(): number {
-    return this.#client?.bufferedAmount ?? 0;
+    return Math.max(this.#client?.bufferedAmount ?? 0, this.#justSent) + this.#discarded;
   }
 
   send(data: unknown): void {
     if (this.#state === states.CONNECTING)
       throw new DOMException("Failed to execute 'send' on 'WebSocket': Still in CONNECTING state.", "InvalidStateError");
-    if (this.#state !== states.OPEN) return;
     const isBinary = data instanceof Blob || data instanceof ArrayBuffer || ArrayBuffer.isView(data);
-    this.#client!.send(isBinary ? data : String(data));
+    const message = isBinary ? data : String(data);
+    if (this.#state !== states.OPEN) {
+      this.#discarded += sizeOfBody(message);
+      return;
+    }
+    this.#justSent += sizeOfBody(message);
+    this.#load.afterTask(() => {
+      this.#justSent = 0;
+    });
+    this.#client!.send(message);
   }
 
   close(code?: number, reason?: string): void {

@@ -2,7 +2,8 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -60,7 +61,8 @@ export class ChromiumProfile {
     await this.browser?.close();
     const running = this.children.filter((child) => child.exitCode === null && child.kill());
     await Promise.all(running.map((child) => once(child, "exit")));
-    rmSync(this.folder, { recursive: true, force: true, maxRetries: 10 });
+    // Chromium's other processes may still write for a moment, and only the asynchronous form looks at the folder again when it retries.
+    await rm(this.folder, { recursive: true, force: true, maxRetries: 10 });
   }
 
   async run({ steps }: Probe): Promise<string> {

@@ -8,6 +8,7 @@ import { networkProbes } from "./network.ts";
 import { pageProbes } from "./page.ts";
 import type { Probe } from "./probe.ts";
 import { sharingProbes } from "./sharing.ts";
+import { syncProbes } from "./sync.ts";
 
 export const groups: Readonly<Record<string, readonly Probe[]>> = {
   IndexedDB: indexedDbProbes,
@@ -15,6 +16,7 @@ export const groups: Readonly<Record<string, readonly Probe[]>> = {
   "the network": networkProbes,
   "the page": pageProbes,
   "a tab's end": endingProbes,
+  "several APIs together": syncProbes,
 };
 
 export const probes: readonly Probe[] = Object.values(groups).flat();

@@ -27,6 +27,13 @@ export const networkProbes: readonly Probe[] = [
      const before = await fetch("/break").catch(message);
      return [before, await attempt(async () => (await fetch("/break?late")).text()), await attempt(() => fetch("/hang", { signal: AbortSignal.timeout(50) }))];`,
   ),
+  alone(
+    "the messages for a body that breaks off",
+    `const response = await fetch("/break?late");
+     const [copy, reader] = [response.clone(), (await fetch("/break?late")).body.getReader()];
+     const reads = [response.body && response.json(), copy.text(), reader.read().then(() => reader.read())];
+     return Promise.all(reads.map((read) => read.catch(String)));`,
+  ),
   {
     name: "cookies belong to the profile",
     steps: [

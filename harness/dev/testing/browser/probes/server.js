@@ -74,6 +74,7 @@ new WebSocketServer({ server, verifyClient: ({ req }) => !queryOf(req).has("refu
   socket.on("message", (data, binary) => {
     if (String(data) === "close") socket.close(4000, "asked");
     else if (String(data) === "break") socket.terminate();
+    else if (String(data) === "record") record(request, "message");
     else socket.send(data, { binary });
   });
 });

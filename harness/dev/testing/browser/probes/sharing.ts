@@ -69,6 +69,21 @@ export const sharingProbes: readonly Probe[] = [
     ],
   },
   {
+    name: "the first task of a tab that was stopped may read an old value from localStorage",
+    isRace: true,
+    steps: [
+      [
+        "a",
+        `localStorage.getItem(key); let last = performance.now();
+         setInterval(() => { if (performance.now() - last > 400) see(localStorage.getItem(key)); last = performance.now(); }, 10);`,
+      ],
+      ["a", "stop"],
+      ["b", `localStorage.setItem(key, "1"); await wait(500)`],
+      ["a", "resume"],
+      ["a", "return (await heard(1))[0]"],
+    ],
+  },
+  {
     name: "a stopped tab gets storage events and broadcasts afterwards",
     steps: [
       ["b", `${onStorage}; ${join}`],
