@@ -252,6 +252,7 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
 
   addDiskFault(id: FaultId, node: NodeId, defect: DiskFault): void {
     this.parts.diskFaults.addDiskFault(id, this.find(node), defect);
+    if (defect.kind === "full") this.lives?.setFull(this.find(node), id, true);
     if (defect.kind === "slow") this.lives?.setThrottled(this.find(node), `disk ${id}`, true);
     if (defect.kind === "slow" && defect.extraUs >= minStallUs)
       this.stalls.push({ id, node, extraUs: defect.extraUs, untilUs: Number.POSITIVE_INFINITY });
@@ -262,6 +263,7 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
     const defect = found.disk.defects.get(id);
     if (lives !== undefined && defect?.kind === "slow")
       this.later(defect.extraUs, () => lives.setThrottled(found, `disk ${id}`, false));
+    lives?.setFull(found, id, false);
     this.parts.diskFaults.removeDiskFault(id, found);
     // A sync that has just begun still takes its time, and the server may notice that only afterwards.
     for (const stall of this.stalls)

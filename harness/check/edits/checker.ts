@@ -69,8 +69,13 @@ function hasSavedEdit({ history, edits }: Recording): boolean {
 }
 
 function noteSingleReplica({ edits }: Recording): string[] {
+  const profiles = new Set(Object.values(edits?.profiles ?? {})).size;
+  if (profiles === 1 && edits?.hasOtherServers === true)
+    return [notTested("synchronization through a server, because all tabs share one profile; give their role `profiles: 2`")];
   if (edits?.replicaCount !== 1) return [];
-  return [notTested("synchronization, because there is only one replica; give its role more `nodes`")];
+  return [
+    notTested(`synchronization, because there is only one replica; give its role more \`${profiles === 0 ? "nodes" : "tabs"}\``),
+  ];
 }
 
 function noteUnusedEdits({ history }: Recording): string[] {

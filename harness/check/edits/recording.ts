@@ -26,6 +26,8 @@ export interface EditsRecording {
   readonly hasCustomEdits: boolean;
   /** How many replicas the scenario has, whether or not they run at the end. */
   readonly replicaCount?: number;
+  /** Whether it has other servers than those. */
+  readonly hasOtherServers?: boolean;
   readonly lives: readonly LifeEvent[];
   /** By replica: the group that shares its storage, if it has one. */
   readonly profiles: Readonly<Record<NodeId, string>>;

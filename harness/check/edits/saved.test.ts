@@ -39,6 +39,8 @@ describe("an edit that got its response at 10", () => {
     [delayed(10), "a throttled 5, a unthrottled 30", 40],
     [delayed(10), "a throttled 14, b stopped 16, a unthrottled 30, b resumed 50", 56],
     [delayed(10), "a throttled 14", never],
+    [delayed(10), "b full 5, c full 6, b stopped 7, b resumed 8, b freed 30", 40],
+    [atClose, "a full 5, a leaving 12, a left 15, a freed 30", never],
     [atClose, "", never],
     [atClose, "a leaving 10, a left 15", 15],
     [atClose, "a leaving 12, a killed 15, a left 40", never],

@@ -60,35 +60,36 @@ interface Life {
 const isEndOf = ({ replica, invokedAtUs }: Life, { node, atUs, change }: LifeEvent): boolean =>
   node === replica && atUs >= invokedAtUs && (change === "left" || change === "killed");
 
-/** A stopped tab may hold a lock or a transaction, and so keep the others of its profile from writing. */
-function trackStops(stopped: Set<NodeId>, life: Life, { node, change }: LifeEvent): void {
-  if (change === "stopped" && life.isShared(node)) stopped.add(node);
-  else if (change === "resumed") stopped.delete(node);
+/** Follows what keeps a replica from writing: a full disk, or a stopped tab of its profile, which may hold a lock or a transaction. */
+function trackObstacles(obstacles: Set<string>, life: Life, { node, change }: LifeEvent): void {
+  if ((change === "stopped" || change === "full") && life.isShared(node)) obstacles.add(`${change} ${node}`);
+  else if (change === "resumed") obstacles.delete(`stopped ${node}`);
+  else if (change === "freed") obstacles.delete(`full ${node}`);
 }
 
 /** When the process has run unhindered for `forUs` since its response. */
 function ranForUs(forUs: number, life: Life, events: readonly LifeEvent[]): number {
-  const stopped = new Set<NodeId>();
+  const obstacles = new Set<string>();
   let isThrottled = false;
   let [sinceUs, leftUs] = [life.repliedUs, forUs];
   for (const event of events) {
     if (event.atUs > sinceUs) {
-      const ranUs = isThrottled || stopped.size > 0 ? 0 : event.atUs - sinceUs;
+      const ranUs = isThrottled || obstacles.size > 0 ? 0 : event.atUs - sinceUs;
       // A timer that is due at the very moment of a fault may not have run.
       if (ranUs > leftUs) return sinceUs + leftUs;
       [sinceUs, leftUs] = [event.atUs, leftUs - ranUs];
     }
     if (isEndOf(life, event)) return Number.POSITIVE_INFINITY;
-    trackStops(stopped, life, event);
+    trackObstacles(obstacles, life, event);
     if (event.node === life.replica && (event.change === "throttled" || event.change === "unthrottled"))
       isThrottled = event.change === "throttled";
   }
-  return isThrottled || stopped.size > 0 ? Number.POSITIVE_INFINITY : sinceUs + leftUs;
+  return isThrottled || obstacles.size > 0 ? Number.POSITIVE_INFINITY : sinceUs + leftUs;
 }
 
-/** When the process has left in order. It must have responded before it was told to leave, and no tab of its profile was stopped since then. */
+/** When the process has left in order. It must have responded before it was told to leave, and have had no obstacle since then. */
 function leftAtUs(life: Life, events: readonly LifeEvent[]): number {
-  const stopped = new Set<NodeId>();
+  const obstacles = new Set<string>();
   let [isLeaving, isHindered] = [false, false];
   for (const event of events) {
     const isEnd = isEndOf(life, event);
@@ -96,8 +97,8 @@ function leftAtUs(life: Life, events: readonly LifeEvent[]): number {
       isLeaving = true;
       isHindered ||= event.atUs < life.repliedUs;
     }
-    trackStops(stopped, life, event);
-    isHindered ||= isLeaving && stopped.size > 0;
+    trackObstacles(obstacles, life, event);
+    isHindered ||= isLeaving && obstacles.size > 0;
     if (isEnd) return event.change === "left" && !isHindered ? event.atUs : Number.POSITIVE_INFINITY;
   }
   return Number.POSITIVE_INFINITY;

@@ -63,10 +63,13 @@ export function oneAtATime(written: OneAtATime, cluster: ClusterView, { onOverla
   };
   const { lacking, ...source } = (splitValue(subject).fact === undefined ? fromState : fromFacts)(shape, holders, apply);
   const judgesEnd = at === "end" || shape["at-least-one"] !== undefined;
+  const groups = cluster.nodes.flatMap((node) => groupOf(node) ?? []);
+  const cannotFail = isPerProfile && shape["at-least-one"] === undefined && new Set(groups).size === groups.length;
   return {
     ...source,
     ...(judgesEnd && atEnd(shape, { cluster, holders, changedAtMs, groupOf, areRivals, lacking }, { onOverlap, onVacancy })),
-    unexercised: () => (wasTaken ? [] : [lacking() ?? `a node whose ${subject} is ${is}`]),
+    unexercised: () =>
+      cannotFail ? ["a profile with two tabs"] : wasTaken ? [] : [lacking() ?? `a node whose ${subject} is ${is}`],
   };
 }
 
@@ -138,8 +141,9 @@ function fromFacts(shape: OneAtATime, holders: Holders, apply: (changes: readonl
   });
   return {
     ...reader.hooks(),
-    onFact(_name, _data, { node, exit }) {
-      if (exit !== undefined) release(node);
+    onFact(name, _data, { node, exit }) {
+      // A closed tab may still finish its transactions, but its page has ended.
+      if (exit !== undefined || name === "page-unload") release(node);
     },
     onInterval() {
       if (pending.size === 0) return;

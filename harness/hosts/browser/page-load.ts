@@ -14,7 +14,7 @@ import { finish, hashText, mix } from "../../sim/core/chance.ts";
 import type { PageEvent, PageFact } from "../../sim/model/pages.ts";
 import type { ProcessHost } from "../machine/process.ts";
 import { type AppProcess, currentProcess } from "../nodejs/app-process.ts";
-import { lineNow } from "../nodejs/places.ts";
+import { followLines, isInPackage, lineNow } from "../nodejs/places.ts";
 import type { BrowserRun } from "./browser-run.ts";
 import { contentsOf, describeNote } from "./indexeddb/notes.ts";
 import type { Neighbour, Profile, TabSlot } from "./profile.ts";
@@ -127,7 +127,10 @@ export class PageLoad implements Neighbour {
   }
 
   sourceLine(): string | undefined {
-    return this.isTraced ? lineNow() : undefined;
+    const line = this.isTraced ? lineNow() : undefined;
+    // A package has deferred this call, so the stack lacks the page's line. Following promises finds it for later calls, but is slow.
+    if (line !== undefined && isInPackage(line)) followLines();
+    return line;
   }
 
   note(note: StorageNote): void {

@@ -58,6 +58,11 @@ export class PageProcess extends NodeProcess {
     this.load = new PageLoad(run, machine, this.app, new URL(options.url));
   }
 
+  /** An unloaded page has no state to inspect, although its tab may still finish transactions. */
+  override get node(): NodeProcess["node"] {
+    return this.load.isUnloaded ? undefined : super.node;
+  }
+
   override now(): number {
     return super.now() + this.run.clockOffsetMs(this.id);
   }
@@ -97,8 +102,12 @@ export class PageProcess extends NodeProcess {
     const window = openWindow(load, node, () => this.leave({ how: "reload" }, true));
     this.window = window;
     load.machine.ctx.noteLife(load.isHidden ? "hidden" : "shown");
-    const what = this.run.cluster.versions === undefined ? "the page" : `the ${version} version of the page`;
-    load.state("page-load", () => ({ text: `loads ${what}${slot.isOpen ? " again" : ""}${load.isHidden ? ", hidden" : ""}` }));
+    const hasVersions = this.run.cluster.versions !== undefined;
+    const what = hasVersions ? `the ${version} version of the page` : "the page";
+    load.state("page-load", () => ({
+      text: `loads ${what}${slot.isOpen ? " again" : ""}${load.isHidden ? ", hidden" : ""}`,
+      ...(hasVersions && { version }),
+    }));
     slot.isOpen = true;
     window.finishLoading();
     return program.start([window.runtime]);

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
 import { causeOf } from "../../report/cause/cause.ts";
+import { isTabFact } from "../../report/servers/cause/apps/pages.ts";
 import { asDrawn, profilesIn, withProfileLanes } from "../../report/servers/html/profiles.ts";
 import { edits } from "../../workloads/edits/index.ts";
 import { runPage, runPages } from "./testing/pages.ts";
@@ -70,6 +71,32 @@ describe("edits", () => {
     expect(ends).toEqual(["crash", "crash", "crash", "restart", "restart", "restart"]);
   });
 
+  describe("with a page that saves in the background", () => {
+    const verdictOf = async (onAbort: string, faults: object[]) => {
+      const setUp = `add = (item) => void (store().put(1, item).transaction.onabort = () => ${onAbort});`;
+      const scenario = editing({}, { saved: "after 200ms" });
+      return (await runPage({ page: pageWith(setUp), role: { tabs: 2 }, faults, scenario })).run.verdict;
+    };
+
+    it("demands no edit of a tab that ends while the quota is used up", async () => {
+      const faults = [
+        { "full-disk": "tab2", at: "1ms", for: "1999ms" },
+        { terminate: "tab1", at: "1900ms", for: "1ms" },
+      ];
+      expect(await verdictOf("setTimeout(add, 50, item)", faults)).toBe("valid");
+    });
+
+    it("demands a retry once there is space", async () => {
+      expect(await verdictOf("{}", [{ "full-disk": "tab2", at: "1ms", for: "1h" }])).toBe("invalid");
+    });
+  });
+
+  it("says that tabs of one profile test no server", async () => {
+    const server = 'import { createServer } from "node:http"; createServer().listen(80);';
+    const { run } = await runPage({ page: pageWith(), role: { tabs: 2 }, server, scenario: editing() });
+    expect(JSON.stringify(run)).toContain("synchronization through a server, because all tabs share one profile");
+  });
+
   describe("a new schema", () => {
     const upgrading = (setUp: string) =>
       runPage({
@@ -100,6 +127,16 @@ describe("edits", () => {
       expect(lines("tab2").slice(0, 2)).toEqual(["version 1", "version 2"]);
       expect(run.verdict).toBe("valid");
     });
+
+    it("is in the story of a tab that reloads itself", async () => {
+      const { run } = await upgrading(
+        `db.onversionchange = () => { db.close(); location.reload(); }; if (db.version === 2) add = () => {};`,
+      );
+      const steps = causeOf(run, edits, undefined, true)!.steps.filter(({ who }) => who === "tab2");
+      expect(steps.map(({ text }) => text)).toEqual(
+        expect.arrayContaining(["(old) reloads itself", "starts with the new version"]),
+      );
+    });
   });
 });
 
@@ -119,6 +156,28 @@ describe("one-at-a-time", () => {
     expect(await sentenceOf("{}", { per: "profile", "at-least-one": "end" })).toBeUndefined();
     expect(await sentenceOf("{}", {})).toMatch(/tab\d and tab\d both had/);
     expect(await sentenceOf('{ mode: "shared" }', { per: "profile" })).toMatch(/tab[12] and tab[12]|tab[34] and tab[34]/);
+  });
+
+  it.each(["isLeader", "role.isLeader"])("does not count %s of a page that has been unloaded", async (subject) => {
+    const page = `import { runNode } from "seedquake/node";
+      runNode((ctx) => {
+        let isLeader = false;
+        navigator.locks.request("leader", () => {
+          isLeader = true;
+          ctx.fact("role", { isLeader });
+          return new Promise((resolve) => addEventListener("pagehide", resolve));
+        });
+        return { onRequest: (request) => ctx.reply(request, 0), inspect: () => ({ isLeader }) };
+      });`;
+    const faults = [{ close: "lock-grant", every: "100ms", for: "10ms" }];
+    const scenario = { invariants: [{ "one-at-a-time": subject, per: "profile" }] };
+    expect((await runPage({ page, role: { tabs: 2 }, faults, scenario })).run.violation?.sentence).toBeUndefined();
+  });
+
+  it("is untested if no profile has two tabs", async () => {
+    const scenario = { invariants: [{ "one-at-a-time": "isLeader", per: "profile" }] };
+    const { run } = await runPage({ page: leading("{}"), role: { profiles: 2 }, scenario });
+    expect(JSON.stringify(run)).toContain("a profile with two tabs");
   });
 
   it.each([{}, { at: "end" }])("can demand a leader at the end, with %j", async (more) => {
@@ -153,6 +212,16 @@ describe("a report", () => {
         'gets the lock "l" (page.js:12)',
       ]),
     );
+  });
+
+  it("names the page's line for a transaction that a package begins later", async () => {
+    const files = {
+      "node_modules/later/index.js": `exports.put = (db, key) => void Promise.resolve().then(() => db.transaction("items", "readwrite").objectStore("items").put(1, key));`,
+    };
+    const page = `import { put } from "later"; ${pageWith("put(db, 0); add = (item) => put(db, item);")}`;
+    const { run } = await runPage({ page, files, scenario: editing({}, { operations: 1 }) });
+    const commit = run.trace.filter(isTabFact).findLast(({ name }) => name === "storage-commit");
+    expect(commit?.page.line).toMatch(/page.js:11$/);
   });
 
   it("has a lane for the storage of each profile", async () => {

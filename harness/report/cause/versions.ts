@@ -1,6 +1,7 @@
 /** What the story of an upgrade adds: each node's version, the changes of the schema, and whether both versions are needed. */
 
 import type { TracedRun } from "../../run/run.ts";
+import type { Version } from "../../sim/model/rollout.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { schemaVerbs } from "../../text/sql-verbs.ts";
 import { sentText } from "../words/events.ts";
@@ -9,10 +10,22 @@ import type { CauseStep } from "./step.ts";
 const maxStatements = 8;
 const routineVerbs = new Set(["BEGIN", "COMMIT", "SELECT", "SET", "SHOW"]);
 
+/** The records from which a node runs a version. Those of a tab are its loads, since it may also reload itself. */
+function startsIn(records: readonly TraceRecord[]): (TraceRecord & { readonly version: Version })[] {
+  const loads = records.flatMap((record) =>
+    record.kind === "fact" && record.page?.version !== undefined ? [{ ...record, version: record.page.version }] : [],
+  );
+  const tabs = new Set(loads.map(({ node }) => node));
+  const others = records.flatMap((record) =>
+    "version" in record && record.version !== undefined && !tabs.has(record.node) ? [{ ...record, version: record.version }] : [],
+  );
+  return [...others, ...loads];
+}
+
 /** The steps with those of the upgrade added, unsorted. Without `old`, only a change of the schema that precedes a failed statement is added. */
 export function withVersionSteps({ trace, violation }: TracedRun, steps: readonly CauseStep[]): CauseStep[] {
   const records = trace.filter(({ atUs }) => atUs <= (violation?.atUs ?? Number.POSITIVE_INFINITY));
-  const starts = records.flatMap((record) => ("version" in record ? [record] : []));
+  const starts = startsIn(records);
   const versionAt = (who: string, n: number) => starts.findLast((start) => start.node === who && start.n < n)?.version;
   const stepOf = ({ n, atUs }: TraceRecord, who: string, text: string): CauseStep => ({
     n,
@@ -23,7 +36,9 @@ export function withVersionSteps({ trace, violation }: TracedRun, steps: readonl
     weight: "fault",
   });
   const changes = starts
-    .filter(({ kind, node, n, version }) => kind === "restart" && version !== versionAt(node, n))
+    .filter(({ kind, node, n, version }) =>
+      kind === "fact" ? version !== (versionAt(node, n) ?? version) : kind === "restart" && version !== versionAt(node, n),
+    )
     .map((record) => stepOf(record, record.node, `starts with the ${record.version} version`));
 
   // In an upgrade, only the sender of a migration has no version.

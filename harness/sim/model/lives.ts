@@ -8,8 +8,9 @@ import type { NodeId } from "../../protocol.ts";
  * - "killed": it has ended in any other way, such as a kill, a power cut or an exit of its own.
  * - "stopped", "resumed": it runs no code in between.
  * - "throttled", "unthrottled": its timers or its work are late in between, as in a hidden tab.
+ * - "full", "freed": its disk is full in between.
  */
-export type LifeChange = "leaving" | "left" | "killed" | "stopped" | "resumed" | "throttled" | "unthrottled";
+export type LifeChange = "leaving" | "left" | "killed" | "stopped" | "resumed" | "throttled" | "unthrottled" | "full" | "freed";
 
 export interface LifeEvent {
   readonly node: NodeId;

@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { Content } from "./contents.ts";
+import type { Version } from "./rollout.ts";
 
 /** What faults can do to tabs. A change that is made under a fault's `id` lasts as long as any fault wants it. */
 export interface Browsers {
@@ -45,6 +46,8 @@ export interface PageEvent {
   readonly subject?: string;
   /** For a broadcast: the tabs of the profile that had no such channel open. */
   readonly missedBy?: readonly NodeId[];
+  /** For a load in a scenario with `old`. A tab may get a version before the rollout has reached it. */
+  readonly version?: Version;
   /** For the end of a page. */
   readonly ending?: "reload" | "close";
 }

@@ -22,6 +22,7 @@ export class Lives {
   reopen: (() => void) | undefined = undefined;
   private readonly loop: EventLoop;
   private readonly throttles = new Map<NodeId, Set<ThrottleReason>>();
+  private readonly fullBy = new Map<NodeId, Set<FaultId>>();
 
   constructor(loop: EventLoop) {
     this.loop = loop;
@@ -39,6 +40,14 @@ export class Lives {
     if (isThrottled) reasons.add(reason);
     else reasons.delete(reason);
     if (wasThrottled !== reasons.size > 0) this.record(node, wasThrottled ? "unthrottled" : "throttled");
+  }
+
+  /** A node's disk is full as long as any fault fills it. */
+  setFull(node: NodeIdentity, fault: FaultId, isFull: boolean): void {
+    const faults = this.fullBy.get(node.id) ?? new Set();
+    this.fullBy.set(node.id, faults);
+    if (isFull && faults.add(fault).size === 1) this.record(node, "full");
+    if (!isFull && faults.delete(fault) && faults.size === 0) this.record(node, "freed");
   }
 
   note(node: NodeIdentity, note: LifeNote): void {

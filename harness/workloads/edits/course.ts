@@ -41,6 +41,15 @@ export class EditsCourse implements Course {
     const { servers, lives, destroyed } = this.cluster;
     const profiles = Object.fromEntries(servers.map((id) => [id, lives!.profileOf(id)]).filter(([, name]) => name !== undefined));
     const replicaCount = this.context.servers().length;
-    return { ...this.rules, replicaCount, lives: [...lives!.events], profiles, destroyed, comparison: this.comparison };
+    const hasOtherServers = servers.length > replicaCount;
+    return {
+      ...this.rules,
+      replicaCount,
+      hasOtherServers,
+      lives: [...lives!.events],
+      profiles,
+      destroyed,
+      comparison: this.comparison,
+    };
   }
 }

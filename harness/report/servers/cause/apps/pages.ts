@@ -144,7 +144,10 @@ export function withPageSteps(
   const shown = steps.flatMap(({ n, weight }) => (weight === "fault" ? (trace[n - 1] ?? []) : []));
   const reworded = steps.map((step) => {
     const record = trace[step.n - 1];
-    return step.weight === "fault" && record?.kind === "crash" && tabs.has(record.node) ? endStep(trace, facts, record) : step;
+    if (record === undefined || !tabs.has(record.node)) return step;
+    // Only a page that has asked for its own reload exits without a fault.
+    if (record.kind === "fact" && record.exit !== undefined) return { ...step, text: "reloads itself" };
+    return step.weight === "fault" && record.kind === "crash" ? endStep(trace, facts, record) : step;
   });
   const ends = endsAfterItem(run, facts).filter((end) => !shown.includes(end));
   const ranked = rankFacts(run, facts, [...shown, ...ends], operations).slice(0, max.steps);
