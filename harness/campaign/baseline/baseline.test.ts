@@ -228,13 +228,13 @@ it("says in a sentence what is wrong with a baseline", () => {
 it("puts a failure in words", () => {
   expect(
     [
-      stale,
+      { ...stale, signature: "linearizable; after a crash; led to by client return < client answer ok" },
       { ...stale, signature: undefined },
       { ...stale, verdict: "not found" as const, signature: undefined },
       { scenario: "a", verdict: "unknown" as const },
     ].map(describeBaselineEntry),
   ).toEqual([
-    `${name}: linearizable is violated (led to by an answer)`,
+    `${name}: linearizable is violated (linearizable; after a crash)`,
     `${name}: linearizable is violated`,
     `${name}: linearizable is not found`,
     "a: unknown",

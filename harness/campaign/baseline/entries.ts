@@ -1,6 +1,7 @@
 /** Describes what a campaign has found as entries of a baseline, and says which recorded entries accept them. This module is pure. */
 
 import { causesOf, coversCause, findingIdOf, qualifiedCheck } from "../../run/failure/identity.ts";
+import { withoutEvents } from "../../run/failure/signature.ts";
 import { limitName } from "../../scenario/index.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import type { Campaign, Failure } from "../campaign.ts";
@@ -116,7 +117,7 @@ export function figuresEntryOf({ scenario }: Campaign, entries: readonly Baselin
 
 /** "POST /pay: duplicate in payments". */
 export const describeSignature = ({ signature, effect, cause }: Pick<BaselineEntry, "signature" | "effect" | "cause">): string =>
-  [signature, effect ?? cause?.join("; ")].filter((part) => part !== undefined).join(": ");
+  [signature && withoutEvents(signature), effect ?? cause?.join("; ")].filter((part) => part !== undefined).join(": ");
 
 /** "raft-harsh: linearizable is violated", "raft-harsh: inconclusive". */
 export function describeBaselineEntry({ scenario, verdict, check, service, signature, effect, cause }: BaselineEntry): string {

@@ -154,20 +154,20 @@ export class BaselineGate {
     own?: { readonly scenario: string; readonly entries: readonly BaselineEntry[] },
   ): string[] {
     const file = this.file!;
-    const before = new Set(this.entries.filter(isFailureEntry).map(describeBaselineEntry));
+    const before = linesOf(this.entries.filter(isFailureEntry));
     const others = this.entries.filter(({ scenario }) => scenario !== own?.scenario);
     const entries = updateBaseline([...others, ...(own?.entries ?? [])], campaigns);
     const isSame = baselineText(entries) === baselineText(this.entries);
     const failures = entries.filter(isFailureEntry);
-    const after = new Set(failures.map(describeBaselineEntry));
+    const after = linesOf(failures);
     const kept = others.flatMap((entry) => {
       const why = remainingBugOf(entry, campaigns)?.why;
       return why === undefined ? [] : `  kept ${describeBaselineEntry(entry)}, because ${why}`;
     });
     writeText(file, baselineText(entries));
     this.entries = entries;
-    const added = [...after].filter((line) => !before.has(line)).map((line) => `  + ${line}`);
-    const gone = [...before].filter((line) => !after.has(line)).map((line) => `  - ${line}`);
+    const added = [...after].filter(([key]) => !before.has(key)).map(([, line]) => `  + ${line}`);
+    const gone = [...before].filter(([key]) => !after.has(key)).map(([, line]) => `  - ${line}`);
     const same = isSame ? "unchanged" : "counts or counterexamples updated";
     const how = added.length + gone.length === 0 ? same : `${added.length} added, ${gone.length} removed`;
     const skipped = campaigns
@@ -184,4 +184,9 @@ export class BaselineGate {
       ...skipped,
     ];
   }
+}
+
+/** The description of each entry. The keys also tell entries apart that differ only in the part of the signature that is not printed. */
+function linesOf(entries: readonly BaselineEntry[]): ReadonlyMap<string, string> {
+  return new Map(entries.map((entry) => [`${describeBaselineEntry(entry)} ${entry.signature}`, describeBaselineEntry(entry)]));
 }

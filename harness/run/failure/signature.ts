@@ -16,7 +16,10 @@ const maxCauses = 2;
  * Made of what was violated and how, whether a node crashed, and which kinds of events led to the violation, nearest first. Names of nodes,
  * times, counts and faults are left out: a message that is late by a hold is as late by a pause.
  */
-export function signature({ servers, clients }: Pick<Scenario, "servers" | "clients">, run: TracedRun): string {
+export function signature(
+  { servers, clients }: Pick<Scenario, "servers" | "clients">,
+  run: Pick<TracedRun, "violation" | "trace">,
+): string {
   const violation = run.violation!;
   // The error is in the rule, whichever fault shows it.
   if (violation.check === alertsCheck && violation.family === "checker") return violationShape(violation);
@@ -31,6 +34,11 @@ export function signature({ servers, clients }: Pick<Scenario, "servers" | "clie
 /** The `violationShape` with which a signature begins. */
 export function shapeIn(signature: string): string {
   return signature.replace(/; (?:after|without) a crash(?:; led to by .*)?$/s, "");
+}
+
+/** The part of a signature that is meant for people. Its last events only tell failures apart, and explain nothing. */
+export function withoutEvents(signature: string): string {
+  return signature.replace(/(; (?:after|without) a crash); led to by .*$/s, "$1");
 }
 
 /** What led to the violation, nearest first. A history is judged after its run: there it is what led to the wrong response. */
