@@ -18,7 +18,7 @@ const packages = ["../../..", "../.."].map((up) => fileURLToPath(new URL(up, imp
 export function sourceLines(site: string, own: readonly string[] = []): SourceLines | undefined {
   const [, file, line] = /^(.+\.(?:[cm]?[jt]sx?|py|rs|c|cc|cpp|cxx|h|hpp)):(\d+)/.exec(site) ?? [];
   if (file === undefined) return undefined;
-  const beside = new Set(own.map((module) => dirname(dirname(module))));
+  const beside = new Set(own.map((module) => join(dirname(module), "..")));
   for (const folder of ["", ...beside, ...packages]) {
     const all = linesOf(join(folder, file));
     if (all === undefined || Number(line) > all.length) continue;
