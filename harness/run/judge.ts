@@ -3,7 +3,7 @@
 import type { Finding } from "../check/checkers/checker.ts";
 import { unlessMalformed } from "../check/checkers/malformed.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
-import { isFinalRequest } from "../check/final-requests.ts";
+import { isFinalRequest, isSentAfterHeal } from "../check/final-requests.ts";
 import { withAdvice } from "../sim/model/remarks.ts";
 import { firstEffects } from "../worlds/outages.ts";
 import type { Recorded } from "./kind.ts";
@@ -51,9 +51,14 @@ function verdictOf(finding: Finding, { recording }: Recorded<Prepared>): RunVerd
   const common = { verdict: finding.verdict, ...(exceeded !== undefined && { exceeded }) };
   if (finding.verdict === "valid") return common;
   if (finding.verdict === "unknown") return { ...common, unknown: finding.sentence, unknownCode: finding.code };
+  const { violation } = finding;
+  const finalRequests = recording.history.filter(
+    ({ id, client, invokedAtUs }) => isSentAfterHeal(id, client) && invokedAtUs <= violation.atUs,
+  ).length;
   return {
     ...common,
-    violation: finding.violation,
+    violation,
+    ...(finalRequests > 0 && violation.check !== "liveness" && { finalRequests }),
     ...(playedPlan && { playedPlan }),
     ...(destroyed.length > 0 && { destroyed }),
   };

@@ -50,6 +50,8 @@ export interface RunVerdict {
   readonly exceeded?: string;
   /** Only with a violation: the servers whose durable state a fault has wiped, set back or damaged. */
   readonly destroyed?: readonly string[];
+  /** Only with a violation: how many final requests were sent before it, if any. Those of a stall are its victims, and do not count. */
+  readonly finalRequests?: number;
   /** For a reactive run that has failed: the ordinary plan that repeats it. */
   readonly playedPlan?: Plan;
 }

@@ -3,6 +3,7 @@
 import type * as fc from "fast-check";
 import { latestFormat, legacyOf } from "../compat/formats.ts";
 import type { Fault, Params } from "../faults/fault.ts";
+import { definedFields } from "../text/fields.ts";
 import { flow } from "../text/flow.ts";
 import { parseDuration, parseRange } from "../text/units.ts";
 import { randomFrom } from "../workloads/random.ts";
@@ -20,7 +21,7 @@ import type { ScenarioFile } from "./schema.ts";
 import { isBound } from "./values/limits.ts";
 
 /** Keys that only explicit scenarios have. */
-const keys = ["seed", "boot-seed", "skip-starts", "start-offsets", "heal", "plan", "inputs"] as const;
+const keys = ["seed", "boot-seed", "skip-starts", "start-offsets", "final-round", "heal", "plan", "inputs"] as const;
 
 /** Whether the file is explicit. Reports a file that has only some of the keys of one. */
 export function isExplicit(file: ScenarioFile, report: Report): boolean {
@@ -110,14 +111,15 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
   });
   const withinUs = workloadOf(scenario, catalogue).withinUs(scenario.workload.settings);
   const healAtUs = file.heal === undefined ? healAt(withinUs, faults, scenario.faults) : parseDuration(file.heal)!;
-  return { operations, faults, healAtUs, ...startKeysOf(file), ...readStartOffsets(file, scenario, catalogue, report) };
+  return { operations, faults, healAtUs, ...optionalKeysOf(file), ...readStartOffsets(file, scenario, catalogue, report) };
 }
 
-function startKeysOf({
+function optionalKeysOf({
   "boot-seed": bootSeed,
   "skip-starts": skipsStarts,
-}: ScenarioFile): Pick<Plan, "bootSeed" | "skipsStarts"> {
-  return { ...(bootSeed !== undefined && { bootSeed }), ...(skipsStarts && { skipsStarts }) };
+  "final-round": finalRound,
+}: ScenarioFile): Pick<Plan, "bootSeed" | "skipsStarts" | "finalRound"> {
+  return definedFields({ bootSeed, skipsStarts, finalRound });
 }
 
 /** Under `--live`, real processes start as fast as they can. */

@@ -61,6 +61,7 @@ const keys = {
   "boot-seed": "file",
   "skip-starts": "file",
   "start-offsets": "file",
+  "final-round": "file",
   heal: "file",
   plan: "file",
   inputs: "file",

@@ -331,6 +331,12 @@ const keys: Readonly<Record<string, Kind>> = {
     lines(...explicit, "boot-seed: 1.5"),
     lines(...explicit, "boot-seed: one"),
   ],
+  "final-round": [
+    lines(...explicit, "final-round: 2"),
+    lines("final-round: 2"),
+    lines(...explicit, "final-round: -1"),
+    lines(...explicit, "final-round: last"),
+  ],
   "skip-starts": [
     lines(...explicit, "skip-starts: true"),
     lines("skip-starts: true"),
@@ -588,6 +594,10 @@ test("every key of a file", () => {
       3:1: boot-seed: only an explicit scenario has this key; add "format: 11", or remove the key.
       6:12: boot-seed: expected a whole number such as 2, found the number 1.5.
       6:12: boot-seed: expected a whole number such as 2, found the text "one".
+    final-round
+      3:1: final-round: only an explicit scenario has this key; add "format: 11", or remove the key.
+      6:14: final-round: expected a whole number of at least 0 such as 18, found the number -1.
+      6:14: final-round: expected a whole number such as 18, found the text "last".
     skip-starts
       3:1: skip-starts: only an explicit scenario has this key; add "format: 11", or remove the key.
       6:14: skip-starts: expected true, found false.

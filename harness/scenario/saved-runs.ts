@@ -58,6 +58,7 @@ const runKeys = [
   "boot-seed",
   "skip-starts",
   "start-offsets",
+  "final-round",
   "heal",
   "faults",
   "plan",

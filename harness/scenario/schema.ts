@@ -108,6 +108,11 @@ const seedKeys = {
     "Explicit scenarios: when each Node.js server starts. The others start at 0 (default: a few milliseconds apart, by the seed).",
     { n0: "2ms", n1: "0ms" },
   ).optional(),
+  "final-round": doc(
+    z.int().min(0),
+    "Explicit scenarios: the round in which the final requests begin, which decides the values that they write. Shrinking sets it when it moves final requests into the plan (default: 0).",
+    18,
+  ).optional(),
 };
 
 /** The entries of `supports`. */

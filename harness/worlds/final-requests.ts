@@ -35,6 +35,8 @@ export interface FinalRequestOptions extends Pick<StreakOptions, "restartedByUs"
   readonly firstEffectUs: () => number;
   /** A round above all that the run has used. Default: 0. */
   readonly firstRound?: number;
+  /** How many rounds the plan has used, which are added to that. See `Plan.finalRound`. */
+  readonly plannedRounds?: number | undefined;
 }
 
 /** The result of `sendLate`. */
@@ -286,7 +288,7 @@ export class FinalRequests {
   /** The reads before the final requests. A write would hide what was lost, or at least lengthen its story. */
   private readsOf(client: NodeId, round: number): readonly Op[] {
     if (!this.readsFirst) return [];
-    const finalRequests = this.setup.workload.probes(this.settings, client, round);
+    const finalRequests = this.requestsOf(client, round);
     return (
       this.finalReadsOf(client) ?? (finalRequests.slice(0, 1).every(this.onlyReads) ? [] : finalRequests.filter(this.onlyReads))
     );
@@ -294,7 +296,11 @@ export class FinalRequests {
 
   private operationsOf(client: NodeId, round: number, only: SendOptions["only"]): readonly Op[] {
     const reads = only === "requests" ? [] : this.readsOf(client, round);
-    return only === "reads" ? reads : [...reads, ...this.setup.workload.probes(this.settings, client, round)];
+    return only === "reads" ? reads : [...reads, ...this.requestsOf(client, round)];
+  }
+
+  private requestsOf(client: NodeId, round: number): readonly Op[] {
+    return this.setup.workload.probes(this.settings, client, round + (this.options.plannedRounds ?? 0));
   }
 
   private offer({ client, round, at, ops, server }: Progress, afterUs = 0): void {

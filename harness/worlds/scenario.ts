@@ -340,6 +340,8 @@ export interface Plan {
   readonly longOutage?: { readonly timerUs: number } | undefined;
   /** A container that keeps failing with one error is not started again until the deadline of its recovery. */
   readonly skipsStarts?: true | undefined;
+  /** The round in which the final requests begin, because the plan has operations of earlier rounds. Default: 0. */
+  readonly finalRound?: number | undefined;
   /** When all faults end. */
   readonly healAtUs: number;
   /** The run adds faults and a later heal as it goes, and chooses among the operations. It records what it has done as an ordinary plan. */

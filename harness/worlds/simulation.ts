@@ -194,7 +194,8 @@ export class Simulation {
     const { setup, cluster, plan, seed, isExcused } = this;
     const firstEffectUs = (): number => Math.min(...firstEffects(setup, plan, cluster.firstEffectsUs));
     const timed = outagesExtendSettle === true ? afterOutages(setup, plan, cluster) : setup;
-    const options = { ...settings, seed, isExcused, firstEffectUs, hasViolation: () => this.hasViolation() };
+    const hasViolation = (): boolean => this.hasViolation();
+    const options = { ...settings, seed, isExcused, firstEffectUs, hasViolation, plannedRounds: plan.finalRound };
     this.settled = this.course?.settle(isExcused) ?? settle(timed, cluster, options);
     return this.settled.unanswered.length === 0;
   }

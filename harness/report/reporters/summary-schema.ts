@@ -19,7 +19,14 @@ const quantiles = z.looseObject({
   max: us.optional(),
 });
 
-const sizes = z.looseObject({ nodes: count, clients: count, operations: count, faults: count, events: count });
+const sizes = z.looseObject({
+  nodes: count,
+  clients: count,
+  operations: count,
+  finalRequests: count.describe("Those that were sent before the violation, unless it is one of liveness").optional(),
+  faults: count,
+  events: count,
+});
 
 const scenario = z.looseObject({
   file: z.string().describe("As it was given, with forward slashes"),

@@ -13,6 +13,11 @@ export function isFromSearch({ shrinkRuns, minimal, unconfirmed }: Failure): boo
   return unconfirmed === true || (shrinkRuns === 0 && minimal);
 }
 
+/** "plus 18 final requests", if any were sent before the violation. They may be what makes it. */
+export function finalRequestsOf({ finalRequests }: Pick<Failure["after"], "finalRequests">): string[] {
+  return finalRequests === undefined ? [] : [`plus ${count(finalRequests, "final request")}`];
+}
+
 /** "5 nodes -> 3, 47 operations -> 2, 9 faults -> 2, in 212 runs". */
 export function sizes(failure: Failure): string {
   const { before, after, shrinkRuns } = failure;
@@ -21,13 +26,15 @@ export function sizes(failure: Failure): string {
     return failure.unconfirmed === true ? `${size}; not replayed, because the search was interrupted` : size;
   }
   if (shrinkRuns === 0) {
-    return `${count(after.nodes, "node")}, ${count(after.operations, "operation")}, ${count(after.faults, "fault")}, not shrunk`;
+    const all = [count(after.nodes, "node"), count(after.operations, "operation"), count(after.faults, "fault")];
+    return [...all, ...finalRequestsOf(after), "not shrunk"].join(", ");
   }
   const step = (from: number, to: number, noun: string): string => `${count(from, noun)} -> ${to}`;
   const all = [
     step(before.nodes, after.nodes, "node"),
     step(before.operations, after.operations, "operation"),
     step(before.faults, after.faults, "fault"),
+    ...finalRequestsOf(after),
     `in ${count(shrinkRuns, "run")}`,
   ].join(", ");
   return endedEarly(failure) ? `${all} (not minimal: the shrinking budget ran out)` : all;

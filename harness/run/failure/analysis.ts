@@ -45,7 +45,7 @@ export function analyse(
     isLimited ? maxWorkUs / (run.activity?.workUs ?? 0) : maxExcessWork / (run.excessWork ?? 0),
     isOverdue,
   );
-  const needs = withinLimit(() => necessity(prepared, catalogue, violation));
+  const needs = withinLimit(() => necessity(prepared, catalogue, violation, run.finalRequests));
   const usual = policy.analysisRuns === "few" ? futuresOfApps : fewFutures;
   const point = seeksNoReturn(prepared, run, futures)
     ? withinLimit(() => noReturn(prepared, tracedOf(prepared, run), futures === undefined ? usual : futuresOf(futures)))

@@ -34,8 +34,8 @@ const shortestUs = 1_000;
 /** Parts beyond these are not tried: a story that was not made small has hundreds. */
 const maxNeeds = 60;
 
-/** The run that has the violation is that of this prepared explicit scenario. */
-export function necessity(prepared: Prepared, catalogue: Catalogue, violation: Violation): readonly Need[] {
+/** The run that has the violation is that of this prepared explicit scenario. `finalRequests`: how many it has sent before the violation. */
+export function necessity(prepared: Prepared, catalogue: Catalogue, violation: Violation, finalRequests = 0): readonly Need[] {
   const { explicit } = prepared.scenario;
   const whole: Candidate = { scenario: prepared.scenario, plan: explicit!.plan, networkSeed: explicit!.seed };
   return [...faults(whole, catalogue), ...operations(whole, catalogue), ...nodes(prepared, whole), ...noise(whole)]
@@ -43,6 +43,9 @@ export function necessity(prepared: Prepared, catalogue: Catalogue, violation: V
     .map(({ candidate, ...part }) => {
       if (candidate === undefined) return { ...part, needed: true, without: `${prepared.protocol.name} cannot run without it` };
       const run = runOnce(preparedFor(prepared, candidate), candidate.networkSeed, { budgets: defaultBudgets, reuses: "run" });
+      const isReplaced = part.kind === "operation" && (run.finalRequests ?? 0) > finalRequests;
+      if (isReplaced && sameKind(run.violation, violation))
+        return { ...part, needed: true, without: "final requests take its place" };
       return { ...part, needed: !sameKind(run.violation, violation), without: verdict(run, violation) };
     });
 }

@@ -2,6 +2,7 @@
 
 import type { Protocol } from "../../protocol.ts";
 import type { RunInputs } from "../../sim/servers/inputs.ts";
+import { unlessEmpty } from "../../text/fields.ts";
 import { flow } from "../../text/flow.ts";
 import { formatShare, formatUs } from "../../text/units.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
@@ -54,8 +55,7 @@ export function writeExplicit(
   };
   for (const [key, value] of Object.entries(platformOf(scenario.protocol) ?? { [runs]: scenario.protocol })) add(key, value);
   add("program-hash", programHash);
-  const supports = supportsOf(scenario);
-  if (supports.length > 0) add("supports", supports);
+  add("supports", unlessEmpty(supportsOf(scenario)));
   if (scenario.args !== undefined) lines.push(`args: ${flow(scenario.args)}`);
   add("mutant", scenario.mutant);
   add("mutation", scenario.mutation);
@@ -82,9 +82,10 @@ export function writeExplicit(
   add("known-findings", scenario.knownFindings);
   add("expect", scenario.expect.kind === "valid" ? "valid" : { violation: scenario.expect.check });
   add("seed", seed);
-  if (plan.bootSeed !== undefined) add("boot-seed", plan.bootSeed);
+  add("boot-seed", plan.bootSeed);
   add("skip-starts", plan.skipsStarts);
   add("start-offsets", explicitOffsets(scenario, catalogue));
+  add("final-round", plan.finalRound);
   add("heal", formatUs(plan.healAtUs));
   list("faults", explicitFaults(plan, scenario, catalogue));
   list("plan", plan.operations.map(explicitOperation));

@@ -1,10 +1,11 @@
 /**
- * The order of the steps of shrinking: large cuts first, then single parts, then other ways to fail, then times. At the end, every part is
- * shown to be needed.
+ * The order of the steps of shrinking: large cuts first, then single parts, then other ways to fail, then times and final requests. At the end,
+ * every part is shown to be needed.
  */
 
 import type { PlannedFault } from "../../../faults/fault.ts";
 import { fewerServers, removeClients, removeServers, withOneClient } from "./cluster.ts";
+import { withAdoptedRequests } from "./final-requests.ts";
 import { leap } from "./leaps.ts";
 import {
   endEarlier,
@@ -16,7 +17,7 @@ import {
   removeSingleParts,
 } from "./lists.ts";
 import { removeNoise, replaceNoiseWithFaults, withoutNoise } from "./noise.ts";
-import { type Candidate, partsOf, type Search, type ShrinkCheckpoint } from "./search.ts";
+import { type Candidate, partsOf, requestsOf, type Search, type ShrinkCheckpoint } from "./search.ts";
 import { mergeFaults, resetOptions, simplerFaults, simplerOperations, triggerFaultsEarlier, widenFaults } from "./simpler.ts";
 import {
   moveFaultsEarlier,
@@ -81,7 +82,28 @@ function reduce(search: Search, isPinned: boolean): void {
   // Nobody reads a story of many parts, so it is worth a longer wait.
   if (hasMany(search)) search.allowEvents(4);
   search.reserveBudget(plainShare + endShare, () => tryAlternatives(search, whole));
-  search.reserveBudget(endShare, () => simplifyRun(search));
+  search.reserveBudget(endShare, () => {
+    simplifyRun(search);
+    reduceFinalRequests(search);
+  });
+}
+
+/** If final requests make the story long, moves them into the plan and shrinks that again. */
+function reduceFinalRequests(search: Search): void {
+  const { finalRequests = 0 } = search.run;
+  // Those of one client cannot race, and a story shows only the few that matter.
+  const areFew = finalRequests <= (search.best.scenario.clients.length === 1 ? many : 1);
+  const isShort = areFew || requestsOf(search.place) <= short.operations;
+  const adopted = isShort || !search.prepared.world.repeats ? undefined : withAdoptedRequests(search);
+  if (adopted === undefined) return;
+  const isSmaller = search.countingFinalRequests(() => {
+    if (!tryWithSeeds(search, adopted, fewNetworkSeeds)) return;
+    toLocalMinimum(search);
+    if (isLong(search)) escapeLocalMinimum(search);
+    simplifyRun(search);
+  });
+  // Final requests may have taken the place of operations that were removed.
+  if (isSmaller) reduceFinalRequests(search);
 }
 
 /** The runs of Linux servers are slow, so the steps that rely on luck end when they make no progress. */

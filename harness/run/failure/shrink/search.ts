@@ -16,6 +16,7 @@
  *   make a part simpler or earlier.
  * - To *pin* is to write into the plan what the failing run has decided, such as the time at which a fault struck. Each part then has an id
  *   and an absolute time. Randomness is keyed by name and time, so removing one part leaves nearly all other messages as they were.
+ * - The *requests* of a candidate are its operations, and the final requests that were sent before its violation. See final-requests.ts.
  * - A *local minimum* is a candidate that no pass can reduce. A *detour* tries to leave it through a larger candidate or another seed.
  * - The *budget* is counted in runs and in their events, or for Linux servers in their counted work.
  *
@@ -29,6 +30,7 @@
  * 4. `accepts` does not compare sizes. A pass that may enlarge the candidate runs inside `detour`, which goes back unless the result is smaller.
  * 5. Unless a time limit or an interrupt ends it, the result depends only on the failing run, and not on the machine.
  * 6. If the result is called minimal, removing any single part loses the failure. A share of the budget is reserved to check that last.
+ *    After `countingFinalRequests`, the removal may also leave a failure with more requests or another signature.
  *
  * Invariant 2 has a limit: two bugs that violate one check look alike, and shrinking can slide from one to the other. A caller that knows the
  * other bug's symptoms prevents that by listing them in the scenario's `knownFindings`, so that those no longer fail a run,
@@ -59,6 +61,7 @@ import { type Prepared, withoutPlantedBug } from "../../prepared.ts";
 import type { Run, Violation } from "../../run.ts";
 import { type Heartbeat, type RunOptions, record, runOnce, tracedOf } from "../../simulate.ts";
 import { exitCause } from "../identity.ts";
+import { signature } from "../signature.ts";
 
 /** The input of one run, which shrinking tries to reduce. */
 export interface Candidate {
@@ -139,6 +142,8 @@ export class Search implements Best {
   /** The last trace of Linux servers, whose runs are too slow to repeat for each step that reads it. */
   private traced: { readonly candidate: Candidate; readonly trace: readonly TraceRecord[] } | undefined;
   private patient = false;
+  /** Set while final requests count: see `countingFinalRequests`. */
+  private keptSignature: string | undefined;
   /** See `whileProgressing`. */
   private patience: { readonly runs: number; sinceRun: number; parts: number } | undefined;
   private smallest = { operations: Number.POSITIVE_INFINITY, faults: Number.POSITIVE_INFINITY };
@@ -225,6 +230,10 @@ export class Search implements Best {
     if (run.exceeded !== undefined && this.first.exceeded === undefined) return false;
     if (this.found !== undefined && losesMoreReplicas({ candidate, found: run }, this.place)) return false;
     if (this.found !== undefined && this.hasAnotherCause(candidate, run.violation!)) return false;
+    if (this.keptSignature !== undefined) {
+      if (requestsOf({ candidate, found: run }) > requestsOf(this.place)) return false;
+      if (this.signatureOf({ candidate, found: run }) !== this.keptSignature) return false;
+    }
     // A failure caused by a planted bug must still depend on that bug.
     const without = this.withoutBug(candidate);
     if (this.found !== undefined) {
@@ -345,10 +354,32 @@ export class Search implements Best {
 
   /** Runs steps that may enlarge the candidate, optionally from an earlier checkpoint. Keeps the result only if it is smaller. */
   detour(way: () => void, from: ShrinkCheckpoint = this.place): void {
-    const [place, before] = [this.place, size(this)];
+    const { place } = this;
+    const countsFinalRequests = this.keptSignature !== undefined;
     this.place = from;
     way();
-    if (size(this) >= before) this.place = place;
+    if (size(this.place, countsFinalRequests) >= size(place, countsFinalRequests)) this.place = place;
+  }
+
+  /**
+   * A detour in which final requests count like operations, so that no step may add to their sum. If its result is kept, that holds for
+   * all later steps. It also keeps the signature, because baselines have that of the run before it. Returns whether the result is kept.
+   */
+  countingFinalRequests(way: () => void): boolean {
+    const { place, keptSignature } = this;
+    this.keptSignature ??= this.signatureOf(place);
+    way();
+    if (requestsOf(this.place) < requestsOf(place) && size(this.place, true) < size(place, true)) return true;
+    this.place = place;
+    this.keptSignature = keptSignature;
+    return false;
+  }
+
+  /** Not charged to the budget: it happens once per shrink step. */
+  private signatureOf({ candidate, found }: ShrinkCheckpoint): string {
+    const { scenario, plan, networkSeed } = candidate;
+    const { trace } = record(preparedFor(this.prepared, candidate), networkSeed, { ...bareTrace, plan });
+    return signature(scenario, { ...found, trace });
   }
 
   get place(): ShrinkCheckpoint {
@@ -452,6 +483,11 @@ export function partsOf({ plan }: Candidate): number {
   return plan.operations.length + plan.faults.length;
 }
 
+/** The operations, and the final requests that were sent before the violation. */
+export function requestsOf({ candidate, found }: ShrinkCheckpoint): number {
+  return candidate.plan.operations.length + (found.finalRequests ?? 0);
+}
+
 /** The same run, except that no crash loses a write. It fails with any symptom, also with one that shrinking avoids. */
 export function withKeptWrites(scenario: Scenario, plan: Plan): Pick<Candidate, "scenario" | "plan"> {
   const knownFindings = (scenario.knownFindings ?? []).filter(({ symptom }) => symptom === undefined);
@@ -512,14 +548,15 @@ function lateBy({ operations, healAtUs }: Plan): number {
 /** Network noise weighs most, because it hides which messages mattered. */
 const weight = { planned: 2, node: 1, noise: 3 } as const;
 
-/** The size of the best candidate: its weighted parts, with the number of events as a tie-breaker. */
-function size({ best, run }: Search): number {
-  const { scenario, plan } = best;
+/** The size of a candidate: its weighted parts, with the number of events as a tie-breaker. */
+function size(place: ShrinkCheckpoint, countsFinalRequests: boolean): number {
+  const { scenario, plan } = place.candidate;
+  const requests = countsFinalRequests ? requestsOf(place) : plan.operations.length;
   const { weather: conditions } = scenario;
   const noise = [conditions.latency.kind !== "constant", conditions.lossPpm > 0, conditions.duplicatePpm > 0].filter(
     Boolean,
   ).length;
   const nodes = scenario.servers.length + scenario.clients.length;
-  const parts = weight.planned * (plan.faults.length + plan.operations.length) + weight.node * nodes + weight.noise * noise;
-  return parts * 1_000_000 + Math.min(run.events, 999_999);
+  const parts = weight.planned * (plan.faults.length + requests) + weight.node * nodes + weight.noise * noise;
+  return parts * 1_000_000 + Math.min(place.found.events, 999_999);
 }

@@ -29,6 +29,8 @@ export interface Sizes {
   readonly nodes: number;
   readonly clients: number;
   readonly operations: number;
+  /** Those that were sent before the violation. Absent if there are none. */
+  readonly finalRequests?: number;
   readonly faults: number;
   readonly events: number;
 }
@@ -62,6 +64,7 @@ export function sizes(scenario: Scenario, plan: Plan, run: Run): Sizes {
     nodes: scenario.servers.length,
     clients: scenario.clients.length,
     operations: plan.operations.length,
+    ...(run.finalRequests !== undefined && { finalRequests: run.finalRequests }),
     faults: faultCount(plan),
     events: run.events,
   };
