@@ -199,6 +199,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/sim/tasks/escapes.ts": "watches what protocol code waits for",
   "harness/sim/tasks/pool-jobs.ts": "watches what protocol code waits for",
   "harness/sim/tasks/promises.ts": "V8's promise hooks",
+  "harness/sim/tasks/stale-writes.ts": "recognises proxies, which it must not touch",
   "harness/report/own-files.ts": "files",
   "harness/report/write.ts": "files",
   "harness/workloads/servers/large-values.ts": "waits for an app's `operate`, inside its client",

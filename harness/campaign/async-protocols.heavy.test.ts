@@ -8,6 +8,7 @@ import { causeLines } from "../report/cause/lines.ts";
 import { findDeparture } from "../report/cause/right-code.ts";
 import { noPaint } from "../report/reporter.ts";
 import { crashText } from "../report/words/events.ts";
+import { tracedForReport } from "../run/failure/failure.ts";
 import { prepare } from "../run/prepare.ts";
 import { runMutated, runOnce, runTraced } from "../run/simulate.ts";
 import { loadScenario, writeExplicit } from "../scenario/index.ts";
@@ -92,7 +93,7 @@ function storyOf(...args: Parameters<typeof setUp>): Promise<string> {
   return inMacrotask(() => {
     const [failure] = runInProcess(scenario, catalogue, { bail: true, shrinkBudget: 150 }).failures;
     const saved = loadScenario(writeExplicit(failure!.scenario, catalogue), "counterexample.yaml", catalogue);
-    const run = runTraced(prepare(saved, catalogue), saved.explicit!.seed);
+    const run = tracedForReport(prepare(saved, catalogue), catalogue, saved.explicit!.seed);
     expect(run.digest).toBe(failure!.run.digest);
     const cause = causeOf(run, workloads.find(({ name }) => name === "counter")!)!;
     return [cause.headline, ...causeLines(cause, 500, noPaint)].join("\n");
@@ -109,7 +110,7 @@ describe("an async protocol", () => {
 
   it("shows a race across an await, with the line at which each request continues", async () => {
     expect(await storyOf("race", "", "50ms")).toMatch(
-      new RegExp(`ends a flush; continues ".*" from c\\d at ${sites["flush"]}; overwrites sum, which had changed`),
+      new RegExp(`ends a flush; continues ".*" from c\\d at ${sites["flush"]}; overwrites sum at \\S+, which had changed`),
     );
   });
 

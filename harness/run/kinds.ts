@@ -5,6 +5,7 @@ import { longestOutageOf } from "../worlds/outages.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { World } from "../worlds/world.ts";
 import { withSingleVersions } from "./failure/single-versions.ts";
+import { withStaleWrites } from "./failure/stale-writes.ts";
 import type { Kind, Recorded, SeedPlans } from "./kind.ts";
 import { type DryRuns, Plans } from "./plans.ts";
 import type { Prepared } from "./prepared.ts";
@@ -29,8 +30,8 @@ const protocols: Kind<Prepared> = {
   extendRun: withExtent,
   extendTracedRun: (run) => run,
   findNondeterminism: () => undefined,
-  relatedToFound: (_prepared, run) => run,
-  relatedToShrunk: withSingleVersions,
+  relatedToFound: withStaleWrites,
+  relatedToShrunk: (prepared, run) => withStaleWrites(prepared, withSingleVersions(prepared, run)),
   carryOver: (_found, shrunk) => shrunk,
 };
 

@@ -6,7 +6,7 @@ import type { Judgement, Violation } from "../check/checkers/checker.ts";
 import type { KindName, MessageFates, RecordedOperation, WorldKind } from "../check/checkers/recording.ts";
 import type { Coverage, Unreached } from "../check/coverage.ts";
 import type { Code } from "../codes.ts";
-import type { SilentCheck } from "../sim/index.ts";
+import type { SilentCheck, StaleWrite } from "../sim/index.ts";
 import type { DiskRead } from "../sim/model/disk-reads.ts";
 import type { ChangeCounts } from "../sim/model/membership.ts";
 import type { Remark } from "../sim/model/remarks.ts";
@@ -135,6 +135,8 @@ export interface TracedRun extends Run, TracedServerRun {
   readonly correct?: TracedRun;
   /** For the report of a failure with `old`: the versions that fail in the same way by themselves. */
   readonly failsAlone?: readonly ("old" | "new")[];
+  /** For the report of a protocol that failed: the writes after an `await` that used an outdated read, and on which the violation depends. */
+  readonly staleWrites?: readonly StaleWrite[];
   /** For the report of an app that failed. */
   readonly nearest?: NearestRun;
 }

@@ -17,5 +17,6 @@ export type { MutationSeen } from "./mutation/mutator.ts";
 export { type EffectSite, MutationSiteCollector } from "./mutation/survey.ts";
 export { defaultEpochMs, epochUs as wallClockAtStartUs } from "./node/clock.ts";
 export { isPersisting } from "./node/crash-points.ts";
+export { type StaleWrite, StaleWrites } from "./tasks/stale-writes.ts";
 export { type MomentWord, momentOf } from "./trace/moments.ts";
 export { Monitors, type SilentCheck } from "./trace/monitors.ts";

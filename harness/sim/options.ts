@@ -11,6 +11,7 @@ import type { FindingId } from "./model/finding-id.ts";
 import type { Mutation } from "./mutation/mutation.ts";
 import type { MutationSiteCollector } from "./mutation/survey.ts";
 import type { ServerSetup } from "./node/membership.ts";
+import type { StaleWrites } from "./tasks/stale-writes.ts";
 import type { Exporter } from "./trace/recorder.ts";
 
 /** A further node, which is neither server nor client. */
@@ -78,6 +79,8 @@ export interface ClusterOptions {
   readonly states?: boolean;
   /** Called after each handler, before its effects are applied. */
   readonly observer?: Observer;
+  /** Watches what handlers read and write. It needs a trace. */
+  readonly staleWrites?: StaleWrites | undefined;
   /** The bug to plant in the nodes. */
   readonly mutation?: Mutation;
   /** Collects the places that a mutation could change. */

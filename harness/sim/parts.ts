@@ -103,7 +103,15 @@ export function createParts(options: ClusterOptions): ClusterParts {
   const mutator = mutation === undefined ? undefined : new Mutator({ recorder, messages: () => transport.messages }, mutation);
   const effects = mutator?.effects ?? survey?.effects ?? new Effects();
   if (recorder.tracing && options.sites !== false) effects.sites = [];
-  const handler = new ActiveHandler({ loop, recorder, effects, mutation: mutator, survey, beat: options.beat });
+  const handler = new ActiveHandler({
+    staleWrites: options.staleWrites,
+    loop,
+    recorder,
+    effects,
+    mutation: mutator,
+    survey,
+    beat: options.beat,
+  });
   const promises = new Promises(handler, recorder.tracing ? new TaskTrace(loop, recorder, nodes) : undefined);
   const hasOwnClients = options.createClient !== undefined;
   const membership = new Membership({ nodes, servers, hasOwnClients, handler });

@@ -92,6 +92,7 @@ export function createCluster(
     ...(options.budgets === undefined ? {} : { budgets: options.budgets }),
     ...(beat === undefined ? {} : { beat }),
     ...(observer === undefined ? {} : { observer }),
+    staleWrites: options.staleWrites,
     ...(options.survey === undefined ? {} : { survey: options.survey }),
     ...(mutation === undefined ? {} : { mutation }),
   });

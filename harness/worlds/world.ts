@@ -7,6 +7,7 @@ import type { ContainerTraits, Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, NodeId, Protocol, Tolerance } from "../protocol.ts";
 import type { Budgets, Cluster, MomentWord, Mutation, MutationSiteCollector, Observer } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
+import type { StaleWrites } from "../sim/tasks/stale-writes.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { type Policy, policies } from "./policy.ts";
 import type { PurposeOptions } from "./purpose.ts";
@@ -141,6 +142,8 @@ export interface WorldOptions extends PurposeOptions, ServerOptions {
   readonly step?: (event: number, cluster: Cluster) => void;
   /** Called after each handler, also when no trace is kept. */
   readonly observer?: Observer | undefined;
+  /** For a protocol: watches what its handlers read and write. It needs a trace. */
+  readonly staleWrites?: StaleWrites | undefined;
   /** Records what the nodes send, write and set, as places where bugs can be planted. */
   readonly survey?: MutationSiteCollector | undefined;
   /** The bug that is planted in the nodes, instead of the scenario's own, if any. */

@@ -165,7 +165,8 @@ async function runAgain(
   { explains = false, recorded, repeatsBatch = false }: ReplayOptions = {},
 ): Promise<Replayed> {
   const { repeats, policy } = worldOf(protocolOf(scenario, catalogue));
-  const trace = { kind: "trace", scenario, seed, seeksNearest: explains } as const;
+  // The related runs of a protocol are few and short, and its story needs them to name a stale write.
+  const trace = { kind: "trace", scenario, seed, seeksNearest: explains || policy.kind === "protocol" } as const;
   const once = policy.hasExecutables && !repeatsBatch;
   const check = Object(recorded?.failure).violation?.check;
   const first = typeof check === "string" && !needsBatch.test(check) ? await unlessHung(executor.submit(trace)) : undefined;

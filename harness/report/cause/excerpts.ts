@@ -26,7 +26,7 @@ export function excerptsOf({ steps, departure }: Cause, source: (site: string) =
   if (departure?.sites.right !== undefined && departure.right.length > 0)
     marks.push({ site: departure.sites.right, says: `the correct code: ${departure.node || "the run"} ${departure.right[0]}` });
   marks.push(...steps.flatMap((step) => (step.weight === "fault" ? (step.marks ?? []) : [])));
-  // Only the steps of an app mark its writes.
+  // The writes of an app, and the stale writes of a protocol.
   marks.push(...steps.flatMap((step) => (step.weight === "fact" ? (step.marks ?? []) : [])));
   marks.push(...(steps.findLast(({ weight }) => weight === "operation")?.marks ?? []));
   const sites = new Set<string>();

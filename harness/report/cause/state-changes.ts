@@ -2,7 +2,7 @@
 
 import { places } from "../../run/failure/diff.ts";
 import type { InspectFailed, NodeState, TraceRecord } from "../../sim/model/trace.ts";
-import { cut, formatData, visible } from "../words/text.ts";
+import { cut, fields, formatData, valuesOf, visible } from "../words/text.ts";
 
 export interface StateChange {
   readonly node: string;
@@ -99,19 +99,47 @@ const longestValue = 44;
 /** The maximum number of differences shown for a large value. */
 const maxPlaces = 2;
 
-/** "votedFor n2 -> null" */
-export function describeChange({ field, before, after }: StateChange): string {
-  const [was, is] = [formatValue(before), formatValue(after)];
-  if (was.length + is.length <= longestValue || !isObject(before) || !isObject(after))
-    return `${visible(field)} ${describePair(was, is)}`;
-  const inner = places({ value: before } as unknown as TraceRecord, { value: after } as unknown as TraceRecord);
-  return inner
+/** Whether the change is one of an object or a list, and too long to be shown whole. */
+export function isBulky({ before, after }: Pick<StateChange, "before" | "after">): boolean {
+  return (isObject(before) || isObject(after)) && formatValue(before).length + formatValue(after).length > longestValue;
+}
+
+/** "votedFor n2 -> null". Of a large object, the fields with `named` values are shown first. */
+export function describeChange(change: StateChange, named: ReadonlySet<string> = new Set()): string {
+  const { field, before, after } = change;
+  const describe = (path: string, was: unknown, is: unknown): string => {
+    const isAbridged = (isObject(was) || isObject(is)) && !(isObject(was) && isObject(is));
+    const [one, other] = [was, is].map((value) => (isAbridged ? abridge(value, longestValue, named) : formatValue(value)));
+    return `${visible(path.replace(/\.(?=\.|$)/g, '[""]'))} ${isAbridged ? `${one} -> ${other}` : describePair(one!, other!)}`;
+  };
+  if (!isBulky(change) || !isObject(before) || !isObject(after)) return describe(field, before, after);
+  return places({ value: before } as unknown as TraceRecord, { value: after } as unknown as TraceRecord)
     .slice(0, maxPlaces)
-    .map(
-      ({ path, left, right }) =>
-        `${visible(path.replace(/^value/, field).replace(/\.$/, '[""]'))} ${describePair(formatValue(left), formatValue(right))}`,
-    )
+    .map(({ path, left, right }) => describe(`${field}${path.slice("value".length)}`, left, right))
     .join(", ");
+}
+
+/** A value in about `width` characters. An object keeps whole fields, and a list its last items, since half of one says nothing. */
+function abridge(value: unknown, width: number, named: ReadonlySet<string>): string {
+  const whole = formatValue(value);
+  if (whole.length <= width || !isObject(value)) return cut(whole, Math.max(width, longestValue));
+  const isList = Array.isArray(value);
+  const parts = fields(value).map(([key, inner]) => ({
+    label: isList ? "" : `${visible(key)}: `,
+    inner,
+    names: [...valuesOf([inner])].filter((one) => named.has(one)).length,
+  }));
+  const texts = new Map<object, string>();
+  let room = width;
+  for (const part of (isList ? parts.toReversed() : parts).toSorted((a, b) => b.names - a.names)) {
+    const { label, inner } = part;
+    const text = `${label}${texts.size === 0 ? abridge(inner, room - label.length, named) : formatValue(inner)}`;
+    if (texts.size > 0 && text.length > room) continue;
+    texts.set(part, text);
+    room -= text.length + 2;
+  }
+  const shown = [...parts.flatMap((part) => texts.get(part) ?? []), ...(texts.size < parts.length ? ["..."] : [])].join(", ");
+  return isList ? `[${shown}]` : `{${shown}}`;
 }
 
 function isObject(some: unknown): some is object {

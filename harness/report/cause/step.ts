@@ -21,7 +21,7 @@ export interface CauseStep {
   readonly details?: readonly string[];
   /** "protocols/raft/replication.ts:133" */
   readonly site?: string;
-  /** For a crash: the effect that it prevented, and the writes that it lost. For a response: where it was sent. */
+  /** For a crash: the effect that it prevented, and the writes that it lost. For a response or a stale write: its line. */
   readonly marks?: readonly Mark[];
   /** In a race: 0 or 1, the operation that it belongs to. */
   readonly side?: number;

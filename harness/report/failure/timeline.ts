@@ -3,14 +3,16 @@
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
-import { headlineFor } from "../cause/index.ts";
+import { endOfStop } from "../cause/faults/crash.ts";
+import { type Cause, causeFor, headlineFor } from "../cause/index.ts";
+import { splitChange, stateChanges } from "../cause/state-changes.ts";
 import { heading, judgedTrace } from "../reported-run.ts";
 import type { RunFile, Words } from "../reporter.ts";
 import { wordsOf } from "../reporter.ts";
 import { eventWords, legend } from "../words/events.ts";
 import { messageName } from "../words/messages.ts";
 import { operationWords } from "../words/operations.ts";
-import { cut, ms, visible } from "../words/text.ts";
+import { cut, formatData, ms, visible } from "../words/text.ts";
 import { abridgeRows, type TimelineRow } from "./timeline-abridge.ts";
 
 const narrowest = 14;
@@ -141,6 +143,25 @@ export function timeline(run: TracedRun, scenario: Scenario, words: Words): stri
   return [head, rule, ...abridgeRows(rowsOf(trace, grid, run, words), timeWidth)];
 }
 
+const longestValue = 300;
+
+/** A story shows only some of the changes in its steps. That of a crash shows those of the restart. */
+function changeLines({ story = "protocol", states, trace, history }: TracedRun, steps: Cause["steps"]): string[] {
+  if (story !== "protocol") return [];
+  const clients = new Set(history.map(({ client }) => client));
+  const told = new Set(steps.map(({ n }) => trace[n - 1]).map((one) => (one?.kind === "crash" ? endOfStop(trace, one) : one)?.n));
+  const format = (value: unknown): string => (value === undefined ? "none" : cut(formatData(value), longestValue));
+  const lines = [...stateChanges(states).values()]
+    .flat()
+    .filter(({ n, node }) => told.has(n) && !clients.has(node))
+    .flatMap((change) => splitChange(change))
+    .map(
+      ({ n, node, field, before, after }) =>
+        `${ms(trace[n - 1]!.atUs)} ms  ${node}  ${visible(field)} ${format(before)} -> ${format(after)}`,
+    );
+  return lines.length === 0 ? [] : ["All changes of state in the steps of the story:", ...lines, ""];
+}
+
 export const timelineFile: RunFile = {
   name: "timeline.txt",
   render(reported, setting) {
@@ -153,6 +174,7 @@ export const timelineFile: RunFile = {
       "",
       ...rows,
       "",
+      ...changeLines(reported.run, causeFor(reported, setting)?.steps ?? []),
     ].join("\n");
   },
 };

@@ -263,6 +263,23 @@ export interface Diagram {
   readonly focusUs?: number;
   /** The record of the violation. */
   readonly violation?: number;
+  /** Only for a protocol with async handlers. */
+  readonly waits?: readonly Wait[];
+  /** Beside `waits`: the records that sent the messages of the story. The diagram opens with only those. */
+  readonly storyMessages?: readonly number[];
+}
+
+/** A period in which a handler waited at an `await`. */
+export interface Wait {
+  readonly node: string;
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** "node.ts:40" */
+  readonly site: string;
+  /** A step of the story names its handler. */
+  readonly isInStory?: true;
+  /** It ends with a stale write on which the violation depends. */
+  readonly isStale?: true;
 }
 
 /** A trace without repetitions; see pack.ts. */

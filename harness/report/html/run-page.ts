@@ -20,7 +20,7 @@ import { pageDisruptions } from "../servers/html/disruptions-part.ts";
 import { asDrawn, profilesIn, withoutPageMoments, withProfileLanes } from "../servers/html/profiles.ts";
 import { correlationLines, dashboardPart } from "../telemetry/index.ts";
 import { baselineMark, withExample } from "../words/sentences.ts";
-import { endedEarly, isFromSearch } from "../words/sizes.ts";
+import { endedEarly, finalRequestsOf, isFromSearch } from "../words/sizes.ts";
 import { count, visible } from "../words/text.ts";
 import { causePart, sourcePart } from "./cause-part.ts";
 import { drawnRecords, type Focus } from "./drawn-records.ts";
@@ -30,6 +30,7 @@ import { logsPart } from "./logs-part.ts";
 import { type Diagram, type Lane, pageFormat, type RunPage, type StoryStep } from "./model.ts";
 import { pack, packState, Values } from "./pack.ts";
 import { storyStepsOf } from "./steps.ts";
+import { waitsPart } from "./waits-part.ts";
 
 /** A few more lines than on a terminal: a page scrolls. */
 const longestStory = 30;
@@ -130,6 +131,7 @@ function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] 
         small(before?.clients, scenario.clients.length, "client"),
         small(before?.operations, run.plan.operations.length, "operation"),
         small(before?.faults, faultCount(run.plan), "fault"),
+        ...finalRequestsOf(run),
       ].join(", ") +
         (failure === undefined || isFromSearch(failure)
           ? ""
@@ -228,5 +230,6 @@ function diagram({ scenario, run }: ReportedRun, trace: readonly TraceRecord[], 
     ...(run.disruption && { focusUs: run.disruption.fromUs }),
     ...(complete && { complete }),
     ...(violation === undefined ? {} : { violation: violation.n }),
+    ...waitsPart(drawn, steps, new Set(run.staleWrites?.map(({ n }) => n))),
   };
 }

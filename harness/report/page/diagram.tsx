@@ -161,6 +161,7 @@ export function DiagramSection(props: Props): JSX.Element {
           </button>
         </fieldset>
         <AxisButtons axis={axisName} onAxis={change} />
+        {view.opensWithStory && <MessageButtons view={view} filter={filter} onFilter={onFilter} />}
         {lit !== undefined && (
           <button type="button" onClick={onUnpin}>
             show everything again
@@ -193,7 +194,7 @@ export function DiagramSection(props: Props): JSX.Element {
           <legend>
             show{" "}
             {isHidden && (
-              <button type="button" onClick={() => onFilter(nothingHidden)}>
+              <button type="button" onClick={() => onFilter({ ...nothingHidden, hasAllMessages: view.opensWithStory })}>
                 all of it
               </button>
             )}
@@ -222,6 +223,25 @@ export function DiagramSection(props: Props): JSX.Element {
         </fieldset>
       </details>
     </section>
+  );
+}
+
+/** Switches between the messages of the story and all of them. */
+function MessageButtons({ view, filter, onFilter }: Pick<Props, "view" | "filter" | "onFilter">): JSX.Element {
+  const button = (text: string, hasAllMessages: boolean): JSX.Element => (
+    <button
+      type="button"
+      aria-pressed={(filter.hasAllMessages ?? false) === hasAllMessages}
+      onClick={() => onFilter({ ...filter, hasAllMessages })}
+    >
+      {text}
+    </button>
+  );
+  return (
+    <fieldset class="group" aria-label="messages that are drawn">
+      {button("messages of the story", false)}
+      {button(`all ${view.messages.length} messages`, true)}
+    </fieldset>
   );
 }
 
@@ -388,6 +408,8 @@ function Legend(): JSX.Element {
           <path d="M14 7 H44" stroke-dasharray="8 4" />
         </>,
       )}
+      {arrow("a handler waits", "server", <path d="M4 6 h38 v3 h-38 Z" opacity="0.45" />)}
+      {arrow("it then overwrites a change", "bad", <path d="M4 6 h38 v3 h-38 Z" />)}
       {arrow("leader", "good", <path d="M4 1 h38 v12 h-38 Z" opacity="0.3" />)}
       {arrow("not a member", "faint", <path d="M1 7 H44" stroke-dasharray="1 4" />)}
       {arrow("repeated exchanges: zoom in to see them", "faint", <path d="M16 0 l3 4 l-3 5 l3 5 M28 0 l3 4 l-3 5 l3 5" />)}

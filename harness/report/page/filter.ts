@@ -23,6 +23,8 @@ export interface Filter {
   readonly nodes: ReadonlySet<string>;
   readonly names: ReadonlySet<string>;
   readonly groups: ReadonlySet<FilterGroup>;
+  /** In a diagram that opens with the messages of the story: the reader has asked for the others too. */
+  readonly hasAllMessages?: boolean;
 }
 
 /** What is named here is left out. */
@@ -34,7 +36,8 @@ export function toggleItem<T>(set: ReadonlySet<T>, item: T): ReadonlySet<T> {
   return next;
 }
 
-export function showsMessage(filter: Filter, { send, name }: Message): boolean {
+export function showsMessage(filter: Filter, { send, name, isBesideStory }: Message): boolean {
+  if (isBesideStory && filter.hasAllMessages !== true) return false;
   return !filter.nodes.has(send.node) && !filter.nodes.has(send.to) && !filter.names.has(name);
 }
 

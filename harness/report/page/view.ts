@@ -1,7 +1,7 @@
 /** The view model of a trace: the delivery outcome of each message, causes and effects, and the prominence of each moment. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import type { Diagram, Lane, NodePeriod } from "../html/model.ts";
+import type { Diagram, Lane, NodePeriod, Wait } from "../html/model.ts";
 import { unpack } from "../html/pack.ts";
 import { clockText } from "../words/events.ts";
 import { isBookkeeping, messageName } from "../words/messages.ts";
@@ -26,6 +26,8 @@ export interface Message {
   readonly look: MessageFate;
   /** Empty if it never arrived; two if it was duplicated. */
   readonly arrivals: readonly Arrival[];
+  /** The diagram opens with the messages of the story, and this is none of them. */
+  readonly isBesideStory: boolean;
 }
 
 /** A period in which a node was down, paused, the leader or no member, or had a wrong clock. */
@@ -50,6 +52,9 @@ export interface View {
   /** Names of messages, most frequent first. */
   readonly names: readonly { readonly name: string; readonly count: number }[];
   readonly spans: readonly Span[];
+  readonly waits: readonly Wait[];
+  /** Whether the diagram opens with only the messages of the story. */
+  readonly opensWithStory: boolean;
   /** Events of the whole cluster: the end of the faults, and the violation. */
   readonly moments: readonly Extract<TraceRecord, { kind: "heal" | "violation" }>[];
   readonly endUs: number;
@@ -60,7 +65,7 @@ const lateFactor = 4;
 
 /** `down`: when Linux servers were down. It overrides their records, which lack the restart of a container. */
 export function viewOf(
-  { lanes, trace, faultsEndUs }: Pick<Diagram, "lanes" | "trace" | "faultsEndUs">,
+  { lanes, trace, faultsEndUs, waits = [], storyMessages }: Omit<Diagram, "states" | "left">,
   down?: readonly NodePeriod[],
 ): View {
   const records = unpack(trace);
@@ -73,7 +78,7 @@ export function viewOf(
     else list.push(n);
   }
   const endUs = records.at(-1)?.atUs ?? 0;
-  const messages = messagesOf(records, laneOf);
+  const messages = messagesOf(records, laneOf, storyMessages && new Set(storyMessages));
   const messageOf = new Map<number, Message>();
   const counts = new Map<string, number>();
   for (const message of messages) {
@@ -91,10 +96,15 @@ export function viewOf(
   const spans = spansOf(records, laneOf, endUs).filter((span) => !isOverridden(span));
   for (const { node, fromUs, toUs, label } of down ?? [])
     spans.push({ lane: laneOf.get(node)!, what: "down", fromUs, toUs, text: label });
-  return { lanes, laneOf, records, placeOf, effects, messages, messageOf, names, spans, moments, endUs };
+  const opensWithStory = storyMessages !== undefined;
+  return { lanes, laneOf, records, placeOf, effects, messages, messageOf, names, spans, waits, opensWithStory, moments, endUs };
 }
 
-function messagesOf(records: readonly TraceRecord[], laneOf: ReadonlyMap<string, number>): Message[] {
+function messagesOf(
+  records: readonly TraceRecord[],
+  laneOf: ReadonlyMap<string, number>,
+  ofStory: ReadonlySet<number> | undefined,
+): Message[] {
   const arrivals = new Map<number, Extract<TraceRecord, { kind: "deliver" | "drop" }>[]>();
   const sentAt = new Map<number, number>();
   const took: number[] = [];
@@ -133,6 +143,7 @@ function messagesOf(records: readonly TraceRecord[], laneOf: ReadonlyMap<string,
       name: messageName(send),
       look: fateOf(send.fate, came),
       arrivals: came,
+      isBesideStory: ofStory?.has(send.n) === false,
     });
   }
   return messages;

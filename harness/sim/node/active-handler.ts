@@ -16,6 +16,7 @@ import {
 import { InternalError } from "../core/assert.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { lastLines } from "../model/budgets.ts";
+import type { StaleWrites } from "../tasks/stale-writes.ts";
 import type { Task } from "../tasks/task.ts";
 import type { Recorder } from "../trace/recorder.ts";
 import type { MutationHooks } from "./hooks.ts";
@@ -27,6 +28,7 @@ interface Dependencies {
   readonly effects: Effects;
   readonly mutation: MutationHooks | undefined;
   readonly survey: { enter(kind: number, subject: unknown): void } | undefined;
+  readonly staleWrites: StaleWrites | undefined;
   /** Called before each handler with the event's number, the node's index and the time. */
   readonly beat: ((event: number, node: number, atUs: number) => void) | undefined;
 }
@@ -48,6 +50,8 @@ export class ActiveHandler {
   constructing: { readonly id: NodeId } | undefined = undefined;
   /** Describes the first call that the traps have refused during this handler. */
   refusal: string | undefined = undefined;
+  /** Only in a run that explains a failure. */
+  readonly staleWrites: StaleWrites | undefined;
   private readonly deps: Dependencies;
   private closed = false;
 
@@ -55,6 +59,8 @@ export class ActiveHandler {
     this.deps = deps;
     this.effects = deps.effects;
     this.maxEffects = deps.loop.budgets.effects;
+    this.staleWrites = deps.staleWrites;
+    deps.staleWrites?.follow(this);
   }
 
   /** A handler begins: from here on its ctx may be used. */

@@ -39,11 +39,13 @@ export class ContextDisk implements Disk {
       this.touched.add(name);
       this.faults.traceRead(this.node.id, name, value);
     }
-    return withOwnBytes(value) as T | undefined;
+    const { staleWrites } = this.handler;
+    return withOwnBytes(staleWrites === undefined ? value : staleWrites.read(this, name, value)) as T | undefined;
   }
 
   write(name: string, value: unknown): void {
     this.context.check("disk.write");
+    this.handler.staleWrites?.write(this, name, this.node.disk.read(name));
     const hash = this.context.plain(value, `ctx.disk.write("${name}")`, "value", true);
     this.record({ kind: "write", name, value: withOwnBytes(value) }, hash);
     this.touched?.add(name);

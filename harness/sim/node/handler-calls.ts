@@ -372,6 +372,14 @@ export class HandlerCalls {
     throw handler.breakContract(sentences[call], "handler-missing", { call, node: id, role, subject });
   }
 
+  /** Copies the state for the trace. The places in it are new to a watcher of stale writes if the last handler has made them. */
+  private show(node: SimNode, state: unknown): unknown {
+    const { staleWrites } = this.deps.handler;
+    staleWrites?.watch(node.code, node.context);
+    staleWrites?.watch(state, node.context);
+    return toDisplayValue(state);
+  }
+
   /** The call has returned: its effects are applied. */
   private end(node: SimNode, result: unknown, cause: number): void {
     const { loop, handler, promises, effectRunner, faultEffects, mutation, monitors, states, intervals, observer } = this.deps;
@@ -382,7 +390,7 @@ export class HandlerCalls {
     if (handler.refusal !== undefined) handler.endAfterRefusal();
     if (loop.stop !== undefined) return;
     if (mutation !== undefined) mutation.handlerReturned();
-    if (states !== undefined) states.record(node, () => inspect(node, loop.nowUs, toDisplayValue));
+    if (states !== undefined) states.record(node, () => inspect(node, loop.nowUs, (state) => this.show(node, state)));
     if (monitors.observesStates && !node.isClient) {
       monitors.state({ node: node.id, atMs: loop.nowUs / 1000 }, (read) => inspect(node, loop.nowUs, read));
       if (loop.stop !== undefined) return;

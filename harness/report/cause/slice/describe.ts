@@ -1,6 +1,7 @@
 /** Describes an event in one step: its input, what its handler recorded and sent, and what it changed. */
 
 import type { TracedRun } from "../../../run/run.ts";
+import type { StaleWrite } from "../../../sim/index.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { groupBy } from "../../../text/group-by.ts";
 import { causesIn } from "../../failure/story-lines.ts";
@@ -17,8 +18,8 @@ import { messageName } from "../../words/messages.ts";
 import { cut, formatRoughDuration, ms, visible, wordsOf } from "../../words/text.ts";
 import { createdAs } from "../faults/crash.ts";
 import { mentionedValues, sharedValues } from "../relevance.ts";
+import type { ChooseChanges } from "../relevant-changes.ts";
 import { describeMessages, logText } from "../stall/messages.ts";
-import { describeChange, isSignificant, type StateChange } from "../state-changes.ts";
 import type { CauseStep } from "../step.ts";
 import { withoutFaultIds } from "../unnamed.ts";
 import type { Event } from "./events.ts";
@@ -30,7 +31,6 @@ const max = {
   logs: 1,
   sends: 2,
   files: 2,
-  changes: 3,
   content: 60,
   briefMessage: 25,
 } as const;
@@ -40,18 +40,6 @@ const longInFlightUs = 100_000;
 
 /** How much of a message's content is shown. */
 type Detail = "brief" | "usual" | "full";
-
-/** The most telling changes of an event: those of values that the violation names, then roles and flags, then lists, then counters. */
-export function describeChanges(changes: readonly StateChange[], mentioned: ReadonlySet<string>): string[] {
-  const weightOf = (change: StateChange): number => {
-    const isMentioned = change.field.split(".").some((part) => mentioned.has(part));
-    return Number(isMentioned) + (isSignificant(change) ? 2 : typeof change.after === "number" ? 0 : 1);
-  };
-  return changes
-    .toSorted((a, b) => weightOf(b) - weightOf(a))
-    .slice(0, max.changes)
-    .map(describeChange);
-}
 
 /** For a node that shows no state. A write to a directory goes with one to a file in it. */
 function writesOf(effects: readonly TraceRecord[]): string[] {
@@ -73,6 +61,19 @@ function hiddenActsIn({ trace, violation }: TracedRun): (input: TraceRecord) => 
   );
   const thrownIn = violation?.code === "handler-threw" ? trace.find(({ kind }) => kind === "violation")?.cause : undefined;
   return ({ node, atUs, n }) => interrupted.has(`${node} ${atUs}`) || n === thrownIn || (lastWakeUps.get(node) ?? 0) > n;
+}
+
+/** "overwrites cell at node.ts:41, which had changed during its wait" */
+function overwriteText({ place, site }: StaleWrite, withSite = true): string {
+  const at = withSite && site !== undefined ? ` at ${shortSite(site)}` : "";
+  return `overwrites ${visible(place)}${at}, which had changed during its wait`;
+}
+
+/** The line that has sent a client its response. It is only shown for want of a line that is known to matter. */
+function markOfResponse({ trace, staleWrites }: TracedRun, record: TraceRecord): Pick<CauseStep, "marks"> {
+  const from = record.kind === "deliver" && record.channel === "answer" ? trace[record.cause - 1] : undefined;
+  if (from?.site === undefined || staleWrites?.some(({ site }) => site !== undefined)) return {};
+  return { marks: [{ site: from.site, says: `${from.node} responds to ${record.node}` }] };
 }
 
 interface InputWords {
@@ -123,7 +124,7 @@ function inputWordsOf({ trace, history }: TracedRun, operations: OperationWords)
 type Describe = (event: Event, inFull?: boolean) => CauseStep | undefined;
 
 /** Returns the function that describes an event of this run. */
-export function describerOf(run: TracedRun, operations: OperationWords): Describe {
+export function describerOf(run: TracedRun, operations: OperationWords, chooseChanges: ChooseChanges): Describe {
   const { trace, history } = run;
   const { messageOf, continuedIn } = inputWordsOf(run, operations);
   const mentioned = mentionedValues(run);
@@ -189,16 +190,14 @@ export function describerOf(run: TracedRun, operations: OperationWords): Describ
     return `${eventWords(result, operations).text}${from}${after}`;
   };
 
-  return ({ record, continues, effects, changes, overwrites }, inFull = false) => {
+  return ({ record, continues, effects, changes }, inFull = false) => {
     const { n, atUs, node } = record;
-    const site = effects.find((one) => one.site !== undefined)?.site ?? record.site;
+    const stale = run.staleWrites?.find((write) => write.n === n);
+    const site = stale?.site ?? effects.find((one) => one.site !== undefined)?.site ?? record.site;
     const step = { n, atUs, who: node, ...(site !== undefined && { site }) };
     const result = effects.find((one) => one.kind === "return");
-    if (result !== undefined) {
-      const from = record.kind === "deliver" && record.channel === "answer" ? trace[record.cause - 1] : undefined;
-      const marks = from?.site === undefined ? {} : { marks: [{ site: from.site, says: `${from.node} responds to ${node}` }] };
-      return { ...step, text: resultOf(result, record), changes: [], weight: "operation", ...marks };
-    }
+    if (result !== undefined)
+      return { ...step, text: resultOf(result, record), changes: [], weight: "operation", ...markOfResponse(run, record) };
     // The step of its result shows an operation, and how long it took.
     const isRepeated =
       record.kind === "invoke" && (byId.get(record.op)?.returnedAtUs ?? Number.POSITIVE_INFINITY) <= run.violation!.atUs;
@@ -208,13 +207,12 @@ export function describerOf(run: TracedRun, operations: OperationWords): Describ
     const uncaught = lines.filter(({ event }) => event?.kind === "uncaught");
     const logs = lines.flatMap((one) => (one.message !== "" && !isTimeoutNote(one) ? [`logs "${logText(one)}"`] : []));
     const { waitsAt, response } = record.task ?? {};
-    const words = wordsOf(facts.join(" "));
-    const news = changes.filter(({ after, lost }) => lost || typeof after === "object" || !words.has(String(after)));
+    const { shown, omitted } = chooseChanges(changes, wordsOf(facts.join(" ")));
     const did = [
       ...continuedIn(record),
-      ...(overwrites.length === 0 ? [] : [`overwrites ${visible(overwrites[0]!)}, which had changed during its wait`]),
+      ...(stale === undefined ? [] : [overwriteText(stale)]),
       ...(facts.length === 0 ? logs.slice(0, max.logs) : [`records ${facts.join(" and ")}`]),
-      ...(facts.length + changes.length === 0 ? writesOf(effects) : []),
+      ...(facts.length + changes.length === 0 && stale === undefined ? writesOf(effects) : []),
       ...sendsOf(effects, facts.length > 0 || record.kind === "invoke"),
       ...uncaught.slice(0, max.logs).map(logText),
       ...(waitsAt === undefined ? [] : [`waits at ${shortSite(waitsAt)}`]),
@@ -225,7 +223,8 @@ export function describerOf(run: TracedRun, operations: OperationWords): Describ
     const idle = response === "unexpected" ? ", for which no call waits any more" : ", with no visible effect";
     // The timers of a program have no names.
     const isSilent = record.kind === "fact" || (record.kind === "timer" && record.name === "");
-    if (did.length + news.length === 0 && (isSilent || ["start", "restart", "connect"].includes(record.kind))) return undefined;
+    if (did.length + shown.length + omitted.length === 0 && (isSilent || ["start", "restart", "connect"].includes(record.kind)))
+      return undefined;
     const awoken = did.length === 0 ? ["acts on a timer"] : [];
     const detail = inFull ? "full" : isSilent || facts.length > 0 ? "brief" : "usual";
     const waited = continues?.record.kind === "deliver" ? [`continues with ${messageOf(continues.record, detail)}`] : awoken;
@@ -236,8 +235,10 @@ export function describerOf(run: TracedRun, operations: OperationWords): Describ
     return {
       ...step,
       text: `${[...(isSilent ? waited : [input]), ...did].join("; ")}${isIdle && record.kind !== "invoke" ? idle : ""}`,
-      changes: describeChanges(news, mentioned).slice(0, max.changes - Math.min(1, facts.length)),
-      weight: record.kind === "invoke" ? "operation" : facts.length > 0 || changes.length > 0 ? "fact" : "message",
+      // Otherwise the handler would seem to have done nothing.
+      changes: did.length === 0 && omitted.length > 0 ? [`changes only ${omitted.join(", ")}`] : shown,
+      weight: record.kind === "invoke" ? "operation" : facts.length + changes.length > 0 || stale ? "fact" : "message",
+      ...(stale?.site !== undefined && { marks: [{ site: stale.site, says: `here ${node} ${overwriteText(stale, false)}` }] }),
     };
   };
 }

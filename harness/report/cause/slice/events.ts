@@ -38,7 +38,10 @@ export interface Event {
   readonly receivers: Event[];
   /** How its message arrived, if not in the usual way: as a second copy, or after one that was sent later on the same link. */
   readonly arrival: "again" | "overtaken" | undefined;
-  /** The fields and records that it changes after an `await`, although another handler has changed them during that wait. */
+  /**
+   * The places of its stale writes. If none is known in the run, the fields and records that it changes after an `await`, although another
+   * handler has changed them during that wait. Correct code does that too, so it only helps to choose the steps.
+   */
   overwrites: readonly string[];
   /** Equal for events that react to the same kind of input in the same way, whatever their nodes and values. */
   pattern: string;
@@ -164,7 +167,8 @@ const showsOwnState = (states: readonly NodeState[]): boolean =>
   !states.some(({ first, changed }) => first && "process" in changed);
 
 /** `correct`: the same run without its mutant. It only decides which of the fields that a crash lost are shown. */
-export function eventsOf({ trace, states, history, violation, story = "protocol" }: TracedRun, correct?: TracedRun): Events {
+export function eventsOf(run: TracedRun, correct?: TracedRun): Events {
+  const { trace, states, history, violation, staleWrites, story = "protocol" } = run;
   const clients = new Set(history.map(({ client }) => client));
   // A client's state is its request, which the operation already shows.
   const shown = story === "protocol" || showsOwnState(states) ? states.filter(({ node }) => !clients.has(node)) : [];
@@ -182,7 +186,8 @@ export function eventsOf({ trace, states, history, violation, story = "protocol"
   const { all, byRecord } = list;
   const writers = findUpdates(all);
   const holders = new Map<string, Event[]>();
-  findOverwrites(all);
+  if (staleWrites === undefined) findOverwrites(all);
+  else for (const event of all) event.overwrites = staleWrites.flatMap(({ n, place }) => (n === event.record.n ? place : []));
   for (const event of all) {
     event.pattern = patternOf(event, trace);
     for (const value of collectValues(event)) (holders.get(value) ?? holders.set(value, []).get(value)!).push(event);

@@ -6,10 +6,10 @@ import type { OperationWords } from "../../words/events.ts";
 import { endOfStop } from "../faults/crash.ts";
 import { withRestartReads } from "../faults/restart-reads.ts";
 import { endSteps, faultSteps } from "../faults/steps.ts";
-import { mentionedValues } from "../relevance.ts";
+import { changeChooserOf } from "../relevant-changes.ts";
 import type { CauseStep } from "../step.ts";
 import { chooseEvents } from "./choose.ts";
-import { describeChanges, describerOf } from "./describe.ts";
+import { describerOf } from "./describe.ts";
 import { type Event, type Events, eventsOf } from "./events.ts";
 import { slice } from "./slice.ts";
 import { type Named, startsOfFaults, startsOfViolation, violatingRecord } from "./starts.ts";
@@ -24,6 +24,8 @@ export interface SliceOptions extends Named {
 
 /** What the time and the node of a step take of a line. */
 const headLength = 20;
+/** What a change that is left out still takes. Otherwise its room would go to steps that matter even less. */
+const hiddenLength = 50;
 /** How much of its length a step counts if handlers wait. Their work is spread over more events, each of which says what it continues. */
 const shareWithWaits = 0.7;
 
@@ -41,21 +43,22 @@ export function sliceSteps(run: TracedRun, words: OperationWords, options: Slice
     const damage = effect.kind === "crash" && effect.damaged !== undefined ? 1 : 0;
     return (Math.min(...nodes.map((node) => ofNode.get(node) ?? 0)) * (1 + damage) + ((event && own.get(event)) ?? 0)) / 3;
   };
+  const chooseChanges = changeChooserOf(run);
   const restarts = new Set<Event>();
   const faults = faultSteps(run, words, { isMinimal: options.isMinimal, relevance: relevanceOf }).map((step) => {
     const restart = events.of(endOfStop(trace, trace[step.n - 1]!)?.n ?? 0);
     if (restart === undefined) return step;
     restarts.add(restart);
-    return { ...withRestartReads(run, step, restart.record), changes: describeChanges(restart.changes, mentionedValues(run)) };
+    return { ...withRestartReads(run, step, restart.record), changes: chooseChanges(restart.changes).shown };
   });
 
-  const describe = describerOf(run, words);
+  const describe = describerOf(run, words, chooseChanges);
   // The step of a crash shows its restart.
   const stepOf = (event: Event): CauseStep | undefined => (restarts.has(event) && !hasFacts(event) ? undefined : describe(event));
   const trail = trailInEvents(run, events);
   const whole = trail.focus(slice(events, [...starts, ...startsOfFaults(run, events)]));
   const share = trace.some(({ task }) => task !== undefined) ? shareWithWaits : 1;
-  const chosen = chooseEvents(events, whole, (event) => lengthOf(stepOf(event), share));
+  const chosen = chooseEvents(events, whole, (event) => lengthOf(stepOf(event), share, chooseChanges(event.changes).hiddenCount));
   // Any field of the message that led to the violation may have decided it. Those fields take no room from other steps.
   const violating = events.of(violatingRecord(run, options)?.n ?? 0);
   const shown = [...chosen, ...findResponders(events, chosen).filter(stepOf)].map((event) => ({
@@ -82,6 +85,8 @@ const isResponse = (record: TraceRecord): boolean => record.kind === "deliver" &
 
 const hasFacts = ({ effects }: Event): boolean => effects.some(({ kind }) => kind === "fact");
 
-function lengthOf(step: CauseStep | undefined, share: number): number | undefined {
-  return step && share * (headLength + step.text.length + step.changes.join("; ").length);
+function lengthOf(step: CauseStep | undefined, share: number, hiddenCount: number): number | undefined {
+  return (
+    step && share * (headLength + step.text.length + step.changes.join("; ").length + Math.min(2, hiddenCount) * hiddenLength)
+  );
 }

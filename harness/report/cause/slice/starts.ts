@@ -61,6 +61,7 @@ export function startsOfViolation(run: TracedRun, events: Events, { operations, 
   const { violation } = run;
   const violating = violatingRecord(run, { operations, stall });
   const mentioned = mentionedValues(run);
+  const stale = run.staleWrites?.at(-1);
   const facts = events.all.flatMap(({ effects, updates }) =>
     effects
       .filter((effect) => effect.kind === "fact")
@@ -74,6 +75,7 @@ export function startsOfViolation(run: TracedRun, events: Events, { operations, 
     [violating && (events.of(violating.n) ?? events.all.at(-1)), 1],
     // The requests that were open during a stall are its victims, and explain nothing.
     ...(violation!.check === "liveness" ? [] : startsOfOperations(run, events, operations)),
+    ...(stale === undefined ? [] : [stale.n, stale.changedIn]).map((n): Link => [events.of(n), 1]),
     ...findKeyFacts(facts, ofFacts).map(({ n }): Link => [events.of(n), 1]),
     ...named.map((node): Link => [lastChangeOf(events, node, violation!.data?.["field"]), 1]),
     ...holdersOf(events, mentioned, relevance.value),

@@ -1,7 +1,7 @@
 /** Draws faults: bands over the whole height of a board, with their names in strips at its top. */
 
 import type { FaultBand } from "../../html/model.ts";
-import { cut } from "../../words/text.ts";
+import { cut, wordsOf } from "../../words/text.ts";
 import type { Surface } from "../board.tsx";
 import { line } from "./pen.ts";
 
@@ -53,7 +53,8 @@ export function drawBands(
       const next = strip[i + 1];
       const end = next === undefined ? width : Math.min(width, Math.max(gutter, x(next.fromUs)));
       const prefix = effects === 0 ? "no effect: " : "";
-      const whole = `${prefix}${isUnnamed ? "" : `${id}: `}${what}${where === undefined ? "" : ` (${where})`}`;
+      const place = where === undefined || wordsOf(what).has(where) ? "" : ` (${where})`;
+      const whole = `${prefix}${isUnnamed ? "" : `${id}: `}${what}${place}`;
       const name = fitLabel(pen, whole, prefix + (word ?? id), end - start - 12);
       pen.fillStyle = colours.ink;
       if (name !== "") pen.fillText(name, start + 4, y + (stripHeight - 3) / 2);

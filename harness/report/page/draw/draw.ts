@@ -20,6 +20,7 @@ import { font, line } from "./pen.ts";
 import { drawProfileNames, drawProfiles } from "./profiles.ts";
 import { drawOperation, drawSign } from "./signs.ts";
 import { drawStepNumbers } from "./step-numbers.ts";
+import { drawWaits } from "./waits.ts";
 
 export interface Scene extends Frame {
   readonly view: View;
@@ -83,6 +84,8 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   drawProfiles(view.lanes, surface, sheet);
   drawFolds(closed, surface, sheet);
   drawLanes([...scene.roles, ...view.spans], surface, sheet);
+  const isStoryOnly = view.opensWithStory && filter.hasAllMessages !== true;
+  drawWaits(isStoryOnly ? view.waits.filter(({ isInStory }) => isInStory) : view.waits, view.laneOf, surface, sheet);
   drawOperations(scene, surface, sheet, ({ isDisputed, fromUs }) => isDisputed !== true && foldAt(closed, fromUs) === undefined);
   // Too many events to draw individually, so draw their density.
   const isDense = lit === undefined && shown.length > (width - gutter) * maxRecordsPerPixel;
@@ -185,14 +188,16 @@ function drawMessages(
     }
   };
   const [first, last] = [axis.us(window.from), axis.us(window.to)];
+  const isBack = (message: Message): boolean => faded(message.send.n, ...message.arrivals.map(({ n }) => n));
+  const withAll = { ...filter, hasAllMessages: true };
   const visible = view.messages.filter(
     (message) =>
-      showsMessage(filter, message) &&
+      // What the reader has highlighted is shown, even if the story lacks it.
+      showsMessage(lit === undefined || isBack(message) ? filter : withAll, message) &&
       message.send.atUs <= last &&
       lastUs(message) >= first &&
       ![message.send, ...message.arrivals].every(isFolded),
   );
-  const isBack = (message: Message): boolean => faded(message.send.n, ...message.arrivals.map(({ n }) => n));
   for (const message of visible) if (isBack(message)) draw(message, 0.13);
   // Ordinary messages are drawn below the others, and paler if there are many.
   const shownNow = visible.filter((message) => !isBack(message));

@@ -27,6 +27,7 @@ export function writeAddress({ event, from, to, axis, operation, filter }: Addre
   for (const node of filter.nodes) fields.append("without", node);
   for (const name of filter.names) fields.append("without-message", name);
   for (const group of filter.groups) fields.append("without-kind", group);
+  if (filter.hasAllMessages === true) fields.set("messages", "all");
   const text = fields.toString();
   return text === "" ? "" : `#${text}`;
 }
@@ -48,11 +49,12 @@ export function readAddress(hash: string): Address | undefined {
     names: new Set(fields.getAll("without-message")),
     groups: new Set(kinds),
   };
+  const chosen = filter.nodes.size + filter.names.size + filter.groups.size === 0 ? nothingHidden : filter;
   return {
     ...(event === undefined ? {} : { event }),
     ...(from === undefined || to === undefined || from >= to ? {} : { from, to }),
     ...(fields.get("axis") === "clock" ? { axis: "clock" } : {}),
     ...(operation === null ? {} : { operation }),
-    filter: filter.nodes.size + filter.names.size + filter.groups.size === 0 ? nothingHidden : filter,
+    filter: fields.get("messages") === "all" ? { ...chosen, hasAllMessages: true } : chosen,
   };
 }
