@@ -36,6 +36,7 @@ it("leads from an installed library to a story, a fix and custom edits", () => {
   const story = /^[\s\S]*? ms +keeps-edits is violated$/m.exec(failure!.slice(startOfStory(failure!, "keeps-edits")))![0];
   // The guide explains this very story.
   expect(story).toMatch(/^ +diverged: (device\d) added [\s\S]*at \1 -> ok[\s\S]*between \1 and server break[\s\S]*at \1 -> ok/);
+  expect(story.replace(/\s+/g, " ")).toMatch(/ sends op \{[^}]* seq: 1, op: \[\{[^}]*\}, \{[^}]*\}\]\} to server/);
   expectShown(guide, "story", story.replace(/^ {4}/gm, ""));
   expectShown("README.md", "sync", story.replace(/^ {4}/gm, ""));
   for (const passed of [fixed, custom]) expect(passed).toMatch(/^✓ as expected +notes +50 runs/m);

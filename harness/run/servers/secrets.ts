@@ -27,7 +27,17 @@ export function secretsOf(scenario: Scenario, catalogue: Catalogue): Secrets {
 }
 
 /** Fields that hold the app's own data, in which any key or value may be a secret. */
-const dataFields: ReadonlySet<string> = new Set(["output", "body", "form", "headers", "value", "data", "rows"]);
+const dataFields: ReadonlySet<string> = new Set([
+  "output",
+  "body",
+  "form",
+  "headers",
+  "value",
+  "data",
+  "rows",
+  "decoded",
+  "shown",
+]);
 /** Outside such data, a single word in these fields is an identifier that reports depend on, even if a password such as "fail" equals it. */
 const identifierFields: ReadonlySet<string> = new Set(
   `by call channel check code digest f family fate fault foundDigest goals how id kind language op outcome phase site tcp type unknownCode

@@ -11,6 +11,8 @@ export interface Content {
   readonly name?: string;
   /** What the glue's `decodeMessage` has returned for it. */
   readonly decoded?: unknown;
+  /** Why that function has returned nothing. */
+  readonly problem?: string;
   /** For a write: what it replaces, from the outside inwards, such as a database, a store and a key. */
   readonly place?: readonly string[];
 }

@@ -6,20 +6,23 @@
  */
 
 import type { NodeId } from "../../../protocol.ts";
+import type { Content } from "../../../sim/model/contents.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { toDisplayValue } from "../../../sim/trace/shown.ts";
 import { orElse } from "../../../text/or-else.ts";
 
 export type Decoder = (message: unknown, from: NodeId, to: NodeId) => unknown;
 
-/** What `decoder` returns, as plain data. Undefined if it throws, or returns nothing or a promise. */
-export function decodeSafely(decoder: Decoder | undefined, ...args: Parameters<Decoder>): unknown {
-  return orElse(() => {
+/** What `decoder` returns as plain data, or else why it has failed. */
+export function decodeSafely(decoder: Decoder | undefined, ...args: Parameters<Decoder>): Pick<Content, "decoded" | "problem"> {
+  try {
     const result = decoder?.(...args);
-    if (!(result instanceof Promise)) return toDisplayValue(result) ?? undefined;
+    if (!(result instanceof Promise)) return result === undefined || result === null ? {} : { decoded: toDisplayValue(result) };
     result.catch(() => {});
-    return undefined;
-  }, undefined);
+    return { problem: "decodeMessage must not be async" };
+  } catch (error) {
+    return { problem: `decodeMessage threw ${orElse(() => String(error), "an error")}` };
+  }
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -65,8 +68,9 @@ export function withShownMessages(trace: readonly TraceRecord[], servers: readon
   );
   const shown = new Map<number, unknown>();
   for (const { n, message, node, to } of sends) {
-    const decoded = decodeSafely(decoder, message, node, to);
+    const { decoded, problem } = decodeSafely(decoder, message, node, to);
     if (decoded !== undefined) shown.set(n, hasFields(decoded) ? decoded : { $message: decoded });
+    else if (problem !== undefined && hasFields(message)) shown.set(n, { ...message, "(problem)": problem });
     else if (field !== undefined && field !== "type" && field !== "kind" && hasFields(message) && isWord(message[field])) {
       const { [field]: name, type, ...rest } = message;
       shown.set(n, { type: name, ...rest, ...(type !== undefined && { "(type)": type }) });

@@ -34,9 +34,12 @@ export interface Carrier {
 /** Bytes, with one character for each. */
 export class Bytes {
   readonly text: string;
+  /** Why they were not decoded. */
+  readonly problem: string | undefined;
 
-  constructor(text: string) {
+  constructor(text: string, problem?: string) {
     this.text = text;
+    this.problem = problem;
   }
 }
 
@@ -45,8 +48,11 @@ export function parsed(text: string): unknown {
   return /^[[{"]/.test(text) ? orElse((): unknown => JSON.parse(text), text) : text;
 }
 
-function fromContent({ text, isBinary, isCut, decoded }: Content, isClone = false): Pick<Carrier, "data" | "raw" | "isOpaque"> {
-  const data = isBinary && !isClone ? new Bytes(text) : parsed(text);
+function fromContent(
+  { text, isBinary, isCut, decoded, problem }: Content,
+  isClone = false,
+): Pick<Carrier, "data" | "raw" | "isOpaque"> {
+  const data = isBinary && !isClone ? new Bytes(text, problem) : parsed(text);
   if (decoded === undefined) return { data, isOpaque: isBinary === true || isCut === true };
   return { data: decoded, raw: data, isOpaque: isOnlyName(decoded) };
 }

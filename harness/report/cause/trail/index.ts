@@ -55,7 +55,9 @@ function subjectOf(run: TracedRun): Subject | undefined {
   const anomaly = judgements?.find(({ check }) => check === violation!.check)?.evidence?.anomalies?.[0];
   const named = (anomaly?.operations ?? []).flatMap((index) => history[index] ?? []);
   const submits = (value: unknown) => (one: RecordedOperation) => submittedBy(one.input).includes(value as Value);
-  const value = anomaly?.values?.findLast((one) => history.some(submits(one))) as Value | undefined;
+  // A loss may be shown by two reads. Other findings may name a revision or an offset, which equals a value only by chance.
+  const submitters = anomaly?.name === "diverged" ? named : history;
+  const value = anomaly?.values?.findLast((one) => submitters.some(submits(one))) as Value | undefined;
   const fate = fates[anomaly?.name ?? ""];
   if (value === undefined || fate === undefined) return undefined;
   const own = [...named, ...history].filter(submits(value));
@@ -136,7 +138,7 @@ function rank(subject: Subject, all: readonly Sighting[]): Sighting[] {
     firstArrivals.slice(1, maxNodes),
     // How a revived value had spread before its removal.
     firstOfEach(
-      all.filter((one) => !recent.includes(one) && one.carrier.kind !== "state"),
+      all.slice(0, all.length - recent.length).filter(({ carrier }) => carrier.kind !== "state"),
       ({ node, how }) => `${node} ${how}`,
     ).slice(0, maxNodes),
     resends.slice(-1),

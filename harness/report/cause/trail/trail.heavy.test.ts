@@ -79,6 +79,19 @@ it("shows the message with a lost item and its response, by their names and with
   );
 });
 
+it("shows the message of another edit that the failure needs", async () => {
+  const device = glue(
+    overSocket("JSON.stringify({ item })").replace(
+      "items.push(item)",
+      "if (item === 'calmElk') socket.write('reset'); else items.push(item)",
+    ),
+  );
+  const plan = `${addition}, { id: o2, client: c1, at: 1.5s, f: add, replica: device1, item: calmElk }`;
+  const { told } = await tellApp(device, forgetful, { plan });
+  expect(told).toMatch(/^device1 sends a message \{item: shyFly\} to server/m);
+  expect(told).toMatch(/^device1 sends a message \{item: calmElk\} to server/m);
+});
+
 it("does not take a longer word for the item", async () => {
   const { ending } = await tellApp(glue(overSocket("JSON.stringify({ item: item + 's' })")), forgetful);
   expect(ending).toBe("shyFly does not appear in any message or write.");
@@ -92,7 +105,8 @@ it("says that a message never arrives, and names the fault in the headline", asy
 });
 
 it("does not say that a compressed message lacks the item, also if the decoder throws", async () => {
-  const { ending } = await tellApp(glue(compressed, "decodeMessage() { throw new Error('no'); },"), forgetful);
+  const { told, ending } = await tellApp(glue(compressed, "decodeMessage() { throw new Error('no'); },"), forgetful);
+  expect(told).toMatch(/^device1 sends a message \(\d+ bytes.*; decodeMessage threw Error: no\) to server/m);
   expect(ending).toBe(
     "shyFly does not appear in any readable message or write. It could not be seen in 1 message since its addition, which is binary or cut off.",
   );
@@ -101,10 +115,11 @@ it("does not say that a compressed message lacks the item, also if the decoder t
 it("shows what the glue decodes, which changes nothing in the run", async () => {
   const decoder = `decodeMessage(bytes, from) {
     items.length = 0;
-    return { type: "zipped", from, ...JSON.parse(inflateSync(bytes)), again: undefined, key: "${secret}" };
+    console.log(Date.now(), Math.random(), crypto.randomUUID(), setTimeout(() => {}, 1));
+    return { type: "zipped", from, ...JSON.parse(inflateSync(bytes)), again: undefined, id: "${secret}" };
   },`;
   const { told, run, prepared } = await tellApp(glue(compressed, decoder), forgetful);
-  expect(told).toMatch(/^device1 sends zipped \{from: device1, item: shyFly, key: "\$KEY"\} to server/m);
+  expect(told).toMatch(/^device1 sends zipped \{from: device1, item: shyFly, id: "\$KEY"\} to server/m);
   const untraced = await inMacrotask(() => runOnce(prepared, 1));
   expect([untraced.digest, untraced.violation!.sentence]).toEqual([run.digest, run.violation!.sentence]);
 });

@@ -11,11 +11,14 @@ import { tokenPattern, type Value } from "./match.ts";
 
 const longest = { contents: 150, head: 60, afterValue: 25 } as const;
 
-/** Bytes with their printable characters, and one dot for each run of others. */
-const printable = (bytes: string): string => bytes.replace(/[^ -~]+/g, ".");
+/** Its beginning is enough to know it again. */
+const longId = /\b[\da-f]{20,}\b/g;
+
+/** The pieces of text among bytes. Shorter ones are lengths and ids, or the letters of a secret in an encoding that is not masked. */
+const printable = (bytes: string): string => (bytes.match(/[ -~]{4,}/g) ?? []).join(" .. ");
 
 function withPrintableBytes(data: unknown): unknown {
-  if (typeof data === "string") return control.test(data) ? printable(data) : data;
+  if (typeof data === "string") return control.test(data) ? `(bytes) ${printable(data)}`.trim() : data;
   if (Array.isArray(data)) return data.map(withPrintableBytes);
   return isRecord(data) ? Object.fromEntries(Object.entries(data).map(([key, one]) => [key, withPrintableBytes(one)])) : data;
 }
@@ -33,7 +36,7 @@ function textOf({ data, name, kind }: Carrier): string {
 
 /** What a carrier says. Of a long one, that is its beginning and the part with `value`. */
 export function contentsText(carrier: Carrier, value?: Value): string {
-  const text = textOf(carrier);
+  const text = textOf(carrier).replace(longId, (id) => (id === value ? id : `${id.slice(0, 8)}~`));
   const token = value === undefined ? -1 : [...text.matchAll(new RegExp(tokenPattern(value), "g"))].at(-1)?.index;
   const at = token ?? text.indexOf(String(value));
   const end = at + String(value).length + longest.afterValue;
@@ -43,7 +46,8 @@ export function contentsText(carrier: Carrier, value?: Value): string {
       : `${cut(text, longest.head)} ...${cut(text.slice(end - longest.contents + longest.head), longest.contents - longest.head)}`;
   if (carrier.data instanceof Bytes) {
     const size = count(carrier.data.text.length, "byte");
-    return /\w{4}/.test(text) ? `(${size}: ${short})` : `(${size})`;
+    const { problem } = carrier.data;
+    return `(${size}${text === "" ? "" : `: ${short}`}${problem === undefined ? "" : `; ${cut(visible(problem), longest.contents)}`})`;
   }
   return value === undefined || at >= 0 ? short : `${short} (its bytes contain ${formatData(value)})`.trim();
 }
@@ -113,7 +117,8 @@ function endingOf(trail: Trail, last: Sighting, hasHidden: boolean): string[] {
   if (fate === "revived" && back !== undefined)
     return [`${item} came back into the state of ${back.node} at ${ms(back.record.atUs)} ms.`];
   const received = sightings.filter(({ how, carrier }) => how === "in" && !carrier.isRefused);
-  const [twice] = received.filter((one, i) => received.slice(0, i).some(({ node }) => node === one.node));
+  const seconds = new Set([...groupBy(received, ({ node }) => node).values()].map((own) => own[1]));
+  const twice = received.find((one) => seconds.has(one));
   if (fate === "repeated" && twice !== undefined)
     return [`${twice.node} received ${item} a second time at ${ms(twice.record.atUs)} ms, from ${twice.carrier.node}.`];
   const drop = sightings.findLast(({ how, record }) => how === "drop" && record.n >= last.record.n);

@@ -12,6 +12,7 @@ import { lastSighting, type Sighting, sinceRemoval, type Trail, trailOf } from "
 import { fateOf, messageText, sightingText } from "../../../cause/trail/words.ts";
 import { shortSite } from "../../../words/events.ts";
 import { ms } from "../../../words/text.ts";
+import { editRequests } from "./owners.ts";
 
 const max = { sightings: 9, ofEdits: 4, next: 4, lost: 2 } as const;
 /** Messages this close in time may have to do with each other, in µs. */
@@ -78,12 +79,9 @@ function messagesAround(trail: Trail, shown: readonly Sighting[]): Carrier[] {
   return [...responses, ...lost.slice(0, max.lost), ...next.slice(0, max.next)];
 }
 
-/** The first message that a device sent because of each of these edits. Only devices get requests that are no segments. */
+/** The first message that a device sent because of each of these edits. */
 function messagesOfEdits(run: TracedRun, trail: Trail | undefined, operations: readonly RecordedOperation[]): Carrier[] {
-  const ids = new Set(operations.filter(({ input }) => input.f !== "read").map(({ id }) => id));
-  const requests = run.trace.filter(
-    (record) => record.kind === "deliver" && record.channel === "request" && ids.has(Object(record.message).id),
-  );
+  const requests = editRequests(run.trace, operations);
   const carriers = trail?.carriers ?? (requests.length === 0 ? [] : carriersOf(run));
   return requests.flatMap(({ n }) => carriers.find((one) => isBecauseOf(one, n)) ?? []).slice(-max.ofEdits);
 }

@@ -1,5 +1,6 @@
 /** Attributes each trace record of an app's run to the client operation that caused it. */
 
+import type { RecordedOperation } from "../../../../run/run.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 
 /** The number of a segment's connection. It is negative from the side that accepted it. */
@@ -41,4 +42,14 @@ export function ownersOf(trace: readonly TraceRecord[]): ReadonlyMap<number, str
     if (owner !== undefined) owners.set(record.n, owner);
   }
   return owners;
+}
+
+/** The arrivals of these operations at their devices, without the reads. Only devices get requests that are no segments. */
+export function editRequests(trace: readonly TraceRecord[], operations: readonly RecordedOperation[]): TraceRecord[] {
+  const ids = new Set(operations.filter(({ input }) => input.f !== "read").map(({ id }) => id));
+  return trace.filter((record) => {
+    const invocation =
+      record.kind === "deliver" && record.channel === "request" && trace[(trace[record.cause - 1]?.cause ?? 0) - 1];
+    return invocation && invocation.kind === "invoke" && ids.has(invocation.op);
+  });
 }

@@ -11,6 +11,7 @@ import { endOfStop } from "../../../cause/faults/crash.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import { type RecordOf, shortSite } from "../../../words/events.ts";
 import { cut, formatRoughDuration, visible } from "../../../words/text.ts";
+import { editRequests } from "./owners.ts";
 
 type TabFact = RecordOf<"fact"> & { readonly name: PageFact; readonly page: PageEvent };
 
@@ -57,8 +58,7 @@ function rankFacts(
   const ofItem = typeof item === "string" ? facts.filter(({ page }) => page.text.includes(item)) : [];
   const rare = [...times.values()].flatMap((same) => (same.length < minRepeats ? same : [])).sort((a, b) => a.n - b.n);
   const stops = shown.filter(({ kind }) => kind === "crash" || kind === "pause");
-  const ids = new Set(operations.filter(({ input }) => input.f !== "read").map(({ id }) => id));
-  const requests = trace.filter((record) => record.kind === "deliver" && ids.has(Object(record.message).id));
+  const requests = editRequests(trace, operations);
   const ofEdits = requests.flatMap((request) => firstAfter(allCommits, request.node, request));
   const beforeStops = stops.flatMap((stop) => lastBefore(allCommits, stop));
   const beginsAt = Math.min(...[...requests, ...stops].map(({ n }) => n));
