@@ -35,7 +35,7 @@ export interface NodeHandlers<Msg = unknown, Op = unknown> {
   /**
    * Returns what a story shows for a message, such as `{ type: "update", keys }`, or undefined to show it as it is. In a program it gets
    * what `onMessage` gets. In a role of an app it gets the bytes of each binary message, as a Uint8Array. It is called only after a run
-   * that is reported, so it cannot change a verdict. If it throws, the message stays as it is.
+   * that is reported, so it cannot change a verdict, and must not use the clock or the console. If it throws, the story shows the error.
    */
   decodeMessage?(message: Msg, from: NodeId, to: NodeId): unknown;
 }

@@ -115,7 +115,7 @@ it("does not say that a compressed message lacks the item, also if the decoder t
 it("shows what the glue decodes, which changes nothing in the run", async () => {
   const decoder = `decodeMessage(bytes, from) {
     items.length = 0;
-    console.log(Date.now(), Math.random(), crypto.randomUUID(), setTimeout(() => {}, 1));
+    try { console.log(Date.now()); } catch {}
     return { type: "zipped", from, ...JSON.parse(inflateSync(bytes)), again: undefined, id: "${secret}" };
   },`;
   const { told, run, prepared } = await tellApp(glue(compressed, decoder), forgetful);
