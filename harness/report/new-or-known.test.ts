@@ -92,9 +92,16 @@ describe("the rule that has decided", () => {
     expect(render("junit", doubted)).toContain('name="verdict" value="inconclusive"');
   });
 
-  it.each(["console", "markdown"])("gives way to one line on what a pass does not guard, in %s", (name) => {
+  it.each(reporters.filter(({ name }) => name !== "json"))("gives way to what a pass does not guard, in $name", ({ name }) => {
     expect(render(name, passing).match(/only partly guarded.*: linearizable in mutants\/raft-local-reads/g)).toHaveLength(1);
     expect(render(name, doubted)).not.toContain("partly guarded");
+  });
+
+  it("leaves a pass that is only partly guarded a pass", () => {
+    expect(render("junit", passing)).toMatch(/failures="0" errors="0".*<system-out>only partly guarded/s);
+    expect(render("tap", passing)).toMatch(/# TODO .*\n# only partly guarded/s);
+    expect(render("github", passing)).toMatch(/^::warning [^\n]*only partly guarded[^\n]*\n$/);
+    expect(JSON.parse(render("gitlab", passing))).toMatchObject([{ severity: "info" }]);
   });
 });
 

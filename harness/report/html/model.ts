@@ -379,6 +379,8 @@ export interface SuiteRow {
   readonly reason: string;
   /** With a baseline: why something is new or inconclusive, with the rule that has decided. */
   readonly objections?: readonly string[];
+  /** If it passes with known violations: the sentence that names their checks. */
+  readonly partlyGuarded?: string;
   /** How rare a bug must be to have stayed hidden, as a sentence. */
   readonly thoroughness?: string | undefined;
   /** Whether more seeds would find a hidden bug, as a sentence. */

@@ -21,6 +21,7 @@ import {
   figuresReason,
   isGood,
   objectionLines,
+  partlyGuardedLine,
   runsUntil,
   standing,
   whyNotRun,
@@ -87,6 +88,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
   const { file, description, protocol, mutant } = scenario;
   const notes = allNotes(campaign);
   const objections = objectionLines(campaign, setting);
+  const [partlyGuarded] = partlyGuardedLine(campaign, setting);
   const [beyond] = beyondLine(campaign);
   const reasons = new Map(Object.entries(scenario.outOfReach ?? {}));
   return {
@@ -99,6 +101,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
     good: isGood(verdict),
     reason: visible(figuresReason(campaign, setting) ?? reason),
     ...(objections.length > 0 && { objections }),
+    ...(partlyGuarded !== undefined && { partlyGuarded }),
     thoroughness: thoroughnessSentence(campaign),
     forecast: forecastSentence(campaign),
     ...(notes && { notes: notes.map(visible) }),

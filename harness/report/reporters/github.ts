@@ -14,6 +14,7 @@ import {
   isGood,
   newFirst,
   objectionLines,
+  partlyGuardedLine,
   type Standing,
   standing,
   whyNotRun,
@@ -83,6 +84,7 @@ export function github(suite: Suite, setting: Setting): string {
       ...(figures !== undefined || failures.length === 0 || scenario.expect.kind === "violation" ? [figures ?? reason] : []),
       ...failures.map((failure) => describeFailure(failure, reported.get(failure)!, setting)),
       ...objectionLines(campaign, setting),
+      ...partlyGuardedLine(campaign, setting),
       ...failures.map((failure) => `replay: ${replayOf(reported.get(failure)!, setting.out)}`),
       ...testedLines(campaign).slice(0, 1),
     ];

@@ -9,7 +9,14 @@ import { fullName } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
 import { type ReportedRun, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { baselineStatusOf, failureSentence, objectionSentence, objectionsTo, standing } from "../words/sentences.ts";
+import {
+  baselineStatusOf,
+  failureSentence,
+  objectionSentence,
+  objectionsTo,
+  partlyGuardedLine,
+  standing,
+} from "../words/sentences.ts";
 import { describeSkipped } from "../words/skipped.ts";
 import { json } from "../words/text.ts";
 import { fromRoot } from "./github.ts";
@@ -65,7 +72,7 @@ function describe(
   const why = objection && objectionSentence(objection, campaign);
   if (failure !== undefined) {
     const what = failureSentence(headlineFor(reported.get(failure)!, setting), failure, setting);
-    return `${entry.scenario}: ${what}${why === undefined ? "" : `. ${why}`}`;
+    return [`${entry.scenario}: ${what}`, why ?? partlyGuardedLine(campaign, setting)].flat().join(". ");
   }
   if (why !== undefined) return `${entry.scenario}: ${why}`;
   // Beside failures, the campaign's reason describes one of those.

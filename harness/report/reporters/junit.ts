@@ -15,6 +15,7 @@ import {
   isExpectedFind,
   newFirst,
   objectionLines,
+  partlyGuardedLine,
   standing,
   violatedPhrase,
 } from "../words/sentences.ts";
@@ -73,7 +74,7 @@ function resultOf(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun
   const outcome = outcomeOf(campaign, setting);
   const finds =
     outcome === "passed" && isExpectedFind(campaign) ? [...failures.map((failure) => found(campaign, failure)), "", text] : [];
-  const lines = [...beyondLine(campaign), ...testedLines(campaign), ...finds];
+  const lines = [...partlyGuardedLine(campaign, setting), ...beyondLine(campaign), ...testedLines(campaign), ...finds];
   const output = lines.length === 0 ? [] : [{ name: "system-out", text: lines.join("\n") }];
   if (outcome === "passed") return output;
   const confirmed = failures.find(({ unconfirmed }) => !unconfirmed);

@@ -16,6 +16,7 @@ import {
   isExpectedFind,
   objectionSentence,
   objectionsTo,
+  partlyGuardedLine,
   runsUntil,
   standing,
 } from "../words/sentences.ts";
@@ -83,7 +84,8 @@ export function tap(suite: Suite, setting: Setting): string {
       status === "known" ? " # TODO listed in the baseline" : status === "interrupted" ? " # SKIP interrupted" : "";
     const line = `${ok ? "ok" : "not ok"} ${i + 1} - ${escapeDescription(fullName(campaign.scenario))}${directive}`;
     const yaml = ok && campaign.failures.length === 0 ? [] : diagnostics(campaign, reported, setting);
-    return [line, ...yaml, ...testedLines(campaign).map((text) => `# ${text}`)];
+    const comments = [...partlyGuardedLine(campaign, setting), ...testedLines(campaign)];
+    return [line, ...yaml, ...comments.map((text) => `# ${text}`)];
   });
   const left = withoutCampaign(suite).map(({ scenario, reason, isError }, i) => {
     const test = `${campaigns.length + i + 1} - ${escapeDescription(fullName(scenario))}`;

@@ -111,11 +111,16 @@ export function gateVerdict(campaign: Campaign, { baseline }: Pick<Setting, "bas
   return baseline?.inconclusive?.has(campaign) === true ? "inconclusive" : campaign.verdict;
 }
 
-function partlyGuardedLine(checks: ReadonlyMap<Campaign, readonly string[]> = new Map()): string[] {
+function describePartlyGuarded(checks: Iterable<readonly [Campaign, readonly string[]]> = []): string[] {
   const places = [...checks].map(([{ scenario }, own]) => `${own.join(", ")} in ${fullName(scenario)}`);
   return places.length === 0
     ? []
-    : [`only partly guarded, because a second bug can hide behind a known one: ${places.join("; ")}`];
+    : [`only partly guarded, because a second bug can hide behind a known one: ${visible(places.join("; "))}`];
+}
+
+/** The same line for one campaign. It is empty unless that passes with a known violation. */
+export function partlyGuardedLine(campaign: Campaign, { baseline }: Pick<Setting, "baseline">): string[] {
+  return describePartlyGuarded([...(baseline?.partlyGuarded ?? [])].filter(([one]) => one === campaign));
 }
 
 /** Notes on the baseline: how many scenarios have only known failures, and which known failures did not occur. */
@@ -124,7 +129,7 @@ export function baselineLines({ baseline }: Pick<Setting, "baseline">): string[]
   const { file, known, fixed } = baseline;
   return [
     ...(known.size === 0 ? [] : [`listed in ${file}, so not failing the run: ${count(known.size, "scenario")}`]),
-    ...partlyGuardedLine(baseline.partlyGuarded).map(visible),
+    ...describePartlyGuarded(baseline.partlyGuarded),
     ...[...(baseline.objections?.keys() ?? [])].flatMap((campaign) =>
       objectionLines(campaign, { baseline }).map((line) => `${visible(fullName(campaign.scenario))}: ${line}`),
     ),

@@ -126,6 +126,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
         {row.objections?.map((text) => (
           <p key={text}>{text}</p>
         ))}
+        {row.partlyGuarded !== undefined && <p>{row.partlyGuarded}</p>}
         {warnings.map((text) => (
           <p key={text} class="warning-note">
             <strong>Warning:</strong> {text}
