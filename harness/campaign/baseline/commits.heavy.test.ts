@@ -5,10 +5,12 @@ import type { Invariant, Protocol, Request } from "../../protocol.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runOnce } from "../../run/simulate.ts";
 import { loadScenario, writeExplicit } from "../../scenario/index.ts";
+import type { Executor } from "../executors/executor.ts";
 import { ThisThread } from "../executors/this-thread.ts";
 import { runCampaign } from "../run-campaign.ts";
 import { tinyCatalogue } from "../testing/tiny.ts";
 import { examineCampaign } from "./collect/index.ts";
+import { runnerOn } from "./collect/runner.ts";
 import { type BaselineEntry, baselineText, compareWithBaseline, readBaseline, updateBaseline } from "./index.ts";
 import { saidBy } from "./testing/said.ts";
 
@@ -77,7 +79,7 @@ async function examine(code: Code, entries: readonly BaselineEntry[], updates: b
     analyses: false,
     ...options,
   });
-  return examineCampaign(executor, catalogue, campaign, entries, { updates });
+  return examineCampaign(runnerOn(executor, catalogue), campaign, entries, updates);
 }
 
 const record = async (code: Code, options = {}) =>
@@ -154,7 +156,7 @@ it("examines the seeds that a campaign only counts", async () => {
     shrink: "none",
   });
   const failures = campaign.failures.map((one) => ({ ...one, otherSeeds: one.otherSeeds.slice(0, 2), moreSeeds: 9 }));
-  const { findings } = await examineCampaign(executor, catalogue, { ...campaign, failures }, [], { updates: true });
+  const { findings } = await examineCampaign(runnerOn(executor, catalogue), { ...campaign, failures }, [], true);
   expect(findings![0]!.seeds.size).toBe(12);
 });
 
@@ -194,7 +196,7 @@ it("keeps a bug in an update until its counterexample and its recorded seeds pas
   const withoutSeeds = rare.map(({ seeds: _seeds, ...entry }) => entry);
   const passing = { ...(await examine({}, [], false)) };
   const catalogue = catalogueOf({ drops: 2 });
-  const examined = await examineCampaign(new ThisThread(catalogue), catalogue, passing, withoutSeeds, { updates: true });
+  const examined = await examineCampaign(runnerOn(new ThisThread(catalogue), catalogue), passing, withoutSeeds, true);
   expect([...examined.stillFailing!.values()]).toMatchObject([{ why: "its counterexample still fails" }]);
 });
 
@@ -203,4 +205,35 @@ it("does not accept a bug with the same story in place of a fixed one", async ()
   const said = expect.stringContaining("no sign of other timing");
   expect(await gate({ dropsIf: 1 }, entries)).toMatchObject({ status: "inconclusive", said });
   expect((await gate({ dropsIf: 0 }, entries)).status).toBe("known");
+});
+
+/** The runs that the gate makes after the campaign, by their reason. */
+async function runsOfGate(code: Code, entries: readonly BaselineEntry[], scenarioText = text) {
+  const catalogue = catalogueOf(code);
+  const thread = new ThisThread(catalogue);
+  const scenario = loadScenario(scenarioText, "tiny.yaml", catalogue);
+  const campaign = await runCampaign(thread, scenario, catalogue, { baseSeed: 1, shrinkRuns: 200, analyses: false });
+  const counts: Record<string, number> = {};
+  const submit: Executor["submit"] = (task) =>
+    thread.submit(task, (costs) => {
+      for (const [reason, { count }] of Object.entries(costs)) counts[reason] = (counts[reason] ?? 0) + count;
+    });
+  await examineCampaign(runnerOn({ workers: 0, submit, close: async () => {} }, catalogue), campaign, entries, false);
+  return counts;
+}
+
+it("repeats no planning run of the campaign", async () => {
+  const counts = await runsOfGate(complains, await record(complains), text.replace("random", "mixture"));
+  expect(Object.keys(counts).sort()).toEqual(["compare", "seed"]);
+});
+
+it("runs only the first seeds again for a further finding", async () => {
+  // All 12 seeds have both findings. One more run is for the story, and one for its counterexample.
+  expect((await runsOfGate({ complains: true, lies: true }, await record(complains)))["seed"]).toBeLessThanOrEqual(12 + 4 + 2);
+});
+
+it("runs no further seeds for a failure that is new already", async () => {
+  const [entries, code] = [await record({ dropsIf: 0 }), { drops: 1 }];
+  expect((await gate(code, entries)).said).toContain("(rule counterexample-passes)");
+  expect((await runsOfGate(code, entries))["seed"]).toBeLessThanOrEqual(12);
 });

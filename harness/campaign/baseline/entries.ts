@@ -32,9 +32,7 @@ export function currentEntries(campaign: Campaign): readonly CurrentEntry[] {
         .map((failure) => ({
           ...own,
           verdict,
-          check: qualifiedCheck(failure.violation),
-          ...serviceField(failure),
-          ...signatureField(failure),
+          ...fieldsOf(failure),
           failure,
           evidence: campaign.evidence?.get(idOf(failure)),
         }));
@@ -48,22 +46,23 @@ export function currentEntries(campaign: Campaign): readonly CurrentEntry[] {
   }
 }
 
-function serviceField({ violation, scenario }: Failure): Pick<BaselineEntry, "service"> {
+/**
+ * The fields that identify the entry of a failure. Two failures of one check may still be two bugs: their shrunk stories tell them apart.
+ * One that was not shrunk has no such story.
+ */
+export function fieldsOf(failure: Failure): Pick<BaselineEntry, "check" | "service" | "signature" | "cause"> {
+  const { signature, shrinkRuns, fromTest, violation, scenario } = failure;
   const { service } = findingIdOf(violation, scenario.servers);
-  return service === undefined ? {} : { service };
-}
-
-/** Two failures of one check may still be two bugs: their shrunk stories tell them apart. One that was not shrunk has no such story. */
-export function signatureField({
-  signature,
-  shrinkRuns,
-  fromTest,
-  violation,
-}: Failure): Pick<BaselineEntry, "signature" | "cause"> {
-  if (fromTest?.cause !== undefined) return { signature, cause: fromTest.cause };
+  const own = { check: qualifiedCheck(violation), ...(service !== undefined && { service }) };
+  if (fromTest?.cause !== undefined) return { ...own, signature, cause: fromTest.cause };
   const cause = causesOf(violation);
   const hasStory = shrinkRuns > 0 || fromTest !== undefined;
-  return { ...(hasStory && { signature }), ...(cause.length > 0 && { cause }) };
+  return { ...own, ...(hasStory && { signature }), ...(cause.length > 0 && { cause }) };
+}
+
+/** Whether the entry accepts this service and cause. */
+export function coversOrigin(entry: BaselineEntry, { service, cause }: Pick<BaselineEntry, "service" | "cause">): boolean {
+  return (entry.service ?? service) === service && coversCause(entry.cause, cause);
 }
 
 export function hasSameCheck(entry: BaselineEntry, found: CurrentEntry): boolean {
@@ -94,9 +93,8 @@ export function conclusionOf({ result, error, story, seedsRepeat }: Replay): "sa
 export function accepts(entry: BaselineEntry, found: CurrentEntry): boolean {
   const replay = replayFor(entry, found);
   if (replay?.error === "reclassified") return true;
-  if (!hasSameCheck(entry, found) || !coversCause(entry.cause, found.cause)) return false;
-  if ((["code", "unjudged", "service"] as const).some((key) => entry[key] !== undefined && entry[key] !== found[key]))
-    return false;
+  if (!hasSameCheck(entry, found) || !coversOrigin(entry, found)) return false;
+  if ((["code", "unjudged"] as const).some((key) => entry[key] !== undefined && entry[key] !== found[key])) return false;
   if (entry.signature === undefined) return true;
   if (replay !== undefined) return conclusionOf(replay) === "same";
   // The example was compared with this failure, and nothing has shown that they are one bug.

@@ -24,7 +24,7 @@ export const exampleSchema = savedRunSchema.extend({
 export type Example = z.output<typeof exampleSchema>;
 
 export const recordedSeedsSchema = z.strictObject({
-  /** Between these two, every seed with the finding is listed. */
+  /** Between these two, every seed with the finding is listed. An entry that an update at other seeds has kept also lists its earlier ones. */
   first: seed,
   last: seed,
   /** The number of runs in which the symptoms were collected. */
@@ -37,18 +37,6 @@ export const recordedSeedsSchema = z.strictObject({
 });
 
 export type RecordedSeeds = z.output<typeof recordedSeedsSchema>;
-
-/** The fields of a baseline's entry that are compared. */
-export interface KnownBug {
-  readonly verdict: string;
-  readonly check?: string | undefined;
-  readonly service?: string | undefined;
-  readonly signature?: string | undefined;
-  readonly cause?: readonly string[] | undefined;
-  readonly runs?: number | undefined;
-  readonly example?: Example | undefined;
-  readonly seeds?: RecordedSeeds | undefined;
-}
 
 /** How one run has shown a finding. The time is unknown if the run was not made again. */
 export interface Occurrence {

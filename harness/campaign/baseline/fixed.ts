@@ -15,8 +15,8 @@ import {
 } from "./entries.ts";
 import { isUnjudged, seedsOf } from "./figures.ts";
 import type { BaselineEntry } from "./file.ts";
-import { isEntryOf, isHiddenByExits } from "./known-seeds.ts";
-import { passedAt } from "./recorded-seeds.ts";
+import { isEntryOf, isHidden } from "./known-seeds.ts";
+import { isInRange, passedAt } from "./recorded-seeds.ts";
 import { remainingBugOf } from "./update.ts";
 
 /** The known failures whose scenarios ran to their end without them. */
@@ -38,7 +38,7 @@ export function missingEntries(
 function mayRemain(entry: BaselineEntry, campaign: Campaign): boolean {
   if (remainingBugOf(entry, [campaign]) !== undefined) return true;
   if (entry.seeds !== undefined && passedAt(entry.seeds, seedsOf(campaign))) return true;
-  if (isHiddenByExits(entry, campaign.findings ?? [], seedsOf(campaign))) return true;
+  if (isHidden(entry, campaign.findings ?? [], (seed) => isInRange(seed, seedsOf(campaign)))) return true;
   const current = currentEntries(campaign);
   const compared = current.flatMap((found) => replayFor(entry, found) ?? []);
   if (current.some((found) => accepts(entry, found)) || compared.some((replay) => conclusionOf(replay) !== "gone")) return true;

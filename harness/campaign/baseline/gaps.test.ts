@@ -8,6 +8,7 @@ import { ThisThread } from "../executors/this-thread.ts";
 import { runInProcess } from "../in-process.ts";
 import { examineCampaign } from "./collect/index.ts";
 import { withRemeasured } from "./collect/remeasure.ts";
+import { runnerOn } from "./collect/runner.ts";
 import { figuresEntryOf } from "./entries.ts";
 import { type BaselineEntry, baselineText, compareWithBaseline, isKnown, readBaseline, updateBaseline } from "./index.ts";
 
@@ -36,7 +37,7 @@ it.each([
   const entries = readBaseline(baselineText(updateBaseline([], [run(before).campaign])), "known.json");
   for (const { catalogue, campaign } of [run(now), run(now, 50)]) {
     const figures = figuresEntryOf(campaign, entries)!.figures!;
-    const whole = await withRemeasured(new ThisThread(catalogue), catalogue, campaign, figures, () => false);
+    const whole = await withRemeasured(runnerOn(new ThisThread(catalogue), catalogue), campaign, figures);
     const { known, newFigures } = compareWithBaseline("known.json", [whole], entries, false);
     expect(newFigures?.get(whole)?.map(({ check }) => check) ?? []).toEqual(checks);
     expect(known.has(whole)).toBe(checks.length === 0);
@@ -79,7 +80,7 @@ it("does not blame a fault whose turn only comes after the known violation", asy
       `invariants: [{ at-most-one: leader, per: term }]\nfaults: [{ crash: n1, ${crashAt}, back-after: 1ms }]\nruns: 2`,
     );
     const campaign = runInProcess(scenario, catalogue, {});
-    return examineCampaign(new ThisThread(catalogue), catalogue, campaign, entries, { updates: entries.length === 0 });
+    return examineCampaign(runnerOn(new ThisThread(catalogue), catalogue), campaign, entries, entries.length === 0);
   }
   const entries = updateBaseline([], [await examined(22, "at: 21ms", [])]);
   const gapsOf = (campaign: Campaign) => compareWithBaseline("known.json", [campaign], entries, false).newFigures?.get(campaign);

@@ -28,7 +28,8 @@
  * 1. A campaign passes only if it is complete, has a judged run, and every subject is known. Missing evidence never makes a pass.
  * 2. Unchanged code passes at the recorded seeds, and is not called new for a failure at other seeds.
  * 3. A known violation hides no other: a failing seed runs again, and goes on after it.
- * 4. An update removes an entry only if its counterexample and its recorded seeds pass, or if it records that bug again.
+ * 4. An update removes an entry only if its counterexample and its recorded seeds pass, or if it records that bug again. A seed has not
+ *    passed if another error now comes first and hides the rest of its run.
  * 5. Collecting stops early only when the gate cannot be green any more.
  *
  * ## An example
@@ -53,8 +54,8 @@ import { figuresEntryOf, isComplete } from "./entries.ts";
 import { type FigureChange, isUnjudged, needsFigures } from "./figures.ts";
 import type { BaselineEntry } from "./file.ts";
 import { missingEntries, remarkOnMissing } from "./fixed.ts";
-import { ratesOf } from "./rates.ts";
-import { type BaselineStatus, type RuleName, ruleOn } from "./rules.ts";
+import { type Rates, ratesOf } from "./rates.ts";
+import { type BaselineStatus, type RuleName, ruleOn, type Subject } from "./rules.ts";
 import { subjectsOf } from "./subjects.ts";
 
 export { describeBaselineEntry, describeSignature, failuresOf, isFailureEntry } from "./entries.ts";
@@ -62,15 +63,9 @@ export { type BaselineEntry, BaselineError, baselineText, readBaseline } from ".
 export type { BaselineStatus } from "./rules.ts";
 export { updateBaseline } from "./update.ts";
 
-export interface Ruling {
+export interface Ruling extends Pick<Subject, "check" | "seed" | "failure" | "figure"> {
   readonly rule: RuleName;
   readonly status: BaselineStatus;
-  /** Undefined for the verdict of a campaign without a violation. */
-  readonly check: string | undefined;
-  /** A finding that follows a known one may have a seed and no failure. A limit or a figure has neither. */
-  readonly seed?: number | undefined;
-  readonly failure?: Failure | undefined;
-  readonly figure?: FigureChange | undefined;
   /** "linearizable at seed 7 is new: ...". It is undefined if there is nothing to say. */
   readonly sentence: string | undefined;
 }
@@ -106,13 +101,13 @@ const isStatus: Readonly<Record<BaselineStatus, string>> = {
 export function rulingsOf(campaign: Campaign, entries: readonly BaselineEntry[], file = "", bailed = false): Ruling[] {
   const rates = bailed || campaign.isUnchanged ? [] : ratesOf(campaign, entries);
   return subjectsOf(campaign, entries, rates, file).map((subject) => {
-    const { check, seed, failure, figure } = subject;
+    const { check, seed, figure } = subject;
     const { rule, reason } = ruleOn(subject);
     const { name, status, action } = rule;
     const what = `${check ?? "the verdict"}${seed === undefined ? "" : ` at seed ${seed}`} ${isStatus[status]}`;
     const remark = figure === undefined ? `${what}: ${reason}` : `not counted as new: ${reason}`;
     const sentence = status !== "known" ? `${what}: ${reason}; ${action} (rule ${name})` : reason === "" ? undefined : remark;
-    return { rule: name, status, check, seed, failure, figure, sentence };
+    return { ...subject, rule: name, status, sentence };
   });
 }
 
@@ -140,13 +135,7 @@ function remarksOf(campaign: Campaign, rulings: readonly Ruling[], entries: read
   return remarks.map((remark) => `${fullName(campaign.scenario)}: ${remark}`);
 }
 
-function remarksOnRates(
-  campaigns: readonly Campaign[],
-  entries: readonly BaselineEntry[],
-  file: string,
-  bailed: boolean,
-): string[] {
-  const rates = campaigns.flatMap((campaign) => ratesOf(campaign, entries));
+function remarksOnRates(rates: readonly Rates[], file: string, bailed: boolean): string[] {
   if (bailed && rates.length > 0) return ["with --bail, the rates of known failures are not compared, but their seeds are"];
   if (rates.every(({ before }) => before !== undefined)) return [];
   return [
@@ -186,10 +175,11 @@ export function compareWithBaseline(
     new Map(all.map((one) => [one.campaign, itemsOf(one)] as const).filter(([, items]) => items.length > 0));
   const missing = missingEntries(campaigns, entries, bailed);
   const fixed = missing.filter((entry) => remarkOnMissing(entry, campaigns, file) === undefined);
+  const rates = campaigns.flatMap((campaign) => ratesOf(campaign, entries));
   const remarks = [
     ...all.flatMap(({ campaign, rulings }) => remarksOf(campaign, rulings, entries, file)),
     ...missing.flatMap((entry) => remarkOnMissing(entry, campaigns, file) ?? []),
-    ...remarksOnRates(campaigns, entries, file, bailed),
+    ...remarksOnRates(rates, file, bailed),
   ];
   const rulings = all.flatMap((one) => one.rulings);
   return {

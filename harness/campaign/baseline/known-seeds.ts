@@ -1,42 +1,56 @@
 /** Finds the entries of a baseline for each finding of a sample, and pairs the recorded seeds with the present ones. */
 
-import { coversCause, exitCauseIn } from "../../run/failure/identity.ts";
-import type { KnownBug, RecordedSeeds, Sample, SampledFinding, SeedRange } from "./evidence.ts";
-import { occurrencesIn, SeedComparison, type Timing, timingOf } from "./recorded-seeds.ts";
+import { exitCauseIn } from "../../run/failure/identity.ts";
+import { coversOrigin } from "./entries.ts";
+import type { RecordedSeeds, Sample, SampledFinding } from "./evidence.ts";
+import type { BaselineEntry } from "./file.ts";
+import { type Context, occurrencesIn, SeedComparison, timingOf } from "./recorded-seeds.ts";
 
 /** Whether an entry has the check, service and cause of a finding. */
-export function isEntryOf({ check, service, cause }: KnownBug, { kind, id }: SampledFinding): boolean {
-  return check === kind && (service ?? id.service) === id.service && coversCause(cause, id.cause === undefined ? [] : [id.cause]);
+export function isEntryOf(entry: BaselineEntry, { kind, id: { service, cause } }: SampledFinding): boolean {
+  return entry.check === kind && coversOrigin(entry, { service, cause: cause === undefined ? [] : [cause] });
 }
 
 /** The entries for the end of a process that no longer occurs. It has hidden whatever else the recorded runs would have shown. */
-export function fixedExits<Entry extends KnownBug>(known: readonly Entry[], findings: readonly SampledFinding[]): Entry[] {
+export function fixedExits(known: readonly BaselineEntry[], findings: readonly SampledFinding[]): BaselineEntry[] {
   return known.filter((entry) => entry.service !== undefined && !findings.some((finding) => isEntryOf(entry, finding)));
 }
 
-/** Whether the end of a process now ends all the recorded runs of an entry that lie in this range, so that they show no fix. */
-export function isHiddenByExits(entry: KnownBug, findings: readonly SampledFinding[], { baseSeed, runs }: SeedRange): boolean {
-  const exits = findings.filter((finding) => finding.id.service !== undefined && !isEntryOf(entry, finding));
-  const recorded = [...occurrencesIn(entry.seeds === undefined ? [] : [entry.seeds]).keys()];
-  const repeated = recorded.filter((seed) => seed >= baseSeed && seed < baseSeed + runs);
-  return repeated.length > 0 && repeated.every((seed) => exits.some(({ seeds }) => seeds.has(seed)));
+/**
+ * Whether these seeds show no fix, because another error now comes first in all of them that were recorded as failing. An error hides what
+ * follows if it ends the run, or if it violates the same check, which reports only its first violation. A violation of the same check at
+ * the recorded time in every seed hides nothing: it is the known one in other words.
+ */
+export function isHidden(entry: BaselineEntry, findings: readonly SampledFinding[], hasRun: (seed: number) => boolean): boolean {
+  const own = findings.filter((finding) => isEntryOf(entry, finding));
+  const ending = findings.filter(({ id, violation }) => id.service !== undefined || violation.family === "contract");
+  const isReworded = (seed: number, recordedUs?: number): boolean =>
+    own.some(({ seeds }) => seeds.has(seed) && seeds.get(seed)!.atUs === recordedUs);
+  const isPreceded = (seed: number, recordedUs = Number.POSITIVE_INFINITY): boolean =>
+    [...own, ...ending].some(({ seeds }) => seeds.has(seed) && (seeds.get(seed)!.atUs ?? 0) <= recordedUs);
+  const recorded = [...occurrencesIn([entry.seeds])].filter(([seed]) => hasRun(seed));
+  return (
+    recorded.every(([seed, { atUs }]) => isPreceded(seed, atUs)) && !recorded.every(([seed, { atUs }]) => isReworded(seed, atUs))
+  );
 }
 
 export class KnownSeeds {
   readonly sample: Sample;
-  private readonly known: readonly KnownBug[];
-  private readonly areVariations: boolean;
-  private readonly endedUs = new Map<number, number>();
-  private readonly timing: Timing = "unknown";
+  private readonly known: readonly BaselineEntry[];
+  private readonly context: Context;
 
   /** `areVariations`: the seeds vary one saved run. */
-  constructor(known: readonly KnownBug[], sample: Sample, areVariations = false) {
-    this.areVariations = areVariations;
+  constructor(known: readonly BaselineEntry[], sample: Sample, areVariations = false) {
     this.known = known;
     this.sample = sample;
-    const exits = occurrencesIn(fixedExits(known, sample.findings).flatMap(({ seeds }) => seeds ?? []));
-    for (const [seed, { atUs = 0 }] of exits) this.endedUs.set(seed, atUs);
-    this.timing = timingOf(sample.findings.flatMap((finding) => this.comparisonOf(finding) ?? []));
+    const exits = occurrencesIn(fixedExits(known, sample.findings).map(({ seeds }) => seeds));
+    this.context = { areVariations, endedUs: new Map([...exits].map(([seed, { atUs = 0 }]) => [seed, atUs])) };
+    this.context = { ...this.context, timing: timingOf(this.comparisons) };
+  }
+
+  /** Those of all findings that have one. */
+  get comparisons(): SeedComparison[] {
+    return this.sample.findings.flatMap((finding) => this.comparisonOf(finding) ?? []);
   }
 
   /** The findings that no entry has. */
@@ -50,7 +64,7 @@ export class KnownSeeds {
     return Math.max(0, ...this.records.map(({ first, last }) => (first <= baseSeed ? last - baseSeed + 1 : 0)));
   }
 
-  entriesOf(finding: SampledFinding): KnownBug[] {
+  entriesOf(finding: SampledFinding): BaselineEntry[] {
     const all = this.known.filter((entry) => isEntryOf(entry, finding));
     // An entry without a cause accepts any, but has the seeds of another finding.
     const exact = all.filter(({ cause }) => exitCauseIn(cause) === finding.id.cause);
@@ -65,13 +79,7 @@ export class KnownSeeds {
     const entries = this.entriesOf(finding);
     if (entries.some(({ signature, example }) => signature === undefined && example !== undefined)) return undefined;
     const records = entries.length > 0 ? entries.flatMap(({ seeds }) => seeds ?? []) : this.passingRecords;
-    return records.length === 0
-      ? undefined
-      : new SeedComparison(finding, records, this.sample, {
-          timing: this.timing,
-          endedUs: this.endedUs,
-          areVariations: this.areVariations,
-        });
+    return records.length === 0 ? undefined : new SeedComparison(finding, records, this.sample, this.context);
   }
 
   private get records(): RecordedSeeds[] {

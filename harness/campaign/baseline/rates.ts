@@ -1,10 +1,10 @@
 /** How often the known checks fail now, and how often they did when the baseline was recorded. This module is pure. */
 
-import { coversCause, qualifiedCheck } from "../../run/failure/identity.ts";
+import { coversCause } from "../../run/failure/identity.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
 import { type FailureRate, failedRunsOf, hasFailureRates } from "../failure-rates.ts";
-import { failuresOf, hasSameCheck, signatureField } from "./entries.ts";
+import { failuresOf, fieldsOf, hasSameCheck } from "./entries.ts";
 import type { BaselineEntry } from "./file.ts";
 import { fixedExits } from "./known-seeds.ts";
 
@@ -18,29 +18,21 @@ export interface Rates {
 }
 
 /** The rate of an entry of `failuresOf`, or of its whole check. Undefined for a limit, and if the runs are not independent. */
-export function rateOf(
-  campaign: Campaign,
-  { verdict, check, signature, cause }: BaselineEntry,
-  isWholeCheck = false,
-): FailureRate | undefined {
-  if (verdict !== "violation" || campaign.scenario.testCommand !== undefined || !hasFailureRates(campaign)) return undefined;
-  const failed = campaign.failures
-    .filter(
-      (failure) =>
-        qualifiedCheck(failure.violation) === check && (isWholeCheck || signatureField(failure).signature === signature),
-    )
-    .filter((failure) => isWholeCheck || coversCause(cause, signatureField(failure).cause))
-    .reduce((sum, failure) => sum + failedRunsOf(failure, campaign), 0);
-  // A run that goes on after a known assertion may fail twice.
-  return failed === 0 ? undefined : { failed: Math.min(failed, campaign.runs), runs: campaign.runs };
+export function rateOf(campaign: Campaign, entry: BaselineEntry, isWholeCheck = false): FailureRate | undefined {
+  if (entry.verdict !== "violation" || campaign.scenario.testCommand !== undefined) return undefined;
+  const own = campaign.failures.filter((failure) => {
+    const { check, signature, cause } = fieldsOf(failure);
+    return check === entry.check && (isWholeCheck || (signature === entry.signature && coversCause(entry.cause, cause)));
+  });
+  const counts = own.map((failure) => failedRunsOf(failure, campaign));
+  return addedUp(counts, campaign);
 }
 
-/** The rate of a check among all findings, which is what an entry with `seeds` counts. */
-function rateOfFindings(campaign: Campaign, check: string | undefined): FailureRate | undefined {
-  const failed = (campaign.findings ?? []).reduce((sum, { kind, seeds }) => sum + (kind === check ? seeds.size : 0), 0);
-  return failed === 0 || !hasFailureRates(campaign)
-    ? undefined
-    : { failed: Math.min(failed, campaign.runs), runs: campaign.runs };
+/** A run that goes on after a known assertion may fail twice, so the sum is at most the number of runs. */
+function addedUp(counts: readonly number[], campaign: Campaign): FailureRate | undefined {
+  const { runs } = campaign;
+  const failed = counts.reduce((sum, count) => sum + count, 0);
+  return failed === 0 || !hasFailureRates(campaign) ? undefined : { failed: Math.min(failed, runs), runs };
 }
 
 /**
@@ -55,7 +47,9 @@ export function ratesOf(campaign: Campaign, entries: readonly BaselineEntry[]): 
   return [...byCheck.values()].flatMap((found) => {
     const { check } = found;
     const own = entries.filter((entry) => hasSameCheck(entry, found));
-    const now = own.some(({ seeds }) => seeds !== undefined) ? rateOfFindings(campaign, check) : rateOf(campaign, found, true);
+    // An entry with `seeds` counts all findings, and not only the first violation of each run.
+    const counts = (campaign.findings ?? []).flatMap(({ kind, seeds }) => (kind === check ? seeds.size : []));
+    const now = own.some(({ seeds }) => seeds !== undefined) ? addedUp(counts, campaign) : rateOf(campaign, found, true);
     if (check === undefined || now === undefined || own.length === 0) return [];
     if (own.some(({ runs }) => runs === undefined)) return [{ check, now }];
     // After a merge of two branches, entries may come from campaigns of different sizes.

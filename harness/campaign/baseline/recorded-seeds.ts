@@ -25,35 +25,45 @@ const steadyShare = 0.75;
 
 /** Records those seeds of a finding that have one of these symptoms. */
 export function recordSeeds(
-  { seeds }: Pick<SampledFinding, "seeds">,
+  { seeds }: SampledFinding,
   symptoms: readonly string[],
   { baseSeed, runs }: SeedRange,
 ): RecordedSeeds {
   const last = Math.min([...seeds.keys()][maxListed - 1] ?? Number.POSITIVE_INFINITY, baseSeed + runs - 1);
-  const listOf = (wanted: string): string =>
-    [...seeds]
-      .filter(([seed, { symptom }]) => seed <= last && symptom === wanted)
-      .map(([seed, { atUs }]) => (atUs === undefined ? `${seed}` : `${seed}@${atUs}`))
-      .join(" ");
-  return { first: baseSeed, last, runs, symptoms: Object.fromEntries(symptoms.map((symptom) => [symptom, listOf(symptom)])) };
+  const listed = [...seeds].filter(([seed]) => seed <= last);
+  return { first: baseSeed, last, runs, symptoms: listsOf(listed, symptoms) };
 }
 
-/** The occurrences that these records list, by seed. */
-export function occurrencesIn(records: readonly RecordedSeeds[]): Map<number, Occurrence> {
-  const lists = records.flatMap(({ symptoms }) => Object.entries(symptoms));
-  const entries = lists.flatMap(([symptom, list]) =>
-    (list.match(/\S+/g) ?? []).map((item) => {
-      const [seed, atUs] = item.split("@").map(Number);
-      return [seed!, { symptom, atUs }] as const;
-    }),
-  );
-  return new Map(entries);
+/** The seeds of each of these symptoms, as the file has them. */
+export function listsOf(seeds: readonly [number, Occurrence][], symptoms: readonly string[]): RecordedSeeds["symptoms"] {
+  const listOf = (wanted: string): string =>
+    seeds
+      .filter(([, { symptom }]) => symptom === wanted)
+      .map(([seed, { atUs }]) => (atUs === undefined ? `${seed}` : `${seed}@${atUs}`))
+      .join(" ");
+  return Object.fromEntries(symptoms.map((symptom) => [symptom, listOf(symptom)]));
 }
+
+/** The occurrences that these records list, by seed. A seed has two if one error has hidden another, and that which it shows `now` counts. */
+export function occurrencesIn(records: readonly (RecordedSeeds | undefined)[], now?: Occurrences): Map<number, Occurrence> {
+  const all = new Map<number, Occurrence>();
+  for (const [symptom, list] of records.flatMap((record) => Object.entries(record?.symptoms ?? {})))
+    for (const item of list.match(/\S+/g) ?? []) {
+      const [seed, atUs] = item.split("@").map(Number);
+      if (!all.has(seed!) || now?.get(seed!)?.symptom === symptom) all.set(seed!, { symptom, atUs });
+    }
+  return all;
+}
+
+export const isInRange = (seed: number, { baseSeed, runs }: SeedRange): boolean => seed >= baseSeed && seed < baseSeed + runs;
+
+/** The range in which a record lists every failing seed. */
+export const rangeOf = ({ first, last }: RecordedSeeds): SeedRange => ({ baseSeed: first, runs: last - first + 1 });
 
 /** Whether all seeds of this range were recorded, and none of them had one of the record's symptoms. They then cannot show a fix. */
 export function passedAt(record: RecordedSeeds, { baseSeed, runs }: SeedRange): boolean {
   const isRecorded = baseSeed >= record.first && baseSeed + runs - 1 <= record.last && Object.keys(record.symptoms).length > 0;
-  return isRecorded && [...occurrencesIn([record]).keys()].every((seed) => seed < baseSeed || seed >= baseSeed + runs);
+  return isRecorded && [...occurrencesIn([record]).keys()].every((seed) => !isInRange(seed, { baseSeed, runs }));
 }
 
 /** The error that the check has reported. It is empty for checks whose symptoms only name operations, which vary from run to run. */
@@ -76,7 +86,7 @@ interface Worsening {
 }
 
 /** What all findings of the campaign say together. */
-interface Context {
+export interface Context {
   /** See `timingOf`. */
   readonly timing?: Timing;
   /** For the seeds whose recorded runs ended early: the time of that in µs. From then on, a violation has no recorded run to be paired with. */
@@ -86,7 +96,7 @@ interface Context {
 }
 
 /** "shifted": recorded seeds have lost findings, and not far more have gained one. "steady": otherwise, if most have their exact times. */
-export type Timing = "steady" | "shifted" | "unknown";
+type Timing = "steady" | "shifted" | "unknown";
 
 export function timingOf(comparisons: readonly SeedComparison[]): Timing {
   const sum = (key: keyof SeedComparison["counts"]): number => comparisons.reduce((all, { counts }) => all + counts[key], 0);
@@ -100,27 +110,20 @@ export class SeedComparison {
   private readonly finding: SampledFinding;
   private readonly records: readonly RecordedSeeds[];
   private readonly range: SeedRange;
-  private readonly timing: Timing;
-  private readonly areVariations: boolean;
+  private readonly context: Context;
   /** These have only the seeds that both campaigns have run. */
   private readonly before: Occurrences;
   private readonly now: Occurrences;
 
   /** There is at least one record. */
-  constructor(
-    finding: SampledFinding,
-    records: readonly RecordedSeeds[],
-    range: SeedRange,
-    { timing = "unknown", endedUs, areVariations = false }: Context = {},
-  ) {
-    this.areVariations = areVariations;
-    this.timing = timing;
+  constructor(finding: SampledFinding, records: readonly RecordedSeeds[], range: SeedRange, context: Context = {}) {
+    this.context = context;
     this.finding = finding;
     this.records = records;
     this.range = range;
-    this.before = new Map([...occurrencesIn(records)].filter(([seed]) => this.isInBoth(seed)));
+    this.before = new Map([...occurrencesIn(records, finding.seeds)].filter(([seed]) => this.isInBoth(seed)));
     const wasReached = (seed: number, atUs = Number.POSITIVE_INFINITY): boolean =>
-      endedUs?.has(seed) !== true || atUs < endedUs.get(seed)!;
+      context.endedUs?.has(seed) !== true || atUs < context.endedUs.get(seed)!;
     const now = [...finding.seeds].filter(
       ([seed, { atUs }]) => this.before.has(seed) || (this.isInBoth(seed) && wasReached(seed, atUs)),
     );
@@ -138,7 +141,7 @@ export class SeedComparison {
 
   /** Whether the known failures are unchanged, so that a shift of timing explains no difference. */
   get isSteady(): boolean {
-    return this.timing === "steady" || (this.timing !== "shifted" && timingOf([this]) === "steady");
+    return this.context.timing === "steady" || (this.context.timing !== "shifted" && timingOf([this]) === "steady");
   }
 
   /** Whether at least half of the recorded seeds still fail with their symptom. */
@@ -173,7 +176,7 @@ export class SeedComparison {
         seed,
         why,
         sign: "symptom",
-        mayBeChance: !isCaused && (this.areVariations || fisherPValue(recorded, now) >= significance),
+        mayBeChance: !isCaused && (this.context.areVariations || fisherPValue(recorded, now) >= significance),
       };
     });
   }
@@ -195,7 +198,7 @@ export class SeedComparison {
   /** Whether the seeds have got worse by enough that further ones may rule out chance. */
   get isSuspect(): boolean {
     const { before, now } = this.counts;
-    if (now > before && this.timing !== "shifted") return true;
+    if (now > before && this.context.timing !== "shifted") return true;
     return this.addedSeeds() !== undefined || this.worsenings().some(({ pValue }) => pValue < suspicion);
   }
 
@@ -209,7 +212,7 @@ export class SeedComparison {
 
   /** A second bug may hide among the failures of the whole check, so each symptom and each circumstance is also compared by itself. */
   private worsenings(): Worsening[] {
-    if (this.areVariations) return [];
+    if (this.context.areVariations) return [];
     const symptoms = [...this.now.values()].map(({ symptom }) => symptom);
     const parts = [plainSymptom, circumstanceOf].flatMap((partOf) =>
       [...new Set(symptoms.map(partOf))].flatMap((part) => {
@@ -222,8 +225,7 @@ export class SeedComparison {
   }
 
   private isInBoth(seed: number): boolean {
-    const { baseSeed, runs } = this.range;
-    return seed >= baseSeed && seed < baseSeed + runs && this.records.every(({ first, last }) => seed >= first && seed <= last);
+    return [this.range, ...this.records.map(rangeOf)].every((range) => isInRange(seed, range));
   }
 
   private countRepeated(isSame: (then: Occurrence, now: Occurrence) => boolean): number {

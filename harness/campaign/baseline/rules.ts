@@ -4,6 +4,7 @@
  */
 
 import { countOf } from "../../text/count.ts";
+import type { Failure } from "../campaign.ts";
 import { isWorse } from "../failure-rates.ts";
 import { conclusionOf } from "./entries.ts";
 import type { FindingNote, LaterFinding, Replay, SeedDoubt } from "./evidence.ts";
@@ -14,7 +15,11 @@ import type { Rates } from "./rates.ts";
 export type BaselineStatus = "new" | "inconclusive" | "known";
 
 /** One thing that a campaign has found, such as a failure or a figure, with all the evidence on it. */
-export interface Subject extends Omit<FindingNote, "kind" | "seed"> {
+export interface Subject extends Partial<Omit<FindingNote, "kind">> {
+  /** Undefined for the verdict of a campaign without a violation. */
+  readonly check?: string | undefined;
+  /** A finding that follows a known one may have a seed and no failure. A limit or a figure has neither. */
+  readonly failure?: Failure;
   /** The path of the baseline, for messages. */
   readonly file: string;
   /** Whether an entry accepts it: see `accepts`. */

@@ -1,51 +1,28 @@
 /** Lists what a campaign has found, each with the evidence that the rules need. This module is pure. */
 
 import { fullName } from "../../worlds/scenario.ts";
-import type { Campaign, Failure } from "../campaign.ts";
+import type { Campaign } from "../campaign.ts";
 import { accepts, type CurrentEntry, currentEntries, figuresEntryOf, replayFor } from "./entries.ts";
 import { compareGaps, compareLimits, compareRows, hasFigures } from "./figures.ts";
 import type { BaselineEntry } from "./file.ts";
 import type { Rates } from "./rates.ts";
+import { isInRange } from "./recorded-seeds.ts";
 import type { Subject } from "./rules.ts";
 
-/** A subject with what names it in a report. */
-export interface NamedSubject extends Subject {
-  /** Undefined for the verdict of a campaign without a violation. */
-  readonly check: string | undefined;
-  readonly seed?: number | undefined;
-  readonly failure?: Failure | undefined;
-}
-
 /** `rates`: those that are compared. The result is empty for a campaign that needs no entry. */
-export function subjectsOf(
-  campaign: Campaign,
-  all: readonly BaselineEntry[],
-  rates: readonly Rates[],
-  file: string,
-): NamedSubject[] {
+export function subjectsOf(campaign: Campaign, all: readonly BaselineEntry[], rates: readonly Rates[], file: string): Subject[] {
   const entries = all.filter(({ scenario }) => scenario === fullName(campaign.scenario));
   const figures = figuresEntryOf(campaign, entries)?.figures;
   const isOnlyOtherSeed = (seed: number | undefined): boolean =>
-    campaign.isUnchanged === true &&
-    seed !== undefined &&
-    (seed < figures!.baseSeed || seed >= figures!.baseSeed + figures!.runs);
-  const found = currentEntries(campaign).map((one): NamedSubject => {
+    campaign.isUnchanged === true && seed !== undefined && !isInRange(seed, figures!);
+  const found = currentEntries(campaign).map((one): Subject => {
     const { check, failure, evidence } = one;
     const accepting = entries.filter((entry) => accepts(entry, one));
     const replays = (accepting.length > 0 ? accepting : entries).flatMap((entry) => replayFor(entry, one) ?? []);
-    const weakness = failure && accepting[0] && weaknessOf(accepting[0], one, campaign, file);
-    const own = failure && rates.find((rate) => rate.check === check);
-    return {
-      file,
-      check,
-      seed: failure?.seed,
-      failure,
-      isAccepted: accepting.length > 0,
-      replays,
-      weakness,
-      rates: own,
-      doubt: evidence?.doubt,
-    };
+    const own = { file, check, isAccepted: accepting.length > 0, replays, doubt: evidence?.doubt };
+    if (failure === undefined) return own;
+    const weakness = accepting[0] && weaknessOf(accepting[0], one, campaign, file);
+    return { ...own, seed: failure.seed, failure, weakness, rates: rates.find((rate) => rate.check === check) };
   });
   const notes = (campaign.findingNotes ?? []).map(({ kind, ...note }) => ({
     file,
@@ -62,7 +39,7 @@ export function subjectsOf(
     ...[...found, ...notes].map((subject) => ({ ...subject, isOnlyOtherSeed: isOnlyOtherSeed(subject.seed) })),
     ...changes.map((figure) => ({ file, check: figure.check, isAccepted: true, figure })),
     ...(refuted && found.length > 0
-      ? [{ file, check: "liveness", seed: refuted.seeds[0], isAccepted: true, isRefutedStall: true } as const]
+      ? [{ file, check: "liveness", seed: refuted.seeds[0]!, isAccepted: true, isRefutedStall: true } as const]
       : []),
   ];
 }

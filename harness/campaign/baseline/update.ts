@@ -7,7 +7,7 @@ import type { RecordedSeeds, RemainingBug } from "./evidence.ts";
 import { isUnjudged, knownFiguresOf } from "./figures.ts";
 import type { BaselineEntry } from "./file.ts";
 import { rateOf } from "./rates.ts";
-import { occurrencesIn } from "./recorded-seeds.ts";
+import { isInRange, occurrencesIn, rangeOf } from "./recorded-seeds.ts";
 
 /** The baseline after this suite: what was found now, the bugs that are not shown to be fixed, and the scenarios that did not run to their end. */
 export function updateBaseline(entries: readonly BaselineEntry[], campaigns: readonly Campaign[]): readonly BaselineEntry[] {
@@ -54,7 +54,8 @@ function newEntry(found: CurrentEntry, campaign: Campaign, entries: readonly Bas
 
 function withSeeds(entry: BaselineEntry, seeds: RecordedSeeds | undefined): BaselineEntry {
   if (seeds === undefined) return entry;
-  return { ...entry, seeds, ...(entry.runs !== undefined && countsOf(occurrencesIn([seeds]).size, seeds)) };
+  const failing = [...occurrencesIn([seeds]).keys()].filter((seed) => isInRange(seed, rangeOf(seeds)));
+  return { ...entry, seeds, ...(entry.runs !== undefined && countsOf(failing.length, seeds)) };
 }
 
 function countsOf(failed: number, { runs }: RecordedSeeds): Pick<BaselineEntry, "failed" | "runs"> {

@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import { examineCampaign } from "../../campaign/baseline/collect/index.ts";
 import { inheritedEntries, withAllVariations, withUntestedNote } from "../../campaign/baseline/collect/regressions.ts";
+import { runnerOn } from "../../campaign/baseline/collect/runner.ts";
 import { isUnjudged } from "../../campaign/baseline/figures.ts";
 import {
   type BaselineEntry,
@@ -37,14 +38,15 @@ export interface BaselineFlags {
 export class BaselineGate {
   private readonly file: string | undefined;
   private readonly bail: boolean;
-  private readonly updates: boolean;
+  /** Whether this command updates the baseline. */
+  readonly isUpdate: boolean;
   private entries: readonly BaselineEntry[] = [];
 
   /** Reads it. @throws UsageError, BaselineError */
   constructor({ baseline, updateBaseline, bail, shard }: BaselineFlags) {
     this.file = baseline?.replaceAll("\\", "/");
     this.bail = bail === true;
-    this.updates = updateBaseline === true;
+    this.isUpdate = updateBaseline === true;
     if (updateBaseline === true && this.file === undefined)
       throw new UsageError(
         "--update-baseline: expected --baseline <file> as well, found none; add for example --baseline scenarios/baseline.json",
@@ -73,16 +75,16 @@ export class BaselineGate {
     options: Pick<CampaignOptions, "shrink" | "futures" | "twice"> = {},
   ): Promise<Campaign> {
     if (this.file === undefined) return ran;
-    const { updates } = this;
+    const runner = runnerOn(executor, catalogue, interrupted);
     const hasMetKnownBug = this.hasMetKnownBug(ran);
-    const campaign = hasMetKnownBug ? await withAllVariations(executor, catalogue, ran, { ...options, interrupted }) : ran;
+    const campaign = hasMetKnownBug ? await withAllVariations(runner, ran, options) : ran;
     this.maskEntries(campaign, catalogue);
     const own = this.entriesOf(fullName(campaign.scenario));
     const known = [...own, ...this.inheritedBy(campaign)];
-    const examined = await examineCampaign(executor, catalogue, campaign, known, { updates, interrupted });
-    if (!hasMetKnownBug || updates || !this.lets(examined)) return examined;
+    const examined = await examineCampaign(runner, campaign, known, this.isUpdate);
+    if (!hasMetKnownBug || this.isUpdate || !this.lets(examined)) return examined;
     // Code that has not changed since the update must pass.
-    return withUntestedNote(executor, catalogue, examined, own.length > 0, interrupted);
+    return withUntestedNote(runner, examined, own.length > 0);
   }
 
   /** Whether a regression has ended at a violation of a check that is listed, or is about to be. */
@@ -92,12 +94,12 @@ export class BaselineGate {
     // An entry without seeds was recorded from the first failing variation alone.
     const own = this.entriesOf(fullName(scenario)).filter(({ seeds }) => seeds !== undefined);
     const listed = [...own, ...this.inheritedBy(campaign)].map(({ check }) => check);
-    return this.updates || failures.some(({ violation }) => listed.includes(qualifiedCheck(violation)));
+    return this.isUpdate || failures.some(({ violation }) => listed.includes(qualifiedCheck(violation)));
   }
 
   /** An update gives a regression its own entries, because those of its scenario are about to change. */
   private inheritedBy(campaign: Campaign): BaselineEntry[] {
-    return this.updates ? [] : inheritedEntries(campaign, this.entries);
+    return this.isUpdate ? [] : inheritedEntries(campaign, this.entries);
   }
 
   private withInherited(campaigns: readonly Campaign[]): BaselineEntry[] {
@@ -125,13 +127,8 @@ export class BaselineGate {
 
   /** The failures of a campaign that are known or inconclusive, however often they occur. An update makes all known, and lists none. */
   maybeKnownIn(campaign: Campaign): Failure[] {
-    const rulings = this.updates ? [] : rulingsOf(campaign, this.withInherited([campaign]), this.file, true);
+    const rulings = this.isUpdate ? [] : rulingsOf(campaign, this.withInherited([campaign]), this.file, true);
     return rulings.flatMap(({ failure, status }) => (status === "new" ? [] : (failure ?? [])));
-  }
-
-  /** Whether this command updates the baseline. */
-  get isUpdate(): boolean {
-    return this.updates;
   }
 
   /** Whether the campaign is as expected, or its failures are in the baseline. */

@@ -3,6 +3,7 @@
 import { beforeAll, expect, it, vi } from "vitest";
 import { withEvidence } from "../../campaign/baseline/collect/index.ts";
 import { withRemeasured } from "../../campaign/baseline/collect/remeasure.ts";
+import { runnerOn } from "../../campaign/baseline/collect/runner.ts";
 import {
   type BaselineEntry,
   baselineText,
@@ -84,7 +85,7 @@ async function examine(code: Code, entries: readonly BaselineEntry[], records: b
     ...options,
   });
   expect(campaign.verdict).toBe("violation");
-  return withEvidence(executor, catalogue, campaign, entries, records);
+  return withEvidence(runnerOn(executor, catalogue), campaign, entries, records);
 }
 
 async function record(code: Code, entries: readonly BaselineEntry[] = []): Promise<readonly BaselineEntry[]> {
@@ -186,7 +187,7 @@ it("runs the recorded seeds again if a limit looks worse with others", async () 
   const entries = updateBaseline([], [await run("2ms", 1)]);
   const passes = async (latency: string): Promise<boolean> => {
     const unlucky = { ...(await run(latency, 101)), figures: { "latency.p50": 1e6 } };
-    const campaign = await withRemeasured(executor, catalogue, unlucky, entries[0]!.figures!, () => false);
+    const campaign = await withRemeasured(runnerOn(executor, catalogue), unlucky, entries[0]!.figures!);
     return compareWithBaseline("known.json", [campaign], entries, false).known.has(campaign);
   };
   expect([await passes("2ms"), await passes("20ms")]).toEqual([true, false]);
@@ -200,7 +201,7 @@ it("makes no further run for a row whose seed has been run again for a limit", a
   const rows = { kill: { seed: 2, "lost-writes": 0 }, pause: { seed: 9, "lost-writes": 0 } };
   const known = { baseSeed: 1, runs: 3, limits: { "latency.p50": 1 }, rows };
   const submit = vi.spyOn(executor, "submit");
-  await withRemeasured(executor, catalogue, campaign, known, () => false);
+  await withRemeasured(runnerOn(executor, catalogue), campaign, known);
   const batches = submit.mock.calls.flatMap(([task]) => (task.kind === "batch" ? task : []));
   const timesRun = (seed: number) =>
     batches.filter(({ firstSeed, count }) => firstSeed <= seed && seed < firstSeed + count).length;

@@ -13,75 +13,52 @@ import type { Scenario } from "../../../scenario/index.ts";
 import { isLate } from "../../../sim/index.ts";
 import { type FindingId, findingIdOf, findingKey } from "../../../sim/model/finding-id.ts";
 import type { Campaign, Failure } from "../../campaign.ts";
-import type { Executor } from "../../executors/executor.ts";
 import { isExpected } from "../../expectation.ts";
-import { runBatch } from "../../unfinished-runs.ts";
 import type { Occurrence, Sample, SampledFinding } from "../evidence.ts";
 import { seedsOf } from "../figures.ts";
+import type { Runner } from "./runner.ts";
 
-/** So many seeds are run at a time, which bounds the memory for their results. */
-const windowSize = 256;
+/**
+ * So many seeds are run at a time. A seed that meets a further finding must run again, so the first few look for those findings, and the
+ * number then doubles. Its maximum bounds the memory for the results.
+ */
+const windowSize = { first: 4, max: 256 } as const;
 
 /** The failures that the scenario does not expect. */
 export function unexpectedFailures({ scenario, failures }: Campaign): Failure[] {
   return failures.filter(({ violation }) => !isExpected(scenario, violation));
 }
 
-/** Runs one seed without the check of determinism. Returns undefined after an interrupt. */
-export async function runSeed(executor: Executor, scenario: Scenario, firstSeed: number): Promise<Run | undefined> {
-  return (await runBatch(executor, { kind: "batch", scenario, firstSeed, count: 1, once: true }))?.[0];
-}
-
 /**
  * The findings are in the order in which they first occur. `likely` are passed from the start, which saves runs and changes no result.
  * Returns undefined after an interrupt.
  */
-export async function listFindings(
-  executor: Executor,
-  campaign: Campaign,
-  likely: readonly FindingId[],
-): Promise<Sample | undefined> {
-  const { scenario: own } = campaign;
+export async function listFindings(runner: Runner, campaign: Campaign, likely: FindingId[]): Promise<Sample | undefined> {
+  const { scenario } = campaign;
   const violations = unexpectedFailures(campaign).map(({ violation }) => violation);
-  const knownFindings = [...(own.knownFindings ?? []), ...likely];
-  const runner = new SeedRunner(executor, withKnown({ ...own, knownFindings }, violations));
+  const knownFindings = [...(scenario.knownFindings ?? []), ...likely];
+  const sampler = new Sampler(runner, scenario, withKnown({ ...scenario, knownFindings }, violations));
   const settled = settledSeeds(campaign);
-  const findings = await addSeeds(new FindingList(own), runner, failingSeeds(campaign, settled), settled);
-  return findings && { ...seedsOf(campaign), findings, effective: runner.effective };
+  const findings = await sampler.run(failingSeeds(campaign, settled), settled);
+  return findings && { ...seedsOf(campaign), findings, effective: sampler.effective };
 }
 
-/** Runs the seeds after those of a sample, until it has `runs` of them. Returns undefined after an interrupt. */
+/** Runs the seeds after those of a sample, until it has `runs` of them, and then any `others`. Returns undefined after an interrupt. */
 export async function extendSample(
-  executor: Executor,
+  runner: Runner,
   scenario: Scenario,
   sample: Sample,
   runs: number,
+  others: readonly number[] = [],
 ): Promise<Sample | undefined> {
   const { baseSeed } = sample;
   const violations = sample.findings.map(({ violation }) => violation);
-  const runner = new SeedRunner(executor, withKnown(scenario, violations));
   const seeds = Array.from({ length: runs - sample.runs }, (_, i) => baseSeed + sample.runs + i);
-  const findings = await addSeeds(new FindingList(scenario, sample.findings), runner, seeds, new Map());
+  const findings = await new Sampler(runner, scenario, withKnown(scenario, violations), sample.findings).run([
+    ...seeds,
+    ...others,
+  ]);
   return findings && { baseSeed, runs, findings };
-}
-
-async function addSeeds(
-  findings: FindingList,
-  runner: SeedRunner,
-  seeds: readonly number[],
-  settled: ReadonlyMap<number, Violation>,
-): Promise<SampledFinding[] | undefined> {
-  for (let from = 0; from < seeds.length; from += windowSize) {
-    const window = seeds.slice(from, from + windowSize);
-    const runs = await runner.runToEnd(window.filter((seed) => !settled.has(seed)));
-    if (runs === undefined) return undefined;
-    for (const seed of window) {
-      const { known = [], violation = settled.get(seed) } = runs.get(seed) ?? {};
-      for (const one of known) findings.add(seed, one, one.violation.atUs);
-      if (violation !== undefined) findings.add(seed, { violation, symptom: symptomOf(violation) }, undefined);
-    }
-  }
-  return findings.all;
 }
 
 /** The seeds that need no further run, with their violations: nothing can be judged after those, and a run may take very long. */
@@ -110,58 +87,60 @@ function failingSeeds(campaign: Campaign, settled: ReadonlyMap<number, Violation
   return [...seeds].sort((a, b) => a - b);
 }
 
-class SeedRunner {
+class Sampler {
   /** The ids of the faults that have had an effect. */
   readonly effective = new Set<string>();
-  private readonly executor: Executor;
-  /** It passes all findings so far. */
-  private scenario: Scenario;
+  private readonly runner: Runner;
+  private readonly scenario: Scenario;
+  /** The scenario that passes all findings so far. */
+  private passing: Scenario;
+  private readonly byKey = new Map<string, SampledFinding & { readonly seeds: Map<number, Occurrence> }>();
 
-  constructor(executor: Executor, scenario: Scenario) {
-    this.executor = executor;
+  constructor(runner: Runner, scenario: Scenario, passing: Scenario, earlier: readonly SampledFinding[] = []) {
+    this.runner = runner;
     this.scenario = scenario;
+    this.passing = passing;
+    for (const finding of earlier) this.byKey.set(findingKey(finding.id), { ...finding, seeds: new Map(finding.seeds) });
+  }
+
+  /** Adds the findings of these seeds, and returns all so far, or undefined after an interrupt. */
+  async run(seeds: readonly number[], settled = new Map<number, Violation>()): Promise<SampledFinding[] | undefined> {
+    for (
+      let from = 0, size: number = windowSize.first;
+      from < seeds.length;
+      from += size, size = Math.min(2 * size, windowSize.max)
+    ) {
+      const window = seeds.slice(from, from + size);
+      const runs = await this.runToEnd(window.filter((seed) => !settled.has(seed)));
+      if (runs === undefined) return undefined;
+      for (const seed of window) {
+        const { known = [], violation = settled.get(seed) } = runs.get(seed) ?? {};
+        for (const one of known) this.add(seed, one, one.violation.atUs);
+        if (violation !== undefined) this.add(seed, { violation, symptom: symptomOf(violation) }, undefined);
+      }
+    }
+    return [...this.byKey.values()];
   }
 
   /** Returns the last run of each seed, or undefined after an interrupt. It has a violation only if no run can go on after that. */
-  async runToEnd(seeds: readonly number[]): Promise<Map<number, Run> | undefined> {
+  private async runToEnd(seeds: readonly number[]): Promise<Map<number, Run> | undefined> {
     const last = new Map<number, Run>();
     for (let pending = seeds; pending.length > 0; ) {
-      const { executor, scenario } = this;
-      const runs = await Promise.all(pending.map((seed) => runSeed(executor, scenario, seed)));
+      const { runner, passing } = this;
+      const runs = await Promise.all(pending.map((seed) => runner.seed(passing, seed)));
       if (!runs.every((run) => run !== undefined)) return undefined;
       for (const run of runs) last.set(run.seed, run);
       for (const [id, count] of runs.flatMap(({ effects }) => Object.entries(effects)))
         if (count > 0) this.effective.add(id).add(itemOf(id));
-      const stopped = runs.filter((run) => run.violation && !isUnfinished(run) && !isPassedBy(scenario, run.violation));
-      this.scenario = withKnown(
-        scenario,
-        stopped.map(({ violation }) => violation!),
-      );
+      const stopped = runs.filter((run) => run.violation && !isUnfinished(run) && !isPassedBy(passing, run.violation));
+      const violations = stopped.map(({ violation }) => violation!);
+      this.passing = withKnown(passing, violations);
       pending = stopped.map(({ seed }) => seed);
     }
     return last;
   }
-}
 
-function isPassedBy(scenario: Scenario, violation: Violation): boolean {
-  const count = ({ knownAssertions = [], knownFindings = [] }: Scenario): number => knownAssertions.length + knownFindings.length;
-  return count(withKnown(scenario, [violation])) === count(scenario);
-}
-
-class FindingList {
-  private readonly scenario: Scenario;
-  private readonly byKey = new Map<string, SampledFinding & { readonly seeds: Map<number, Occurrence> }>();
-
-  constructor(scenario: Scenario, earlier: readonly SampledFinding[] = []) {
-    this.scenario = scenario;
-    for (const finding of earlier) this.byKey.set(findingKey(finding.id), { ...finding, seeds: new Map(finding.seeds) });
-  }
-
-  get all(): SampledFinding[] {
-    return [...this.byKey.values()];
-  }
-
-  add(seed: number, { violation, symptom }: KnownViolation, atUs: number | undefined): void {
+  private add(seed: number, { violation, symptom }: KnownViolation, atUs: number | undefined): void {
     const { scenario, byKey } = this;
     // The scenario itself accepts these.
     if (isExpected(scenario, violation) || isPassedBy(scenario, violation)) return;
@@ -170,4 +149,9 @@ class FindingList {
     if (!byKey.has(key)) byKey.set(key, { id, kind: qualifiedCheck(violation), violation, seeds: new Map() });
     byKey.get(key)!.seeds.set(seed, { symptom, atUs });
   }
+}
+
+function isPassedBy(scenario: Scenario, violation: Violation): boolean {
+  const count = ({ knownAssertions = [], knownFindings = [] }: Scenario): number => knownAssertions.length + knownFindings.length;
+  return count(withKnown(scenario, [violation])) === count(scenario);
 }

@@ -2,23 +2,22 @@
 
 import { latestFormat, legacyOf } from "../../../compat/formats.ts";
 import { type Fingerprint, missingShare, type Recurrence } from "../../../run/failure/fingerprint.ts";
-import { causesOf, coversCause, exitCause, qualifiedCheck, violationShape } from "../../../run/failure/identity.ts";
+import { exitCause, qualifiedCheck, violationShape } from "../../../run/failure/identity.ts";
 import { sameKind } from "../../../run/failure/shrink/search.ts";
 import { shapeIn } from "../../../run/failure/signature.ts";
 import { shapeOfSymptom } from "../../../run/failure/symptom.ts";
 import { withKnown } from "../../../run/known-findings.ts";
 import type { Violation } from "../../../run/run.ts";
-import type { Catalogue, Scenario } from "../../../scenario/index.ts";
+import type { Scenario } from "../../../scenario/index.ts";
 import { loadSavedRun, savedRunOf, type Unusable } from "../../../scenario/saved-runs.ts";
-import { findingIdOf } from "../../../sim/model/finding-id.ts";
 import type { Campaign, Failure } from "../../campaign.ts";
-import type { Executor } from "../../executors/executor.ts";
-import { unlessHung } from "../../unfinished-runs.ts";
-import type { Example, KnownBug, Replay } from "../evidence.ts";
+import { coversOrigin, fieldsOf } from "../entries.ts";
+import type { Example, Replay } from "../evidence.ts";
+import type { BaselineEntry } from "../file.ts";
 import { occurrencesIn } from "../recorded-seeds.ts";
-import { runSeed } from "./all-findings.ts";
+import type { Runner } from "./runner.ts";
 
-type Recorded = KnownBug & { readonly signature: string; readonly example: Example };
+type Recorded = BaselineEntry & { readonly signature: string; readonly example: Example };
 
 /** A story resembles the known one if it lacks at most this share of its steps. */
 const maxMissingShare = 0.3;
@@ -26,16 +25,14 @@ const maxMissingShare = 0.3;
 export const unfinished: Unusable = { error: "its run did not end" };
 
 export class Comparer {
-  private readonly executor: Executor;
-  private readonly catalogue: Catalogue;
+  private readonly runner: Runner;
   private readonly campaign: Campaign;
-  private readonly known: readonly KnownBug[];
+  private readonly known: readonly BaselineEntry[];
   private readonly recurrences = new Map<Example, Recurrence | Unusable>();
   private readonly fingerprints = new Map<Failure, Fingerprint | undefined>();
 
-  constructor(executor: Executor, catalogue: Catalogue, campaign: Campaign, known: readonly KnownBug[]) {
-    this.executor = executor;
-    this.catalogue = catalogue;
+  constructor(runner: Runner, campaign: Campaign, known: readonly BaselineEntry[]) {
+    this.runner = runner;
     this.campaign = campaign;
     this.known = known;
   }
@@ -62,12 +59,12 @@ export class Comparer {
   }
 
   /** What the counterexample of this entry does now. Undefined if it has none. */
-  async resultOf(known: KnownBug): Promise<Replay["result"]> {
+  async resultOf(known: BaselineEntry): Promise<Replay["result"]> {
     return isRecorded(known) ? this.recurrenceOf(known) : undefined;
   }
 
   /** Whether the counterexamples of all these entries now pass, although their runs show no change of timing. */
-  async passUnchanged(entries: readonly KnownBug[]): Promise<boolean> {
+  async passUnchanged(entries: readonly BaselineEntry[]): Promise<boolean> {
     for (const known of entries) if (!isRecorded(known) || (await this.replay(known, undefined, true)) !== "gone") return false;
     return true;
   }
@@ -108,13 +105,13 @@ export class Comparer {
     if (exitCause(violation) === undefined || !legacyOf(Number(example.run["format"])).unjudgedExits) return false;
     const scenario = this.load({ ...example, run: { ...example.run, format: latestFormat } }, explicit.start);
     if ("error" in scenario) return false;
-    return sameKind((await runSeed(this.executor, scenario, scenario.explicit!.seed))?.violation, violation);
+    return sameKind((await this.runner.seed(scenario, scenario.explicit!.seed))?.violation, violation);
   }
 
   async exampleOf(failure: Failure): Promise<Example | undefined> {
     const fingerprint = await this.fingerprintOf(failure);
     if (fingerprint === undefined) return undefined;
-    const saved = savedRunOf(failure.scenario, this.campaign.scenario, this.catalogue);
+    const saved = savedRunOf(failure.scenario, this.campaign.scenario, this.runner.catalogue);
     // The run may be too large for a file.
     return saved.run["plan"] === undefined ? undefined : { ...saved, fingerprint };
   }
@@ -122,12 +119,13 @@ export class Comparer {
   private candidatesFor(failure: Failure): Recorded[] {
     return this.known
       .filter(isRecorded)
-      .filter((known) => known.check === qualifiedCheck(failure.violation) && hasOrigin(known, failure));
+      .filter((known) => known.check === qualifiedCheck(failure.violation) && coversOrigin(known, fieldsOf(failure)));
   }
 
   /** Releases up to 0.10.0 did not save how Linux servers had started, so `start` is the default. */
   private load(example: Example, start: Scenario["start"]): Scenario | Unusable {
-    return loadSavedRun({ ...example, run: { ...(start && { start }), ...example.run } }, this.campaign.scenario, this.catalogue);
+    const run = { ...(start && { start }), ...example.run };
+    return loadSavedRun({ ...example, run }, this.campaign.scenario, this.runner.catalogue);
   }
 
   private async recurrenceOf(known: Recorded, start?: Scenario["start"]): Promise<Recurrence | Unusable> {
@@ -136,11 +134,8 @@ export class Comparer {
     return this.recurrences.get(example)!;
   }
 
-  private async replay(
-    { signature, example }: Recorded,
-    start: Scenario["start"],
-    isExact = false,
-  ): Promise<Recurrence | Unusable> {
+  private async replay(known: Recorded, start: Scenario["start"], isExact = false): Promise<Recurrence | Unusable> {
+    const { signature, example } = known;
     const loaded = this.load(example, start);
     if ("error" in loaded) return loaded;
     const task = { kind: "recurrence", shape: shapeIn(signature), known: example.fingerprint, isExact } as const;
@@ -148,7 +143,7 @@ export class Comparer {
     const others = (this.campaign.findings ?? []).filter(({ kind }) => !task.shape.startsWith(kind));
     const violations = others.map(({ violation }) => violation);
     const run = async (scenario: Scenario): Promise<Recurrence | Unusable> =>
-      (await unlessHung(this.executor.submit({ ...task, scenario: withKnown(scenario, violations) }))) ?? unfinished;
+      (await this.runner.task({ ...task, scenario: withKnown(scenario, violations) })) ?? unfinished;
     const result = await run(loaded);
     const isStartOpen = loaded.start !== undefined && (example.run["start"] ?? this.campaign.scenario.start) === undefined;
     if (result === "recurs" || !isStartOpen) return result;
@@ -158,25 +153,19 @@ export class Comparer {
   /** Undefined for a failure that was not shrunk, because its story has nearly every step. */
   private async fingerprintOf(failure: Failure): Promise<Fingerprint | undefined> {
     if (failure.shrinkRuns > 0 && !this.fingerprints.has(failure))
-      this.fingerprints.set(failure, await unlessHung(this.executor.submit({ kind: "fingerprint", scenario: failure.scenario })));
+      this.fingerprints.set(failure, await this.runner.task({ kind: "fingerprint", scenario: failure.scenario }));
     return this.fingerprints.get(failure);
   }
 }
 
-function isRecorded(known: KnownBug): known is Recorded {
+function isRecorded(known: BaselineEntry): known is Recorded {
   return known.signature !== undefined && known.example !== undefined;
-}
-
-/** Whether the entry accepts the service and the cause of the failure. */
-function hasOrigin({ service, cause }: Recorded, { violation, scenario }: Failure): boolean {
-  const { service: own } = findingIdOf(violation, scenario.servers);
-  return (service ?? own) === own && coversCause(cause, causesOf(violation));
 }
 
 /** Whether the failure is the known one, except where its check or its error names a message or a fact. */
 function differsInNames(known: Recorded, failure: Failure): boolean {
   const { names = [] } = known.example.fingerprint;
-  if (names.length === 0 || hasShape(known, failure.violation) || !hasOrigin(known, failure)) return false;
+  if (names.length === 0 || hasShape(known, failure.violation) || !coversOrigin(known, fieldsOf(failure))) return false;
   const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
   const parts = shapeIn(known.signature).split(new RegExp(`(?<![\\w-])(?:${names.map(literal).join("|")})(?![\\w-])`));
   return new RegExp(`^${parts.map(literal).join("[^:]+")}$`).test(violationShape(failure.violation));
@@ -198,11 +187,8 @@ function compareStories({ signature, example }: Recorded, failure: Failure, foun
  * One bug can break an invariant in several ways, and a baseline lists those that its own seeds showed. So another way may be the known bug
  * if its seed is new and its story has the known steps. Other checks name a cause, such as an error's type, so theirs must be equal.
  */
-function mayBeOtherSymptom(
-  { example, seeds: recorded }: Recorded,
-  { seed, violation }: Failure,
-  found: Fingerprint | undefined,
-): boolean {
+function mayBeOtherSymptom(known: Recorded, { seed, violation }: Failure, found: Fingerprint | undefined): boolean {
+  const { example, seeds: recorded } = known;
   const seeds = recorded === undefined ? example.seeds : { ...recorded, failing: [...occurrencesIn([recorded]).keys()] };
   // Shrinking may have changed the way in which this very seed fails.
   if (found === undefined) return violation.code === undefined && seeds?.failing.includes(seed) === true;

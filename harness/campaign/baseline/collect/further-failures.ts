@@ -5,14 +5,12 @@ import { shrinkBudget } from "../../../run/failure/shrink/shrink.ts";
 import { plainSymptom } from "../../../run/failure/symptom.ts";
 import { withKnown } from "../../../run/known-findings.ts";
 import type { Run, Violation } from "../../../run/run.ts";
-import type { Catalogue, Scenario } from "../../../scenario/index.ts";
+import type { Scenario } from "../../../scenario/index.ts";
 import { findingIdOf, findingKey } from "../../../sim/model/finding-id.ts";
 import type { ExaminedCampaign, Failure } from "../../campaign.ts";
-import type { Executor } from "../../executors/executor.ts";
 import { lowestSeeds } from "../../failure-groups.ts";
-import { shrinkFailure } from "../../unfinished-runs.ts";
 import type { SampledFinding } from "../evidence.ts";
-import { runSeed } from "./all-findings.ts";
+import type { Runner } from "./runner.ts";
 
 /** A further failure gets this share of the runs that the campaign's own may take. */
 const budgetShare = 1 / 8;
@@ -30,14 +28,12 @@ export function followsKnown({ knownAssertions, knownFindings }: Pick<Scenario, 
 }
 
 export class FurtherFailures {
-  private readonly executor: Executor;
-  private readonly catalogue: Catalogue;
+  private readonly runner: Runner;
   private readonly campaign: ExaminedCampaign;
 
   /** The `findings` of the campaign are those of all seeds that have run. */
-  constructor(executor: Executor, catalogue: Catalogue, campaign: ExaminedCampaign) {
-    this.executor = executor;
-    this.catalogue = catalogue;
+  constructor(runner: Runner, campaign: ExaminedCampaign) {
+    this.runner = runner;
     this.campaign = campaign;
   }
 
@@ -66,7 +62,7 @@ export class FurtherFailures {
     avoided: readonly string[],
     needsLoss = false,
   ): Promise<Failure | undefined> {
-    const { executor, catalogue, campaign } = this;
+    const { runner, campaign } = this;
     const isOwn = (one: SampledFinding): boolean => isSameFinding(one, finding);
     const others = campaign.findings.filter((one) => !isOwn(one)).map(({ violation }) => violation);
     const own = plainSymptom(campaign.findings.find(isOwn)!.seeds.get(seed)!.symptom);
@@ -76,21 +72,14 @@ export class FurtherFailures {
       ...symptoms.map((symptom) => ({ ...finding.id, symptom })),
     ];
     const scenario = withKnown({ ...campaign.scenario, ...(knownFindings.length > 0 && { knownFindings }) }, others);
-    const run = await runSeed(executor, scenario, seed);
+    const run = await runner.seed(scenario, seed);
     if (run?.violation === undefined || !isFailureOf({ violation: run.violation, scenario }, finding)) return undefined;
     if (needsLoss && (await this.failsWithoutLoss(scenario, run))) return undefined;
-    const shrinks = campaign.failures.some(({ shrinkRuns }) => shrinkRuns > 0);
-    const task = {
-      kind: "failure",
-      scenario,
-      run,
-      budget: shrinks ? shrinkBudget(false) * budgetShare : 0,
-      analyses: false,
-      needsLoss,
-    } as const;
-    let found = await shrinkFailure(executor, task, catalogue);
+    const budget = campaign.failures.some(({ shrinkRuns }) => shrinkRuns > 0) ? shrinkBudget(false) * budgetShare : 0;
+    const task = { kind: "failure", scenario, run, budget, analyses: false, needsLoss } as const;
+    let found = await runner.shrink(task);
     // Shrinking may have moved an exit to a service that has no finding.
-    if (!isFailureOf(found, finding)) found = await shrinkFailure(executor, { ...task, budget: 0 }, catalogue);
+    if (!isFailureOf(found, finding)) found = await runner.shrink({ ...task, budget: 0 });
     const isOwnSeed = run.known === undefined && !campaign.failures.some((one) => one.seed === seed);
     const knownBefore = campaign.findings.filter(({ seeds }) => seeds.has(seed)).findIndex(isOwn) || campaign.findings.length;
     return {
@@ -102,17 +91,11 @@ export class FurtherFailures {
   }
 
   private async failsWithoutLoss(scenario: Scenario, run: Run): Promise<boolean> {
-    const task = { kind: "failure", scenario, run, budget: 0, analyses: false } as const;
-    const { scenario: asFound } = await shrinkFailure(this.executor, task, this.catalogue);
+    const { scenario: asFound } = await this.runner.shrink({ kind: "failure", scenario, run, budget: 0, analyses: false });
     const { seed, plan } = asFound.explicit!;
     const kept = withKeptWrites(asFound, plan);
-    const again = await runSeed(this.executor, { ...kept.scenario, explicit: { seed, plan: kept.plan } }, seed);
+    const again = await this.runner.seed({ ...kept.scenario, explicit: { seed, plan: kept.plan } }, seed);
     return again === undefined || sameKind(again.violation, run.violation);
-  }
-
-  /** The digest of a seed's ordinary run. */
-  async digestOf(seed: number): Promise<string | undefined> {
-    return (await runSeed(this.executor, this.campaign.scenario, seed))?.digest;
   }
 
   /** Returns a counterexample that passes only the findings which its run meets, if that gives the same run. */
@@ -121,7 +104,7 @@ export class FurtherFailures {
     const { knownAssertions, knownFindings = [], ...plain } = explicit;
     const met: Violation[] = known.map((one) => one.violation);
     const needed = withKnown(plain, met);
-    const again = await runSeed(this.executor, needed, needed.explicit!.seed);
+    const again = await this.runner.seed(needed, needed.explicit!.seed);
     if (again?.digest === digest && again.violation?.check === violation?.check) return needed;
     const whole = knownFindings.filter(({ symptom }) => symptom === undefined);
     return { ...plain, ...(knownAssertions && { knownAssertions }), ...(whole.length > 0 && { knownFindings: whole }) };

@@ -1,24 +1,30 @@
 /** Prepares what `--update-baseline` keeps of a campaign: a counterexample and the failing seeds of each bug. */
 
-import { causesOf, violationShape } from "../../../run/failure/identity.ts";
+import { violationShape } from "../../../run/failure/identity.ts";
 import { isAfterLoss, shapeOfSymptom, withoutLoss } from "../../../run/failure/symptom.ts";
-import { findingIdOf } from "../../../sim/model/finding-id.ts";
-import type { Campaign, Failure } from "../../campaign.ts";
+import type { Campaign, ExaminedCampaign, Failure } from "../../campaign.ts";
 import { idOf } from "../../failure-groups.ts";
+import { fieldsOf } from "../entries.ts";
 import type { FailureEvidence, Sample, SampledFinding, SeedRange } from "../evidence.ts";
 import { seedsOf } from "../figures.ts";
+import type { BaselineEntry } from "../file.ts";
 import { errorIn, recordSeeds } from "../recorded-seeds.ts";
 import { unexpectedFailures } from "./all-findings.ts";
-import type { Comparer } from "./counterexamples.ts";
-import { type FurtherFailures, isFailureOf } from "./further-failures.ts";
+import { Comparer } from "./counterexamples.ts";
+import { FurtherFailures, isFailureOf } from "./further-failures.ts";
+import { sampleToRecord } from "./further-seeds.ts";
+import type { Runner } from "./runner.ts";
 
-/** Gives every finding of the sample a failure, and every failure the evidence that its entry keeps. */
+/** Gives every finding a failure, and every failure the evidence that its entry keeps. Returns undefined after an interrupt. */
 export async function recordFindings(
-  campaign: Campaign,
-  sample: Sample,
-  further: FurtherFailures,
-  comparer: Comparer,
-): Promise<Pick<Campaign, "failures" | "evidence">> {
+  runner: Runner,
+  campaign: ExaminedCampaign,
+  known: readonly BaselineEntry[],
+): Promise<Pick<Campaign, "failures" | "evidence"> | undefined> {
+  const sample = await sampleToRecord(runner, campaign);
+  if (sample === undefined) return undefined;
+  const further = new FurtherFailures(runner, { ...campaign, findings: sample.findings });
+  const comparer = new Comparer(runner, campaign, known);
   const failures = unexpectedFailures(campaign);
   for (const finding of sample.findings) {
     const first = failures.some((failure) => isFailureOf(failure, finding)) ? undefined : await further.of(finding);
@@ -71,9 +77,7 @@ async function failureOfWay(
 }
 
 /** A baseline has one entry for the failures with the same key. */
-function entryKeyOf({ signature, shrinkRuns, violation, scenario }: Failure): string {
-  return JSON.stringify([findingIdOf(violation, scenario.servers), shrinkRuns > 0 && signature, causesOf(violation)]);
-}
+const entryKeyOf = (failure: Failure): string => JSON.stringify(fieldsOf(failure));
 
 /** Each symptom of a finding belongs to the entry that has its first seed, among those that report its error. */
 function seedsOfEntry(failure: Failure, all: readonly Failure[], sample: Sample): Pick<FailureEvidence, "seeds" | "failed"> {

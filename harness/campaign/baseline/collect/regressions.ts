@@ -2,15 +2,14 @@
 
 import { bareCheck } from "../../../run/failure/identity.ts";
 import { withKnown } from "../../../run/known-findings.ts";
-import type { Catalogue, Scenario } from "../../../scenario/index.ts";
+import type { Scenario } from "../../../scenario/index.ts";
 import { countOf } from "../../../text/count.ts";
 import { fullName } from "../../../worlds/scenario.ts";
 import type { Campaign } from "../../campaign.ts";
-import type { Executor } from "../../executors/executor.ts";
 import type { CampaignOptions } from "../../options.ts";
-import { runCampaign } from "../../run-campaign.ts";
 import { isFailureEntry } from "../entries.ts";
 import type { BaselineEntry } from "../file.ts";
+import type { Runner } from "./runner.ts";
 
 /** Whether the scenario is a regression that was saved for another check. `kind` is as `qualifiedCheck` returns it. */
 function isOtherCheck({ recorded }: Scenario, kind: string | undefined): boolean {
@@ -42,34 +41,24 @@ export function inheritedEntries({ scenario, verdict }: Campaign, entries: reado
 
 /** Runs a regression again with all its variations, if a failure has ended it early. */
 export async function withAllVariations(
-  executor: Executor,
-  catalogue: Catalogue,
+  runner: Runner,
   campaign: Campaign,
   options: Partial<CampaignOptions>,
 ): Promise<Campaign> {
   const { scenario, baseSeed, runs } = campaign;
-  if (runs >= scenario.runs) return campaign;
-  return runCampaign(executor, scenario, catalogue, { ...options, baseSeed, analyses: false, runsAll: true });
+  return runs >= scenario.runs ? campaign : runner.campaign(scenario, { ...options, baseSeed, runsAll: true });
 }
 
 /** Adds a note if violations of other checks conceal that the regression no longer tests its own. */
-export async function withUntestedNote(
-  executor: Executor,
-  catalogue: Catalogue,
-  campaign: Campaign,
-  isRecorded: boolean,
-  interrupted: () => boolean,
-): Promise<Campaign> {
+export async function withUntestedNote(runner: Runner, campaign: Campaign, isRecorded: boolean): Promise<Campaign> {
   const { scenario, findings = [], findingNotes = [] } = campaign;
   const [first] = findings;
   if (scenario.failsIfStale !== true || first === undefined || !findings.every(({ kind }) => isOtherCheck(scenario, kind)))
     return campaign;
-  const why = describeEarlyEnds(campaign) ?? (await describeStaleness(executor, catalogue, campaign, interrupted));
+  const why = describeEarlyEnds(campaign) ?? (await describeStaleness(runner, campaign));
   if (why === undefined) return campaign;
-  return {
-    ...campaign,
-    findingNotes: [...findingNotes, { kind: first.kind, seed: first.seeds.keys().next().value!, untested: { why, isRecorded } }],
-  };
+  const note = { kind: first.kind, seed: first.seeds.keys().next().value!, untested: { why, isRecorded } };
+  return { ...campaign, findingNotes: [...findingNotes, note] };
 }
 
 /** An error in a handler ends a run. The other variations are enough if they are the majority. */
@@ -80,14 +69,8 @@ function describeEarlyEnds({ scenario, findings = [], runs }: Campaign): string 
 }
 
 /** Only runs that go on after the failures can show that a regression is stale. */
-async function describeStaleness(
-  executor: Executor,
-  catalogue: Catalogue,
-  { scenario, baseSeed, findings = [] }: Campaign,
-  interrupted: () => boolean,
-): Promise<string | undefined> {
+async function describeStaleness(runner: Runner, { scenario, baseSeed, findings = [] }: Campaign): Promise<string | undefined> {
   const violations = findings.map(({ violation }) => violation);
-  const options = { baseSeed, interrupted, analyses: false, shrink: "none" } as const;
-  const { code, reason } = await runCampaign(executor, withKnown(scenario, violations), catalogue, options);
+  const { code, reason } = await runner.campaign(withKnown(scenario, violations), { baseSeed, shrink: "none" });
   return code === "stale" ? `apart from this known bug, the regression is ${reason}` : undefined;
 }

@@ -8,15 +8,18 @@ import { circumstanceOf, isAfterLoss, isBeforeFaults, plainSymptom } from "../..
 import type { Campaign, ExaminedCampaign, Failure } from "../../campaign.ts";
 import { idOf } from "../../failure-groups.ts";
 import { hasFailureRates } from "../../failure-rates.ts";
-import type { FailureEvidence, FindingNote, KnownBug, LaterFinding, Sample, SampledFinding, SeedDoubt } from "../evidence.ts";
+import type { FailureEvidence, FindingNote, LaterFinding, SampledFinding, SeedDoubt } from "../evidence.ts";
 import { seedsOf } from "../figures.ts";
+import type { BaselineEntry } from "../file.ts";
+import { rulingsOf } from "../index.ts";
 import { KnownSeeds } from "../known-seeds.ts";
 import { occurrencesIn, type SeedComparison } from "../recorded-seeds.ts";
 import { isRareConsequence } from "../rules.ts";
 import { unexpectedFailures } from "./all-findings.ts";
-import type { Comparer } from "./counterexamples.ts";
-import { type FurtherFailures, followsKnown, isFailureOf, isSameFinding } from "./further-failures.ts";
-import { ownSample } from "./further-seeds.ts";
+import { Comparer } from "./counterexamples.ts";
+import { FurtherFailures, followsKnown, isFailureOf, isSameFinding } from "./further-failures.ts";
+import { ownSample, sampleToCompare } from "./further-seeds.ts";
+import type { Runner } from "./runner.ts";
 
 /** So many seeds of a scenario are shrunk to settle a doubt. A further doubt stands. */
 const maxShrunk = 6;
@@ -25,8 +28,8 @@ const maxAddedSeeds = 3;
 
 export class Suspects {
   private readonly campaign: ExaminedCampaign;
-  private readonly known: readonly KnownBug[];
-  private readonly further: FurtherFailures;
+  private readonly known: readonly BaselineEntry[];
+  private readonly runner: Runner;
   private readonly comparer: Comparer;
   private readonly failures: Failure[];
   private readonly evidence = new Map<number | string, FailureEvidence>();
@@ -35,34 +38,38 @@ export class Suspects {
   private readonly unlisted: SampledFinding[] = [];
   /** The campaign's own seeds, and all that have run. */
   private readonly own: KnownSeeds;
-  private readonly all: KnownSeeds;
+  private all: KnownSeeds;
   private shrunk = 0;
 
-  constructor(
-    campaign: ExaminedCampaign,
-    sample: Sample,
-    known: readonly KnownBug[],
-    further: FurtherFailures,
-    comparer: Comparer,
-  ) {
+  constructor(runner: Runner, campaign: ExaminedCampaign, known: readonly BaselineEntry[]) {
+    this.runner = runner;
     this.campaign = campaign;
     this.known = known;
-    this.further = further;
-    this.comparer = comparer;
+    this.comparer = new Comparer(runner, campaign, known);
     this.failures = [...campaign.failures];
-    const areVariations = campaign.scenario.regression === true;
-    this.own = new KnownSeeds(known, ownSample(campaign), areVariations);
-    this.all = new KnownSeeds(known, sample, areVariations);
+    this.own = new KnownSeeds(known, ownSample(campaign), campaign.scenario.regression === true);
+    this.all = this.own;
   }
 
-  async result(): Promise<Pick<Campaign, "failures" | "evidence" | "findingNotes">> {
-    for (const failure of unexpectedFailures(this.campaign)) await this.report(failure);
-    const { unlisted, sample } = this.all;
+  /** Returns undefined after an interrupt. */
+  async result(): Promise<Pick<Campaign, "failures" | "evidence" | "findingNotes"> | undefined> {
+    const { runner, campaign, known, evidence } = this;
+    for (const failure of unexpectedFailures(campaign)) await this.report(failure);
+    // Further seeds cannot clear a failure that is new. Rates do not count here, because --bail ignores them.
+    const isNew = rulingsOf({ ...campaign, evidence }, known, "", true).some(({ status }) => status === "new");
+    const sample = isNew ? this.own.sample : await sampleToCompare(runner, campaign, known);
+    if (sample === undefined) return undefined;
+    if (sample.runs > this.own.sample.runs) this.all = new KnownSeeds(known, sample);
+    const { unlisted } = this.all;
     this.unlisted.push(...unlisted.filter((finding) => this.isReported(finding)));
     for (const finding of unlisted) if (!this.isReported(finding)) await this.examineUnlisted(finding);
     for (const finding of sample.findings) if (!unlisted.includes(finding)) await this.examineListed(finding);
     if (!this.listsSeeds) await this.findAdded();
-    return { failures: this.failures, evidence: this.evidence, findingNotes: this.notes };
+    return { failures: this.failures, evidence, findingNotes: this.notes };
+  }
+
+  private get further(): FurtherFailures {
+    return new FurtherFailures(this.runner, { ...this.campaign, findings: this.all.sample.findings });
   }
 
   /** Releases up to 0.11.0 recorded only the first finding of a run, with few exceptions. */
@@ -138,7 +145,7 @@ export class Suspects {
 
   /** Whether a recorded seed of this finding has violated another check too. */
   private breaksOtherChecks(finding: SampledFinding): boolean {
-    const seedsIn = (entries: readonly KnownBug[]) => occurrencesIn(entries.flatMap((entry) => entry.seeds ?? []));
+    const seedsIn = (entries: readonly BaselineEntry[]) => occurrencesIn(entries.map(({ seeds }) => seeds));
     const ofOtherChecks = seedsIn(this.known.filter(({ check }) => check !== finding.kind));
     return [...seedsIn(this.own.entriesOf(finding)).keys()].some((seed) => ofOtherChecks.has(seed));
   }
@@ -152,7 +159,7 @@ export class Suspects {
     const symptoms = comparison.otherSymptoms();
     // If chance does not explain a doubt, no story can clear it.
     const firm = symptoms.find(({ mayBeChance }) => !mayBeChance) ?? this.worseningOf(whole);
-    if (firm !== undefined) return this.reportDoubt(firm, whole, await this.storyOf(firm, whole, comparison));
+    if (firm !== undefined) return this.reportDoubt(firm, whole, await this.storyOf(firm.seed, whole, comparison));
     for (const doubt of symptoms) if (!this.hasObjection) await this.settle(doubt, finding, comparison);
     if (!this.hasObjection) await this.checkReplaced(finding, comparison);
     const { before, now } = this.all.comparisonOf(whole)!.counts;
@@ -165,13 +172,13 @@ export class Suspects {
     const doubt = comparison.replacedSeeds();
     if (doubt === undefined || !(await this.comparer.passUnchanged(this.own.entriesOf(finding)))) return;
     const why = `${doubt.why}, and the known counterexample passes with no sign of other timing`;
-    await this.reportDoubt({ ...doubt, why }, finding, await this.storyOf(doubt, finding, comparison));
+    await this.reportDoubt({ ...doubt, why }, finding, await this.storyOf(doubt.seed, finding, comparison));
   }
 
   /** Another bug may have taken the place of a known one that only ever follows another finding. */
   private async checkExamples(finding: SampledFinding): Promise<void> {
     // The counterexample of a consequence adds nothing to that of its cause.
-    const standsAlone = ({ example }: KnownBug): boolean =>
+    const standsAlone = ({ example }: BaselineEntry): boolean =>
       example !== undefined && (example.run["known-findings"] ?? example.run["known-assertions"]) === undefined;
     const entries = this.own.entriesOf(finding);
     if (this.hasObjection || !entries.every(standsAlone)) return;
@@ -184,11 +191,7 @@ export class Suspects {
    * Shrinks the seed of a doubt so that it keeps what has raised that doubt. The campaign's own failure at that seed may not serve, because
    * it was shrunk freely, and may have ended at the known bug.
    */
-  private async storyOf(
-    { seed }: SeedDoubt,
-    finding: SampledFinding,
-    { symptoms }: SeedComparison,
-  ): Promise<Failure | undefined> {
+  private async storyOf(seed: number, finding: SampledFinding, { symptoms }: SeedComparison): Promise<Failure | undefined> {
     const { symptom } = finding.seeds.get(seed)!;
     if (isAfterLoss(symptom) && !symptoms.some(isAfterLoss)) {
       // The known bug may strike after a loss by coincidence, so this looks for a seed that needs its loss.
@@ -234,12 +237,12 @@ export class Suspects {
 
   /** Such a baseline has no symptoms. A seed that fails only now counts if the known failures are unchanged, and its story differs. */
   private async findAdded(): Promise<void> {
-    const { campaign, further } = this;
+    const { campaign, runner, further } = this;
     const recorded = this.known.find(({ example }) => example?.seeds !== undefined)?.example?.seeds;
     if (recorded === undefined || !hasFailureRates(campaign) || this.hasObjection) return;
     const failing = campaign.findings.flatMap(({ seeds }) => [...seeds.keys()]);
     const added = seedsAddedSince(recorded, failing, seedsOf(campaign));
-    if (added.length === 0 || (await further.digestOf(recorded.failing[0]!)) !== recorded.digest) return;
+    if (added.length === 0 || (await runner.seed(campaign.scenario, recorded.failing[0]!))?.digest !== recorded.digest) return;
     // Shrinking may end at the known bug, so several seeds are tried.
     for (const seed of added.slice(0, maxAddedSeeds)) {
       const failure = await further.at(seed, campaign.findings.find(({ seeds }) => seeds.has(seed))!);
