@@ -6,14 +6,14 @@ import { fingerprint, recurrence } from "../../run/failure/fingerprint.ts";
 import { FirstRuns } from "../../run/failure/leaked-state.ts";
 import { survey, trial } from "../../run/failure/mutation.ts";
 import { unfinishedFailure } from "../../run/failure/unfinished.ts";
-import { prepare } from "../../run/prepare.ts";
+import { type DryRuns, prepare, prepareSharing } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
 import { historyOf, runOnce, runTraced, watchingRuns } from "../../run/simulate.ts";
 import { abandonable, stoppable } from "../../run/stoppable.ts";
 import { type Searched, searchUntil } from "../../run/timed-search.ts";
 import type { Catalogue } from "../../scenario/index.ts";
-import { fixLocale } from "../../sim/contract/locale.ts";
+import { setGuards } from "../../sim/contract/guards.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
 import { findHint } from "../findings/hints/index.ts";
@@ -40,6 +40,8 @@ export class TaskRunner {
   readonly firstRuns = new FirstRuns();
   private key = "";
   private kept: Prepared | undefined;
+  /** The planning runs and dry runs of the last scenario that generates its plans. */
+  private planning: { readonly key: string; readonly dryRuns: DryRuns } | undefined;
   /** The warnings of a dry run that had no run to report them. The next run of the same scenario does. */
   private heldWarnings: string[] = [];
 
@@ -49,14 +51,14 @@ export class TaskRunner {
 
   /** An interrupt ends a batch after its current run, and cuts shrinking short, which keeps the best so far. Results and errors have no secrets. */
   do<T extends Task>(task: T, outside: TaskObserver = {}): ResultOf<T> {
-    // The user's workloads and checks also run before and after the simulation.
-    const releaseLocale = fixLocale();
+    // This fixes the locale for the user's workloads and checks too. Outside a worker, it also saves each run from setting the guards.
+    const release = setGuards();
     try {
       const watcher = { ...outside.watcher, ...this.firstRuns.watcher, shared: "shared" in task ? task.shared : undefined };
       const work = (masking: TaskObserver): ResultOf<Task> => watchingRuns(watcher, () => this.resultOf(task, masking));
       return withMaskedResults(task, this.catalogue, outside, work) as ResultOf<T>;
     } finally {
-      releaseLocale();
+      release();
     }
   }
 
@@ -140,7 +142,8 @@ export class TaskRunner {
       abandonable(outside.abandoned, () => work({ ...prepared, plan })),
     );
     // A strategy that was stopped between its planning runs may have learnt only half of what they show.
-    if (isPlanning || (isStartOverdue() && prepared.failedStart?.(firstSeed))) this.kept = undefined;
+    if (isPlanning || (isStartOverdue() && prepared.failedStart?.(firstSeed)))
+      [this.kept, this.planning] = [undefined, undefined];
     return result;
   }
 
@@ -173,11 +176,19 @@ export class TaskRunner {
   private prepared(scenario: Scenario): Prepared {
     const key = JSON.stringify(scenario);
     if (this.kept === undefined || this.key !== key) {
-      this.kept = prepare(interned(scenario), this.catalogue);
+      this.kept = prepareSharing(interned(scenario), this.catalogue, this.dryRunsFor(scenario));
       this.key = key;
       this.heldWarnings = [];
     }
     return this.kept;
+  }
+
+  /** A baseline's gate runs the seeds again with several lists of known findings. Those change no plan, so it does not plan again. */
+  private dryRunsFor({ knownFindings, ...plain }: Scenario): DryRuns {
+    if (plain.explicit !== undefined) return {};
+    const key = JSON.stringify(plain);
+    if (knownFindings === undefined || this.planning?.key !== key) this.planning = { key, dryRuns: {} };
+    return this.planning.dryRuns;
   }
 }
 
