@@ -53,7 +53,7 @@ function verdictOf(finding: Finding, { recording }: Recorded<Prepared>): RunVerd
   if (finding.verdict === "unknown") return { ...common, unknown: finding.sentence, unknownCode: finding.code };
   const { violation } = finding;
   const finalRequests = recording.history.filter(
-    ({ id, client, invokedAtUs }) => isSentAfterHeal(id, client) && invokedAtUs <= violation.atUs,
+    ({ id, client, invokedAtUs }) => isSentAfterHeal(id, client) && invokedAtUs < violation.atUs,
   ).length;
   return {
     ...common,
