@@ -32,7 +32,7 @@ it.each([
 });
 
 it.each([
-  ["seed", "raft: seed 7, at 1.4 s of virtual time; probably over 40 s left"],
+  ["seed", "raft: seed 7, at 1.4 s of virtual time, after 52000 events; probably over 40 s left"],
   ["plan", "raft: 40 tries"],
 ] as const)("logs a long run every 30 s, but no dry run in the place of its search: %s", (purpose, text) => {
   vi.useFakeTimers();

@@ -216,15 +216,17 @@ function progressText(progress: Progress): string {
   return `${done}, ${failuresText(progress)}`;
 }
 
-/** "raft: seed 7, at 1.4 s of virtual time" */
-function longRunText({ scenario, purpose, seed = -1, atUs, waitsFor }: LongRun): string {
+/** "raft: seed 7, at 1.4 s of virtual time, after 52000 events" */
+function longRunText({ scenario, purpose, seed = -1, event, atUs, waitsFor }: LongRun): string {
   const step = {
     seed: seed < 0 ? "dry run" : `seed ${seed}`,
     plan: "dry run",
     determinism: `checking that seed ${seed} repeats`,
     failure: "explaining a failure",
   }[purpose];
-  const state = waitsFor === undefined ? `at ${formatRoughDuration(atUs)} of virtual time` : `starting: ${visible(waitsFor)}`;
+  // Many events in little time point to nodes that keep replying to each other.
+  const position = `at ${formatRoughDuration(atUs)} of virtual time, after ${count(event, "event")}`;
+  const state = waitsFor === undefined ? position : `starting: ${visible(waitsFor)}`;
   return `${visible(fullName(scenario))}: ${step}, ${state}`;
 }
 
