@@ -201,6 +201,8 @@ const lastFormatWith = {
   keptMessages: 10,
   /** A run that exhausts its memory has the violation `out-of-memory`. */
   memoryIsViolation: 10,
+  /** A form is sent without `Accept` and `Origin`, with the hidden fields of the first form that has its action. A 307 or 308 is an ordinary redirect. */
+  plainForms: 10,
 } as const;
 
 export const earlierDelayedCalls: ReadonlySet<string> = new Set(

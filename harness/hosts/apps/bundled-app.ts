@@ -18,6 +18,7 @@ import { type BundledProgram, loadProgram } from "../nodejs/program.ts";
 import { Discovery } from "../nodejs/scraper/discovery.ts";
 import { embeddedSqlite } from "../simulated-databases/sqlite/index.ts";
 import { connectionOf } from "./connect/connection.ts";
+import { withPlainForms } from "./connect/steps.ts";
 import { tlsWithId } from "./connect/tls.ts";
 import type { HostedApp, HostedNative, HostedRole } from "./hosted-app.ts";
 import { platformOf } from "./platforms.ts";
@@ -82,9 +83,11 @@ export class BundledApp {
   }
 
   /** The variables that tell a built-in client where to connect. */
-  clientVariables({ unaskedReplay, earlyClients }: Legacy): Environment {
+  clientVariables({ unaskedReplay, earlyClients, plainForms }: Legacy): Environment {
     if (this.target === undefined) return {};
-    return { [targetVariable]: JSON.stringify({ ...this.target, isEarly: earlyClients, unaskedReplay }) };
+    const { steps } = this.target;
+    const target = steps !== undefined && plainForms ? { ...this.target, steps: withPlainForms(steps) } : this.target;
+    return { [targetVariable]: JSON.stringify({ ...target, isEarly: earlyClients, unaskedReplay }) };
   }
 
   /** The role that clients use, unless the scenario names another. */

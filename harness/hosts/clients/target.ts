@@ -19,6 +19,8 @@ export interface Step {
   readonly isJson?: true;
   /** It is set if a browser would load the response as a page, as after a form. */
   readonly isNavigation?: true;
+  /** It is set in the replay of an earlier format (`plainForms` in compat/formats.ts). */
+  readonly isPlain?: true;
   /** These four are the keys of the scenario. */
   readonly page?: string;
   readonly contains?: string;

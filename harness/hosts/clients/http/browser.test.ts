@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { withPlainForms } from "../../apps/connect/steps.ts";
 import { type Handler, start } from "../testing/http-service.ts";
 import { CookieJar } from "./cookies.ts";
 import { extrasIn } from "./forms.ts";
@@ -36,11 +37,22 @@ it("takes no 308 for an acknowledgement", async () => {
   await expect(start(form, handle)).rejects.toThrow("`write` gave HTTP 308 to https://web/items; it was not performed");
 });
 
+it("sends the form of an earlier format with only hidden fields, and takes a 307 for its acknowledgement", async () => {
+  const page = `<form method=post><input type=hidden name=id value=7><input name=size value=1></form><form method=post><input name=name>`;
+  const handle: Handler = ({ method }, response) =>
+    method === "POST" ? response.writeHead(307, { location: "/done" }).end() : response.end(page);
+  const { operate, seen } = await start(form, handle, {}, "http://web/", withPlainForms);
+  expect(await operate({ f: "submit", job: 1 })).toMatch(/^HTTP 307/);
+  const { path, body, headers } = seen.at(-1)!;
+  expect([path, body, headers.accept, headers.origin]).toEqual(["/items", "id=7&name=sq0000001x", "*/*", undefined]);
+});
+
 it("takes the fields of the form that has the given ones", () => {
   const page = `<!-- <form method=post><input name=name><input type=hidden name=old value=1></form> -->
     <form method="post"><input type="hidden" name="delete" value="7"><button>Delete</button></form>
     <form method=POST action="/items/" id=add><input name="name"><input name=note><input name=size value="1 &amp; 2">
       <input type=hidden name="tag[]" value=a><input type=hidden name="tag[]" value=b><input name=off value=1 disabled>
+      <fieldset disabled><fieldset></fieldset><input name=locked value=1></fieldset>
       <input type=checkbox name=public checked><input type=checkbox name=urgent value=1>
       <select name=kind><option>a<option selected value=k>b</select><select name=first><option> x </option><option>y</select>
       <textarea name=text>\nhi</textarea><button type=button name=no>x</button><input type=submit name=commit value=Add></form>

@@ -22,14 +22,14 @@ export function pathOf(url: string, base: string): string {
 /** A service may redirect to the path with a final slash. */
 const comparable = (target: string): string => withoutQuery(target).replace(/\/$/, "");
 
+function isSentTo(target: string, page: string, { attributes: { method, action = "" } }: Form): boolean {
+  return method?.toLowerCase() === "post" && comparable(pathOf(action, page)) === comparable(target);
+}
+
 /** Several forms may share an action, as those that add and delete items do. The user's own has most of the given fields. */
-function ownFormAmong(forms: readonly Form[], page: string, target: string, given: readonly string[]): Form | undefined {
-  const candidates = forms.filter(
-    ({ attributes: { method, action = "" } }) =>
-      method?.toLowerCase() === "post" && comparable(pathOf(action, page)) === comparable(target),
-  );
+function ownFormAmong(candidates: readonly Form[], given: readonly string[]): Form | undefined {
   const countOf = ({ names }: Form): number => given.filter((name) => names.has(name)).length;
-  const [best] = candidates.sort((a, b) => countOf(b) - countOf(a));
+  const [best] = candidates.toSorted((a, b) => countOf(b) - countOf(a));
   return best !== undefined && (countOf(best) > 0 || given.length === 0) ? best : undefined;
 }
 
@@ -38,16 +38,20 @@ function fieldsOf({ fields, buttons: [button, ...others] }: Form): Field[] {
   return button === undefined || others.length > 0 ? fields : [...fields, button];
 }
 
-/** `body` is the response for the path `page`. The form is sent to `target`, and the scenario has `given` these of its fields. */
-export function extrasIn(body: string, page: string, target: string, given: readonly string[] = []): Extras {
+/**
+ * `body` is the response for the path `page`. The form is sent to `target`, and the scenario has `given` these of its fields.
+ * See `Step` for `isPlain`.
+ */
+export function extrasIn(body: string, page: string, target: string, given: readonly string[] = [], isPlain = false): Extras {
   const tags = tagsIn(body);
   const named = (name: string) => tags.filter((tag) => tag.name === name).map(({ attributes }) => attributes);
-  const own = ownFormAmong(formsIn(tags), page, target, given);
+  const candidates = formsIn(tags).filter((form) => isSentTo(target, page, form));
+  const own = isPlain ? candidates[0] : ownFormAmong(candidates, given);
   // The other forms of a page may hide an id or a method, so only their token is used.
   const tokens = named("input").flatMap(({ type, name = "", value = "" }): Field[] =>
     type?.toLowerCase() === "hidden" && tokenName.test(name) ? [[name, value]] : [],
   );
-  const fields = own === undefined ? [...new Map(tokens)] : fieldsOf(own);
+  const fields = own === undefined ? [...new Map(tokens)] : isPlain ? [...own.hidden] : fieldsOf(own);
   const meta = new Map(named("meta").map(({ name, content }) => [name, content]));
   const inJson = /^\s*\{/.test(body) ? /"_?[cx]srf[-_]?(?:token)?"\s*:\s*"([!#-[\]-~]+)"/i.exec(body)?.[1] : undefined;
   const inForm = fields.find(([name]) => tokenName.test(name))?.[1];

@@ -18,6 +18,8 @@ export interface Form {
   /** These are the names of all its controls, including those that send nothing. */
   readonly names: Set<string>;
   readonly fields: Field[];
+  /** These are the last values of its hidden inputs. */
+  readonly hidden: Map<string, string>;
   /** It has an entry for each submit button, which is undefined if that has no name. */
   readonly buttons: (Field | undefined)[];
 }
@@ -69,11 +71,12 @@ function valuesOf(tags: readonly Tag[], at: number): string[] {
   return value && !["submit", "button", "reset", "image", "file"].includes(type) ? [value] : [];
 }
 
-function addControl(form: Form, tags: readonly Tag[], at: number): void {
+function addControl(form: Form, tags: readonly Tag[], at: number, isInDisabledSet: boolean): void {
   const control = tags[at]!;
   const { name, value = "", disabled } = control.attributes;
   if (name) form.names.add(name);
-  if (disabled !== undefined) return;
+  if (name && typeOf(control) === "hidden") form.hidden.set(name, value);
+  if (disabled !== undefined || isInDisabledSet) return;
   if (["input", "button"].includes(control.name) && typeOf(control) === "submit")
     form.buttons.push(name ? [name, value] : undefined);
   if (name) for (const one of valuesOf(tags, at)) form.fields.push([name, one]);
@@ -84,14 +87,18 @@ export function formsIn(tags: readonly Tag[]): Form[] {
   const forms = new Map<Tag, Form>();
   const byId = new Map<string | undefined, Form>();
   for (const one of tags.filter(({ name }) => name === "form")) {
-    forms.set(one, { attributes: one.attributes, names: new Set(), fields: [], buttons: [] });
+    forms.set(one, { attributes: one.attributes, names: new Set(), fields: [], hidden: new Map(), buttons: [] });
     byId.set(one.attributes["id"], forms.get(one)!);
   }
   let open: Form | undefined;
+  /** For each `fieldset` around the current tag, it has whether that is disabled. */
+  const sets: boolean[] = [];
   for (const [at, one] of tags.entries()) {
     const owner = "form" in one.attributes ? byId.get(one.attributes["form"]) : open;
     if (one.name === "form" || one.name === "/form") open = forms.get(one);
-    else if (owner !== undefined) addControl(owner, tags, at);
+    else if (one.name === "fieldset") sets.push("disabled" in one.attributes);
+    else if (one.name === "/fieldset") sets.pop();
+    else if (owner !== undefined) addControl(owner, tags, at, sets.includes(true));
   }
   return [...forms.values()];
 }

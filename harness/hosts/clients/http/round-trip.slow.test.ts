@@ -28,6 +28,7 @@ def respond(head, body):
         return "200 OK\r\nSet-Cookie: s=" + sessions[-1] + "\r\nSet-Cookie: t=" + secret, ""
     valid = [one for one in sessions if "expires" not in mode or time.time() < float(one) + 40]
     if "login" in mode and not any("s=" + one in head for one in valid): return "302 Found\r\nLocation: /login", ""
+    if "strict" in mode and "\r\nOrigin:" in head: return "403 Forbidden", ""
     if head.startswith("POST"):
         fails = "refuses" in mode and len(lines("starts")) > 1 and time.time() < began + 2
         if not fails: add("jobs", body); due.append((time.time() + 0.3, body))
@@ -174,4 +175,20 @@ it("does not blame it for a session that expires", async () => {
 it("says first that a pass without a round trip has not checked lost work", async () => {
   const { status, said } = await runWith({ MODE: "forgets" }, { write: undefined, read: undefined });
   expect([status, said]).toEqual([0, expect.stringMatching(/as expected[^\n]*\s+lost work was not checked/)]);
+});
+
+it("sends a form of format 10 without the Origin that this service refuses", async () => {
+  const plan = [{ id: "r1", client: "c1", at: "1s", f: "submit", job: 1 }];
+  const keys = {
+    write: { post: "/", form: { title: "$value" } },
+    read: "/",
+    faults: [],
+    runs: undefined,
+    seed: 1,
+    heal: "2s",
+    plan,
+  };
+  expect((await runWith({ MODE: "strict" }, { ...keys, format: 11 })).said).toContain("if the service expects another Origin");
+  const { status, said } = await runWith({ MODE: "strict" }, { ...keys, format: 10 });
+  expect(status, said).toBe(0);
 });

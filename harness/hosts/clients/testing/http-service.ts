@@ -11,6 +11,7 @@ import type { Operation } from "../../common/define.ts";
 import type { ClientContext, ClientFunctions } from "../client.ts";
 import { parseConnectionString } from "../connection-string.ts";
 import { http } from "../http/client.ts";
+import type { Steps } from "../target.ts";
 
 type Request = IncomingMessage & { body: string; path: string; query: URLSearchParams };
 export type Handler = (request: Request, response: ServerResponse) => unknown;
@@ -27,7 +28,14 @@ interface Started {
   create(): ClientFunctions;
 }
 
-export async function start(requests: HttpRequests, handle: Handler, variables = {}, url = "http://web/"): Promise<Started> {
+/** `adapt` changes the requests as the client gets them. */
+export async function start(
+  requests: HttpRequests,
+  handle: Handler,
+  variables = {},
+  url = "http://web/",
+  adapt = (steps: Steps) => steps,
+): Promise<Started> {
   const seen: Request[] = [];
   const server = createServer(async (message, response) => {
     const { pathname: path, searchParams: query } = new URL(message.url!, "http://web");
@@ -36,7 +44,7 @@ export async function start(requests: HttpRequests, handle: Handler, variables =
   });
   await once(server.listen(0, host), "listening");
   onTestFinished(() => server.close().closeAllConnections());
-  const { steps } = readSteps(requests, variables);
+  const steps = adapt(readSteps(requests, variables).steps);
   const portOf = () => (server.address() as AddressInfo).port;
   const create = () =>
     http.create({}, { ...parseConnectionString(url, withSavedNames(requests, {})), tls: undefined, steps, portOf });
