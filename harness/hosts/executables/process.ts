@@ -333,7 +333,9 @@ export class ExecutableProcess implements Process {
     this.host.exited(this, { code, crash, ...last, ...calls });
   }
 
+  /** A process that obeys a stop signal need not end its children first. */
   private leftDaemon(): string | undefined {
+    if (this.host.isTerminating === true) return undefined;
     const others = [...this.table.processes.values()].filter((one) => one !== this.first && one.exitStatus === undefined);
     return this.host.isFirstStart && !this.hasListened && others.length > 0 ? reasons.daemon : undefined;
   }

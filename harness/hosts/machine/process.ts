@@ -185,6 +185,8 @@ export interface ProcessHost {
   readonly isClient: boolean;
   /** True for the first process on a new disk. No fault has affected it yet, so a program that fails now always fails. */
   readonly isFirstStart: boolean;
+  /** Whether the process has been told to stop. */
+  readonly isTerminating?: boolean;
   /** True in the replay that writes a report, which is the only run that calls `callStack` of a process. */
   readonly recordsStacks?: boolean;
   /** The simulator's context of the node, for facts and violations. Its messages and timers belong to the machine. */

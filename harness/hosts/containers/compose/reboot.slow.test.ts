@@ -28,6 +28,16 @@ it("leaves a service without a policy down, and passes the same counterexample o
   expect(replayed.said).toMatch(/^valid: nothing was violated/);
 });
 
+it("leaves a worker down that has no port, and ends at its stop signal before its child", async () => {
+  describe(
+    { services: { web: db({ restart: "always" }), worker: server("true", {}) } },
+    { ...ofService, faults: [{ reboot: "all", for: "12s" }] },
+  );
+  const { status, said } = await seedquake();
+  expect(status, said).toBe(1);
+  expect(said).toContain("worker was not started after the reboot");
+});
+
 it("starts all services at once, so that one may use up its restarts before its dependency is back", async () => {
   const slow = server("sleep 3; echo 1 > /tmp/index.html; httpd -h /tmp", {
     restart: "always",
