@@ -56,6 +56,22 @@ it("changes only the unit of time if requests have recovered", () => {
   });
 });
 
+it("gives the moments in a step and a section in seconds, but no duration and no quoted line", () => {
+  const run = runOf([...crash("f1"), log("failed at 12.500 ms", "web")], [], { violation: { check: "starts" } });
+  const steps = [
+    { ...stepAt(run.trace[0]!, "restarts after 0.664 ms"), details: ["after writing to /data/items, at 71473.406 ms"] },
+    stepAt(run.trace.at(-1)!, "failed at 12.500 ms"),
+  ];
+  const sections = [{ title: "Warnings", lines: ["2500.000 ms, web: failed at 12.500 ms"] }];
+  expect(serviceCause(run, { ...general, steps, sections })).toMatchObject({
+    steps: [
+      { text: "restarts after 0.664 ms", details: ["after writing to /data/items, at 71.473 s"] },
+      { text: "failed at 12.500 ms" },
+    ],
+    sections: [{ lines: ["2.500 s, web: failed at 12.500 ms"] }],
+  });
+});
+
 it("opens the shell behind the proxy, on a server that is silent or else logs errors", () => {
   const inspectableNodes = ["proxy", "web", "hung"];
   const states = inspectableNodes.map((node) => ({ node, n: 1, changed: { process: "up" } }));

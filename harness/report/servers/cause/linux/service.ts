@@ -148,7 +148,24 @@ function withLastExit(run: TracedRun, general: Cause): Cause {
 /** The run of a service takes minutes, so all its stories count in seconds. */
 export function serviceCause(run: TracedRun, general: Cause): Cause {
   const cause = causeOfFailure(run, general);
-  return { ...cause, steps: cause.steps.map((step) => ({ ...step, time: `${seconds(step.atUs)} s` })), timeUnit: "s" };
+  const logged = new Set(serverLines(run).map(({ record }) => record.n));
+  const steps = cause.steps.map((step) => ({
+    ...step,
+    time: `${seconds(step.atUs)} s`,
+    // What a server has printed is quoted as it is.
+    ...(!logged.has(step.n) && { text: inSeconds(step.text, laterMoment) }),
+    ...(step.details && { details: step.details.map((detail) => inSeconds(detail, laterMoment)) }),
+  }));
+  const sections = cause.sections?.map((one) => ({ ...one, lines: one.lines.map((line) => inSeconds(line, firstMoment)) }));
+  return { ...cause, steps, ...(sections && { sections }), timeUnit: "s" };
+}
+
+/** The general story names a moment in these ways. A duration has none of these words before it. */
+const laterMoment = /(?<=\b(?:at|since|until) )(\d+)\.\d{3} ms\b/g;
+const firstMoment = /^(\d+)\.\d{3} ms\b/;
+
+function inSeconds(text: string, moment: RegExp): string {
+  return text.replace(moment, (_, ms: string) => `${seconds(Number(ms) * 1_000)} s`);
 }
 
 /** If requests fail at the end, it keeps only the faults and the platform's events of the `general` story. */
