@@ -6,7 +6,7 @@ import type { Tally } from "./executors/executor.ts";
 export const largestBatch = 50;
 /** Where runs are long, at most one in this many seeds is run again. */
 const seedsPerRepetition = 20;
-/** With "none", a run that took this long is not repeated to check its determinism, but only for the trace of a failure. */
+/** With "none", a run that took this long is not repeated to check its determinism, but only for the trace of a failure, which forks a kept boot. */
 export const maxRepeatedMs = 30_000;
 
 /** Where a campaign stands. */

@@ -18,6 +18,7 @@ import {
 } from "./failure-groups.ts";
 import { restoreFailure, shrunkRunOf } from "./journal/shrunk.ts";
 import { campaignKindOf, type FailureSteps, type KindOptions } from "./kinds.ts";
+import { maxRepeatedMs } from "./pace.ts";
 import type { CampaignTotals } from "./totals.ts";
 
 /** Which failing seeds are shrunk. "first": the lowest of each shape. "unexpected": the same, but skips expected violations. */
@@ -138,7 +139,8 @@ export class Shrinker {
     const common = { kind: "failure", scenario: prepared.scenario, futures, analyses, untilMs, isLocal } as const;
     const all: Confirmed[] = [];
     for (const { first: run, shrunk } of open) {
-      const task = { ...common, run, budget: this.budgetOf(run) };
+      const reusesBoot = this.options.shrink === "none" && (run.activity?.workUs ?? 0) >= maxRepeatedMs * 1_000;
+      const task = { ...common, run, budget: this.budgetOf(run), reusesBoot };
       const result = shrunk !== undefined && task.budget > 0 ? yield* restoreFailure(dispatch, task, shrunk) : undefined;
       all.push({ task, result });
     }

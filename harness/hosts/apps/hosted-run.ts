@@ -148,11 +148,13 @@ export class HostedRun {
   /** Returns false if a scan has ended the run. */
   private start(run: Simulation): boolean {
     const { purpose } = this;
+    if (this.stacks !== undefined) this.stacks.isPaused = this.options.reuses === "boot";
     run.boot();
     const onPortScan = purpose.kind === "measure" ? purpose.onPortScan : undefined;
     if (onPortScan !== undefined && this.status?.watchStart(onPortScan) === false) return false;
     if (this.urlScan !== undefined && this.app?.status?.watchUrls(this.urlScan) === false) return false;
     this.awaitReadiness(run.cluster);
+    if (this.stacks !== undefined) this.stacks.isPaused = false;
     return true;
   }
 

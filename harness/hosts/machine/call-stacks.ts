@@ -11,6 +11,8 @@ const mark = "\u0001";
 class StackRecorder {
   /** Set by the machine whose handler is running. */
   process: () => Process | undefined = () => undefined;
+  /** Reading a stack takes a real process, and a run has none while it repeats a kept boot. */
+  isPaused = false;
   private readonly stacks: CallStack[] = [];
 
   /** What stands for a stack among the sites of a trace. */
@@ -44,7 +46,7 @@ export function recordStacks(isOn: boolean): StackRecorder | undefined {
     recorder &&
       (() => {
         const process = recorder.process();
-        return process?.callStack && { site: recorder.siteOf(process.callStack("current")) };
+        return process?.callStack && { site: recorder.isPaused ? undefined : recorder.siteOf(process.callStack("current")) };
       }),
   );
   return recorder;

@@ -72,6 +72,8 @@ export interface FailureTask extends ServerShrinking {
   readonly budget: number;
   /** This command has made the run on this computer, so it must repeat. One from a journal or a queue may have had other programs. */
   readonly isLocal?: boolean;
+  /** Whether an unshrunk run is traced from its kept boot. The trace then checks the determinism only of what follows that. */
+  readonly reusesBoot?: boolean;
   /** How many futures are played from each side of the point of no return, instead of the usual number. */
   readonly futures?: number | undefined;
   /** False leaves out `necessity` and `noReturn`, which the caller then requests separately. */
@@ -110,7 +112,8 @@ function withoutShrinking(job: Job, run: Run): FoundFailure {
   const plan = planOf(prepared, run);
   const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
   const confirmedDigest = run.violation!.check === "liveness" ? run.digest : undefined;
-  const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run, { corrections: run.corrections, confirmedDigest }));
+  const options = { corrections: run.corrections, confirmedDigest, ...(task.reusesBoot && { reuses: "boot" as const }) };
+  const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run, options));
   const unrepeatable = repeats && kind.findNondeterminism(prepared, run, traced, task.isLocal === true);
   if (unrepeatable) return withoutShrinking(job, unrepeatable);
   const explained = explain(watch, () => kind.relatedToFound(prepared, traced)) ?? traced;

@@ -78,3 +78,12 @@ it.each([
   define(role, start, ...kill);
   expect(read(counterexampleIn((await search(1, "--shrink", "none")).said))).not.toContain("boot-seed");
 });
+
+it("traces a slow failure from its kept boot, and that run replays from a full one", async () => {
+  const calls = 400_000;
+  define(server(calls, MAP_PRIVATE), ...kill);
+  const { said } = await search(1, "--shrink", "none");
+  const summary = read("reports/summary.json");
+  expect(JSON.parse(summary).campaigns[0].timing.simulations.trace.roundTrips).toBeLessThan(calls / 10);
+  expect(summary).toContain(/(?<=digest )[0-9a-f]{16}/.exec((await replay(counterexampleIn(said))).said)![0]);
+});
