@@ -57,7 +57,7 @@ export async function startCommand(opened: OpenedCommand): Promise<StartedComman
   const queue =
     queueAddress && (await joinQueue(queueAddress, { ...first, files: groups.preparedFiles, flags, threads, say: display.say }));
   const journals = openJournalsOf(opened);
-  const interrupts = catchInterrupts();
+  const interrupts = catchInterrupts(undefined, () => display.status.keepPreviews());
   const { deadlineMs = Infinity } = flags;
   const isStopped = (): boolean => interrupts.came() || queue?.lost !== undefined || performance.now() >= deadlineMs;
   const workers = countOf(workersFor(first.scenarios, flags), "worker");
@@ -69,7 +69,7 @@ export async function startCommand(opened: OpenedCommand): Promise<StartedComman
 function openDisplay({ flags, groups, terminal }: OpenedCommand): Display {
   const status = new Status();
   const say = (line: string): void => status.print(line);
-  const rows = new EarlyRows(say, setting(groups.catalogue, flags.out, []));
+  const rows = new EarlyRows(say, setting(groups.catalogue, flags.out, []), (line) => status.preview(line));
   const listeners: Display["listeners"] = terminal.live && {
     ...announcer(say, flags.shrink !== "none"),
     onFirstRun: showFirstRuns(status, say, flags.verbose === true),

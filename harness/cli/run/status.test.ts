@@ -1,4 +1,4 @@
-import { expect, it, vi } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import type { Scenario } from "../../worlds/scenario.ts";
 import { Status, shrinkingText } from "./status.ts";
 
@@ -109,4 +109,54 @@ it("estimates the rest of shrinking from the share of its budget", () => {
     }
   });
   expect(lines).toEqual(["after 30 s: db: shrinking seed 1: now 9 operations and 1 fault; up to 70 s left\n"]);
+});
+
+it.each([
+  [0, "a limit is exceeded"],
+  [2, "2 violations, and a limit is exceeded"],
+])("says that a row is over its limit, beside %d violations", (violations, text) => {
+  const lines = linesOf((status) => {
+    status.logWhileSilent(() => undefined);
+    status.campaign("db", performance.now(), { phase: "run", runs: 2, of: 2, violations, exceedsLimit: true });
+    vi.advanceTimersByTime(30_000);
+  });
+  expect(lines).toEqual([`after 30 s: db: 2 of 2 runs, ${text}\n`]);
+});
+
+it("logs a preview only if the result keeps the user waiting, or after an interrupt", () => {
+  const lines = linesOf((status) => {
+    status.logWhileSilent(() => undefined);
+    status.preview("repeated by a quick result");
+    status.clear();
+    status.preview("interrupted");
+    status.keepPreviews();
+    status.preview("first");
+    vi.advanceTimersByTime(40_000);
+    status.preview("second");
+  });
+  expect(lines.filter((line) => !String(line).includes("analysing"))).toEqual([
+    "interrupted\n",
+    "after 30 s: first\n",
+    "after 40 s: second\n",
+  ]);
+});
+
+it("shows previews in a terminal at once, and erases them before the result", () => {
+  vi.stubEnv("CI", undefined);
+  const streams = [process.stdout, process.stderr];
+  const before = streams.map(({ isTTY }) => isTTY);
+  for (const stream of streams) stream.isTTY = true;
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    for (const [i, stream] of streams.entries()) stream.isTTY = before[i]!;
+  });
+  const written = linesOf((status) => {
+    status.preview("first");
+    status.print("lasting");
+    status.preview("second");
+    status.clear();
+  });
+  const up = (lines: number): string => `\u001b[${lines}A`;
+  const linesAndMoves = written.filter((text) => /^\w+\n$|\[\dA$/.test(String(text)));
+  expect(linesAndMoves).toEqual(["first\n", up(1), "lasting\n", "first\n", "second\n", up(2)]);
 });

@@ -1,9 +1,11 @@
 /** The progress bar: runs per second, violations, time left. Without a terminal, a long campaign logs a line now and then. */
 
+import { clearScreenDown, moveCursor } from "node:readline";
 import { SingleBar } from "cli-progress";
 import type { LongRun, ShrinkProgress } from "../../campaign/executors/executor.ts";
 import type { Progress } from "../../campaign/loop.ts";
 import { count, formatRoughDuration } from "../../report/words/text.ts";
+import { wrapped } from "../../report/words/wrap.ts";
 import { visible } from "../../text/data.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { complain } from "../terminal.ts";
@@ -13,6 +15,8 @@ const logEveryMs = 30_000;
 const quietMs = 5_000;
 /** How often the current runs are looked at. */
 const lookEveryMs = 1_000;
+/** For a terminal that reports no size. */
+const usualScreen = { columns: 80, rows: 24 } as const;
 
 /** What is known about a command's length before any run has ended. Times are in ms. */
 interface Extent {
@@ -40,6 +44,11 @@ export class Status {
   private first: { readonly sinceMs: number; readonly atMs: number; readonly runs: number } | undefined;
   /** By the scenario's name. */
   private readonly searches = new Map<string, string>();
+
+  /** The next result repeats these lines, so they must not stay on the screen. In a log, they have yet to be printed. */
+  private previews: string[] = [];
+  /** So many lines above the bar are previews. */
+  private previewsShown = 0;
 
   /** `format`: that of cli-progress. */
   constructor(format = "{title}{bar} {what}") {
@@ -132,6 +141,45 @@ export class Status {
     } else if (elapsedMs >= quietMs) complain(`after ${roughly(elapsedMs)}: ${text}`);
   }
 
+  /**
+   * Shows a part of the next result ahead of it. In a terminal, the result then replaces it. A log cannot take a line back, so it gets
+   * one only if the command has been keeping its user waiting.
+   */
+  preview(text: string): void {
+    this.previews.push(text);
+    if (this.hasScreen) {
+      this.hide();
+      this.show("", 0, 1, undefined, () => this.lineOf(undefined) ?? "running");
+    } else this.logPreviews();
+  }
+
+  /** Leaves the previews on the screen, or prints them. An interrupted run may have no result that repeats them. */
+  keepPreviews(): void {
+    const texts = this.previews.splice(0);
+    if (this.previewsShown === 0) for (const text of texts) complain(text);
+    this.previewsShown = 0;
+  }
+
+  private get hasScreen(): boolean {
+    return this.bar !== undefined && process.stderr.isTTY;
+  }
+
+  private logPreviews(): void {
+    const elapsedMs = performance.now() - this.startedMs;
+    if (this.hasScreen || elapsedMs < logEveryMs) return;
+    for (const text of this.previews.splice(0)) complain(`after ${roughly(elapsedMs)}: ${text}`);
+  }
+
+  /** They can be erased only while all fit on the screen, so only the latest are shown. */
+  private showPreviews(): void {
+    if (!this.hasScreen) return;
+    const [columns, rows] = [process.stderr.columns || usualScreen.columns, process.stderr.rows || usualScreen.rows];
+    const all = this.previews.flatMap((text) => wrapped(text, "", "  ", columns - 1).map((line) => line.slice(0, columns - 1)));
+    const lines = all.slice(-Math.max(1, rows - 2));
+    for (const line of lines) complain(line);
+    this.previewsShown = lines.length;
+  }
+
   /** Records how far the search of a scenario has come, for `logWhileSilent`. */
   search(scenario: Scenario, text: string): void {
     this.searches.set(fullName(scenario), text);
@@ -151,6 +199,7 @@ export class Status {
     let dueMs = performance.now() + logEveryMs;
     let wasStuck = false;
     const update = (): void => {
+      this.logPreviews();
       // The progress of a search says more than one of its dry runs.
       const run = longRuns().find(({ purpose, scenario }) => purpose !== "plan" || !this.searches.has(fullName(scenario)));
       const line = this.lineOf(run) ?? this.shownStage ?? idleText(current(), this.searches);
@@ -171,7 +220,10 @@ export class Status {
   show(title: string, value: number, total: number, leftMs: number | undefined, text: () => string): void {
     if (this.bar === undefined) return;
     const payload = { title, what: leftMs === undefined ? text() : `${text()}, ${roughly(leftMs)} left` };
-    if (!this.shown) this.bar.start(total, value, payload);
+    if (!this.shown) {
+      this.showPreviews();
+      this.bar.start(total, value, payload);
+    }
     this.bar.setTotal(total);
     this.bar.update(value, payload);
     this.shown = true;
@@ -188,12 +240,17 @@ export class Status {
     this.endsAtMs = undefined;
     this.shrunk = undefined;
     this.shownStage = undefined;
+    this.previews = [];
     this.hide();
   }
 
   private hide(): void {
     if (this.shown) this.bar?.stop();
     this.shown = false;
+    if (this.previewsShown === 0) return;
+    moveCursor(process.stderr, 0, -this.previewsShown);
+    clearScreenDown(process.stderr);
+    this.previewsShown = 0;
   }
 }
 

@@ -21,16 +21,19 @@ function describeEarlyRow(scenario: Scenario, row: EarlyRow): { text: string; is
 
 export class EarlyRows {
   private readonly print: (text: string) => void;
+  /** It shows a line that the result's table will repeat. */
+  private readonly preview: (text: string) => void;
   private readonly look: Pick<Setting, "paint" | "width">;
   private readonly totals = new Map<Scenario, SearchFigures>();
   private readonly printed = new Set<string>();
 
-  constructor(print: EarlyRows["print"], look: EarlyRows["look"]) {
+  constructor(print: EarlyRows["print"], look: EarlyRows["look"], preview = print) {
+    this.preview = preview;
     this.print = print;
     this.look = look;
   }
 
-  /** Prints a line for each row of a service as soon as it is known. A later sample gets one only if it is the first bad one. */
+  /** Shows a line for each row of a service as soon as it is known. A later sample gets one only if it is the first bad one. */
   addProgress(scenario: Scenario, progress: TableProgress): void {
     const name = visible(fullName(scenario));
     if ("servicesBySeed" in progress) {
@@ -39,13 +42,13 @@ export class EarlyRows {
     } else if (progress.row.resumption.kind !== "untested") {
       const { text, isBad } = describeEarlyRow(scenario, progress.row);
       const key = `${name} ${progress.row.name}`;
-      this.printOnce(isBad ? `${key} is bad` : key, `${name}: seed ${progress.row.seed}: ${text}`);
+      this.printOnce(isBad ? `${key} is bad` : key, `${name}: seed ${progress.row.seed}: ${text}`, this.preview);
       this.printed.add(key);
     }
   }
 
-  private printOnce(key: string, text: string): void {
-    if (!this.printed.has(key)) this.print(text);
+  private printOnce(key: string, text: string, print = this.print): void {
+    if (!this.printed.has(key)) print(text);
     this.printed.add(key);
   }
 
