@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import { faults } from "../../../faults/index.ts";
 import type { Context, Node, Protocol } from "../../../protocol.ts";
 import { loadScenario } from "../../../scenario/index.ts";
+import { gossipCatalogue } from "../../../workloads/edits/testing/gossip.ts";
 import { workloads } from "../../../workloads/index.ts";
 import { prepare } from "../../prepare.ts";
 import { shrink, sizes } from "./shrink.ts";
@@ -97,4 +98,28 @@ it("keeps replicas with intact disks, although one server whose disk is wiped fa
   const prepared = prepare(loadScenario(text, "toy.yaml", catalogue), catalogue);
   const failed = firstFailure(prepared);
   expect(shrink(prepared, catalogue, failed.seed, failed).after).toMatchObject({ nodes: 3, faults: 1 });
+});
+
+it("keeps a replica with a job of its own, although the others go wrong in another way without it", () => {
+  // Only n1 stores items, and it fails to pass them on.
+  const create = (ctx: Context): Node => {
+    const items: string[] = [];
+    return {
+      onMessage: (_from, { item }) => void items.push(item),
+      onRequest(request) {
+        if (request.op.f === "add" && ctx.id === "n1") return void ctx.fail(request, "it takes no edits");
+        if (request.op.f === "add" && ctx.nodes().includes("n1")) ctx.send("n1", { item: request.op.item });
+        ctx.reply(request, request.op.f === "read" ? [...items] : null);
+      },
+    };
+  };
+  const catalogue = gossipCatalogue();
+  catalogue.protocols[0] = { ...catalogue.protocols[0], create };
+  const text =
+    "protocol: gossip\nstrategy: random\nsettle: 1s\nworkload: { edits: { operations: 12, within: 1s, mix: { add: 1 } } }";
+  const prepared = prepare(loadScenario(text, "toy.yaml", catalogue), catalogue);
+  const failed = firstFailure(prepared);
+  const { run, scenario } = shrink(prepared, catalogue, failed.seed, failed);
+  expect([failed.violation.code, run.violation.code]).toEqual(["diverged", "diverged"]);
+  expect(scenario.servers.map(({ id }) => id)).toEqual(["n1", expect.any(String)]);
 });

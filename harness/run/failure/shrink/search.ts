@@ -268,6 +268,8 @@ export class Search implements Best {
     if (isContractViolation && contractViolationKey(violation) !== contractViolationKey(this.first.violation!)) return true;
     const [before, after] = [this.candidate.scenario.servers, candidate.scenario.servers];
     if (after.length >= before.length) return false;
+    // The glue may give one replica a job of its own. Without that one, an item is lost everywhere, where the replicas had differed.
+    if (this.prepared.workload.isLocal === true && violation.code !== this.run.violation!.code) return true;
     const isAlone = after.some(({ role }) => countIn(after, role) === 1 && countIn(before, role) > 1);
     if (!isContractViolation && violation.family !== "liveness" && !isAlone) return false;
     return this.failsWithoutFaults(candidate) && !this.failsWithoutFaults(this.candidate);
