@@ -8,6 +8,16 @@ import { isSearchFault } from "./unnamed.ts";
 
 const maxNamed = 3;
 
+const nouns: ReadonlyMap<string, string> = new Map([
+  ["offline", "offline period"],
+  ["hide", "hiding"],
+  ["close", "closing"],
+  ["terminate", "termination"],
+]);
+
+/** The word of a fault as it can follow "the". */
+export const faultNoun = (word: string): string => nouns.get(word) ?? visible(word);
+
 /**
  * "The failure needs the disconnect at 4400.000 ms." That is known of every fault if shrinking was complete (`isMinimal`), and otherwise only of
  * one without which the run has passed.
@@ -21,7 +31,7 @@ export function neededFaultsSentence({ trace, nearest, violation, story }: Trace
     if (!isMinimal && (change?.kind !== "without-fault" || change.id !== id)) return [];
     // A crash may wait for a write or a send, and the story has it when it strikes.
     const crash = atNodes.find(({ kind }) => kind === "crash");
-    return `the ${visible(begin.fault)}${crash === undefined ? "" : ` of ${crash.node}`} at ${ms((crash ?? begin).atUs)} ms`;
+    return `the ${faultNoun(begin.fault)}${crash === undefined ? "" : ` of ${crash.node}`} at ${ms((crash ?? begin).atUs)} ms`;
   });
   if (needed.length === 0) return undefined;
   return `The failure needs ${needed.length > maxNamed ? `${needed.length} faults, beginning with ${needed[0]}` : listWords(needed)}.`;

@@ -44,6 +44,8 @@ export interface PageEvent {
   readonly contents?: readonly Content[];
   /** The channel or the lock. */
   readonly subject?: string;
+  /** For a broadcast: the other tabs that had such a channel open. */
+  readonly sentTo?: readonly NodeId[];
   /** For a broadcast: the tabs of the profile that had no such channel open. */
   readonly missedBy?: readonly NodeId[];
   /** For a load in a scenario with `old`. A tab may get a version before the rollout has reached it. */

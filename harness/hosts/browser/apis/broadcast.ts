@@ -31,6 +31,7 @@ function broadcast({ open }: Channels, sender: OpenChannel, message: unknown): v
     line: load.sourceLine(),
     subject: name,
     contents: [cloneContent(data)],
+    sentTo: [...new Set(receivers.map((one) => one.load.id))].filter((id) => id !== load.id),
     missedBy: load.profile.slots.flatMap(({ id }) => (id === load.id || receivers.some((one) => one.load.id === id) ? [] : id)),
   }));
   for (const { load: other, target, pending } of receivers) {

@@ -210,3 +210,10 @@ it("shows what the glue of a program decodes", async () => {
   const { told } = await tellProgram("Uint8Array.of(value)", decoder);
   expect(told).toMatch(/^n\d receives put \{insert: 2\} from n\d/m);
 });
+
+it("says which tabs got the broadcast of an item", async () => {
+  const page = glue(`const channel = new BroadcastChannel("edits");
+    const edit = ({ item }) => { items.push(item); channel.postMessage(item); };`);
+  const { ending } = await tellApp(page, forgetful, { role: "tabs: 2, page" });
+  expect(ending).toMatch(/^shyFly last appears at \S+ ms, when device1 broadcast it to device2\./);
+});

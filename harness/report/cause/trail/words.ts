@@ -53,8 +53,11 @@ export function contentsText(carrier: Carrier, value?: Value): string {
 }
 
 /** "op {seq: 1}". `value`: given if the message has it. */
-export const messageText = (carrier: Carrier, value?: Value): string =>
-  `${visible(cut(carrier.name, longest.head))} ${contentsText(carrier, value)}`.trim();
+export function messageText(carrier: Carrier, value?: Value): string {
+  const name = cut(carrier.name, longest.head);
+  const isInName = value !== undefined && name.includes(String(value)) && !textOf(carrier).includes(String(value));
+  return `${visible(name)} ${contentsText(carrier, isInName ? undefined : value)}`.trim();
+}
 
 /** What became of a message, as the end of a sentence. Empty if it arrived. */
 export function fateOf({ arrivals, isRefused }: Carrier): string {
@@ -83,6 +86,7 @@ export function sightingText({ how, carrier }: Sighting, value: Value): string {
 
 /** "at 12.000 ms, when server received it from device2" */
 function occasionOf({ how, carrier, record, node }: Sighting): string {
+  const sentTo = (record.kind === "fact" && record.page?.sentTo) || [];
   const did = {
     message:
       how === "in" && !carrier.isRefused
@@ -90,7 +94,7 @@ function occasionOf({ how, carrier, record, node }: Sighting): string {
         : `${carrier.node} sent it to ${carrier.to}`,
     write: `${node} wrote it to ${placeOf(carrier)}`,
     abort: `${node}'s write of it was aborted`,
-    broadcast: `${node} broadcast it`,
+    broadcast: `${node} broadcast it${sentTo.length === 0 ? "" : ` to ${listWords(sentTo)}`}`,
     miss: `${node} missed its broadcast`,
     state: `${node} had it in its state`,
   }[carrier.kind];

@@ -1,6 +1,7 @@
 /** What differs between an app's failing run and the nearest run that passes. */
 
 import type { NearestRun, RecordedOperation, TracedRun } from "../../../../run/run.ts";
+import { faultNoun } from "../../../cause/needed-faults.ts";
 import { isSearchFault } from "../../../cause/unnamed.ts";
 import type { Words } from "../../../reporter.ts";
 import { shortSite, withShortIds } from "../../../words/events.ts";
@@ -72,10 +73,10 @@ function changeText(change: NearestRun["change"], { trace }: TracedRun): string 
   if (change.kind === "delays") return "With different delays";
   const faults = trace.filter((record) => record.kind === "fault").filter((one) => one.phase === "begin" && !isSearchFault(one));
   const fault = faults.find(({ id }) => id === change.id);
-  if (fault === undefined || faults.length < 2) return `Without the ${fault?.fault ?? "fault"}`;
+  if (fault === undefined || faults.length < 2) return `Without the ${faultNoun(fault?.fault ?? "fault")}`;
   // A crash may wait for a write or a send, and the story has it when it strikes.
   const crash = trace.find((record) => record.kind === "crash" && record.by === fault.id);
-  return `Without the ${fault.fault ?? "fault"} at ${ms((crash ?? fault).atUs)} ms`;
+  return `Without the ${faultNoun(fault.fault ?? "fault")} at ${ms((crash ?? fault).atUs)} ms`;
 }
 
 /** One request that another server sent twice, or one statement that ran twice for the same operation. */
