@@ -16,6 +16,7 @@ import { isInPackage, type LoadKind, splitName } from "./resolve.ts";
 import { codeOfProject, filesOfPackages } from "./shown.ts";
 import { isProvided, type Packed, readCode, Sources } from "./sources.ts";
 import { statelessPackages } from "./stateless.ts";
+import { findUnused, type UnusedModules } from "./unused.ts";
 
 export { toSimulatedPath } from "./sources.ts";
 
@@ -42,6 +43,8 @@ export interface PackedProgram extends Packed {
   readonly shares: boolean;
   /** The modules that the role lists, by their names. They are found from any file. */
   readonly listed: Readonly<Record<string, string>>;
+  /** Only a page has any. */
+  readonly unused?: UnusedModules;
 }
 
 export interface BundleOptions {
@@ -121,9 +124,12 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
   // A module that is imported by a computed name may be missing from the bundle. So the hash then covers all code of the project.
   if (!own && all().some((one) => !isInPackage(one.file) && one.traits.includes("computes a name")))
     for (const one of codeOfProject(root, [file, resolve(from)])) hash.update(`${sources.pathOf(one)}\0`).update(readCode(one));
+  const unused = pageGlobals && (await findUnused({ sources, entry: main, outlines }, hash.copy().digest("hex")));
+  hash.update(Object.keys(unused ?? {}).join());
+  const text = JSON.stringify({ ...packed, unused });
   const usesFiles = all().some(({ names }) => names.some(([name]) => /^(?:node:)?fs(?:\/promises)?$/.test(name)));
   const shown = [...ofProject, ...filesOfPackages(all())];
-  return { name: `${hash.digest("hex").slice(0, 16)}.code.json`, text: JSON.stringify(packed), entry: file, shown, usesFiles };
+  return { name: `${hash.digest("hex").slice(0, 16)}.code.json`, text, entry: file, shown, usesFiles };
 }
 
 /** A lockfile stands for the files of packages, and for those of seedquake's built-in clients. */

@@ -22,6 +22,7 @@ import { laterWayOf, wayOf } from "./outline.ts";
 import { isInPackage, isPath, type LoadKind, splitName } from "./resolve.ts";
 import type { Source } from "./sources.ts";
 import { statelessPackages } from "./stateless.ts";
+import { postponedExports } from "./unused.ts";
 
 /** What a loader needs of its process: see scope.ts. */
 export interface Runtime {
@@ -328,6 +329,8 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     isStatement = true,
   ): Linked | Promise<Linked> {
     const path = findImport(name, parent.filename!, loadKind);
+    const unused = isStatement && api._cache[path] === undefined ? code.packed.unused?.[path] : undefined;
+    if (unused !== undefined) return [postponedExports(unused, () => start(path, parent).exports)];
     const isOurs = code.provides(path) || statelessPackages.has(name);
     if (isOurs || (loadKind === "require" && !path.endsWith(".json") && sourceAt(path).kind === "script")) {
       const exports = loadKind === "require" ? parent.require(name) : api._load(code.provides(path) ? path : name, parent);

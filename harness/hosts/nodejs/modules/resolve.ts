@@ -18,6 +18,7 @@ export interface Manifest {
   readonly main?: unknown;
   readonly module?: unknown;
   readonly browser?: unknown;
+  readonly sideEffects?: unknown;
   readonly exports?: PackageMap | null;
   readonly imports?: Parameters<typeof resolveImports>[0];
   readonly dependencies?: Readonly<Record<string, string>>;
