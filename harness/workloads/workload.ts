@@ -82,6 +82,8 @@ export interface CourseContext {
   readonly settleUs: number;
   /** How long a client waits for a response. */
   readonly timeoutUs: number;
+  /** Whether it may end a failing run once nothing changes any more. That is no verdict, but good enough for a candidate of shrinking. */
+  readonly mayEndEarly?: boolean;
   /** The current members of the role that takes the requests. */
   servers(): readonly NodeId[];
   history(): readonly RecordedOperation[];

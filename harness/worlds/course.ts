@@ -6,12 +6,13 @@ import { recordedOperation } from "./recording.ts";
 import { askedServers, type Setup } from "./world.ts";
 
 /** Undefined if the workload has none. */
-export function attachCourse({ workload, scenario }: Setup, cluster: Cluster): Course | undefined {
+export function attachCourse({ workload, scenario }: Setup, cluster: Cluster, mayEndEarly: boolean): Course | undefined {
   const { clients, settleUs, policy, membership } = scenario;
   const course = workload.course?.(scenario.workload.settings, cluster, {
     clients,
     settleUs,
     timeoutUs: Math.ceil(policy.timeoutMs * 1_000),
+    mayEndEarly,
     servers() {
       const initial = askedServers(scenario);
       return (cluster.role(initial[0]!) === membership ? cluster.operator?.members : undefined) ?? initial;

@@ -8,7 +8,7 @@ import { itemOf } from "./items.ts";
 import { schema } from "./settings.ts";
 
 /** Three tabs show one list. n1 and n2 are of one profile. */
-function open(settings = {}) {
+function open(settings = {}, mayEndEarly = false) {
   const items = new Set<string>();
   const onRequest = (ctx: Context, request: Request) => {
     const op = request.op as EditOperation;
@@ -20,7 +20,10 @@ function open(settings = {}) {
   cluster.lives!.profileOf = (node) => (node === "n3" ? "other" : "own");
   const history = () => cluster.operations.map(recordedOperation);
   const context = { clients: cluster.clients, settleUs: ms(60_000), timeoutUs: ms(500), servers: () => cluster.servers, history };
-  const course = new EditsCourse(schema.parse({ operations: 1, within: "1s", ...settings }), cluster, context);
+  const course = new EditsCourse(schema.parse({ operations: 1, within: "1s", ...settings }), cluster, {
+    ...context,
+    mayEndEarly,
+  });
   /** "5 n1 add x" */
   const play = (...plan: string[]) => {
     for (const [i, line] of plan.entries()) {
@@ -88,6 +91,17 @@ it("gives an agreement that ends within 10 s the rest of the settle time", () =>
   play("1 n1 add a", "2 n1 remove a");
   cluster.at(ms(9_000), () => items.add("a"));
   expect(end()).toMatchObject({ problem: "revived", comparison: { atUs: ms(61_000) } });
+});
+
+it("may end a candidate of shrinking once a wrong state has not changed for 10 s", () => {
+  const endSeconds = [false, true].map((isChanging) => {
+    const { items, cluster, play, end } = open({}, true);
+    play("1 n1 add a", "2 n1 add b");
+    items.delete("a");
+    if (isChanging) cluster.at(ms(12_000), () => items.delete("b"));
+    return Math.floor(end().comparison.atUs / 1_000_000);
+  });
+  expect(endSeconds).toEqual([17, 33]);
 });
 
 it("accepts a replica that loads late, and reports one that never does", () => {

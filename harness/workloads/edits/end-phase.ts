@@ -29,6 +29,8 @@ export class EndPhase {
   private rounds = 0;
   /** Since when all comparisons have succeeded. */
   private agreedSinceUs: number | undefined;
+  /** What the last reads have shown, and since when. */
+  private shown = { text: "", sinceUs: 0 };
 
   constructor(cluster: Cluster, context: CourseContext, recording: () => EditsRecording) {
     this.cluster = cluster;
@@ -88,7 +90,17 @@ export class EndPhase {
       const problem = compareReplicas(this.context.history(), this.recording(), comparison);
       this.agreedSinceUs = problem === undefined ? (agreedSinceUs ?? comparison.atUs) : undefined;
       if (comparison.atUs >= (problem === undefined ? endUs : deadlineUs)) return { comparison, problem };
+      if (this.context.mayEndEarly === true && this.isStuck({ comparison, problem })) return { comparison, problem };
     }
+  }
+
+  /** Whether the replicas have shown the same wrong state for as long as an agreement must last. Call it after each comparison. */
+  private isStuck({ comparison, problem }: Result): boolean {
+    const ids = Object.values(comparison.reads);
+    const outputs = this.context.history().flatMap(({ id, output }) => (ids.includes(id) ? [output] : []));
+    const text = JSON.stringify([problem?.name, outputs]);
+    if (text !== this.shown.text) this.shown = { text, sinceUs: comparison.atUs };
+    return problem !== undefined && problem.name !== "unresponsive" && comparison.atUs - this.shown.sinceUs >= agreementUs;
   }
 
   /** Those that are meant to run after the heal. */

@@ -121,7 +121,10 @@ export interface ServerOptions {
    * same, but is no evidence that runs repeat. The run may begin twice, so callbacks with a state need `onRestart`.
    */
   readonly reuses?: "boot" | "run" | undefined;
-  /** Ends the run once its clients have their final responses, without watching the servers. It then shows only what has failed by that time. */
+  /**
+   * Ends the run once its clients have their final responses, without watching the servers. It then shows only what has failed by that time.
+   * See also `mayEndEarly` of CourseContext.
+   */
   readonly skipsWatch?: boolean;
   /** A run with this digest has violated liveness although it had its control run, so its repetition needs none. */
   readonly confirmedDigest?: string | undefined;

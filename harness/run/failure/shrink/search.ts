@@ -149,7 +149,7 @@ export class Search implements Best {
   private smallest = { operations: Number.POSITIVE_INFINITY, faults: Number.POSITIVE_INFINITY };
   /** Whether a phase under `reserveBudget` ran out of budget. A larger budget may find a smaller result. */
   cutShort = false;
-  /** Whether candidates end before their servers are watched, which may be half of their work. The result must then be run once in full. */
+  /** Whether candidates skip the wait at their end, which may be most of their work. The result must then be run once in full. */
   skipsWatch: boolean;
   /** Whether a candidate must pass if its crashes lose no write. That keeps the search from ending at another bug, beside an idle loss. */
   needsLoss = false;
@@ -177,7 +177,7 @@ export class Search implements Best {
     this.maxWork = maxWorkUs ?? budget * eventsPerRun;
     this.countsTime = maxWorkUs !== undefined;
     this.watch = watch;
-    this.skipsWatch = precedesWatch(failed) || isOutageOfService(prepared, failed);
+    this.skipsWatch = precedesWatch(failed) || isOutageOfService(prepared, failed) || followsSettle(prepared, failed);
     const planted = prepared.mutant !== undefined || prepared.mutation !== undefined;
     this.right = planted ? withoutPlantedBug(prepared) : undefined;
   }
@@ -479,6 +479,11 @@ function precedesWatch({ violation, activity, virtualUs }: Run): boolean {
 /** Candidates that end early also skip the control run which confirms such an outage. */
 function isOutageOfService({ scenario }: Prepared, { violation, activity }: Run): boolean {
   return scenario.services !== undefined && violation?.check === "liveness" && activity?.watchedUs === undefined;
+}
+
+/** A workload with a course waits through the whole settle time before its checker reports anything. */
+function followsSettle({ workload }: Prepared, { violation }: Run): boolean {
+  return workload.course !== undefined && violation?.family === "checker";
 }
 
 export function partsOf({ plan }: Candidate): number {
