@@ -18,3 +18,13 @@ it("keeps files, cycles and shared parts, and calls a getter once", async () => 
   expect([first!.name, first!.type, first!.lastModified, await first!.text()]).toEqual(["a.txt", "text/plain", 5, "text"]);
   expect([first === file, first === copy.map.get(1), copy.self === copy, reads]).toEqual([false, true, true, 1]);
 });
+
+it("copies plain data as structuredClone does", () => {
+  const shared = { n: 1 };
+  const sparse = Object.assign(new Array(3), { 1: -0, extra: undefined });
+  const values = [{ a: [1, "b", null, { c: 2n }] }, sparse, JSON.parse('{ "__proto__": { "a": 1 } }'), { at: new Date(5) }];
+  for (const value of values) expect(clone(value)).toStrictEqual(structuredClone(value));
+  const [one, other] = clone([shared, shared]) as object[];
+  expect([one === other, one === shared]).toEqual([true, false]);
+  for (const part of [() => {}, Symbol(), new Proxy({}, {})]) expect(() => clone({ part })).toThrow("could not be cloned");
+});

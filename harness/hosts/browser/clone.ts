@@ -1,13 +1,38 @@
 /** The structured clone of a value, which is the same on every version of Node.js. */
 
+import { types } from "node:util";
+
 /** Node.js 20 turns a File into a Blob. */
 const losesFiles = !(structuredClone(new File([], "")) instanceof File);
 
 /** Throws a DataCloneError for a function, for example. */
 export function clone(value: unknown): unknown {
   if (Object(value) !== value && typeof value !== "symbol") return value;
+  const plain = copyPlain(value, new Set());
+  if (plain !== notPlain) return plain;
   const copy: unknown = structuredClone(value);
   return losesFiles ? restoreFiles(value, copy, new Map()) : copy;
+}
+
+const notPlain = Symbol("not plain");
+
+/** Most values are trees of plain objects and arrays, which this copies faster. It runs no code of the page, so it can give up at any point. */
+function copyPlain(value: unknown, seen: Set<unknown>): unknown {
+  if (typeof value === "function" || typeof value === "symbol") return notPlain;
+  if (typeof value !== "object" || value === null) return value;
+  if (seen.has(value) || types.isProxy(value)) return notPlain;
+  seen.add(value);
+  const isArray = Array.isArray(value);
+  if (!isArray && Object.getPrototypeOf(value) !== Object.prototype) return notPlain;
+  const copy = (isArray ? [] : {}) as Record<string, unknown>;
+  for (const key of Object.keys(value)) {
+    const property = Object.getOwnPropertyDescriptor(value, key)!;
+    const part = "value" in property && key !== "__proto__" ? copyPlain(property.value, seen) : notPlain;
+    if (part === notPlain) return notPlain;
+    copy[key] = part;
+  }
+  if (isArray) copy["length"] = value.length;
+  return copy;
 }
 
 /** Puts the files of `original` back into arrays, objects and the values of maps. It calls no getter a second time. */
