@@ -129,6 +129,12 @@ describe("errors", () => {
     expect(run.violation?.sentence).toContain("Error: one");
   });
 
+  it("are named by their first line that has text", async () => {
+    const page = 'throw { toString: () => "\\n  first\\n  second" };';
+    const { run } = await runPage({ page, scenario: { invariants: [{ never: "uncaught-error" }] } });
+    expect(run.violation?.sentence).toContain('"first"');
+  });
+
   it("are not reported again to a listener that throws", async () => {
     const { lines } = await runPage({ page: 'addEventListener("error", () => { console.log("once"); throw 2; }); throw 1;' });
     expect(lines("tab")).toEqual(["once"]);

@@ -14,7 +14,7 @@ function describe(error: unknown): string {
   try {
     // Code that rejects a promise with the event of a failed request means its error.
     const cause = error instanceof Event ? ((Object(error.target).error as unknown) ?? `an event ${error.type}`) : error;
-    return shortened(String(cause).split("\n", 1)[0]!, 200);
+    return shortened(String(cause).trim().split("\n", 1)[0]!, 200);
   } catch {
     return "an object";
   }
