@@ -142,6 +142,8 @@ export class PageLoad implements Neighbour {
       const stores = used.length === 0 ? note.stores : [...new Set(used.map(({ store }) => store))];
       return { text: `${describeNote(note)}${whose}`, line: note.line, stores, ...(!isRead && { contents: contentsOf(note) }) };
     });
+    if (fact === "storage-commit" && note.tab === this.id && note.isOverlapping === true)
+      this.state("overlapping-commit", () => ({ text: "has a further transaction that is not committed yet" }));
   }
 
   /** States a fact. Call it in a task of this tab, or while it ends. `describe` is called only in a run with a trace. */

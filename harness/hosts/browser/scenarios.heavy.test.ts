@@ -44,7 +44,15 @@ describe("tolerated", () => {
     expect(words).toEqual(expect.arrayContaining(["terminate", "close", "kill", "hide", "pause", "offline"]));
     expect(words).not.toContain("full-disk");
     const aimed = results.flatMap(({ run }) => run.plan.faults.flatMap(({ moment }) => moment?.name ?? []));
-    expect(new Set(aimed)).toEqual(new Set(["storage-commit", "page-load", "lock-grant"]));
+    expect(new Set(aimed)).toEqual(new Set(["storage-commit", "overlapping-commit", "page-load", "lock-grant"]));
+  });
+
+  it("can aim between two transactions that overlap", async () => {
+    const setUp = `console.log((await done(db.transaction("items").objectStore("items").getAllKeys())).join());
+      await add("a");
+      await Promise.all([add("b"), add("c")]);`;
+    const faults = [{ terminate: "overlapping-commit", when: { fact: "overlapping-commit" }, "back-after": "50ms" }];
+    expect((await runPage({ page: pageWith(setUp), faults, scenario: editing() })).lines("tab")).toContain("a,b");
   });
 
   it("restarts no server for a page's sake", async () => {
@@ -52,7 +60,7 @@ describe("tolerated", () => {
     const { prepared } = await runPage({ page: pageWith(), server, faults: ["tolerated"], scenario: editing() });
     const stops = prepared.scenario.faults.filter(({ fault }) => /^(?:terminate|close|kill|power-cut)$/.test(fault));
     const targets = new Set(stops.flatMap(({ fault, item }) => Object(item)[fault]));
-    expect(targets).toEqual(new Set(["tab", "storage-commit", "page-load", "lock-grant"]));
+    expect(targets).toEqual(new Set(["tab", "storage-commit", "overlapping-commit", "page-load", "lock-grant"]));
   });
 });
 

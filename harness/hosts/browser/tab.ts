@@ -43,6 +43,8 @@ export interface StorageNote {
   readonly mode: "readonly" | "readwrite" | "versionchange" | "delete";
   /** False if it has only read, whatever its mode allows. */
   readonly hasWrites: boolean;
+  /** Whether its tab has another transaction that may write, and has not ended. */
+  readonly isOverlapping?: boolean;
   readonly stores: readonly string[];
   /** The line that began it. */
   readonly line: string | undefined;

@@ -8,6 +8,7 @@ import { mixFaults } from "../index.ts";
 import { avoidIdleSpares } from "../strategies/membership/idle-spares.ts";
 import { shutDownRemoved } from "../strategies/membership/shut-down.ts";
 import { isLoadOpen, varyOperations } from "./operations.ts";
+import { planPages } from "./pages.ts";
 import { type AppFacts, factsOf } from "./profiles/app-facts.ts";
 import { disruptionRuns, makeUpOf } from "./profiles/disruptions.ts";
 import { Draft } from "./profiles/draft.ts";
@@ -56,7 +57,7 @@ export function planByProfiles(context: PlanContext, generate: (seed: number) =>
 /** The usual strategy of Node.js apps and programs. The reactive search needs only messages and responses, so they can have it too. */
 export function planApps(context: PlanContext, generate: (seed: number) => Plan, profile?: ProfileName): Transform {
   if (profile === "reactive" && applies(profile, factsOf(context))) return planByProfiles(context, generate, profile);
-  const mix = mixFaults(context);
+  const mix = planPages(context) ?? mixFaults(context);
   if (context.usesTcp !== true || !isLoadOpen(context)) return mix;
   return (plan, chance, seed) => mix(varyOperations(context, plan, new Chance("load", seed)), chance, seed);
 }

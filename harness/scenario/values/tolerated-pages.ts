@@ -10,34 +10,26 @@ type Percent = (min: number, max: number) => string;
 /** A reload leaves its tab empty only while the page is fetched. */
 const reloading = { "back-after": "5ms..200ms" };
 
-/**
- * Each of these strikes the tab that has just had its moment. An item strikes once, so there are several, which begin to count at different
- * times. Most go to commits, since a page has far more of them, and must survive its end between any two.
- */
+/** Each of these strikes the tab that has just had its moment. It does so once, but the planner repeats it in some runs. */
 function aimedItems(percent: Percent): Item[] {
-  const aim = (
-    word: string,
-    fact: (typeof pageMoments)[number],
-    shares: readonly number[],
-    moment: object,
-    options: object,
-  ): Item[] =>
-    shares.map((share) => ({
-      name: `${word === "terminate" ? "reload" : word}-at-${fact}-${share}`,
-      [word]: fact,
-      when: { fact, from: percent(share, share).split("..")[0], ...moment },
-      ...options,
-    }));
+  const aim = (word: string, fact: (typeof pageMoments)[number], moment: object, options: object): Item => ({
+    name: `${word === "terminate" ? "reload" : word}-at-${fact}`,
+    [word]: fact,
+    when: { fact, ...moment },
+    ...options,
+  });
   const stopping = { for: percent(2, 20) };
   return [
-    ...aim("terminate", "storage-commit", [5, 15, 25, 35, 45, 55, 65, 75], { nth: "1..12" }, reloading),
-    ...aim("kill", "storage-commit", [10, 40, 70], { nth: "1..12" }, reloading),
-    ...aim("pause", "storage-commit", [20, 60], { nth: "1..12" }, stopping),
-    ...aim("terminate", "page-load", [0], { nth: "1..3", delay: "3ms" }, reloading),
-    ...aim("kill", "page-load", [30], { delay: "10ms" }, reloading),
-    ...aim("pause", "page-load", [10], { delay: "5ms" }, stopping),
-    ...aim("close", "lock-grant", [0, 50], { nth: "1..3" }, { "back-after": percent(1, 20) }),
-    ...aim("pause", "lock-grant", [20], { nth: "1..3" }, stopping),
+    aim("terminate", "storage-commit", { nth: "1..40" }, reloading),
+    aim("kill", "storage-commit", { nth: "1..40" }, reloading),
+    aim("pause", "storage-commit", { nth: "1..40" }, stopping),
+    aim("terminate", "overlapping-commit", { nth: "1..6" }, reloading),
+    aim("kill", "overlapping-commit", { nth: "1..6" }, reloading),
+    aim("terminate", "page-load", { nth: "1..6", delay: "3ms" }, reloading),
+    aim("kill", "page-load", { nth: "1..6", delay: "10ms" }, reloading),
+    aim("pause", "page-load", { nth: "1..6", delay: "5ms" }, stopping),
+    aim("close", "lock-grant", { nth: "1..3" }, { "back-after": percent(1, 20) }),
+    aim("pause", "lock-grant", { nth: "1..3" }, stopping),
     // Any later load could take the lock, and so hide that no open tab does.
     { name: "leave-holder-closed", close: "lock-grant", reopen: false, every: percent(95, 99), ...reloading },
   ];

@@ -17,7 +17,7 @@ export interface Browsers {
 }
 
 /** The facts at which faults can be aimed. Each is also a selector, for the tab that has stated it last. */
-export const pageMoments = ["page-load", "storage-commit", "lock-grant"] as const;
+export const pageMoments = ["page-load", "storage-commit", "overlapping-commit", "lock-grant"] as const;
 
 /** The names of the facts that a tab states by itself. */
 export type PageFact =

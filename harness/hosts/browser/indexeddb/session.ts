@@ -21,6 +21,8 @@ export class Session {
   readonly classes: Classes = makeClasses();
   readonly VersionChangeEvent = makeVersionChangeEvent();
   hasEnded = false;
+  /** How many of its transactions may write, and are neither committed nor aborted. */
+  openWriters = 0;
   private readonly inbox = new Set<() => void>();
   private readonly cleanups: (() => void)[] = [];
   /** A stream of its own, because other tabs' tasks draw from it too. */

@@ -75,6 +75,7 @@ export class Transaction extends Target {
     this.scope = scope;
     this.line = line;
     this.isStarted = db.locks.add(this);
+    if (mode === "readwrite") this.session.openWriters++;
     if (mode === "versionchange") this.state = "inactive";
     else this.session.atCheckpoint(() => this.deactivate());
     if (!this.isStarted && db.locks.holders().some(({ session }) => session !== this.session))
@@ -236,9 +237,10 @@ export class Transaction extends Target {
     const steps = this.undo.splice(0);
     if (this.isAborted) for (const step of steps.reverse()) step();
     if (mode === "versionchange") db.upgradeSettled();
+    if (mode === "readwrite") session.openWriters--;
     const details = { mode, stores: this.scope, line: this.line, abortReason, accesses: () => accesses.map(showAccess) };
     const hasWrites = mode === "versionchange" || accesses.some(({ action }) => action !== "read");
-    actor.tab.note({ tab: session.tab.id, database: db.name, hasWrites, ...details });
+    actor.tab.note({ tab: session.tab.id, database: db.name, hasWrites, isOverlapping: session.openWriters > 0, ...details });
     session.post(() => {
       this.state = "finished";
       this.error = error;

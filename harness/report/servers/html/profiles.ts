@@ -22,7 +22,7 @@ export function withProfileLanes(lanes: readonly Lane[], profiles: ReadonlyMap<s
 }
 
 /** A report may take only types from the simulator. */
-const moments: typeof pageMoments = ["page-load", "storage-commit", "lock-grant"];
+const moments: typeof pageMoments = ["page-load", "storage-commit", "overlapping-commit", "lock-grant"];
 
 /** The tab that has committed last holds nothing, unlike a leader. */
 export function withoutPageMoments<Period extends { readonly selector: string }>(periods: readonly Period[]): Period[] {

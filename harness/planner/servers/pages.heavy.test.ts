@@ -1,0 +1,27 @@
+/** The search of an app with pages. */
+
+import { expect, it } from "vitest";
+import { runPage } from "../../hosts/browser/testing/pages.ts";
+import { inMacrotask } from "../../hosts/nodejs/drain.ts";
+import { itemOf } from "../common/groups.ts";
+
+/** The faults of 44 seeds, for a page that writes and takes no lock. */
+async function plans(faults: readonly (object | string)[]) {
+  const page = "setInterval(() => localStorage.setItem('time', Date.now()), 200);";
+  const { prepared } = await runPage({ page, role: { tabs: 2 }, faults, scenario: { strategy: "mixture" } });
+  return inMacrotask(() => Array.from({ length: 44 }, (_, i) => prepared.plan(i + 1).faults));
+}
+
+it("gives most runs few items, and aims many faults of some runs at a fact that the page states", async () => {
+  const all = await plans(["tolerated", { name: "listed", hide: "tab1", at: "1s", for: "1s" }]);
+  const itemCounts = all.map((faults) => new Set(faults.map(({ id }) => itemOf(id))).size);
+  expect(itemCounts.filter((count) => count <= 9).length).toBeGreaterThanOrEqual(36);
+  expect(Math.max(...itemCounts)).toBeGreaterThan(9);
+  const aimedAt = (fact: string): number =>
+    all.filter((faults) => faults.filter(({ id, moment }) => id.includes(fact) && moment?.name === fact).length >= 6).length;
+  expect(aimedAt("storage-commit")).toBeGreaterThanOrEqual(10);
+  expect(aimedAt("page-load")).toBeGreaterThan(0);
+  expect(aimedAt("lock-grant")).toBe(0);
+  expect(all.filter((faults) => !faults.some(({ id }) => id === "listed"))).toEqual([]);
+  expect(all.filter((faults) => new Set(faults.map(({ id }) => id)).size < faults.length)).toEqual([]);
+}, 60_000);
