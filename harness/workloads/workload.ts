@@ -84,6 +84,8 @@ export interface CourseContext {
   readonly timeoutUs: number;
   /** Whether it may end a failing run once nothing changes any more. That is no verdict, but good enough for a candidate of shrinking. */
   readonly mayEndEarly?: boolean;
+  /** Whether it leaves out the last comparison, after all replicas were reopened. That is no verdict either. */
+  readonly skipsReopening?: boolean;
   /** The current members of the role that takes the requests. */
   servers(): readonly NodeId[];
   history(): readonly RecordedOperation[];

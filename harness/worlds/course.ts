@@ -3,16 +3,17 @@
 import type { Cluster } from "../sim/index.ts";
 import type { Course, Op } from "../workloads/workload.ts";
 import { recordedOperation } from "./recording.ts";
-import { askedServers, type Setup } from "./world.ts";
+import { askedServers, type Setup, type WorldOptions } from "./world.ts";
 
 /** Undefined if the workload has none. */
-export function attachCourse({ workload, scenario }: Setup, cluster: Cluster, mayEndEarly: boolean): Course | undefined {
+export function attachCourse({ workload, scenario }: Setup, cluster: Cluster, options: WorldOptions): Course | undefined {
   const { clients, settleUs, policy, membership } = scenario;
   const course = workload.course?.(scenario.workload.settings, cluster, {
     clients,
     settleUs,
     timeoutUs: Math.ceil(policy.timeoutMs * 1_000),
-    mayEndEarly,
+    mayEndEarly: options.skipsWatch === true,
+    skipsReopening: options.skipsReopening === true,
     servers() {
       const initial = askedServers(scenario);
       return (cluster.role(initial[0]!) === membership ? cluster.operator?.members : undefined) ?? initial;

@@ -57,7 +57,7 @@ export class EndPhase {
       else cluster.runWhileAwaited(deadlineUs);
       cluster.end(isExcused);
       const { reopen } = cluster.lives!;
-      if (reopen !== undefined && cluster.stop === undefined) {
+      if (reopen !== undefined && cluster.stop === undefined && this.context.skipsReopening !== true) {
         reopen();
         result = this.awaitAgreement(cluster.graceEndsUs + settleUs, agreementUs, true);
       }

@@ -126,6 +126,8 @@ export interface ServerOptions {
    * See also `mayEndEarly` of CourseContext.
    */
   readonly skipsWatch?: boolean;
+  /** See `CourseContext`. */
+  readonly skipsReopening?: boolean;
   /** A run with this digest has violated liveness although it had its control run, so its repetition needs none. */
   readonly confirmedDigest?: string | undefined;
   /** Called before a run with `reuses` begins for the second time. */

@@ -58,6 +58,8 @@ const page = `import { runNode } from "seedquake/node";
 import { createStore } from "store";
 runNode((ctx) => {
   const read = () => JSON.parse(localStorage.items ?? "[]");
+  // Only a run that waits in vain gets this far.
+  setTimeout(function keepAlive() {}, 40_000);
   const store = createStore(setTimeout, (item) => (localStorage.items = JSON.stringify([...read(), item])));
   return { onRequest: (request) => ctx.reply(request, request.op.f === "read" ? read() : (store.add(request.op.item) ?? null)) };
 });`;
@@ -65,7 +67,7 @@ runNode((ctx) => {
 const folder = mkdtempSync(join(tmpdir(), "seedquake-hints-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const ofPage =
-  "app: ./page.app.js\nworkload: { edits: { operations: 8, within: 500ms, mix: { add: 1 }, saved: after 100ms } }\nsettle: 1s\n";
+  "app: ./page.app.js\nworkload: { edits: { operations: 8, within: 500ms, mix: { add: 1 }, saved: after 100ms } }\nsettle: 1m\n";
 writeFiles(folder, {
   "package.json": '{ "type": "module" }',
   "node_modules/store/package.json": '{ "name": "store", "type": "module", "main": "index.js" }',

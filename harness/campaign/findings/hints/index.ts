@@ -22,29 +22,18 @@
 import type { Hint } from "../../../run/failure/hint.ts";
 import { sameKind } from "../../../run/failure/shrink/search.ts";
 import type { Prepared } from "../../../run/prepared.ts";
-import type { Run } from "../../../run/run.ts";
-import { type Heartbeat, runOnce, watchingRuns } from "../../../run/simulate.ts";
-import { defaultBudgets } from "../../../sim/model/budgets.ts";
-import { type Coverage, hasBlockCoverage, hasRun, readScripts, takeCoverage } from "./block-coverage.ts";
+import { type Coverage, hasBlockCoverage, hasRun, readScripts } from "./block-coverage.ts";
+import { type Ending, type Measured, measure, shortestEnding, take, workOf } from "./measure.ts";
 import { firstMoments, type Repeat } from "./moments.ts";
 import { type NearbyRun, nearbyRuns } from "./nearby-plans.ts";
-import { isTestedScript, type Place, placeOf } from "./places.ts";
+import { type Place, placeOf } from "./places.ts";
 import { type Block, leadersOf, rankBlocks, type Spectrum } from "./ranking.ts";
 
 const runLimits = { min: 30, max: 200 };
 /** In the units of `workOf`. It takes about 20 s. */
-const maxWork = 150_000_000;
-/** An event costs the simulator as much time as this many calls of the tested code. */
-const workOfEvent = 100;
-/** The comparison ends after this many runs if none has passed, or if the best score is below this one. */
-const firstLook = { runs: 50, score: 0.7 };
-
-interface Measured {
-  readonly run: Run;
-  readonly coverage: Coverage;
-}
-
-const take = (): Coverage => takeCoverage(isTestedScript);
+const maxWork = 60_000_000;
+/** The comparison ends after this many runs if fewer have passed, or if the best score is lower. */
+const firstLook = { runs: 50, passing: 3, score: 0.7 };
 
 /** Whether a scenario's failures can have a hint: its runs repeat, are cheap, and have JavaScript of the user's. */
 export function mayHaveHint({ scenario, world, workload }: Prepared): boolean {
@@ -56,13 +45,13 @@ export function mayHaveHint({ scenario, world, workload }: Prepared): boolean {
 export function findHint(prepared: Prepared): Hint | undefined {
   if (!hasBlockCoverage()) return undefined;
   const shrunk = { prepared, ...prepared.scenario.explicit! };
-  // The first run also loads what all later ones share.
-  const loading = measure(shrunk).coverage;
-  const own = measure(shrunk);
-  if (own.run.violation === undefined || own.coverage.size === 0) return undefined;
-  const spectrum = compare(prepared, own);
-  const isOfSystem = findCodeOfSystem(shrunk);
-  const functions = [...new Map([...loading, ...own.coverage]).values()];
+  // The first run also loads what all later ones share, so it is not compared.
+  const first = measure(shrunk, {});
+  if (first.run.violation === undefined || first.coverage.size === 0) return undefined;
+  const { ending, ...own } = shortestEnding(shrunk, first.run.violation);
+  const spectrum = compare(prepared, own, ending);
+  const isOfSystem = findCodeOfSystem(shrunk, ending);
+  const functions = [...new Map([...first.coverage, ...own.coverage]).values()];
   const places = new Map<Block, Place | undefined>();
   const scriptOf = readScripts();
   const leaders = leadersOf(spectrum, (block) => {
@@ -72,7 +61,7 @@ export function findHint(prepared: Prepared): Hint | undefined {
   if (leaders.length === 0) return undefined;
   const nodes = [...prepared.scenario.servers.map(({ id }) => id), ...prepared.scenario.clients];
   const repeat: Repeat = (beforeEvent) =>
-    measure(shrunk, (event, node, atUs) => beforeEvent(event, { node, atUs }, take)).coverage;
+    measure(shrunk, ending, (event, node, atUs) => beforeEvent(event, { node, atUs }, take)).coverage;
   const found = firstMoments(leaders, own.run.events, repeat).map(({ block, node, atUs }) => {
     const { id: _id, ...place } = places.get(block)!;
     return { ...place, node: nodes[node] ?? "a node", atUs, inFailing: block.inFailing, inPassing: block.inPassing };
@@ -80,48 +69,27 @@ export function findHint(prepared: Prepared): Hint | undefined {
   return found.length === 0 ? undefined : { failing: spectrum.failing.length, passing: spectrum.passing.length, places: found };
 }
 
-/** Makes a run. Its coverage ends with its recording, since checkers and the runs that confirm a violation follow only some runs. */
-function measure({ prepared, seed, plan }: NearbyRun, onEvent?: Heartbeat): Measured {
-  let coverage: Coverage = new Map();
-  let runs = 0;
-  const onRecording = (): void => {
-    coverage = take();
-  };
-  const begins = (): void => void runs++;
-  const beat: Heartbeat = (...event) => void (runs === 1 && onEvent?.(...event));
-  const run = watchingRuns({ begins, beat }, () => runOnce(prepared, seed, { plan, budgets: defaultBudgets, onRecording }));
-  // Otherwise what judging has run would count for the next run.
-  if (runs > 1 || isJudgedByUser(prepared)) take();
-  return { run, coverage };
-}
-
-/** Only the bundle of a protocol can have workloads and checkers. */
-const isJudgedByUser = ({ world }: Prepared): boolean => !world.policy.hasProcesses;
-
-function compare(prepared: Prepared, own: Measured): Spectrum {
+function compare(prepared: Prepared, own: Measured, ending: Ending): Spectrum {
   const spectrum = { failing: [own.coverage], passing: [] as Coverage[] };
   let [runs, work] = [0, 0];
   for (const nearby of nearbyRuns(prepared, own.run.violation!.atUs)) {
-    const measured = measure(nearby);
+    const measured = measure(nearby, ending);
     if (measured.run.verdict === "valid") spectrum.passing.push(measured.coverage);
     else if (sameKind(measured.run.violation, own.run.violation)) spectrum.failing.push(measured.coverage);
     work += workOf(measured);
     if (++runs >= runLimits.max || (runs >= runLimits.min && work >= maxWork)) break;
-    if (runs === firstLook.runs && (spectrum.passing.length === 0 || rankBlocks(spectrum)[0]!.score < firstLook.score)) break;
+    if (
+      runs === firstLook.runs &&
+      (spectrum.passing.length < firstLook.passing || rankBlocks(spectrum)[0]!.score < firstLook.score)
+    )
+      break;
   }
   return spectrum;
 }
 
-/** A measure of a run's time that is the same on every machine. */
-function workOf({ run, coverage }: Measured): number {
-  let work = run.events * workOfEvent;
-  for (const { ranges } of coverage.values()) for (const { count } of ranges) work += count;
-  return work;
-}
-
 /** The branch in which an invariant reports its violation runs in every failing run, and says nothing. A run without invariants lacks it. */
-function findCodeOfSystem(shrunk: NearbyRun): (block: Block) => boolean {
+function findCodeOfSystem(shrunk: NearbyRun, ending: Ending): (block: Block) => boolean {
   if (shrunk.prepared.invariants.length === 0) return () => true;
-  const { coverage } = measure({ ...shrunk, prepared: { ...shrunk.prepared, invariants: [] } });
+  const { coverage } = measure({ ...shrunk, prepared: { ...shrunk.prepared, invariants: [] } }, ending);
   return ({ key, startOffset }) => hasRun(coverage.get(key), startOffset);
 }
