@@ -77,7 +77,7 @@ export interface ClusterParts {
 
 /** Creates the parts from the bottom up. Where a lower part calls a higher one, it is given a callback. */
 export function createParts(options: ClusterOptions): ClusterParts {
-  const { servers, mutation, survey, observer } = options;
+  const { servers, mutation, survey, observer, beat, staleWrites } = options;
   const random = { roots: options.roots };
   const loop = new EventLoop(options.budgets ?? defaultBudgets);
   const recorder = new Recorder(loop, options.trace === true, options.hiddenClient?.id);
@@ -103,15 +103,7 @@ export function createParts(options: ClusterOptions): ClusterParts {
   const mutator = mutation === undefined ? undefined : new Mutator({ recorder, messages: () => transport.messages }, mutation);
   const effects = mutator?.effects ?? survey?.effects ?? new Effects();
   if (recorder.tracing && options.sites !== false) effects.sites = [];
-  const handler = new ActiveHandler({
-    staleWrites: options.staleWrites,
-    loop,
-    recorder,
-    effects,
-    mutation: mutator,
-    survey,
-    beat: options.beat,
-  });
+  const handler = new ActiveHandler({ loop, recorder, effects, mutation: mutator, survey, beat, staleWrites });
   const promises = new Promises(handler, recorder.tracing ? new TaskTrace(loop, recorder, nodes) : undefined);
   const hasOwnClients = options.createClient !== undefined;
   const membership = new Membership({ nodes, servers, hasOwnClients, handler });

@@ -62,6 +62,7 @@ interface Progress {
 
 /** What a module exports, in a list, because a promise would take an export named `then` for another promise. */
 type Linked = readonly [unknown];
+type Linking = Linked | Promise<Linked>;
 
 const errorWith = (code: string, message: string, Type = Error): Error => Object.assign(new Type(message), { code });
 const toPath = (name: unknown): string => (String(name).startsWith("file:") ? fileURLToPath(String(name)) : String(name));
@@ -321,13 +322,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   }
 
   /** `isWhole`: the importer wants the default export or all of them, and not only named ones. */
-  function link(
-    name: string,
-    parent: Module,
-    loadKind: LoadKind,
-    isWhole: boolean,
-    isStatement = true,
-  ): Linked | Promise<Linked> {
+  function link(name: string, parent: Module, loadKind: LoadKind, isWhole: boolean, isStatement = true): Linking {
     const path = findImport(name, parent.filename!, loadKind);
     const unused = isStatement && api._cache[path] === undefined ? code.packed.unused?.[path] : undefined;
     if (unused !== undefined) return [postponedExports(unused, () => start(path, parent).exports)];
