@@ -87,3 +87,19 @@ export function readScripts(): (id: string) => Script {
     return scripts.get(scriptId)!;
   };
 }
+
+/**
+ * V8 leaves an optimized function out of the coverage if all its blocks ran equally often, unless the function around it is reported. It never
+ * optimizes a function that was searched for breakpoints, so this makes the functions that touch a line reliable, or all of a script.
+ * `line` counts from 0. Call it after `readScripts`.
+ */
+export function keepUnoptimized(scriptId: string, line?: number): void {
+  const end = line === undefined ? {} : { end: { scriptId, lineNumber: line + 1 } };
+  request("Debugger.getPossibleBreakpoints", { start: { scriptId, lineNumber: line ?? 0 }, ...end });
+}
+
+/** The line and the column of an offset, from 0. */
+export function positionOf({ text, lineOffset }: Script, offset: number): { line: number; column: number } {
+  const before = text.slice(0, offset).split(/\r\n|[\n\r\u2028\u2029]/);
+  return { line: before.length - 1 + lineOffset, column: before.at(-1)!.length };
+}

@@ -7,11 +7,11 @@ import { afterAll, describe, expect, it } from "vitest";
 import { type } from "../../../dev/testing/command.ts";
 import { writeFiles } from "../../../hosts/nodejs/testing/project.ts";
 
-/** It saves an item 50 ms late. An item that arrives meanwhile replaces the waiting one. */
+/** It saves an item 50 ms late. An item that arrives meanwhile replaces the waiting one. V8 would optimize `same`. */
 const library = `export function createStore(later, save) {
   let waiting;
   const replace = (item) => {
-    waiting = item;
+    waiting = checked(item);
   };
   return {
     add(item) {
@@ -21,6 +21,11 @@ const library = `export function createStore(later, save) {
     },
   };
 }
+function checked(item) {
+  for (let i = 0; i < 50_000; i++) same(item);
+  return item;
+}
+const same = (item) => item;
 `;
 
 const protocol = `import { simpleWorkload } from "seedquake";
@@ -95,9 +100,12 @@ describe("a hint", () => {
   ])("names the branch of a package that only the failing runs of a %s take", async (name, node) => {
     const { out, failure, read } = await run(name);
     const { failing, passing, places } = failure.hint;
-    expect(places).toMatchObject([
+    const inFile = (place) => Number(place.line.split(":")[1]);
+    expect(places.toSorted((a, b) => inFile(a) - inFile(b))).toMatchObject([
       { function: "replace", line: "node_modules/store/index.js:3", node, inFailing: failing, inPassing: 0 },
       { function: "add", line: "node_modules/store/index.js:8", node, atUs: places[0].atUs },
+      { function: "checked", inFailing: failing },
+      { function: "same", line: "node_modules/store/index.js:18", inFailing: failing },
     ]);
     expect(read("timeline.txt")).toContain((places[0].atUs / 1000).toFixed(3));
     for (const text of [out, read("story.txt")]) {

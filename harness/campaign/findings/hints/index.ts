@@ -22,11 +22,11 @@
 import type { Hint } from "../../../run/failure/hint.ts";
 import { sameKind } from "../../../run/failure/shrink/search.ts";
 import type { Prepared } from "../../../run/prepared.ts";
-import { type Coverage, hasBlockCoverage, hasRun, readScripts } from "./block-coverage.ts";
+import { type Coverage, hasBlockCoverage, hasRun, keepUnoptimized, positionOf, readScripts } from "./block-coverage.ts";
 import { type Ending, type Measured, measure, shortestEnding, take, workOf } from "./measure.ts";
 import { firstMoments, type Repeat } from "./moments.ts";
 import { type NearbyRun, nearbyRuns } from "./nearby-plans.ts";
-import { type Place, placeOf } from "./places.ts";
+import { isUserBundle, type Place, placeOf } from "./places.ts";
 import { type Block, leadersOf, rankBlocks, type Spectrum } from "./ranking.ts";
 
 const runLimits = { min: 30, max: 200 };
@@ -48,21 +48,26 @@ export function findHint(prepared: Prepared): Hint | undefined {
   // The first run also loads what all later ones share, so it is not compared.
   const first = measure(shrunk, {});
   if (first.run.violation === undefined || first.coverage.size === 0) return undefined;
+  const scriptOf = readScripts();
+  // A program loads its modules in each run, so it is enough that the functions around them are reported.
+  for (const [scriptId, url] of new Map([...first.coverage.values()].map(({ scriptId, url }) => [scriptId, url])))
+    keepUnoptimized(scriptId, isUserBundle(url) ? undefined : 0);
   const { ending, ...own } = shortestEnding(shrunk, first.run.violation);
   const spectrum = compare(prepared, own, ending);
   const isOfSystem = findCodeOfSystem(shrunk, ending);
   const functions = [...new Map([...first.coverage, ...own.coverage]).values()];
   const places = new Map<Block, Place | undefined>();
-  const scriptOf = readScripts();
   const leaders = leadersOf(spectrum, (block) => {
     if (isOfSystem(block)) places.set(block, placeOf(block, functions, scriptOf(block.within.scriptId)));
     return places.get(block)?.id;
   });
   if (leaders.length === 0) return undefined;
+  for (const { within, startOffset } of leaders.flat())
+    keepUnoptimized(within.scriptId, positionOf(scriptOf(within.scriptId), startOffset).line);
   const nodes = [...prepared.scenario.servers.map(({ id }) => id), ...prepared.scenario.clients];
   const repeat: Repeat = (beforeEvent) =>
     measure(shrunk, ending, (event, node, atUs) => beforeEvent(event, { node, atUs }, take)).coverage;
-  const found = firstMoments(leaders, own.run.events, repeat).map(({ block, node, atUs }) => {
+  const found = firstMoments(leaders, own.handlers, repeat).map(({ block, node, atUs }) => {
     const { id: _id, ...place } = places.get(block)!;
     return { ...place, node: nodes[node] ?? "a node", atUs, inFailing: block.inFailing, inPassing: block.inPassing };
   });

@@ -12,6 +12,8 @@ import { isTestedScript } from "./places.ts";
 export interface Measured {
   readonly run: Run;
   readonly coverage: Coverage;
+  /** How many handlers it called. Other events, such as a message that is dropped, run no code. */
+  readonly handlers: number;
 }
 
 /** The last phases that a run leaves out. */
@@ -23,20 +25,24 @@ const workOfEvent = 100;
 export const take = (): Coverage => takeCoverage(isTestedScript);
 
 /** The coverage ends with the recording, since checkers and the runs that confirm a violation follow only some runs. */
-export function measure({ prepared, seed, plan }: NearbyRun, ending: Ending, onEvent?: Heartbeat): Measured {
+export function measure({ prepared, seed, plan }: NearbyRun, ending: Ending, onHandler?: Heartbeat): Measured {
   let coverage: Coverage = new Map();
-  let runs = 0;
+  let [runs, handlers] = [0, 0];
   const onRecording = (): void => {
     coverage = take();
   };
   const begins = (): void => void runs++;
-  const beat: Heartbeat = (...event) => void (runs === 1 && onEvent?.(...event));
+  const beat: Heartbeat = (_event, node, atUs) => {
+    if (runs > 1) return;
+    handlers++;
+    onHandler?.(handlers, node, atUs);
+  };
   const run = watchingRuns({ begins, beat }, () =>
     runOnce(prepared, seed, { ...ending, plan, budgets: defaultBudgets, onRecording }),
   );
   // Otherwise what judging has run would count for the next run.
   if (runs > 1 || isJudgedByUser(prepared)) take();
-  return { run, coverage };
+  return { run, coverage, handlers };
 }
 
 /** Only the bundle of a protocol can have workloads and checkers. */

@@ -12,7 +12,7 @@ export interface Moment {
   readonly atUs: number;
 }
 
-/** Repeats the run. `beforeEvent` gets events from 1 on, and a function that returns the coverage since its last call. */
+/** Repeats the run. `beforeEvent` gets the numbers of its events, from 1 on and without gaps, and a function that returns the coverage since its last call. */
 export type Repeat = (beforeEvent: (event: number, moment: Moment, take: () => Coverage) => void) => Coverage;
 
 const partsOfSpan = 12;

@@ -4,7 +4,7 @@ import { findSourceMap } from "node:module";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isProgramFile, writtenAt } from "../../../hosts/nodejs/places.ts";
-import type { FunctionCounts, Script } from "./block-coverage.ts";
+import { type FunctionCounts, positionOf, type Script } from "./block-coverage.ts";
 import type { Block } from "./ranking.ts";
 
 export interface Place {
@@ -17,7 +17,7 @@ export interface Place {
 const pathOf = (url: string): string => (url.startsWith("file:") ? fileURLToPath(url) : url);
 
 /** The bundle of the user's protocols: see project/user-bundle.ts. */
-const isUserBundle = (url: string): boolean => url.endsWith("/own.mjs");
+export const isUserBundle = (url: string): boolean => url.endsWith("/own.mjs");
 
 /** Whether a script has code of the user's or of a package. */
 export const isTestedScript = (url: string): boolean => isUserBundle(url) || isProgramFile(pathOf(url));
@@ -71,11 +71,10 @@ function nameOf({ name, ranges: [whole] }: FunctionCounts, { text }: Script): st
   return (isKept ? /^, "([^"]+)"\)/.exec(text.slice(endOffset, endOffset + 200))?.[1] : undefined) ?? name;
 }
 
-function sourceAt(url: string, { text, lineOffset }: Script, offset: number): { file: string; line: number } | undefined {
-  const before = text.slice(0, offset).split(/\r\n|[\n\r\u2028\u2029]/);
-  const [line, column] = [before.length + lineOffset, before.at(-1)!.length + 1];
-  if (!isUserBundle(url)) return writtenAt(pathOf(url), line, column);
-  const entry = findSourceMap(url)?.findEntry(line - 1, column - 1);
+function sourceAt(url: string, script: Script, offset: number): { file: string; line: number } | undefined {
+  const { line, column } = positionOf(script, offset);
+  if (!isUserBundle(url)) return writtenAt(pathOf(url), line + 1, column + 1);
+  const entry = findSourceMap(url)?.findEntry(line, column);
   if (entry === undefined || !("originalSource" in entry) || !entry.originalSource?.startsWith("file:")) return undefined;
   return { file: fileURLToPath(entry.originalSource), line: entry.originalLine + 1 };
 }
