@@ -30,6 +30,10 @@ describe("every code", () => {
     expect(unused).toEqual([]);
   });
 
+  it("has no table, which the terminal would show as one line", () => {
+    expect(explanations.filter(({ means }) => means.startsWith("|")).map(({ code }) => code)).toEqual([]);
+  });
+
   it("has an example that is recognised when pasted", () => {
     expect(explanations.filter(({ code, example }) => !codesOf(example).includes(code)).map(({ code }) => code)).toEqual([]);
   });
