@@ -16,15 +16,15 @@ function countsOf({ inFailing, inPassing }: HintPlace, { failing, passing }: Hin
   return `ran in ${share(inFailing, failing, "failing runs")}, and in ${share(inPassing, passing, "similar passing runs")}`;
 }
 
-/** A line for each place. Their counts follow once, unless they differ. */
+/** A line for each place. Their counts follow once, unless they differ. They are those of a block, as the rest of its line may always run. */
 export function placeLines(hint: Hint): string[] {
   const counts = hint.places.map((place) => countsOf(place, hint));
   const areEqual = new Set(counts).size === 1;
   const lines = hint.places.flatMap((place, i) => [
     visible(`${place.node} at ${ms(place.atUs)} ms: ${place.function} (${place.line})`),
-    ...(areEqual ? [] : [`  this line ${counts[i]}`]),
+    ...(areEqual ? [] : [`  a block on this line ${counts[i]}`]),
   ]);
-  return areEqual ? [...lines, `${lines.length === 1 ? "This line" : "Each of these lines"} ${counts[0]}.`] : lines;
+  return areEqual ? [...lines, `A block on ${lines.length === 1 ? "this line" : "each of these lines"} ${counts[0]}.`] : lines;
 }
 
 export function hintLines(hint: Hint | undefined): string[] {

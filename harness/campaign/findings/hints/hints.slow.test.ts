@@ -110,7 +110,9 @@ describe("a hint", () => {
     expect(read("timeline.txt")).toContain((places[0].atUs / 1000).toFixed(3));
     for (const text of [out, read("story.txt")]) {
       expect(text).toContain("Where failing runs differ (the mistake may lie earlier, or in your own code):");
-      expect(text).toContain(`ran in all ${failing} failing runs, and in none of ${passing} similar passing runs`);
+      expect(text).toContain(
+        `A block on each of these lines ran in all ${failing} failing runs, and in none of ${passing} similar passing runs`,
+      );
     }
     if (name !== "protocol") return;
     const again = await type(folder, "replay", join(failure.folder, "counterexample.yaml"), "--explain", "--out", "again");
