@@ -7,6 +7,8 @@ export interface Content {
   readonly isBinary?: true;
   /** Only its beginning is kept. */
   readonly isCut?: true;
+  /** For a binary message: its length in bytes. `text` may be cut or masked. */
+  readonly size?: number;
   /** The kind of message: "POST /notes", "op". */
   readonly name?: string;
   /** What the glue's `decodeMessage` has returned for it. */

@@ -37,6 +37,6 @@ it("keeps each WebSocket message of a segment, but not the handshake, and decode
   });
   expect(trace.map((record) => "contents" in record && record.contents)).toEqual([
     false,
-    [{ text: "A" }, { text: "\x00\x01", isBinary: true, name: "pair", decoded: { type: "pair", last: 1 } }],
+    [{ text: "A" }, { text: "\x00\x01", isBinary: true, size: 2, name: "pair", decoded: { type: "pair", last: 1 } }],
   ]);
 });

@@ -140,7 +140,7 @@ function findContents(trace: readonly TraceRecord[], reader: Reader, options: Tr
       const name = reading.head === undefined ? {} : { name: reading.head };
       if (isText(bytes)) return { ...textContent(bytes.toString().trim()), ...name };
       const decoded = decodeSafely(options.decoder, new Uint8Array(bytes), record.node, record.to);
-      return { ...textContent(bytes.toString("latin1"), true), ...name, ...decoded };
+      return { ...textContent(bytes.toString("latin1"), true), size: bytes.length, ...name, ...decoded };
     };
     if (reading.messages.length > 0) found.set(reading, reading.messages.map(contentOf));
   }

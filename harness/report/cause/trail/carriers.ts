@@ -7,6 +7,7 @@ import { isRecord } from "../../../text/data.ts";
 import { orElse } from "../../../text/or-else.ts";
 import type { RecordOf } from "../../words/events.ts";
 import { messageName } from "../../words/messages.ts";
+import { control, hasBinaryInBase64 } from "./encoded.ts";
 
 export interface Carrier {
   /** "miss": a tab ends before it gets a broadcast. "abort": a write that was rolled back. */
@@ -36,8 +37,11 @@ export class Bytes {
   readonly text: string;
   /** Why they were not decoded. */
   readonly problem: string | undefined;
+  /** How many there were, before `text` was cut or masked. */
+  readonly size: number;
 
-  constructor(text: string, problem?: string) {
+  constructor(text: string, problem?: string, size = text.length) {
+    this.size = size;
     this.text = text;
     this.problem = problem;
   }
@@ -49,11 +53,11 @@ export function parsed(text: string): unknown {
 }
 
 function fromContent(
-  { text, isBinary, isCut, decoded, problem }: Content,
+  { text, isBinary, isCut, decoded, problem, size }: Content,
   isClone = false,
 ): Pick<Carrier, "data" | "raw" | "isOpaque"> {
-  const data = isBinary && !isClone ? new Bytes(text, problem) : parsed(text);
-  if (decoded === undefined) return { data, isOpaque: isBinary === true || isCut === true };
+  const data = isBinary && !isClone ? new Bytes(text, problem, size) : parsed(text);
+  if (decoded === undefined) return { data, isOpaque: isBinary === true || isCut === true || hasBinaryInBase64(text) };
   return { data: decoded, raw: data, isOpaque: isOnlyName(decoded) };
 }
 
@@ -62,11 +66,13 @@ const isOnlyName = (decoded: unknown): boolean =>
 
 /** How a trace writes byte arrays, and what it leaves out of a state. */
 const hiddenPart = /"\$(?:Buffer|Uint8Array)":|"bytes:[\da-f]|"\(\d+ bytes\)"|"\.\.\.(?: \d+ more)?"/;
-const hasHiddenPart = (data: unknown): boolean => hiddenPart.test(orElse(() => JSON.stringify(data) ?? "", '"..."'));
 
-/** Control characters other than white space. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: they tell bytes from text
-export const control = /[\x00-\x08\x0e-\x1f\x7f-\x9f]/;
+function hasHiddenPart(data: unknown): boolean {
+  const text = asJson(data);
+  return hiddenPart.test(text) || hasBinaryInBase64(text);
+}
+
+export const asJson = (data: unknown): string => orElse(() => JSON.stringify(data) ?? "", '"..."');
 
 function messagesIn(send: RecordOf<"send">): Carrier[] {
   const { node, to, message, shown, contents, tcp } = send;
@@ -108,10 +114,8 @@ function writesIn(record: TraceRecord): Carrier[] {
   const name = record.path ?? record.log;
   if (typeof bytes !== "string" || oldSize === undefined)
     return [{ ...common, name, data: record.value, isOpaque: hasHiddenPart(record.value) }];
-  const isOpaque = control.test(bytes);
-  return [
-    { ...common, name, data: isOpaque ? new Bytes(bytes) : parsed(Buffer.from(bytes, "latin1").toString().trim()), isOpaque },
-  ];
+  if (control.test(bytes)) return [{ ...common, name, data: new Bytes(bytes), isOpaque: true }];
+  return [{ ...common, name, ...fromContent({ text: Buffer.from(bytes, "latin1").toString().trim() }) }];
 }
 
 /** Returns a function that gets the states in order. */

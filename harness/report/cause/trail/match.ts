@@ -7,7 +7,8 @@
  */
 
 import type { TracedRun } from "../../../run/run.ts";
-import { Bytes, type Carrier, control, parsed } from "./carriers.ts";
+import { asJson, Bytes, type Carrier, parsed } from "./carriers.ts";
+import { control, readingsAsBytes } from "./encoded.ts";
 
 export type Value = string | number;
 
@@ -43,19 +44,14 @@ function visitLeaves(data: unknown, visit: Visit, field = "", depth = 0): void {
     }
 }
 
-/** The bytes that a leaf is, or spells in hexadecimal or base64. */
-export function bytesOf(leaf: Value | Bytes): string | undefined {
-  if (typeof leaf !== "string") return leaf instanceof Bytes ? leaf.text : undefined;
-  if (/^bytes:[\da-f]/.test(leaf)) return Buffer.from(leaf.slice("bytes:".length), "hex").toString("latin1");
-  if (leaf.length % 4 === 0 && /^[\w+/-]{8,}={0,2}$/.test(leaf)) return Buffer.from(leaf, "base64").toString("latin1");
-  return control.test(leaf) ? leaf : undefined;
-}
+/** It ends with a letter or a digit, but is no part of the next token: `\n`, `\u0001`, `%22`. */
+const escapeSequence = String.raw`\\[bfnrt]|\\u[\da-fA-F]{4}|%[\da-fA-F]{2}`;
 
 /** A sign, a decimal point or a letter makes a number another token. */
 export function tokenPattern(value: Value): RegExp {
   const source = String(value).replace(/\W/g, (sign) => (sign < "\x80" ? `\\${sign}` : sign));
   const [before, after] = typeof value === "number" ? ["[\\w.-]", "\\w|\\.\\d"] : ["[A-Za-z\\d]", "[A-Za-z\\d]"];
-  return new RegExp(`(?<!${before})${source}(?!${after})`);
+  return new RegExp(`(?:(?<!${before})|(?<=${escapeSequence}))${source}(?!${after})`);
 }
 
 /** Bytes have no boundaries between tokens, as a length or an id may look like a letter. So no other value may contain this one. */
@@ -63,12 +59,13 @@ function matchRare(carriers: readonly Carrier[], value: Value, submitted: Readon
   const [pattern, text] = [tokenPattern(value), String(value)];
   const isUnique = typeof value === "string" && ![...submitted].some((other) => other !== text && other.includes(text));
   const has = (carrier: Carrier): boolean => {
+    const parts = [carrier.data, carrier.raw, carrier.kind === "state" ? "" : carrier.name];
     let isFound = false;
-    visitLeaves([carrier.data, carrier.raw, carrier.kind === "state" ? "" : carrier.name], (leaf) => {
-      isFound ||= pattern.test(leaf instanceof Bytes ? leaf.text : String(leaf));
-      isFound ||= isUnique && bytesOf(leaf)?.includes(text) === true;
+    visitLeaves(parts, (leaf) => {
+      const own = leaf instanceof Bytes ? leaf.text : String(leaf);
+      isFound ||= pattern.test(own) || (isUnique && (leaf instanceof Bytes || control.test(own)) && own.includes(text));
     });
-    return isFound;
+    return isFound || (isUnique && [...readingsAsBytes(asJson(parts))].some((bytes) => bytes.includes(text)));
   };
   // The deletion of a key has the key in its name, but carries nothing.
   return { having: new Set(carriers.filter((one) => !(one.place !== undefined && one.data === "") && has(one))) };

@@ -97,11 +97,38 @@ it("does not take a longer word for the item", async () => {
   expect(ending).toBe("shyFly does not appear in any message or write.");
 });
 
+it.each([
+  ["base64 inside a text", "'42' + JSON.stringify(['put', btoa('\\x01' + item)])"],
+  ["base64 without padding", "JSON.stringify({ u: Buffer.from('\\x01' + item).toString('base64url') })"],
+  ["hexadecimal", "JSON.stringify({ u: Buffer.from(item).toString('hex') })"],
+  ["a list of bytes", "JSON.stringify([1, ...Buffer.from(item)])"],
+  ["a byte array that JSON has made an object", "JSON.stringify(new TextEncoder().encode(item))"],
+  ["escaped JSON inside a text", "'42' + JSON.stringify(['a\\n' + item])"],
+  ["a form", "'doc=' + encodeURIComponent(JSON.stringify([item]))"],
+])("finds an item in %s", async (_, encode) => {
+  const { ending } = await tellApp(glue(overSocket(encode)), forgetful);
+  expect(ending).toMatch(/^shyFly last appears at 1003\S+ ms, when server received it from device1\./);
+});
+
+it("does not say that compressed data in base64 lacks the item", async () => {
+  const encode = "JSON.stringify({ u: deflateSync(JSON.stringify({ item, again: item })).toString('base64') })";
+  const { ending } = await tellApp(glue(overSocket(encode)), forgetful);
+  expect(ending).toMatch(/^shyFly does not appear in any readable message or write\. It could not be seen in 1 message /);
+});
+
+it("gives the size that a binary message had before its secret was masked", async () => {
+  const { told } = await tellApp(glue(overSocket(`"\\x01" + item + "\\x01${secret}"`)), forgetful);
+  expect(told).toMatch(/^device1 sends a message \(25 bytes: shyFly \.\. \$KEY\) to server/m);
+});
+
 it("says that a message never arrives, and names the fault in the headline", async () => {
   const faults = "[{ partition: [[device1], [device2, server]], at: 500ms, for: 1s }, { disconnect: device1, at: 1.1s }]";
-  const { told, headline } = await tellApp(glue(overSocket("JSON.stringify({ item })")), forgetful, { faults });
+  const { told, headline, run, prepared } = await tellApp(glue(overSocket("JSON.stringify({ item })")), forgetful, { faults });
   expect(told).toMatch(/^device1 sends a message \{item: shyFly\} to server, which never arrives/m);
   expect(headline).toMatch(/ The failure needs the partition at 500\.000 ms and the disconnect at 1100\.000 ms\.$/);
+  // Once final requests are in the plan, shrinking may keep a fault only because the signature has it.
+  const adopted = { ...run, plan: { ...run.plan, finalRound: 1 } };
+  expect(causeOf(adopted, prepared.workload, undefined, true)!.headline).not.toContain("The failure needs");
 });
 
 it("does not say that a compressed message lacks the item, also if the decoder throws", async () => {

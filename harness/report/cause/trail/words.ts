@@ -5,7 +5,8 @@ import { groupBy } from "../../../text/group-by.ts";
 import { listWords } from "../../../text/lists.ts";
 import { count, cut, formatData, ms, visible } from "../../words/text.ts";
 import { createdAs } from "../faults/crash.ts";
-import { Bytes, type Carrier, control } from "./carriers.ts";
+import { Bytes, type Carrier } from "./carriers.ts";
+import { control } from "./encoded.ts";
 import { isMessage, lastSighting, type Sighting, sinceRemoval, type Trail } from "./index.ts";
 import { tokenPattern, type Value } from "./match.ts";
 
@@ -45,7 +46,7 @@ export function contentsText(carrier: Carrier, value?: Value): string {
       ? cut(text, longest.contents)
       : `${cut(text, longest.head)} ...${cut(text.slice(end - longest.contents + longest.head), longest.contents - longest.head)}`;
   if (carrier.data instanceof Bytes) {
-    const size = count(carrier.data.text.length, "byte");
+    const size = count(carrier.data.size, "byte");
     const { problem } = carrier.data;
     return `(${size}${text === "" ? "" : `: ${short}`}${problem === undefined ? "" : `; ${cut(visible(problem), longest.contents)}`})`;
   }
