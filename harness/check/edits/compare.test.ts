@@ -119,3 +119,16 @@ it("finds a difference exactly between unequal values, and shows long texts from
   fc.assert(property, { seed: 1, numRuns: 300 });
   expect(findDifference(`${"a".repeat(500)}bc`, `${"a".repeat(500)}cb`)?.other).toBe(`"...${"a".repeat(15)}cb"`);
 });
+
+it("does not blame a removal that was not saved for replicas that differ", () => {
+  const blamed = (outcome: Outcome) =>
+    problemOf(
+      [
+        { f: "add", item: "x", outcome: "ok" },
+        { f: "remove", item: "x", outcome },
+      ],
+      [["x"], []],
+    );
+  expect(blamed("ok")).toMatchObject({ name: "diverged", edit: { id: "o1" } });
+  expect(blamed("info")).toMatchObject({ name: "diverged", edit: { id: "o0" }, unsavedRemoval: { id: "o1" } });
+});

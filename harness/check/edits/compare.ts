@@ -35,6 +35,8 @@ export type Problem =
       readonly having: readonly Reading[];
       readonly lacking: readonly Reading[];
       readonly edit: RecordedOperation;
+      /** `edit` is then the addition. Either of the two may be the one that has not reached all replicas. */
+      readonly unsavedRemoval?: RecordedOperation;
     }
   | { readonly name: "unequal"; readonly one: Reading; readonly other: Reading; readonly difference: Difference };
 
@@ -102,7 +104,9 @@ function findMissing(
     const having = readings.filter((_, i) => sets[i]!.has(item));
     if (having.length > 0 && having.length < readings.length) {
       const lacking = readings.filter((reading) => !having.includes(reading));
-      found.diverged ??= { name: "diverged", item, having, lacking, edit: removals[0] ?? addition };
+      const saved = removals.find((removal) => savedAtUs(removal, recording, compared) <= atUs);
+      const unsaved = saved === undefined && removals.length > 0 && { unsavedRemoval: removals[0]! };
+      found.diverged ??= { name: "diverged", item, having, lacking, edit: saved ?? addition, ...unsaved };
       continue;
     }
     const name = having.length > 0 ? "revived" : "lost";

@@ -73,11 +73,14 @@ export function describeProblem(problem: Exclude<Problem, { name: "malformed" }>
     case "repeated":
       return describeSurplus(problem, waited);
     case "diverged": {
-      const { item, having, lacking, edit } = problem;
+      const { item, having, lacking, edit, unsavedRemoval } = problem;
       const found = edit.input.f === "add" ? withVerb(lacking, "lacks", "lack") : withVerb(having, "has", "have");
       const [behind, ahead] = edit.input.f === "add" ? [lacking, having] : [having, lacking];
       const unlike = listWords(ahead.map(({ replica }) => replica));
-      const sentence = `${describeEdit(edit)}, but ${found} it ${waited}, unlike ${unlike}.${describeIsolated(behind, circumstances)}`;
+      const also = unsavedRemoval
+        ? ` ${describeEdit(unsavedRemoval)}, which did not count as saved. The replicas may keep the item or drop it, but must agree.`
+        : describeIsolated(behind, circumstances);
+      const sentence = `${describeEdit(edit)}, but ${found} it ${waited}, unlike ${unlike}.${also}`;
       const operations = [behind[0]!.read, ahead[0]!.read, edit];
       return { code: "diverged", sentence, operations, data: { item, node: behind[0]!.replica } };
     }
