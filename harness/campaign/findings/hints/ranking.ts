@@ -23,11 +23,11 @@ export interface Spectrum {
 /** Below these numbers of runs, a perfect score is too likely by chance. */
 const minRuns = { failing: 3, passing: 10 };
 
-export const minScore = 0.85;
-export const maxPlaces = 6;
+const minScore = 0.85;
+const maxPlaces = 6;
 
 /** The blocks of the shrunk run, the best first. */
-export function rankBlocks({ failing, passing }: Spectrum, skipped = false): Block[] {
+export function rankBlocks({ failing, passing }: Spectrum): Block[] {
   const blocks: Block[] = [];
   for (const [key, within] of failing[0]!) {
     const [ofFailing, ofPassing] = [failing.map((run) => run.get(key)), passing.map((run) => run.get(key))];
@@ -37,8 +37,8 @@ export function rankBlocks({ failing, passing }: Spectrum, skipped = false): Blo
       (a, b) => a - b,
     );
     for (const [i, startOffset] of boundaries.slice(0, -1).entries()) {
-      if (hasRun(within, startOffset) === skipped) continue;
-      const countIn = (runs: typeof ofFailing): number => runs.filter((counts) => hasRun(counts, startOffset) !== skipped).length;
+      if (!hasRun(within, startOffset)) continue;
+      const countIn = (runs: typeof ofFailing): number => runs.filter((counts) => hasRun(counts, startOffset)).length;
       const [inFailing, inPassing] = [countIn(ofFailing), countIn(ofPassing)];
       const score = inFailing / Math.sqrt(failing.length * (inFailing + inPassing));
       blocks.push({ key, within, startOffset, endOffset: boundaries[i + 1]!, inFailing, inPassing, score });
@@ -51,12 +51,12 @@ export function rankBlocks({ failing, passing }: Spectrum, skipped = false): Blo
  * The blocks with the best score, by their place. Empty unless the signal is strong. `placeOf` returns undefined for a block that is no code
  * of the user's or of a package, and that block is ignored.
  */
-export function leadersOf(spectrum: Spectrum, placeOf: (block: Block) => string | undefined, skipped = false): Block[][] {
+export function leadersOf(spectrum: Spectrum, placeOf: (block: Block) => string | undefined): Block[][] {
   const { failing, passing } = spectrum;
   if (failing.length < minRuns.failing || passing.length < minRuns.passing) return [];
   const places = new Map<string, Block[]>();
   let best: number | undefined;
-  for (const block of rankBlocks(spectrum, skipped)) {
+  for (const block of rankBlocks(spectrum)) {
     if (block.score < (best ?? minScore)) break;
     const place = placeOf(block);
     if (place === undefined) continue;
