@@ -46,13 +46,16 @@ export function necessity(prepared: Prepared, catalogue: Catalogue, violation: V
       const isReplaced = part.kind === "operation" && (run.finalRequests ?? 0) > finalRequests;
       if (isReplaced && sameKind(run.violation, violation))
         return { ...part, needed: true, without: "final requests take its place" };
-      return { ...part, needed: !sameKind(run.violation, violation), without: verdict(run, violation) };
+      // As in shrinking: without one replica, the others may go wrong in another way.
+      const lacksReplica =
+        prepared.workload.isLocal === true && candidate.scenario.servers.length < whole.scenario.servers.length;
+      const isSame = sameKind(run.violation, violation) && (!lacksReplica || run.violation!.code === violation.code);
+      return { ...part, needed: !isSame, without: isSame ? "still fails" : verdict(run) };
     });
 }
 
-function verdict(run: Run, violation: Violation): string {
+function verdict(run: Run): string {
   if (run.violation === undefined) return run.unknown === undefined ? "no violation" : `undecided: ${run.unknown}`;
-  if (sameKind(run.violation, violation)) return "still fails";
   return `another violation, of ${run.violation.check}: ${run.violation.sentence}`;
 }
 

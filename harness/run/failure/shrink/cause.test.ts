@@ -7,6 +7,7 @@ import { loadScenario } from "../../../scenario/index.ts";
 import { gossipCatalogue } from "../../../workloads/edits/testing/gossip.ts";
 import { workloads } from "../../../workloads/index.ts";
 import { prepare } from "../../prepare.ts";
+import { necessity } from "../necessity.ts";
 import { shrink, sizes } from "./shrink.ts";
 import { firstFailure } from "./testing/shrunk.ts";
 
@@ -122,4 +123,6 @@ it("keeps a replica with a job of its own, although the others go wrong in anoth
   const { run, scenario } = shrink(prepared, catalogue, failed.seed, failed);
   expect([failed.violation.code, run.violation.code]).toEqual(["diverged", "diverged"]);
   expect(scenario.servers.map(({ id }) => id)).toEqual(["n1", expect.any(String)]);
+  const needs = necessity(prepare(scenario, catalogue), catalogue, run.violation);
+  expect(needs.find(({ part }) => part === "node n1")).toMatchObject({ needed: true, without: expect.stringContaining("lost") });
 });
