@@ -47,6 +47,9 @@ function nodeOf(version: string): PackageSet {
   return { manifest: ["package.json", JSON.stringify({ dependencies: { node: version } })], commands: [npmInstall] };
 }
 
+/** The packages of one folder in fixtures/packages/sync-libraries. Only its test installs them. */
+export const syncLibrarySet = (name: string): PackageSet => fromNpm(`dev/testing/fixtures/packages/sync-libraries/${name}`);
+
 /** The sets stay apart because what an app bundles, and what `init` writes, depend on the packages that are installed. */
 export const packageSets = {
   apps: fromNpm("dev/testing/fixtures/packages/apps", ...requiredOnly),

@@ -5,7 +5,7 @@
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { globSync } from "tinyglobby";
 import { expect, onTestFinished } from "vitest";
 import type { Edit, Kind } from "../../../cli/contract/testing/kinds.ts";
@@ -56,7 +56,10 @@ export async function expectPinned(
   const cache = mkdtempSync(join(tmpdir(), "seedquake-pinned-"));
   onTestFinished(() => rmSync(cache, { recursive: true, force: true }));
   const transcripts = lines.map((line) => transcriptOf(folder, line, cache));
-  let text = transcripts.join("\n").replaceAll(folder, "<project>");
+  let text = transcripts
+    .join("\n")
+    .replaceAll(folder, "<project>")
+    .replaceAll(`${basename(folder)}/`, "<project>/");
   for (const [pattern, replacement] of [...realTimes, hashOfApp, ...masks]) text = text.replace(pattern, replacement);
   if (process.env["SEEDQUAKE_UPDATE"] !== undefined) {
     mkdirSync(dirname(golden), { recursive: true });
