@@ -1,7 +1,7 @@
 /** What a protocol declares beside its nodes: roles, options, tolerated faults, clients and mutants. */
 
 import type { CatchUpFacts, Invariant, Selector } from "./monitor.ts";
-import type { ClientContext, Context, Ms, Node, Options } from "./node.ts";
+import type { ClientContext, Context, Ms, Node, NodeId, Options } from "./node.ts";
 
 /**
  * An option of a protocol, which a scenario sets under `options:`. Its type follows from the default: a boolean; an integer; a duration
@@ -170,4 +170,9 @@ export interface Protocol {
   /** The goals that ctx.sometimes may name. */
   readonly goals?: readonly string[];
   readonly mutants: readonly Mutant[];
+  /**
+   * Makes a message between two servers readable, for stories only. It is called after a run has ended, and must not be async. Return an
+   * object with a `type`, or undefined to leave the message as it is. An error is shown in the story, and fails nothing.
+   */
+  decodeMessage?(message: unknown, from: NodeId, to: NodeId): unknown;
 }

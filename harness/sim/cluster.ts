@@ -310,6 +310,10 @@ export class Cluster extends FaultableCluster {
     return this.recorder.samples;
   }
 
+  get binaryMessages(): ReadonlyMap<number, unknown> {
+    return this.recorder.binaryMessages;
+  }
+
   get diskReads(): readonly DiskRead[] {
     return this.recorder.diskReads;
   }

@@ -1,6 +1,7 @@
 /** The simulator as a world for protocols. Pure and synchronous: the same seed gives the same run. */
 
 import type { Recording } from "../check/checkers/recording.ts";
+import { withShownMessages } from "./message-names.ts";
 import { policies } from "./policy.ts";
 import { endsWhenReady } from "./purpose.ts";
 import type { Plan } from "./scenario.ts";
@@ -43,13 +44,22 @@ function simulate(setup: Setup, plan: Plan, seed: number, options: WorldOptions)
   let recording: Recording;
   let hasMissedResources: boolean;
   try {
-    recording = run.perform(() => play(run));
+    recording = run.perform(() => withDecodedMessages(play(run), setup, run));
   } finally {
     hasMissedResources = release();
   }
   if (!hasMissedResources) return recording;
   withResources.add(setup.protocol);
   return simulate(setup, plan, seed, options);
+}
+
+function withDecodedMessages(recording: Recording, { protocol, scenario }: Setup, { cluster }: Simulation): Recording {
+  if (protocol.decodeMessage === undefined || recording.trace.length === 0) return recording;
+  const servers = scenario.servers.map(({ id }) => id);
+  return {
+    ...recording,
+    trace: withShownMessages(recording.trace, servers, protocol.decodeMessage.bind(protocol), cluster.binaryMessages),
+  };
 }
 
 function play(run: Simulation): Recording {

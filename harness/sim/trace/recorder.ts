@@ -56,6 +56,8 @@ export class Recorder {
   readonly trace: TraceRecord[] = [];
   readonly samples: Sample[] = [];
   readonly diskReads: DiskRead[] = [];
+  /** The messages with byte arrays, by the number of their send. The trace has those bytes only as text. */
+  readonly binaryMessages = new Map<number, unknown>();
   /** Whether a trace is kept. It changes nothing else. */
   readonly tracing: boolean;
   /** The node whose events and messages the trace leaves out. */
@@ -83,6 +85,7 @@ export class Recorder {
     const n = this.trace.length + 1;
     const common = { n, atUs: this.loop.nowUs, node, cause };
     const fields = withBytesAsText(bare);
+    if (fields !== bare && bare.kind === "send") this.binaryMessages.set(n, bare.message);
     this.trace.push((site === undefined ? { ...common, ...fields } : { ...common, ...fields, site }) as TraceRecord);
     return n;
   }

@@ -9,9 +9,9 @@ import type { NodeId } from "../../../protocol.ts";
 import { type Content, textContent } from "../../../sim/model/contents.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { orElse } from "../../../text/or-else.ts";
+import { type Decoder, decodeSafely, findNamingField, nameIn } from "../../../worlds/message-names.ts";
 import type { Segment } from "../../machine/network/tcp.ts";
 import { withAttributions } from "./attribution.ts";
-import { type Decoder, decodeSafely, findNamingField, nameIn } from "./message-names.ts";
 
 /** One direction of a connection. */
 interface Stream {

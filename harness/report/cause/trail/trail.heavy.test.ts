@@ -244,3 +244,33 @@ it("says which tabs got the broadcast of an item", async () => {
   const { ending } = await tellApp(page, forgetful, { role: "tabs: 2, page" });
   expect(ending).toMatch(/^shyFly last appears at \S+ ms, when device1 broadcast it to device2\./);
 });
+
+it("decodes the bytes of a protocol for its story, with the same digest", async () => {
+  const protocol = (decoder: string): string => `export const protocol = {
+    name: "flipped", description: "", transport: "datagram", roles: [{ name: "server", default: 2, min: 2 }], workloads: ["edits"],
+    client: { target: "any", tryMs: 100, timeoutMs: 300, retry: false }, tolerates: () => ({ wiped: 0 }), invariants: [], mutants: [],
+    ${decoder}
+    create(ctx) {
+      const items = [];
+      return { onMessage() {}, onRequest(request) {
+        const { f, item } = request.op;
+        if (f === "add") items.push(item), ctx.broadcast({ bytes: new TextEncoder().encode(item).map((byte) => ~byte) });
+        ctx.reply(request, f === "read" ? [...items] : null);
+      } };
+    },
+  };`;
+  const tellWith = (decoder: string) =>
+    tell(
+      (name) => ({ [`${name}.mjs`]: protocol(decoder) }),
+      (name) => `protocol: ./${name}.mjs\nnodes: [n1, n2]\nclients: { names: [c1] }\nnetwork: { latency: 3ms }
+workload: { edits: { operations: 2, within: 2s } }\nfaults: []\nplan: [${addition.replace("device1", "n1")}]`,
+    );
+  const plain = await tellWith("");
+  const decoded = await tellWith(
+    'decodeMessage: ({ bytes }) => ({ type: "put", item: new TextDecoder().decode(bytes.map((byte) => ~byte)) }),',
+  );
+  expect(plain.ending).toContain("could not be seen");
+  expect(decoded.ending).toMatch(/^shyFly last appears at \S+ ms, when n2 received it from n1/);
+  expect(decoded.told).toMatch(/put \{item: shyFly\}/);
+  expect(decoded.run.digest).toBe(plain.run.digest);
+});

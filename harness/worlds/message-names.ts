@@ -1,15 +1,15 @@
 /**
- * Names and decodes the messages in the trace of a program or an app.
+ * Names and decodes the messages in the trace of a protocol, a program or an app.
  *
  * The glue's `decodeMessage` is the user's code, and may use random numbers or change the library's state. So it is called only after a
  * traced run has ended, when the digest and the history are complete.
  */
 
-import type { NodeId } from "../../../protocol.ts";
-import type { Content } from "../../../sim/model/contents.ts";
-import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { toDisplayValue } from "../../../sim/trace/shown.ts";
-import { orElse } from "../../../text/or-else.ts";
+import type { NodeId } from "../protocol.ts";
+import type { Content } from "../sim/model/contents.ts";
+import type { TraceRecord } from "../sim/model/trace.ts";
+import { toDisplayValue } from "../sim/trace/shown.ts";
+import { orElse } from "../text/or-else.ts";
 
 export type Decoder = (message: unknown, from: NodeId, to: NodeId) => unknown;
 
@@ -57,8 +57,13 @@ export function nameIn(message: unknown, field = "type"): string | undefined {
   return hasFields(message) ? [message[field], message["type"]].find(isWord) : undefined;
 }
 
-/** Gives the messages between the nodes of a program their `shown`. `servers`: those nodes. */
-export function withShownMessages(trace: readonly TraceRecord[], servers: readonly NodeId[], decoder?: Decoder): TraceRecord[] {
+/** Gives the messages between the nodes of a protocol or a program their `shown`. `servers`: those nodes. `originals`: see `binaryMessages` of Recorder. */
+export function withShownMessages(
+  trace: readonly TraceRecord[],
+  servers: readonly NodeId[],
+  decoder?: Decoder,
+  originals?: ReadonlyMap<number, unknown>,
+): TraceRecord[] {
   const sends = trace
     .filter((record) => record.kind === "send")
     .filter(({ channel, node, to }) => channel === "message" && servers.includes(node) && servers.includes(to));
@@ -68,7 +73,7 @@ export function withShownMessages(trace: readonly TraceRecord[], servers: readon
   );
   const shown = new Map<number, unknown>();
   for (const { n, message, node, to } of sends) {
-    const { decoded, problem } = decodeSafely(decoder, message, node, to);
+    const { decoded, problem } = decodeSafely(decoder, originals?.get(n) ?? message, node, to);
     if (decoded !== undefined) shown.set(n, hasFields(decoded) ? decoded : { $message: decoded });
     else if (problem !== undefined && hasFields(message)) shown.set(n, { ...message, "(problem)": problem });
     else if (field !== undefined && field !== "type" && field !== "kind" && hasFields(message) && isWord(message[field])) {
