@@ -39,7 +39,7 @@ it("leads from an installed library to a story, a fix and custom edits", () => {
   expect(story.replace(/\s+/g, " ")).toMatch(/ sends op \{[^}]* seq: 1, op: \[\{[^}]*\}, \{[^}]*\}\]\} to server/);
   expectShown(guide, "story", story.replace(/^ {4}/gm, ""));
   // The README has room for the break, the second edit and the message that carries both.
-  const [headline, ...steps] = story.replace(/^ {4}/gm, "").split(/^(?= *\d+\.\d{3} ms )/m);
+  const [headline, ...steps] = story.replace(/^ {4}/gm, "").split(/^(?= *\d+\.\d{3} ms {2})/m);
   const from = steps.findIndex((step) => step.endsWith(" break\n"));
   expectShown("README.md", "sync", `${headline!.trimEnd()}\n...\n${steps.slice(from, from + 3).join("")}...`);
   for (const passed of [fixed, custom]) expect(passed).toMatch(/^✓ as expected +notes +50 runs/m);

@@ -38,7 +38,8 @@ const firstLook = { runs: 50, passing: 3, score: 0.7 };
 /** Whether a scenario's failures can have a hint: its runs repeat, are cheap, and have JavaScript of the user's. */
 export function mayHaveHint({ scenario, world, workload }: Prepared): boolean {
   const isPlanted = (scenario.mutant ?? scenario.mutation) !== undefined;
-  return !isPlanted && world.repeats && world.policy.shrinkWorkUs === undefined && workload.script === undefined;
+  const isCostly = (world.policy.shrinkWorkUs ?? world.policy.shrinkMs) !== undefined;
+  return !isPlanted && world.repeats && !isCostly && workload.script === undefined;
 }
 
 /** `prepared`: the explicit scenario of a failure. Undefined if the signal is weak, or if this thread measures no coverage. */
@@ -47,12 +48,14 @@ export function findHint(prepared: Prepared): Hint | undefined {
   const shrunk = { prepared, ...prepared.scenario.explicit! };
   // The first run also loads what all later ones share, so it is not compared.
   const first = measure(shrunk, {});
-  if (first.run.violation === undefined || first.coverage.size === 0) return undefined;
+  if (first.run.violation === undefined) return undefined;
   const scriptOf = readScripts();
   // A program loads its modules in each run, so it is enough that the functions around them are reported.
   for (const [scriptId, url] of new Map([...first.coverage.values()].map(({ scriptId, url }) => [scriptId, url])))
     keepUnoptimized(scriptId, isUserBundle(url) ? undefined : 0);
   const { ending, ...own } = shortestEnding(shrunk, first.run.violation);
+  // An included protocol runs no code of the user's, even if the scenario has loaded some.
+  if (own.coverage.size === 0) return undefined;
   const spectrum = compare(prepared, own, ending);
   const isOfSystem = findCodeOfSystem(shrunk, ending);
   const functions = [...new Map([...first.coverage, ...own.coverage]).values()];
@@ -85,7 +88,7 @@ function compare(prepared: Prepared, own: Measured, ending: Ending): Spectrum {
     if (++runs >= runLimits.max || (runs >= runLimits.min && work >= maxWork)) break;
     if (
       runs === firstLook.runs &&
-      (spectrum.passing.length < firstLook.passing || rankBlocks(spectrum)[0]!.score < firstLook.score)
+      (spectrum.passing.length < firstLook.passing || (rankBlocks(spectrum)[0]?.score ?? 0) < firstLook.score)
     )
       break;
   }
