@@ -7,7 +7,7 @@ import type { FaultTarget, Link } from "../sim/model/fault-target.ts";
 import type { Cluster, Fault, Params, Problem } from "./fault.ts";
 import { type Direction, direction, formatLink, keptLinks, oneOrList, parseLink, shrinkList } from "./links.ts";
 import { checkPlacement, clientsOnSide, generatePlacement, type Placement, placementOptions } from "./placement.ts";
-import { type Groups, kindOf, linksBetween, parseSides, type Sides, shapes, splitOff } from "./sides.ts";
+import { type Groups, kindOfShape, linksBetween, parseSides, type Sides, shapes, splitOff } from "./sides.ts";
 import { requireValid, targetDoc, whenChosen } from "./target.ts";
 
 const schema = z.strictObject({
@@ -55,7 +55,7 @@ export const partition: Fault<Item, Partition> = {
       item.clients === "keep" &&
       cluster.servers.length === 1 &&
       cluster.monitor === undefined &&
-      kindOf(item.partition) === "side"
+      kindOfShape(item.partition) === "side"
     )
       return [
         { path: ["clients"], code: "sides", message: "the only server would be cut off from nobody; remove `clients: keep`" },
@@ -66,7 +66,7 @@ export const partition: Fault<Item, Partition> = {
   draw(item, cluster) {
     const way = item.direction ?? "both";
     const sidesArbitrary = requireValid(parseSides(item.partition, cluster));
-    const isPlaced = cluster.monitor === undefined || kindOf(item.partition) !== "side";
+    const isPlaced = cluster.monitor === undefined || kindOfShape(item.partition) !== "side";
     const sides = isPlaced ? sidesArbitrary : sidesArbitrary.map((generated) => withMonitor(generated, cluster.monitor!));
     const placement = generatePlacement({ ...item, ...defaultAppPlacement(item, cluster) }, cluster);
     const build = (generated: Sides, clientSides: Placement): Partition =>
@@ -161,7 +161,7 @@ function besideClient(groups: Groups, client: NodeId | undefined, nodes: readonl
 function defaultAppPlacement(item: Item, { usesTcp, clients }: Cluster): Partial<Item> {
   const isPlaced = item.clients !== undefined || item.with !== undefined || item.against !== undefined;
   if (usesTcp !== true || isPlaced || clients.length === 0) return {};
-  const kind = kindOf(item.partition);
+  const kind = kindOfShape(item.partition);
   if (kind === "zones") return { clients: "split" };
   if (kind !== "side") return {};
   return shapes.some((shape) => shape === item.partition) ? { clients: "split" } : { against: [...clients] };
@@ -176,7 +176,7 @@ function cutAll(world: FaultTarget, id: string, links: readonly Link[]): () => v
 
 /** Rejects options that do not fit the kind of partition. Directions and client placement need sides. */
 function checkOptions(item: Item, { clients }: Cluster): readonly Problem[] {
-  const kind = kindOf(item.partition);
+  const kind = kindOfShape(item.partition);
   const rejectOption = (option: keyof Item, why: string): readonly Problem[] =>
     item[option] === undefined ? [] : [{ path: [option], code: "does-not-go-together", message: `"${option}" ${why}` }];
   if (kind === "links" || kind === "ring" || kind === "partial") {

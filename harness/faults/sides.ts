@@ -67,7 +67,7 @@ export function linksBetween(groups: Groups, way: Direction, isClient: (node: No
 }
 
 /** Classifies the value, because some options apply only to some kinds. */
-export function kindOf(value: Shape): "groups" | "links" | "ring" | "partial" | "zones" | "side" {
+export function kindOfShape(value: Shape): "groups" | "links" | "ring" | "partial" | "zones" | "side" {
   if (isGroups(value)) return "groups";
   if (writtenLinks(value) !== undefined) return "links";
   return value === "ring" || value === "partial" || value === "zones" ? value : "side";

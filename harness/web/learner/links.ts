@@ -5,7 +5,7 @@ import { nounOfPath } from "../races/names.ts";
 import { isGuessable } from "../races/requests/bindings.ts";
 import { type Input, isSameInput, isSelectable, placeOf, pointerTo } from "../races/requests/links.ts";
 import type { Slot } from "../races/requests/openapi.ts";
-import { kindOf, nounsOf, outputsOf } from "../races/requests/outputs.ts";
+import { kindOfOutput, nounsOf, outputsOf } from "../races/requests/outputs.ts";
 import type { Exchange } from "./client.ts";
 import type { Field } from "./fields.ts";
 import { inputOf, type Operation } from "./operation.ts";
@@ -50,7 +50,7 @@ function outputOf(
 ): Parameters<typeof isGuessable>[2] {
   const place = location === "location" || location === "etag" ? `:${location}` : placeOf(firstItems(path));
   const outputs = location === "request" ? [] : outputsOf(producer.f, exchange.response!, producer.documented?.title);
-  const kind = kindOf(path.at(-1) ?? "id", nounOfPath(pathOf(producer)));
+  const kind = kindOfOutput(path.at(-1) ?? "id", nounOfPath(pathOf(producer)));
   return outputs.find((output) => output.place === place) ?? { ...kind, place, value, aliases: [], isForeign: false };
 }
 

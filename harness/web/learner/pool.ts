@@ -6,7 +6,7 @@ import { isRecord } from "../races/call.ts";
 import { nounOf } from "../races/names.ts";
 import { keyFields, type LinkCandidate, linkScore, noFit } from "../races/requests/inputs/link-score.ts";
 import { type InputLocation, isSameInput, type LinkedValue, placeOf } from "../races/requests/links.ts";
-import { kindOf, typeOfOutput } from "../races/requests/outputs.ts";
+import { kindOfOutput, typeOfOutput } from "../races/requests/outputs.ts";
 import type { Exchange } from "./client.ts";
 import type { Field } from "./fields.ts";
 
@@ -102,7 +102,7 @@ export class Pool<Source> {
       // The app may have changed a value that it was sent, so its response is the better origin.
       const origin = first === undefined || (first.exchange === exchange && part === "response") ? seenAt : first;
       const parent = nounOf(path.at(-2) ?? "");
-      const kind = kindOf(path.at(-1) ?? "id", isNested ? parent : noun);
+      const kind = kindOfOutput(path.at(-1) ?? "id", isNested ? parent : noun);
       const isForeign = kind.noun !== parent && (isNested || kind.noun !== noun);
       const candidate: LinkCandidate = {
         ...kind,
@@ -135,7 +135,7 @@ export class Pool<Source> {
    */
   candidates({ name, place, declared }: Field, context: string, isExact: boolean): Known<Source>[] {
     const isNumeric = declared?.type === "integer" || declared?.type === "number";
-    const target = { ...kindOf(name, context), in: place[0] as InputLocation, name, isNumeric };
+    const target = { ...kindOfOutput(name, context), in: place[0] as InputLocation, name, isNumeric };
     const isNamedAfter = ({ name: key, nouns }: Known<Source>): boolean =>
       keyFields.includes(key) &&
       nouns.some((noun) => noun !== "" && noun !== context && [noun + key, key === "id" && noun].includes(nounOf(name)));

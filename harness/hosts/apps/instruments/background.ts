@@ -11,7 +11,7 @@ import type { Hold } from "../../../worlds/servers/schedule.ts";
 import type { Task } from "../../machine/loop.ts";
 import { type AppProcess, currentProcess } from "../../nodejs/app-process.ts";
 import { framesNow } from "../../nodejs/places.ts";
-import { IdleTimers, kindOf, type PendingTimer, type TimerRequest, type TimerSite } from "./idle-timers.ts";
+import { IdleTimers, kindOfTimer, type PendingTimer, type TimerRequest, type TimerSite } from "./idle-timers.ts";
 import { Job } from "./job.ts";
 import { Queues } from "./queues.ts";
 
@@ -116,12 +116,12 @@ export class Background implements BackgroundControl {
     if (entry === undefined) return undefined;
     if (begun !== undefined) return begun;
     const fired = this.firingIn(proc)?.timer;
-    if (fired !== undefined && kindOf(fired) === "interval") {
+    if (fired !== undefined && kindOfTimer(fired) === "interval") {
       this.idleTimers.handOver(fired, entry.line);
       this.fire(fired, undefined);
     }
     const firing = this.firingIn(proc);
-    const isCron = firing !== undefined && ["cron", "tick"].includes(kindOf(firing.timer) ?? "");
+    const isCron = firing !== undefined && ["cron", "tick"].includes(kindOfTimer(firing.timer) ?? "");
     const context = `context-${++this.count}`;
     this.jobs.set(context, firing?.job ?? this.newJob(`JOB ${entry.line}`, isCron ? "cron" : "queue", proc));
     this.entered = { resource, atUs, context };
@@ -293,7 +293,7 @@ export class Background implements BackgroundControl {
 
   timers(): IdleTimer[] {
     return this.idleTimers.all().flatMap((timer) => {
-      const kind = kindOf(timer);
+      const kind = kindOfTimer(timer);
       if (kind === undefined) return [];
       const { site, proc, task, delayMs, dueAtMs } = timer;
       const reschedule = (ms: number): void =>

@@ -98,7 +98,7 @@ export class IdleTimers {
 }
 
 /** Undefined for the other timers of libraries, most of which are timeouts that must not fire early. */
-export function kindOf({ site, delayMs, dueAtMs, isInterval }: PendingTimer): IdleTimer["kind"] | undefined {
+export function kindOfTimer({ site, delayMs, dueAtMs, isInterval }: PendingTimer): IdleTimer["kind"] | undefined {
   if (site.isProject) return "project";
   if (site.makesSteps) return "poll";
   if (isInterval) return "interval";

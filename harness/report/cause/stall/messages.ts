@@ -32,7 +32,7 @@ function contentOf(record: Carried): [string, unknown][] {
 export const shapeOf = (text: string): string => text.replace(/\d+/g, "#").slice(0, longestLine);
 
 /** Equal for messages that have the same name, flags and reason. An acceptance and a refusal are different kinds. */
-export function kindOf(record: Carried): string {
+export function kindOfMessage(record: Carried): string {
   const flags = contentOf(record).flatMap(([name, value]) => {
     if (typeof value === "boolean") return [`${name} ${value}`];
     return ["reason", "code"].includes(name) || (name === "says" && messageName(record) === "data") ? [shapeOf(`${value}`)] : [];

@@ -3,7 +3,7 @@
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { groupBy } from "../../../text/group-by.ts";
 import type { Activity, Send } from "./activity.ts";
-import { describeMessages, kindOf, times } from "./messages.ts";
+import { describeMessages, kindOfMessage, times } from "./messages.ts";
 
 export interface Repeat {
   /** All of one kind, from one node to another. */
@@ -34,14 +34,14 @@ export function findRepeats(activity: Activity, suspect?: string): Repeat[] {
     const handled = run.trace[cause - 1];
     if (handled?.kind === "deliver" && !clients.has(node)) chainLengths.set(n, (chainLengths.get(handled.cause) ?? 0) + 1);
   }
-  const series = [...groupBy(sends, (send) => `${send.node} ${send.to} ${kindOf(send)}`).values()];
+  const series = [...groupBy(sends, (send) => `${send.node} ${send.to} ${kindOfMessage(send)}`).values()];
   const repeats = series
     .filter((all) => all.length >= minRepeats && lastsUntil(all, endUs))
     .map((all): Repeat => {
       const deliveries = all.flatMap(({ n }) => arrivals.get(n) ?? []);
       const responses = deliveries.flatMap((delivery) => responseTo(delivery) ?? []);
-      const kind = responses.length < minRepeats ? undefined : kindOf(responses.at(-1)!);
-      const usual = responses.filter((response) => kindOf(response) === kind);
+      const kind = responses.length < minRepeats ? undefined : kindOfMessage(responses.at(-1)!);
+      const usual = responses.filter((response) => kindOfMessage(response) === kind);
       const returned = usual.flatMap(({ n }) => arrivals.get(n) ?? []).slice(-minRepeats);
       const hasEffect = ({ n }: TraceRecord): boolean => effectsOf(n).length + changesOf(n).length > 0;
       return {

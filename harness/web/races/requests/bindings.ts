@@ -7,7 +7,7 @@ import type { Added, BuildContext, Request, RequestTemplate, Resource, SequenceB
 import { isParty, keyFields, linkScore, minGuessScore } from "./inputs/link-score.ts";
 import type { LinkedValue } from "./links.ts";
 import type { Endpoint, Slot } from "./openapi.ts";
-import { hasNoun, type Kind, kindOf, type Output, typeOfOutput } from "./outputs.ts";
+import { hasNoun, type Kind, kindOfOutput, type Output, typeOfOutput } from "./outputs.ts";
 import { generateValue, isNumeric, isPassword, isVariedText, listedValues, slotType } from "./values.ts";
 
 /** A source of values of one kind. */
@@ -52,7 +52,7 @@ const maxReads = 6;
 
 export function kindOfSlot({ f }: Endpoint, { in: place, name }: Slot): Kind {
   const path = pathOf({ f });
-  return kindOf(name, nounOfPath(place === "path" ? path.slice(0, path.indexOf(`{${name}}`)) : path));
+  return kindOfOutput(name, nounOfPath(place === "path" ? path.slice(0, path.indexOf(`{${name}}`)) : path));
 }
 
 export const keyOfLink = (link: LinkedValue): string => JSON.stringify(link);

@@ -24,7 +24,7 @@ const wrappers = /^(?:data|result|results|payload|rows|records|list|content|valu
 const [maxDepth, maxListItems] = [5, 4];
 
 /** `within`: the noun of what has the field. */
-export function kindOf(name: string, within: string): Kind {
+export function kindOfOutput(name: string, within: string): Kind {
   const words = wordsOf(name).filter((word, i) => i > 0 || word !== "x");
   if (words.length > 1 && isIdName(name)) return { noun: nounOf(words.slice(0, -1).join(" ")), field: nounOf(words.at(-1)!) };
   return { noun: within, field: words.join("") };
@@ -36,7 +36,7 @@ export function outputsOf(f: string, response: ApiResponse, title = ""): Output[
   const walk = (value: unknown, place: string, name: string, within: string, aliases: readonly string[], depth: number): void => {
     if (depth > maxDepth || value === null || value === undefined) return;
     if (typeof value !== "object") {
-      const kind = kindOf(name, within);
+      const kind = kindOfOutput(name, within);
       const isOwn = kind.noun === within;
       outputs.push({
         ...kind,
@@ -61,7 +61,8 @@ export function outputsOf(f: string, response: ApiResponse, title = ""): Output[
   const all = outputs.map((output) => (output.place === "" ? { ...output, field: "id" } : output));
   for (const [header, value] of Object.entries(response.headers ?? {})) {
     const place = `:${header}`;
-    const kind = header === "location" ? { noun: nounOfPath(value.replace(/[^/]+\/?$/, "")), field: "id" } : kindOf(header, noun);
+    const kind =
+      header === "location" ? { noun: nounOfPath(value.replace(/[^/]+\/?$/, "")), field: "id" } : kindOfOutput(header, noun);
     const own = valueAt(response, place);
     if (own !== undefined) all.push({ ...kind, place, value: own, aliases: [], isForeign: false });
   }

@@ -7,7 +7,7 @@ import { type Bindings, type Knowledge, keyOfLink, kindOfSlot, type ProducedValu
 import type { RequestTemplate } from "./builder.ts";
 import { isSameInput, type LinkedValue } from "./links.ts";
 import type { Endpoint } from "./openapi.ts";
-import { kindOf, nounsOf, type Output, typeOfOutput } from "./outputs.ts";
+import { kindOfOutput, nounsOf, type Output, typeOfOutput } from "./outputs.ts";
 import { isAmount, isNumeric } from "./values.ts";
 
 const maxAmounts = 6;
@@ -52,7 +52,7 @@ function linkedValuesOf(link: LinkedValue, template: Bindings, guessable: readon
   if (same.length > 0 && link.affixes === undefined) return same;
   const { noun, field } =
     outputs.find((output) => output.place === place) ??
-    kindOf(withoutIndexes(place).split(/[.:]/).at(-1)!, nounOfPath(pathOf(endpoint)));
+    kindOfOutput(withoutIndexes(place).split(/[.:]/).at(-1)!, nounOfPath(pathOf(endpoint)));
   return [{ ...common, noun, field, from: "response", place }];
 }
 

@@ -18,7 +18,7 @@ import {
 import { isIdName, nounOf, nounOfPath } from "../names.ts";
 import type { Added, RequestTemplate } from "./builder.ts";
 import type { Exchange } from "./har.ts";
-import { hasNoun, kindOf, type Output, outputsOf } from "./outputs.ts";
+import { hasNoun, kindOfOutput, type Output, outputsOf } from "./outputs.ts";
 import { placeholderPattern } from "./postman-variables.ts";
 import { wordOf } from "./values.ts";
 
@@ -155,7 +155,7 @@ function linkExchanges(
         );
       });
     const find = (value: unknown, name: string, within: string, isInPath = false): string | undefined => {
-      const { noun, field } = kindOf(name, within);
+      const { noun, field } = kindOfOutput(name, within);
       const equal = responseValues.filter(
         (output) => String(output.value) === String(value) && holdsForAllUsers(output, isInPath),
       );
