@@ -18,7 +18,7 @@ const { faultyTabs, fixedTabs, latestTabs } = packageSets;
 const sets = { faulty: faultyTabs, fixed: fixedTabs, latest: latestTabs, patched: latestTabs };
 type Version = keyof typeof sets;
 
-/** No release has these fixes. RxDB keeps the origin of an inserted document, and a tab of TanStack waits for a lock that is taken. */
+/** No release has this fix: RxDB keeps the origin of an inserted document. */
 const patches = [
   [
     "rxdb/dist/esm/rx-storage-helper.js",

@@ -100,7 +100,7 @@ function withoutRealWaits(): (readonly [holder: object, name: string, value: unk
   return stream === undefined ? compilers : [...compilers, [Blob.prototype, "stream", stream]];
 }
 
-/** Node's classes call the real `process.emitWarning`, whoever uses them. */
+/** Node's classes call the real `process.emitWarning` also when a page uses them, so their warnings are filtered here. */
 function warningFilter(): readonly [holder: object, name: string, value: unknown] {
   const emit = process.emitWarning as Call;
   const filtered: Call = (...args) => (currentProcess()?.showsWarningsOfNode === false ? undefined : emit.apply(process, args));

@@ -63,7 +63,7 @@ const page = `import { runNode } from "seedquake/node";
 import { createStore } from "store";
 runNode((ctx) => {
   const read = () => JSON.parse(localStorage.items ?? "[]");
-  // Only a run that waits in vain gets this far.
+  // Only a failing run, which waits for the whole settle time, lasts this long.
   setTimeout(function keepAlive() {}, 40_000);
   const store = createStore(setTimeout, (item) => (localStorage.items = JSON.stringify([...read(), item])));
   return { onRequest: (request) => ctx.reply(request, request.op.f === "read" ? read() : (store.add(request.op.item) ?? null)) };
