@@ -125,7 +125,7 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
   if (!own && all().some((one) => !isInPackage(one.file) && one.traits.includes("computes a name")))
     for (const one of codeOfProject(root, [file, resolve(from)])) hash.update(`${sources.pathOf(one)}\0`).update(readCode(one));
   const unused = pageGlobals && (await findUnused({ sources, entry: main, outlines }, hash.copy().digest("hex")));
-  hash.update(Object.keys(unused ?? {}).join());
+  hash.update(Object.keys(unused?.exports ?? {}).join());
   const text = JSON.stringify({ ...packed, unused });
   const usesFiles = all().some(({ names }) => names.some(([name]) => /^(?:node:)?fs(?:\/promises)?$/.test(name)));
   const shown = [...ofProject, ...filesOfPackages(all())];

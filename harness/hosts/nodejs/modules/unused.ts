@@ -5,20 +5,35 @@
  * esbuild decides which modules these are. It also drops unused statements from the other modules, whereas we run a module whole, and such a
  * statement may read an import. So the loader does not drop an unused module, but postpones it until one of its exports is read.
  *
+ * The imports of a dropped module still decide the order of those that are kept, which matters in a circle of imports. So the loader follows
+ * them where the module would have run.
+ *
  * Example: a page imports `map` from the index of RxJS. The index runs, since it forwards an export that is used, and so does `map.js`. Most
  * of the 170 other modules that the index names never run.
  */
 
 import { readFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join, posix, relative } from "node:path";
 import type { Loader, Plugin } from "esbuild";
 import { ourCacheFolder, readEntry, writeEntry } from "../../common/cache.ts";
 import { type Outline, wayOf } from "./outline.ts";
 import { isInPackage, isTypeScript, type Manifest } from "./resolve.ts";
 import { Sources } from "./sources.ts";
 
-/** By the path of each unused module: the names of its exports. */
-export type UnusedModules = Readonly<Record<string, readonly string[]>>;
+export interface UnusedModules {
+  /** By the path of each unused module: the names of its exports. */
+  readonly exports: Readonly<Record<string, readonly string[]>>;
+  /** By the path of each dropped module that does not run in its place: its imports that lead to a module which is kept, in order. */
+  readonly imports: Readonly<Record<string, readonly string[]>>;
+}
+
+/** A file as esbuild has bundled it. */
+interface Bundled {
+  /** `empty`: it is part of the bundle, but has no code there. */
+  readonly state: "kept" | "empty" | "absent";
+  /** The paths that its import statements name. */
+  readonly imports: readonly string[];
+}
 
 interface Program {
   readonly sources: Sources;
@@ -37,13 +52,16 @@ export async function findUnused(program: Program, hash: string): Promise<Unused
   // A module that has to wait cannot run at the moment of a read.
   const waits = ([path]: [string, Outline]): boolean =>
     linksOf(program, path).some((to) => outlines.get(to)?.kind === "awaiting");
-  if (pure.length === 0 || ofPackages.some(waits)) return {};
-  const [folder, inputs] = [join(ourCacheFolder(), "translations"), ["unused modules", hash, pure]];
+  if (pure.length === 0 || ofPackages.some(waits)) return { exports: {}, imports: {} };
+  const [folder, inputs] = [join(ourCacheFolder(), "translations"), ["unused modules and their imports", hash, pure]];
   const known = readEntry(folder, inputs) as UnusedModules | undefined;
   if (known !== undefined) return known;
-  const dropped = await findDropped(program, new Set(pure));
-  const candidates = pure.filter((path) => outlines.get(path)!.kind === "module" && dropped.has(path));
-  const unused = withExports(program, new Set(candidates));
+  const purePaths = new Set(pure);
+  const modules = await bundleModules(program, purePaths);
+  const exports = withExports(program, new Set(pure.filter((path) => (modules.get(path)?.state ?? "kept") !== "kept")));
+  const isSkipped = (path: string): boolean =>
+    purePaths.has(path) ? Object.hasOwn(exports, path) : modules.get(path)!.state === "absent";
+  const unused = { exports, imports: importsToFollow(modules, isSkipped) };
   writeEntry(folder, inputs, unused);
   return unused;
 }
@@ -57,27 +75,46 @@ function isPure(file: string, manifest: Manifest | undefined): boolean {
   if (!Array.isArray(sideEffects)) return sideEffects === false;
   const path = `/${relative(folder, file).replaceAll("\\", "/")}`;
   return !sideEffects.some((pattern) => {
-    const text = String(pattern).replace(/^\.?\//, "");
+    const text = posix.normalize(String(pattern)).replace(/^\.?\//, "");
     if (/[^\w@./*-]/.test(text)) return true;
     return new RegExp(`/${text.replaceAll(".", "\\.").replace(/\*+\/?/g, ".*")}(?:/|$)`).test(path);
   });
 }
 
-/** The files of which esbuild's bundle has no code. None if it cannot make that bundle. */
-async function findDropped(program: Program, pure: ReadonlySet<string>): Promise<ReadonlySet<string>> {
+/** What esbuild makes of each ES module, by its path. Empty if it cannot make the bundle. */
+async function bundleModules(program: Program, pure: ReadonlySet<string>): Promise<ReadonlyMap<string, Bundled>> {
   const { build } = await import("esbuild");
-  const options = { bundle: true, write: false, metafile: true, format: "esm", logLevel: "silent" } as const;
+  // For a browser, esbuild would assume a value of NODE_ENV, which the role's `env` decides only in a run.
+  const options = { bundle: true, write: false, metafile: true, format: "esm", platform: "neutral", logLevel: "silent" } as const;
+  const pathOf = (name: string): string => name.slice(`${namespace}:`.length);
   try {
     const { metafile } = await build({ ...options, entryPoints: [program.entry], plugins: [asResolved(program, pure)] });
     const { inputs } = Object.values(metafile.outputs)[0]!;
-    const dropped = Object.keys(metafile.inputs).filter((name) => (inputs[name]?.bytesInOutput ?? 0) === 0);
-    return new Set(dropped.map((name) => name.slice(`${namespace}:`.length)));
+    const modules = new Map<string, Bundled>();
+    for (const [name, { imports }] of Object.entries(metafile.inputs)) {
+      if (program.outlines.get(pathOf(name))?.kind !== "module") continue;
+      const bytes = inputs[name]?.bytesInOutput;
+      modules.set(pathOf(name), {
+        state: bytes === undefined ? "absent" : bytes === 0 ? "empty" : "kept",
+        imports: imports.flatMap(({ kind, path, external }) => (kind === "import-statement" && !external ? pathOf(path) : [])),
+      });
+    }
+    return modules;
   } catch (error) {
     // Only an error with a place is one of the text. After any other, the result would depend on the machine.
     const { errors = [] } = error as { readonly errors?: readonly { readonly location: unknown }[] };
     if (errors.length === 0 || errors.some(({ location }) => location === null)) throw error;
-    return new Set();
+    return new Map();
   }
+}
+
+function importsToFollow(modules: ReadonlyMap<string, Bundled>, isSkipped: (path: string) => boolean): UnusedModules["imports"] {
+  const importers = new Map([...modules.keys()].map((path): [string, string[]] => [path, []]));
+  for (const [path, { imports }] of modules) for (const to of imports) importers.get(to)?.push(path);
+  const leadToKept = new Set([...modules].flatMap(([path, { state }]) => (state === "kept" ? path : [])));
+  for (const path of leadToKept) for (const importer of importers.get(path)!) leadToKept.add(importer);
+  const skipped = [...leadToKept].filter(isSkipped).sort();
+  return Object.fromEntries(skipped.map((path) => [path, modules.get(path)!.imports.filter((to) => leadToKept.has(to))]));
 }
 
 const namespace = "page";
@@ -126,7 +163,7 @@ function exportsOf(sources: Sources, path: string): Exports {
 }
 
 /** Leaves out the modules that forward exports of a module that runs. The exports of all others are known without running anything. */
-function withExports(program: Program, candidates: Set<string>): UnusedModules {
+function withExports(program: Program, candidates: Set<string>): UnusedModules["exports"] {
   const { packed } = program.sources;
   // What this one reads does not become part of the bundle.
   const sources = new Sources({ ...packed, sources: { ...packed.sources } });
