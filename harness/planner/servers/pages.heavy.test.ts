@@ -25,3 +25,14 @@ it("gives most runs few items, and aims many faults of some runs at a fact that 
   expect(all.filter((faults) => !faults.some(({ id }) => id === "listed"))).toEqual([]);
   expect(all.filter((faults) => new Set(faults.map(({ id }) => id)).size < faults.length)).toEqual([]);
 }, 60_000);
+
+it("gives each later fault that waits for a load a reload to wait for", async () => {
+  const waits = (await plans(["tolerated"])).flatMap((faults) => {
+    const reloadsUs = faults.flatMap(({ fault, moment, atUs }) => (fault === "terminate" && moment === undefined ? atUs : []));
+    return faults.flatMap(({ moment }) =>
+      moment?.name === "page-load" && moment.fromUs ? reloadsUs.includes(moment.fromUs) : [],
+    );
+  });
+  expect(waits.length).toBeGreaterThanOrEqual(5);
+  expect(waits).not.toContain(false);
+}, 60_000);

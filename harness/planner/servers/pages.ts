@@ -5,6 +5,7 @@
  * An aimed run repeats the items that wait for one fact, such as a commit. Commits come in bursts, as when a tab saves a response
  * and then its cursor, and a bug needs the tab to end within one kind of burst. Counting commits from the start of the run would favour long
  * and frequent bursts. So each fault begins to count at a random time, and takes one of the first commits of whichever burst comes next.
+ * Loads and lock grants seldom recur by themselves, so a fault that waits for one comes with another that causes it.
  */
 
 import type { PlannedFault } from "../../faults/fault.ts";
@@ -31,6 +32,8 @@ const factWeights: Readonly<Record<Fact, number>> = {
 };
 const strikesPerRun = { min: 6, max: 20 } as const;
 const placesInBurst = [1, 1, 1, 1, 2, 2, 3, 4, 6];
+/** The faults that cause a fact are numbered from here, apart from the other occurrences of their items. */
+const firstCause = 1_000;
 const itemsPerRun = { min: 2, max: 8 } as const;
 
 const isAimed = (item: FaultItem): item is AimedItem => item.isOptional === true && "moment" in item.when;
@@ -62,7 +65,7 @@ function keepItems(context: PlanContext, plan: Plan, count: number, chance: Chan
 
 /** Chooses among the facts that the page has stated in the planning runs. */
 function aimStrikes(
-  { source, counts }: PlanContext,
+  { source, counts, scenario }: PlanContext,
   aimed: readonly AimedItem[],
   untilUs: number,
   chance: Chance,
@@ -75,17 +78,23 @@ function aimStrikes(
   // A page that listens for `beforeunload` runs on for a while after a reload has begun, so only a kill is sure to end it at the fact.
   const weighted = itemsAt(fact).flatMap((item) => (item.fault === "kill" ? [item, item, item] : item));
   const items = chance.some(weighted, 3);
-  return Array.from({ length: chance.between(strikesPerRun.min, strikesPerRun.max) }, (_, i) => {
-    const { id, fault, when } = chance.pick(items);
-    const moment = { ...when.moment, fromUs: i === 0 ? 0 : chance.between(0, untilUs), nth: chance.pick(placesInBurst) };
+  const causes = scenario.faults.filter((item) => item.isOptional === true && causesFact(item, fact));
+  const planned = ({ id, fault }: FaultItem, suffix: string, atUs: number): PlannedFault => {
     const forUs = source.lasting(chance.next, id);
-    return {
-      id: `${id}.${i + 1}`,
-      fault,
-      atUs: 0,
-      moment,
-      ...(forUs !== undefined && { forUs }),
-      params: source.params(chance.next, id),
-    };
-  });
+    return { id: `${id}.${suffix}`, fault, atUs, ...(forUs !== undefined && { forUs }), params: source.params(chance.next, id) };
+  };
+  return Array.from({ length: chance.between(strikesPerRun.min, strikesPerRun.max) }, (_, i) => {
+    const item = chance.pick(items);
+    const moment = { ...item.when.moment, fromUs: i === 0 ? 0 : chance.between(0, untilUs), nth: chance.pick(placesInBurst) };
+    const strike = planned(item, `${i + 1}`, 0);
+    if (i === 0 || causes.length === 0) return [{ ...strike, moment }];
+    const cause = planned(chance.pick(causes), `${i + 1 + firstCause}`, moment.fromUs);
+    return [{ ...strike, moment: { ...moment, nth: 1 } }, cause];
+  }).flat();
+}
+
+/** A reload makes a tab load, and closing the holder of a lock passes the lock on. */
+function causesFact(item: FaultItem, fact: Fact): boolean {
+  if (fact === "page-load") return item.id.startsWith("tolerated-reload-") && !isAimed(item);
+  return fact === "lock-grant" && isAimed(item) && item.when.moment.name === fact && item.fault === "close";
 }
