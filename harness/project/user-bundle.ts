@@ -65,7 +65,8 @@ export async function bundleFiles(
   const { build, transform } = await import("esbuild");
   try {
     const { outputFiles } = await build({
-      stdin: { contents: contents.join("\n"), resolveDir: process.cwd(), sourcefile: "own.js" },
+      // A file of the user with the same name would be taken for this entry.
+      stdin: { contents: contents.join("\n"), resolveDir: process.cwd(), sourcefile: "<seedquake entry>" },
       bundle: true,
       write: false,
       format: "esm",

@@ -1,13 +1,14 @@
 /** The errors for unusable user modules, reported before any run. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, vi } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { faults } from "../faults/index.ts";
 import { loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
+import { bundleFiles } from "./user-bundle.ts";
 import { importUserModules } from "./user-imports.ts";
 import { bundleUserModules } from "./user-modules.ts";
 
@@ -43,6 +44,13 @@ describe("a user module", () => {
   it("is accepted if it is complete", async () => {
     expect(await loadError(protocol)).toBe("nothing");
     expect(await loadError(`${workload}\n${protocol}`)).toBe("nothing");
+  });
+
+  it("may have any name in the working directory", async () => {
+    writeFileSync(join(folder, "own.js"), protocol);
+    const cwd = vi.spyOn(process, "cwd").mockReturnValue(realpathSync(folder));
+    const { code } = await bundleFiles([["./own.js", realpathSync(join(folder, "own.js"))]]).finally(() => cwd.mockRestore());
+    expect(code).toContain('name: "mine"');
   });
 
   it("is searched relative to the scenario and the working directory, and the error names both", async () => {
