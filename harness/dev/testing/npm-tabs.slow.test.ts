@@ -3,11 +3,11 @@
  * pass. With SEEDQUAKE_SEEDS=200, those run that many seeds.
  */
 
-import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { processOf } from "./command.ts";
 import { installSet, packageSets } from "./packages.ts";
 
 const root = join(import.meta.dirname, "../../..");
@@ -48,9 +48,8 @@ function projectOf(version: Version): string {
 function run(scenario: string, version: Version, ...flags: string[]) {
   const [file, name] = scenario.split(" ");
   const args = ["run", `${file}.yaml`, ...(name ? ["--case", name] : []), "--workers", "1", "--shrink", "none", ...flags];
-  const options = { cwd: projectOf(version), encoding: "utf8" } as const;
-  const { status, stdout, stderr } = spawnSync(process.execPath, [join(root, "dist/harness/cli.js"), ...args], options);
-  return { status, output: stdout + stderr };
+  const { status, out, err } = processOf(projectOf(version), args);
+  return { status, output: out + err };
 }
 
 it.each<[string, Version, string]>([

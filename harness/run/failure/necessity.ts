@@ -8,7 +8,7 @@ import type { Prepared } from "../prepared.ts";
 import type { Run, Violation } from "../run.ts";
 import { runOnce } from "../simulate.ts";
 import { withoutClient, withoutServers } from "./shrink/cluster.ts";
-import { type Candidate, preparedFor, sameKind } from "./shrink/search.ts";
+import { type Candidate, differsWithoutReplica, preparedFor, sameKind } from "./shrink/search.ts";
 
 /** What becomes of the violation without one part. */
 export interface Need {
@@ -46,10 +46,9 @@ export function necessity(prepared: Prepared, catalogue: Catalogue, violation: V
       const isReplaced = part.kind === "operation" && (run.finalRequests ?? 0) > finalRequests;
       if (isReplaced && sameKind(run.violation, violation))
         return { ...part, needed: true, without: "final requests take its place" };
-      // As in shrinking: without one replica, the others may go wrong in another way.
-      const lacksReplica =
-        prepared.workload.isLocal === true && candidate.scenario.servers.length < whole.scenario.servers.length;
-      const isSame = sameKind(run.violation, violation) && (!lacksReplica || run.violation!.code === violation.code);
+      const lacksServer = candidate.scenario.servers.length < whole.scenario.servers.length;
+      const isSame =
+        sameKind(run.violation, violation) && !(lacksServer && differsWithoutReplica(prepared, violation, run.violation!));
       return { ...part, needed: !isSame, without: isSame ? "still fails" : verdict(run) };
     });
 }

@@ -102,6 +102,14 @@ export function sameKind(a: Violation | undefined, b: Violation | undefined): bo
   return a.check !== alertsCheck || (a.code === b.code && a.data?.["alert"] === b.data?.["alert"]);
 }
 
+/**
+ * Whether a run with fewer servers has gone wrong in another way, although its violation may be of the same kind. The glue may give one replica
+ * a job of its own. Without that one, an item is lost everywhere, where the replicas had differed.
+ */
+export function differsWithoutReplica({ workload }: Prepared, before: Violation, after: Violation): boolean {
+  return workload.isLocal === true && after.code !== before.code;
+}
+
 /** The candidate as a scenario that is ready to run. */
 export function preparedFor(prepared: Prepared, { scenario, plan, networkSeed }: Candidate): Prepared {
   return { ...prepared, scenario: { ...scenario, explicit: { seed: networkSeed, plan } }, plan: () => plan };
@@ -268,8 +276,7 @@ export class Search implements Best {
     if (isContractViolation && contractViolationKey(violation) !== contractViolationKey(this.first.violation!)) return true;
     const [before, after] = [this.candidate.scenario.servers, candidate.scenario.servers];
     if (after.length >= before.length) return false;
-    // The glue may give one replica a job of its own. Without that one, an item is lost everywhere, where the replicas had differed.
-    if (this.prepared.workload.isLocal === true && violation.code !== this.run.violation!.code) return true;
+    if (differsWithoutReplica(this.prepared, this.run.violation!, violation)) return true;
     const isAlone = after.some(({ role }) => countIn(after, role) === 1 && countIn(before, role) > 1);
     if (!isContractViolation && violation.family !== "liveness" && !isAlone) return false;
     return this.failsWithoutFaults(candidate) && !this.failsWithoutFaults(this.candidate);
