@@ -258,6 +258,11 @@ export class Cluster extends FaultableCluster {
     this.recorder.halt(family, check, sentence, details);
   }
 
+  /** Calls `onEvent` before each handler of a node. It may halt the run. */
+  watchEvents(onEvent: (node: NodeId) => void): void {
+    this.parts.handler.onEvent = onEvent;
+  }
+
   /** Records a fact about a node from outside its handlers. Monitors and waiting faults see it like any other. */
   stateFact(id: NodeId, name: string, data: object = {}): void {
     const { recorder, watches } = this.parts;

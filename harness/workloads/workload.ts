@@ -86,6 +86,8 @@ export interface CourseContext {
   readonly mayEndEarly?: boolean;
   /** Whether it leaves out the last comparison, after all replicas were reopened. That is no verdict either. */
   readonly skipsReopening?: boolean;
+  /** Whether it ends a run without a verdict, rather than simulate a replica that stays busy long after the last edit. */
+  readonly limitsBusyReplicas?: boolean;
   /** The current members of the role that takes the requests. */
   servers(): readonly NodeId[];
   history(): readonly RecordedOperation[];

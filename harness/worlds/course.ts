@@ -6,7 +6,11 @@ import { recordedOperation } from "./recording.ts";
 import { askedServers, type Setup, type WorldOptions } from "./world.ts";
 
 /** Undefined if the workload has none. */
-export function attachCourse({ workload, scenario }: Setup, cluster: Cluster, options: WorldOptions): Course | undefined {
+export function attachCourse(
+  { workload, scenario, protocol }: Setup,
+  cluster: Cluster,
+  options: WorldOptions,
+): Course | undefined {
   const { clients, settleUs, policy, membership } = scenario;
   const course = workload.course?.(scenario.workload.settings, cluster, {
     clients,
@@ -14,6 +18,8 @@ export function attachCourse({ workload, scenario }: Setup, cluster: Cluster, op
     timeoutUs: Math.ceil(policy.timeoutMs * 1_000),
     mayEndEarly: options.skipsWatch === true,
     skipsReopening: options.skipsReopening === true,
+    // The events of a protocol cost little, and a scenario that asks for a longer settle time gets all of it.
+    limitsBusyReplicas: (protocol.world?.nodeKind ?? "handlers") !== "handlers" && settleUs <= (workload.settleUs ?? 0),
     servers() {
       const initial = askedServers(scenario);
       return (cluster.role(initial[0]!) === membership ? cluster.operator?.members : undefined) ?? initial;

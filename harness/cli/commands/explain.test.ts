@@ -29,6 +29,9 @@ describe("seedquake explain", () => {
   });
 
   it("explains codes and pasted messages, quoted or not", async () => {
+    expect((await seedquake("explain", "starts")).out.replace(/\s+/g, " ")).toContain(
+      "a server did not recover (docs/violations.md#every-server-must-recover)",
+    );
     const byCode = await seedquake("explain", "no-effect");
     expect(byCode.status).toBe(0);
     for (const part of ["no-effect: a fault", "Usual causes", "What to do", "`seedquake points <scenario>`", "For example"])

@@ -40,9 +40,12 @@ function explain(words: readonly string[]): number {
   return exit.asExpected;
 }
 
+/** Results name the built-in invariant like any other check. */
+const codeOfName = (name: string): string => (name === "starts" ? "invariant" : name);
+
 /** The codes that were named, or those that match a pasted message. */
 function findExplanations(words: readonly string[], explanations: readonly Explanation[]): readonly Explanation[] {
-  const known = words.map((word) => explanations.find(({ code }) => code === word.toLowerCase()));
+  const known = words.map((word) => explanations.find(({ code }) => code === codeOfName(word.toLowerCase())));
   const named = known.filter((one) => one !== undefined);
   if (named.length === words.length) return named;
   const sentence = words.join(" ");

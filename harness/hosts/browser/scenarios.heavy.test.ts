@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
 import { causeOf } from "../../report/cause/cause.ts";
-import { isTabFact } from "../../report/servers/cause/apps/pages.ts";
+import { isTabFact, profilesSentence } from "../../report/servers/cause/apps/pages.ts";
 import { asDrawn, profilesIn, withProfileLanes } from "../../report/servers/html/profiles.ts";
 import { edits } from "../../workloads/edits/index.ts";
 import { runPage, runPages } from "./testing/pages.ts";
@@ -251,6 +251,45 @@ describe("a report", () => {
     expect(causeOf(run, edits)!.steps.map(({ text }) => text)).toContainEqual(
       expect.stringMatching(/^broadcasts '\w+' on "c".*tab2 is not listening$/),
     );
+  });
+
+  it("marks the line that saved a lost item, and says which tabs share a profile", async () => {
+    const page = pageWith(`const save = add;
+      add = (item) => save(item).then(() => store().clear());`);
+    const { run } = await runPage({ page, role: { tabs: 2, profiles: 2 }, scenario: editing() });
+    const cause = causeOf(run, edits)!;
+    const marks = cause.steps.flatMap((step) => (step.weight === "fact" ? (step.marks ?? []) : []));
+    expect(marks).toEqual([
+      { site: expect.stringMatching(/page\.js:8/), says: expect.stringContaining(`put "${run.violation!.data!["item"]}"`) },
+    ]);
+    const stepsOf = (...tabs: string[]) => tabs.map((who) => ({ ...cause.steps[0]!, who }));
+    expect(profilesSentence(run, stepsOf("tab4", "tab1", "tab3"))).toBe("tab3 and tab4 are tabs of profile2.");
+    expect(profilesSentence(run, stepsOf("tab1", "tab3"))).toBeUndefined();
+  });
+});
+
+describe("a replica that never comes to rest", () => {
+  /** It saves nothing, and has 333 timers in each second of these periods. */
+  const busy = (...periods: [number, number][]): string =>
+    pageWith(`add = () => {};
+      for (const [fromMs, untilMs] of ${JSON.stringify(periods)}) setTimeout(() => {
+        const timers = [8, 9, 10].map((ms) => setInterval(() => {}, ms));
+        setTimeout(() => timers.map(clearInterval), untilMs - fromMs);
+      }, fromMs);`);
+  const endOf = async (page: string, settle?: string) => (await runPage({ page, scenario: editing({ settle }) })).run;
+
+  it("ends its run without a verdict, 20 s after the last edit", async () => {
+    const run = await endOf(busy([0, 30_000]));
+    expect(run).toMatchObject({
+      verdict: "unknown",
+      unknown: expect.stringContaining("tab has handled at least 250 events in every second"),
+    });
+    expect(Math.floor(run.virtualUs / 1e6)).toBe(22);
+  });
+
+  it("gets its verdict if it rests in between, or if the scenario has a longer settle time", async () => {
+    expect((await endOf(busy([0, 15_000], [18_000, 30_000]))).violation?.code).toBe("lost");
+    expect((await endOf(busy([0, 30_000]), "3m")).violation?.code).toBe("lost");
   });
 });
 

@@ -1,5 +1,6 @@
 /** Reads the explanations of codes from the text of docs/reference/errors.md, so that the page and `seedquake explain` cannot differ. */
 
+import { posix } from "node:path";
 import { type Code, codes } from "../../codes.ts";
 
 /** What `seedquake explain <code>` prints. */
@@ -55,7 +56,11 @@ function parseSection(section: string): Explanation {
   return { code, title: lowered, example: example.replace(/\s+/g, " "), means, causes, todo };
 }
 
-/** One line without Markdown's escapes. Backquotes stay, because they mark commands in the terminal too. */
+/** One line without Markdown's escapes. Backquotes stay, because they mark commands in the terminal too. A link becomes a path in the package. */
 function plainText(markdown: string): string {
-  return markdown.replace(/\s+/g, " ").replace(/`[^`]*`|\\(.)/g, (whole, escaped?: string) => escaped ?? whole);
+  const pathOf = (link: string): string => posix.join("docs/reference", link.replace(/^#/, "errors.md#"));
+  return markdown
+    .replace(/\s+/g, " ")
+    .replace(/\[([^\]]+)\]\(([^):]+)\)/g, (_, text: string, link: string) => `${text} (${pathOf(link)})`)
+    .replace(/`[^`]*`|\\(.)/g, (whole, escaped?: string) => escaped ?? whole);
 }

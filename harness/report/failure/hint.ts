@@ -7,13 +7,13 @@ import { ms } from "../words/text.ts";
 export const hintTitle = "Where failing runs differ";
 export const hintCaveat = "the mistake may lie earlier, or in your own code";
 
-/** "all 56 failing runs", "none of 148 similar passing runs" */
+/** "all 56 failing variations of this run", "none of 148 passing ones" */
 function share(part: number, whole: number, runs: string): string {
   return `${part === whole ? "all" : `${part || "none"} of`} ${whole} ${runs}`;
 }
 
 function countsOf({ inFailing, inPassing }: HintPlace, { failing, passing }: Hint): string {
-  return `ran in ${share(inFailing, failing, "failing runs")}, and in ${share(inPassing, passing, "similar passing runs")}`;
+  return `ran in ${share(inFailing, failing, "failing variations of this run")}, and in ${share(inPassing, passing, "passing ones")}`;
 }
 
 /** A line for each place. Their counts follow once, unless they differ. They are those of a block, as the rest of its line may always run. */

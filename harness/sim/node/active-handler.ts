@@ -50,6 +50,8 @@ export class ActiveHandler {
   constructing: { readonly id: NodeId } | undefined = undefined;
   /** Describes the first call that the traps have refused during this handler. */
   refusal: string | undefined = undefined;
+  /** See `Cluster.watchEvents`. */
+  onEvent: ((node: NodeId) => void) | undefined = undefined;
   /** Only in a run that explains a failure. */
   readonly staleWrites: StaleWrites | undefined;
   private readonly deps: Dependencies;
@@ -74,6 +76,7 @@ export class ActiveHandler {
       const sentence = `more than ${budgets.pending} messages and timers were pending at once; the last event was at ${node.id}`;
       recorder.halt("budget", "pending", sentence);
     }
+    this.onEvent?.(node.id);
     if (beat !== undefined) beat(events, node.index, loop.nowUs);
     this.kind = kind;
     this.subject = subject;

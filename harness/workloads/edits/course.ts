@@ -5,6 +5,7 @@ import type { Comparison, EditsRecording } from "../../check/edits/recording.ts"
 import type { Cluster } from "../../sim/index.ts";
 import { parseDuration } from "../../text/units.ts";
 import type { Course, CourseContext, PlannedOperation } from "../workload.ts";
+import { BusyReplicas } from "./busy-replicas.ts";
 import { Editor } from "./editor.ts";
 import { EndPhase } from "./end-phase.ts";
 import { type EditSettings, parseSavedRule } from "./settings.ts";
@@ -14,6 +15,7 @@ export class EditsCourse implements Course {
   private readonly context: CourseContext;
   private readonly rules: Pick<EditsRecording, "saved" | "hasItems" | "hasCustomEdits">;
   private readonly editor: Editor;
+  private readonly busyReplicas: BusyReplicas | undefined;
   private comparison: Comparison | undefined;
 
   constructor({ mix, saved, "tabs-apart": apart }: EditSettings, cluster: Cluster, context: CourseContext) {
@@ -21,10 +23,12 @@ export class EditsCourse implements Course {
     this.context = context;
     this.rules = { saved: parseSavedRule(saved)!, hasItems: mix.add > 0, hasCustomEdits: mix.custom > 0 };
     this.editor = new Editor(cluster, { ...this.rules, apartUs: parseDuration(apart)! });
+    this.busyReplicas = context.limitsBusyReplicas === true ? new BusyReplicas(cluster, context.servers()) : undefined;
   }
 
   offer(planned: PlannedOperation): void {
     this.editor.offer(planned);
+    this.busyReplicas?.expectEdit(planned.atUs);
   }
 
   settle(isExcused: boolean): Settled {

@@ -111,7 +111,7 @@ describe("a hint", () => {
     for (const text of [out, read("story.txt")]) {
       expect(text).toContain("Where failing runs differ (the mistake may lie earlier, or in your own code):");
       expect(text).toContain(
-        `A block on each of these lines ran in all ${failing} failing runs, and in none of ${passing} similar passing runs`,
+        `A block on each of these lines ran in all ${failing} failing variations of this run, and in none of ${passing} passing ones`,
       );
     }
     if (name !== "protocol") return;

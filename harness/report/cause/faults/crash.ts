@@ -1,6 +1,7 @@
 /** Describes a crash with the writes that it lost, and a crash or a pause together with its end. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import type { NameChange } from "../../../sim/servers/activity.ts";
 import { crashText, type RecordOf, shortSite } from "../../words/events.ts";
 import { formatRoughDuration, visible } from "../../words/text.ts";
 import type { Mark } from "../step.ts";
@@ -68,11 +69,22 @@ function pathOf(trace: Trace, crash: TraceRecord, id: string): string {
   return createdAs(id);
 }
 
+/** "/data/db", or for a rename "/data/db.tmp to db". */
+export function changedPaths({ path, from }: NameChange): string {
+  if (from === undefined) return visible(path);
+  const folderOf = (one: string): string => one.slice(0, one.lastIndexOf("/") + 1);
+  return visible(`${from} to ${folderOf(from) === folderOf(path) ? path.slice(folderOf(path).length) : path}`);
+}
+
 /** "crashes; 1 of 2 unsynced writes lost: jobs (queue.ts:45)", with the lines of source that it concerns. */
 export function describeCrash(trace: Trace, crash: Crash): { readonly text: string; readonly marks: readonly Mark[] } {
   const { node, cut, site } = crash;
   const damaged = damagedWrites(trace, crash);
-  const names = damaged.map(({ name, write }) => (write?.site === undefined ? name : `${name} (${shortSite(write.site)})`));
+  const names = damaged.map(({ name, write }) => {
+    const change = write?.kind === "write" ? write.change : undefined;
+    const what = change?.call === "rename" ? `the rename of ${changedPaths(change)}, whose directory was not synced` : name;
+    return write?.site === undefined ? what : `${what} (${shortSite(write.site)})`;
+  });
   const listed = names.length > maxNames ? [...names.slice(0, maxNames), `${names.length - maxNames} more`] : names;
   return {
     text: `${crashText(crash, { unsynced: unsyncedWrites(trace, crash).length })}${listed.length === 0 ? "" : `: ${listed.join(", ")}`}`,

@@ -56,6 +56,15 @@ it("counts effects that leave no record, and rounds a generated share", () => {
   expect(told(rows, { isMinimal: true }, effects)[1]).toBe("fault idle: n1, share: 99.9%");
 });
 
+it("names a rename that a power cut has undone", () => {
+  const change = { call: "rename", path: "/data/state.json", from: "/data/state.new" } as const;
+  const rows: Row[] = [
+    [1, "n1", { kind: "write", record: "/data/", value: {}, change }],
+    crash(2, "n1", "cut", { how: "power-cut", lost: 1, damaged: ["/data/"] }),
+  ];
+  expect(told(rows)[0]).toContain("lost (cut): the rename of /data/state.new to state.json, whose directory was not synced");
+});
+
 it("names the file that a crash tore, although another file was synced since and its process was killed", () => {
   const id = "/data/state.new (3)";
   const rows: Row[] = [

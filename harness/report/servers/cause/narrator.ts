@@ -8,6 +8,7 @@ import { versionsSentence } from "../../cause/versions.ts";
 import type { Words } from "../../reporter.ts";
 import { operationWords } from "../../words/operations.ts";
 import { lastLinesOf } from "../failure/last-lines.ts";
+import { profilesSentence } from "./apps/pages.ts";
 import { appStory } from "./apps/steps.ts";
 import { goroutineStory } from "./goroutines.ts";
 import { focusOf } from "./linux/focus.ts";
@@ -39,6 +40,7 @@ function accountOf(run: TracedRun, words: Words, clues: Clues, abridge: (text: s
     sentence: withDamage(run, abridge(summary.because?.(difference?.repeated ?? overlap) ?? summary.sentence)),
     findings: [goroutines.sentence ?? stall?.sentence, lostWritesSentence(run)],
     remarks: [
+      steps && profilesSentence(run, steps),
       returnedPrimarySentence(run),
       versionsSentence(run) ?? difference?.sentence,
       needsAllFaults && "Removing any one of the faults makes this failure disappear.",

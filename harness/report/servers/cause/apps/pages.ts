@@ -7,6 +7,7 @@ import type { RecordedOperation, TracedRun } from "../../../../run/run.ts";
 import type { PageEvent, PageFact } from "../../../../sim/model/pages.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { groupBy } from "../../../../text/group-by.ts";
+import { listWords } from "../../../../text/lists.ts";
 import { endOfStop } from "../../../cause/faults/crash.ts";
 import type { CauseStep } from "../../../cause/step.ts";
 import { type RecordOf, shortSite } from "../../../words/events.ts";
@@ -88,13 +89,14 @@ function rankFacts(
   return [...new Set(groups.flatMap((group) => group.slice(-max.ofGroup).reverse()))];
 }
 
-function factStep({ n, atUs, node, name, page }: TabFact): CauseStep {
+/** `savesItem`: it is the first transaction after an edit of the violation's item, so its line is where the page takes that edit. */
+function factStep({ n, atUs, node, name, page }: TabFact, savesItem: boolean): CauseStep {
   const { line, missedBy = [] } = page;
   const missed = missedBy.length === 0 ? "" : `; ${missedBy.join(" and ")} ${missedBy.length === 1 ? "is" : "are"} not listening`;
   const text = cut(visible(page.text).replace(longHash, "$1~"), max.length);
   const step = { n, atUs, who: node, changes: [], weight: "fact" } as const;
   if (line === undefined) return { ...step, text: `${text}${missed}` };
-  const isMarked = name === "storage-abort" || name === "uncaught-error";
+  const isMarked = savesItem || name === "storage-abort" || name === "uncaught-error";
   return {
     ...step,
     text: `${text} (${shortSite(line)})${missed}`,
@@ -151,5 +153,19 @@ export function withPageSteps(
   });
   const ends = endsAfterItem(run, facts).filter((end) => !shown.includes(end));
   const ranked = rankFacts(run, facts, [...shown, ...ends], operations).slice(0, max.steps);
-  return [...reworded, ...ends.map((end) => endStep(trace, facts, end)), ...ranked.map(factStep)];
+  const item = run.violation!.data?.["item"];
+  const edits = operations.filter(({ input }) => item !== undefined && input["item"] === item);
+  const saves = editRequests(trace, edits).flatMap((edit) => firstAfter(named(facts, "storage-commit"), edit.node, edit));
+  const factSteps = ranked.map((fact) => factStep(fact, saves.includes(fact)));
+  return [...reworded, ...ends.map((end) => endStep(trace, facts, end)), ...factSteps];
+}
+
+/** Says which of the tabs that act in these steps share a profile. Undefined if none do. */
+export function profilesSentence({ trace }: TracedRun, steps: readonly CauseStep[]): string | undefined {
+  const acting = new Set(steps.map(({ who }) => who));
+  const profiles = new Map(trace.filter(isTabFact).map(({ node, page }) => [node, page.profile]));
+  const tabs = [...profiles.keys()].filter((tab) => acting.has(tab)).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  const shared = [...groupBy(tabs, (tab) => profiles.get(tab)!)].filter(([, own]) => own.length > 1);
+  if (shared.length === 0) return undefined;
+  return shared.map(([profile, own]) => `${listWords(own)} are tabs of ${profile}.`).join(" ");
 }

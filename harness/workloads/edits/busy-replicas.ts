@@ -1,0 +1,59 @@
+/**
+ * Ends a run in which a replica never comes to rest after an edit, as when a client and its server keep replying to each other.
+ * Two minutes of such an exchange can take a real library hours, because each message often costs more than the one before.
+ * The replicas might still agree in the end, so the run has no verdict.
+ */
+
+import type { NodeId } from "../../protocol.ts";
+import type { Cluster } from "../../sim/index.ts";
+import { formatUs } from "../../text/units.ts";
+
+/** Animation frames and frequent polling stay well below this, and an exchange over a fast network is well above it. */
+const minEventsPerSecond = 250;
+const maxBusySeconds = 20;
+const secondUs = 1_000_000;
+
+/** Times are whole seconds of the run. The replica has been busy in each second from `since` to the one before `second`. */
+interface Activity {
+  since: number;
+  second: number;
+  events: number;
+}
+
+export class BusyReplicas {
+  private readonly cluster: Cluster;
+  private readonly activities: ReadonlyMap<NodeId, Activity>;
+  private lastEditUs = 0;
+
+  constructor(cluster: Cluster, replicas: readonly NodeId[]) {
+    this.cluster = cluster;
+    this.activities = new Map(replicas.map((id) => [id, { since: 0, second: 0, events: 0 }]));
+    cluster.watchEvents((node) => this.count(node));
+  }
+
+  /** A dense workload may keep a replica busy, so only the time after the last planned edit counts. */
+  expectEdit(atUs: number): void {
+    this.lastEditUs = Math.max(this.lastEditUs, atUs);
+  }
+
+  private count(node: NodeId): void {
+    const activity = this.activities.get(node);
+    if (activity === undefined) return;
+    const second = Math.floor(this.cluster.nowUs / secondUs);
+    if (second !== activity.second) {
+      if (second > activity.second + 1 || activity.events < minEventsPerSecond) activity.since = second;
+      activity.second = second;
+      activity.events = 0;
+      if (second - Math.max(activity.since, Math.ceil(this.lastEditUs / secondUs)) >= maxBusySeconds) this.halt(node, activity);
+    }
+    activity.events++;
+  }
+
+  private halt(node: NodeId, { since, second }: Activity): void {
+    const sentence =
+      `${node} has handled at least ${minEventsPerSecond} events in every second from ${formatUs(since * secondUs)} to ${formatUs(second * secondUs)}, ` +
+      "long after the last edit. It and another node may be replying to each other without end; `seedquake replay` with this seed shows their messages. " +
+      "If that much work is intended, set `settle` above its default, and the run goes on";
+    this.cluster.halt({ check: "events", sentence }, "budget");
+  }
+}
