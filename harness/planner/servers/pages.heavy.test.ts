@@ -36,3 +36,35 @@ it("gives each later fault that waits for a load a reload to wait for", async ()
   expect(waits.length).toBeGreaterThanOrEqual(5);
   expect(waits).not.toContain(false);
 }, 60_000);
+
+it.each([
+  ["beside tabs", { page: "./page.js", tabs: 2 }, {}, []],
+  ["with `persistent: false` beside devices", { entry: "./page.js", nodes: 2 }, { persistent: false }, ["persistence"]],
+])(
+  "plans no restart of a server %s",
+  async (_, replica, ofServer, supports) => {
+    const page = `import { runNode } from "seedquake/node";
+    runNode((ctx) => ({ onRequest: (request) => fetch("http://server:3000").then(() => ctx.reply(request, []), () => {}) }));`;
+    const server = 'import { createServer } from "node:http"; createServer((_, response) => response.end()).listen(3000);';
+    const roles = { tab: replica, server: { entry: "./server.js", ...ofServer } };
+    const files = {
+      "test.app.js": `import { defineApp } from "seedquake/app"; export default defineApp(${JSON.stringify({ roles })});`,
+    };
+    const scenario = {
+      workload: { edits: { operations: 6, within: "2s" } },
+      check: undefined,
+      strategy: undefined,
+      settle: "1s",
+      supports,
+    };
+    const { prepared } = await runPage({ page, server, files, faults: ["tolerated"], scenario });
+    const all = await inMacrotask(() => Array.from({ length: 2_000 }, (_, i) => prepared.plan(i + 1).faults).flat());
+    const restarts = all.filter(({ fault }) => ["kill", "terminate", "close", "power-cut"].includes(fault));
+    expect(restarts.length).toBeGreaterThan(2_000);
+    // The facts of pages are the only targets that are chosen in the run, and a server states none.
+    const mayStrikeServer = (params: object): boolean =>
+      !/"tab\d"|commit"|"page-load"|"lock-grant"/.test(JSON.stringify(params)) || JSON.stringify(params).includes('"server"');
+    expect(restarts.filter(({ params }) => mayStrikeServer(params)).slice(0, 5)).toEqual([]);
+  },
+  120_000,
+);

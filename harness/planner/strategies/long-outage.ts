@@ -92,7 +92,7 @@ function addOutage(
   const outage: Outage = { ...chance.pick(chance.pick(kinds)), atUs: atUs + quietUs, forUs };
   const added: PlannedFault[] = [outage];
   const crash = crashes.find(({ id }) => id !== outage.id);
-  if (crash !== undefined && chance.odds(25)) added.push(restartDuring(outage, crash, chance));
+  if (crash !== undefined && chance.odds(25)) added.push(restartDuring(context, outage, crash, chance));
   const longer = makeRoom(context, plan, outage, chance);
   const others = longer.faults.filter(({ id }) => added.every((one) => one.id !== id));
   return withFaults(longer, [...others, ...added]);
@@ -123,10 +123,19 @@ function retimedPlan(
   return { ...plan, faults, operations, healAtUs: later(plan.healAtUs) };
 }
 
-/** Restarts a server as the outage begins. In a partition, it is one that is cut off. */
-function restartDuring({ atUs, params }: Outage, crash: Untimed, chance: Chance): PlannedFault {
+/** Restarts a server as the outage begins. In a partition, it is one that is cut off, if the item may strike that one. */
+function restartDuring(
+  { hasProcesses, scenario }: PlanContext,
+  { atUs, params }: Outage,
+  crash: Untimed,
+  chance: Chance,
+): PlannedFault {
   const [side] = (params["groups"] ?? []) as readonly (readonly NodeId[])[];
-  const target = side !== undefined && "nodes" in crash.params && { nodes: [chance.pick(side)] };
+  const nodes = crash.params["nodes"] as readonly NodeId[] | undefined;
+  const cutOff = side && nodes && chance.pick(side);
+  // Each role of an app has items of its own, and a role that keeps its data in memory has none.
+  const roleOf = (node: NodeId | undefined): string | undefined => scenario.servers.find(({ id }) => id === node)?.role;
+  const target = cutOff !== undefined && (hasProcesses !== true || roleOf(cutOff) === roleOf(nodes![0])) && { nodes: [cutOff] };
   return { ...crash, atUs: atUs + 1_000, forUs: 10_000, params: { ...crash.params, ...target } };
 }
 
