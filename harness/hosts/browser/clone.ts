@@ -27,7 +27,8 @@ function copyPlain(value: unknown, seen: Set<unknown>): unknown {
   const copy = (isArray ? [] : {}) as Record<string, unknown>;
   for (const key of Object.keys(value)) {
     const property = Object.getOwnPropertyDescriptor(value, key)!;
-    const part = "value" in property && key !== "__proto__" ? copyPlain(property.value, seen) : notPlain;
+    // An assignment to an inherited name could call a setter.
+    const part = "value" in property && !(key in copy) ? copyPlain(property.value, seen) : notPlain;
     if (part === notPlain) return notPlain;
     copy[key] = part;
   }

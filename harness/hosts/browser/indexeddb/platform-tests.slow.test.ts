@@ -39,13 +39,16 @@ const withoutImports = (path: string): string => read(path).replace(/^import\b[^
 
 /**
  * The tests' harness was written for Node.js, so `platformTests` lends it `assert` and files. It makes its stand-ins for DOM classes
- * cloneable by replacing `structuredClone`, which IndexedDB must then use as it does there.
+ * cloneable by replacing `structuredClone`, which IndexedDB must then use as it does there. Its stand-in for `location` is left out,
+ * because that assignment is a navigation in a page.
  */
 function harnessScript(): string {
   return `module.exports = (report) => {
     const { assert } = platformTests, console = { log: report };
     const DataCloneError = function (message) { return new DOMException(message, "DataCloneError"); };
-    ${withoutImports("wpt-env.js").replace(/^global\.(\w+) = (?:\1|FakeEvent);$/gm, "")}
+    ${withoutImports("wpt-env.js")
+      .replace(/^global\.(\w+) = (?:\1|FakeEvent);$/gm, "")
+      .replace(/^global\.location =/m, "void")}
     platformTests.useClone(global.structuredClone);
   };`;
 }
@@ -87,7 +90,7 @@ async function runFiles(files: readonly string[], results: Map<string, string | 
   // The harness fails a test after 60 s.
   const { run } = await runPage({ page: pageOf(files), files: { "harness.cjs": harnessScript() }, role, forMs: 62_000 });
   vi.unstubAllGlobals();
-  expect(run.verdict, files.join()).toBe("valid");
+  expect(run.verdict, `${files.join()}: ${run.unknown}`).toBe("valid");
 }
 
 describe.skipIf(!has("converted"))("outside data", () => {
