@@ -116,7 +116,7 @@ describe("a hint", () => {
     }
     if (name !== "protocol") return;
     const again = await type(folder, "replay", join(failure.folder, "counterexample.yaml"), "--explain", "--out", "again");
-    expect(again.out).toContain(`all ${failing} failing runs, and in none of ${passing} similar`);
+    expect(again.out).toContain(`all ${failing} failing variations of this run, and in none of ${passing} passing`);
     expect(again.out).toContain(failure.digest);
   });
 
