@@ -1,5 +1,6 @@
 /** What leaves the simulation is named, and what cannot run in it is refused; the machine's own network and files are never touched. */
 
+import { AsyncResource } from "node:async_hooks";
 import type * as childProcess from "node:child_process";
 import type * as crypto from "node:crypto";
 import type * as fs from "node:fs";
@@ -44,6 +45,10 @@ describe("an escape", () => {
     const sentence = (await says(work)).at(-1);
     expect(sentence).toContain(`reaches ${what}`);
     expect(sentence).toContain("which makes the run nondeterministic; ");
+  });
+
+  it("is not seen in a package's own resource, whatever its name", async () => {
+    expect(await says(() => new AsyncResource("UNDICI_REQUEST").runInAsyncScope(() => "done"))).toEqual(["done"]);
   });
 });
 

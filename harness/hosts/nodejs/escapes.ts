@@ -4,7 +4,7 @@
  * it.
  */
 
-import { createHook } from "node:async_hooks";
+import { AsyncResource, createHook } from "node:async_hooks";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { AppProcess } from "./app-process.ts";
 import { lineNow } from "./places.ts";
@@ -61,8 +61,10 @@ export function permit<T>(work: () => T): T {
 /** Watches the processes until the returned function is called. */
 export function watchEscapes(running: () => AppProcess | undefined): () => void {
   const hook = createHook({
-    init(_id, type) {
+    init(_id, type, _trigger, resource) {
       if (type === "PROMISE" || permits > 0 || !(Object.hasOwn(escapes, type) || isCryptoJob(type))) return;
+      // A package names its own resources, such as UNDICI_REQUEST, and they do no work by themselves.
+      if (resource instanceof AsyncResource) return;
       const proc = running();
       if (proc !== undefined && !proc.dead) proc.host.escaped(new EscapeError(type, lineNow() ?? proc.origin));
     },
