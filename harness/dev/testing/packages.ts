@@ -67,7 +67,8 @@ export const packageSets = {
   publishedBugs: fromNpm("dev/corpus/systems"),
   raceShop: fromNpm("dev/testing/fixtures/race-shop", "--legacy-peer-deps"),
   sqliteDrivers: fromNpm("hosts/simulated-databases/sqlite/testing", "--legacy-peer-deps"),
-  sync: fromNpm("dev/testing/fixtures/packages/sync", ...requiredOnly),
+  // The server of Yjs has its version of `ws` as an optional dependency.
+  sync: fromNpm("dev/testing/fixtures/packages/sync", "--legacy-peer-deps"),
   telemetry: fromNpm("dev/testing/fixtures/telemetry"),
   // Start its tools with `venv/bin/python -m`: the other scripts there name the folder in which they were installed.
   python: {
