@@ -2,16 +2,20 @@
 
 import type { Cluster } from "../sim/index.ts";
 import type { Course, Op } from "../workloads/workload.ts";
+import { withSettleOf } from "./outages.ts";
 import { recordedOperation } from "./recording.ts";
+import type { Plan } from "./scenario.ts";
 import { askedServers, type Setup, type WorldOptions } from "./world.ts";
 
 /** Undefined if the workload has none. */
 export function attachCourse(
   { workload, scenario, protocol }: Setup,
+  plan: Plan,
   cluster: Cluster,
   options: WorldOptions,
 ): Course | undefined {
   const { clients, settleUs, policy, membership } = scenario;
+  const usualSettleUs = withSettleOf({ ...scenario, settleUs: workload.settleUs ?? 0 }, plan).settleUs;
   const course = workload.course?.(scenario.workload.settings, cluster, {
     clients,
     settleUs,
@@ -19,7 +23,7 @@ export function attachCourse(
     mayEndEarly: options.skipsWatch === true,
     skipsReopening: options.skipsReopening === true,
     // The events of a protocol cost little, and a scenario that asks for a longer settle time gets all of it.
-    limitsBusyReplicas: (protocol.world?.nodeKind ?? "handlers") !== "handlers" && settleUs <= (workload.settleUs ?? 0),
+    limitsBusyReplicas: (protocol.world?.nodeKind ?? "handlers") !== "handlers" && settleUs <= usualSettleUs,
     servers() {
       const initial = askedServers(scenario);
       return (cluster.role(initial[0]!) === membership ? cluster.operator?.members : undefined) ?? initial;

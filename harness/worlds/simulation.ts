@@ -99,7 +99,7 @@ export class Simulation {
     this.cluster = createCluster(setup, plan, seed, options, this.monitoring, () => this.firstFaultUs, make);
     this.faults = new FaultSchedule(setup, this.cluster);
     this.rollouts = attachRollouts(setup, plan, this.cluster, parts.deployment);
-    this.course = attachCourse(setup, this.cluster, options);
+    this.course = attachCourse(setup, plan, this.cluster, options);
   }
 
   /** Calls `phases` with the real clock and randomness hidden, and closes the cluster afterwards. A halted run is recorded as it stands. */

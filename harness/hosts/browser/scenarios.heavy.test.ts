@@ -5,7 +5,9 @@ import { describe, expect, it } from "vitest";
 import { causeOf } from "../../report/cause/cause.ts";
 import { isTabFact, profilesSentence } from "../../report/servers/cause/apps/pages.ts";
 import { asDrawn, profilesIn, withProfileLanes } from "../../report/servers/html/profiles.ts";
+import { runOnce } from "../../run/simulate.ts";
 import { edits } from "../../workloads/edits/index.ts";
+import { inMacrotask } from "../nodejs/drain.ts";
 import { runPage, runPages } from "./testing/pages.ts";
 
 /** A page that keeps its items in IndexedDB. `setUp` runs before the handlers are returned, and may replace `add` and `inspect`. */
@@ -285,6 +287,15 @@ describe("a replica that never comes to rest", () => {
       unknown: expect.stringContaining("tab has handled at least 250 events in every second"),
     });
     expect(Math.floor(run.virtualUs / 1e6)).toBe(22);
+  });
+
+  it("also ends a run whose long outage has extended the settle time", async () => {
+    const scenario = editing({ settle: undefined });
+    const { run, prepared } = await runPage({ page: busy([0, 30_000]), scenario });
+    const plan = { ...run.plan, longOutage: { timerUs: 1_000_000 } };
+    expect((await inMacrotask(() => runOnce(prepared, run.seed, { plan }))).unknown).toContain(
+      "tab has handled at least 250 events",
+    );
   });
 
   it("gets its verdict if it rests in between, or if the scenario has a longer settle time", async () => {
