@@ -271,11 +271,11 @@ describe("a report", () => {
 });
 
 describe("a replica that never comes to rest", () => {
-  /** It saves nothing, and has 333 timers in each second of these periods. */
+  /** It saves nothing, and has about 165 timers in each second of these periods. */
   const busy = (...periods: [number, number][]): string =>
     pageWith(`add = () => {};
       for (const [fromMs, untilMs] of ${JSON.stringify(periods)}) setTimeout(() => {
-        const timers = [8, 9, 10].map((ms) => setInterval(() => {}, ms));
+        const timers = [11, 13].map((ms) => setInterval(() => {}, ms));
         setTimeout(() => timers.map(clearInterval), untilMs - fromMs);
       }, fromMs);`);
   const endOf = async (page: string, settle?: string) => (await runPage({ page, scenario: editing({ settle }) })).run;
@@ -284,7 +284,7 @@ describe("a replica that never comes to rest", () => {
     const run = await endOf(busy([0, 30_000]));
     expect(run).toMatchObject({
       verdict: "unknown",
-      unknown: expect.stringContaining("tab has handled at least 250 events in every second"),
+      unknown: expect.stringContaining("tab has handled at least 120 events in every second"),
     });
     expect(Math.floor(run.virtualUs / 1e6)).toBe(22);
   });
@@ -294,7 +294,7 @@ describe("a replica that never comes to rest", () => {
     const { run, prepared } = await runPage({ page: busy([0, 30_000]), scenario });
     const plan = { ...run.plan, longOutage: { timerUs: 1_000_000 } };
     expect((await inMacrotask(() => runOnce(prepared, run.seed, { plan }))).unknown).toContain(
-      "tab has handled at least 250 events",
+      "tab has handled at least 120 events",
     );
   });
 

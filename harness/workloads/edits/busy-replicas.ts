@@ -8,8 +8,8 @@ import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { formatUs } from "../../text/units.ts";
 
-/** Animation frames and frequent polling stay well below this, and an exchange over a fast network is well above it. */
-const minEventsPerSecond = 250;
+/** Animation frames and a timer of 10 ms each stay below this. An exchange over the default network has about 170 round trips in a second. */
+const minEventsPerSecond = 120;
 const maxBusySeconds = 20;
 const secondUs = 1_000_000;
 
