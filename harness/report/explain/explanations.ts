@@ -1,6 +1,5 @@
 /** Reads the explanations of codes from the text of docs/reference/errors.md, so that the page and `seedquake explain` cannot differ. */
 
-import { posix } from "node:path";
 import { type Code, codes } from "../../codes.ts";
 
 /** What `seedquake explain <code>` prints. */
@@ -58,7 +57,7 @@ function parseSection(section: string): Explanation {
 
 /** One line without Markdown's escapes. Backquotes stay, because they mark commands in the terminal too. A link becomes a path in the package. */
 function plainText(markdown: string): string {
-  const pathOf = (link: string): string => posix.join("docs/reference", link.replace(/^#/, "errors.md#"));
+  const pathOf = (link: string): string => new URL(link, "file:///docs/reference/errors.md").href.slice("file:///".length);
   return markdown
     .replace(/\s+/g, " ")
     .replace(/\[([^\]]+)\]\(([^):]+)\)/g, (_, text: string, link: string) => `${text} (${pathOf(link)})`)

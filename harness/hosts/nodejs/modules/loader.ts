@@ -22,7 +22,7 @@ import { laterWayOf, wayOf } from "./outline.ts";
 import { isInPackage, isPath, type LoadKind, splitName } from "./resolve.ts";
 import type { Source } from "./sources.ts";
 import { statelessPackages } from "./stateless.ts";
-import { postponedExports } from "./unused.ts";
+import { standInsOf } from "./unused.ts";
 
 /** What a loader needs of its process: see scope.ts. */
 export interface Runtime {
@@ -109,7 +109,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   const namespaces = new Map<unknown, object>();
   /** Paths that are read from the simulated disk, and not from the project. */
   const onDisk = new Set<string>();
-  const followed = new Set<string>();
+  const standInFor = standInsOf(code.packed.unused, (path) => api._cache[path] !== undefined);
   let main: Module | undefined;
   const dataFiles = watchDataFiles(proc, code);
 
@@ -325,11 +325,8 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   /** `isWhole`: the importer wants the default export or all of them, and not only named ones. */
   function link(name: string, parent: Module, loadKind: LoadKind, isWhole: boolean, isStatement = true): Linking {
     const path = findImport(name, parent.filename!, loadKind);
-    const unused = isStatement && api._cache[path] === undefined ? code.packed.unused?.exports[path] : undefined;
-    if (unused !== undefined) {
-      followImports(path, parent);
-      return [postponedExports(unused, () => start(path, parent).exports)];
-    }
+    const standIn = isStatement ? standInFor(path, (one) => start(one, parent).exports) : undefined;
+    if (standIn !== undefined) return [standIn];
     const isOurs = code.provides(path) || statelessPackages.has(name);
     if (isOurs || (loadKind === "require" && !path.endsWith(".json") && sourceAt(path).kind === "script")) {
       const exports = loadKind === "require" ? parent.require(name) : api._load(code.provides(path) ? path : name, parent);
@@ -344,17 +341,6 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     for (let at: Module | undefined = module; at !== undefined; at = waits.get(at)) if (at === parent) return result();
     waits.set(parent, module);
     return pending.finally(() => waits.delete(parent)).then(result);
-  }
-
-  /** Runs the modules that a bundle has in the place of a dropped one. See unused.ts. */
-  function followImports(path: string, parent: Module): void {
-    const { imports } = code.packed.unused!;
-    if (followed.has(path) || api._cache[path] !== undefined) return;
-    followed.add(path);
-    for (const to of imports[path] ?? []) {
-      if (Object.hasOwn(imports, to)) followImports(to, parent);
-      else start(to, parent);
-    }
   }
 
   function findImport(given: string, from: string, loadKind: LoadKind): string {

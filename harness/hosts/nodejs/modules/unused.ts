@@ -180,8 +180,37 @@ function withExports(program: Program, candidates: Set<string>): UnusedModules["
   return Object.fromEntries([...all.keys()].map((path) => [path, namesOf(path)]));
 }
 
+/** Runs a module if that has not happened, and returns its exports. */
+type Start = (path: string) => unknown;
+
+/**
+ * For one process: what an import statement gets in the place of an unused module. It is undefined for any other, and for one that has started.
+ * The kept modules that a bundle has in that place run first.
+ */
+export function standInsOf(
+  unused: UnusedModules | undefined,
+  hasStarted: (path: string) => boolean,
+): (path: string, start: Start) => object | undefined {
+  const { exports = {}, imports = {} } = unused ?? {};
+  const followed = new Set<string>();
+  function followImports(path: string, start: Start): void {
+    if (followed.has(path) || hasStarted(path)) return;
+    followed.add(path);
+    for (const to of imports[path] ?? []) {
+      if (Object.hasOwn(imports, to)) followImports(to, start);
+      else start(to);
+    }
+  }
+  return (path, start) => {
+    const names = exports[path];
+    if (names === undefined || hasStarted(path)) return undefined;
+    followImports(path, start);
+    return postponedExports(names, () => start(path));
+  };
+}
+
 /** Stands for the exports of an unused module. `run` runs it if that has not happened, and returns the real ones. */
-export function postponedExports(names: readonly string[], run: () => unknown): object {
+function postponedExports(names: readonly string[], run: () => unknown): object {
   const exports = Object.defineProperty({}, "__esModule", { value: true });
   for (const name of names)
     Object.defineProperty(exports, name, { get: () => Reflect.get(run() as object, name), enumerable: true });

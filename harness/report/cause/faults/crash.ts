@@ -1,7 +1,6 @@
 /** Describes a crash with the writes that it lost, and a crash or a pause together with its end. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import type { NameChange } from "../../../sim/servers/activity.ts";
 import { crashText, type RecordOf, shortSite } from "../../words/events.ts";
 import { formatRoughDuration, visible } from "../../words/text.ts";
 import type { Mark } from "../step.ts";
@@ -70,7 +69,7 @@ function pathOf(trace: Trace, crash: TraceRecord, id: string): string {
 }
 
 /** "/data/db", or for a rename "/data/db.tmp to db". */
-export function changedPaths({ path, from }: NameChange): string {
+export function changedPaths({ path, from }: NonNullable<RecordOf<"write">["change"]>): string {
   if (from === undefined) return visible(path);
   const folderOf = (one: string): string => one.slice(0, one.lastIndexOf("/") + 1);
   return visible(`${from} to ${folderOf(from) === folderOf(path) ? path.slice(folderOf(path).length) : path}`);

@@ -164,7 +164,7 @@ export function withPageSteps(
 export function profilesSentence({ trace }: TracedRun, steps: readonly CauseStep[]): string | undefined {
   const acting = new Set(steps.map(({ who }) => who));
   const profiles = new Map(trace.filter(isTabFact).map(({ node, page }) => [node, page.profile]));
-  const tabs = [...profiles.keys()].filter((tab) => acting.has(tab)).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  const tabs = [...profiles.keys()].filter((tab) => acting.has(tab)).sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
   const shared = [...groupBy(tabs, (tab) => profiles.get(tab)!)].filter(([, own]) => own.length > 1);
   if (shared.length === 0) return undefined;
   return shared.map(([profile, own]) => `${listWords(own)} are tabs of ${profile}.`).join(" ");
