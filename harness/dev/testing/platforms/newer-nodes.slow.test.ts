@@ -1,6 +1,6 @@
 /** `npm test`, and what else depends on the version of Node.js, on version 24 and on the newest release. */
 
-import { spawnSync } from "node:child_process";
+import { execSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
@@ -13,13 +13,20 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const versions = ["24", newestNode];
 const binaries = new Map<string, string>();
+/** npm looks for its settings, such as the certificates of a registry, beside the binary of Node.js. */
+const npmSettings = { npm_config_globalconfig: execSync("npm config get globalconfig", { encoding: "utf8" }).trim() };
 
 /** Returns the output of a command that must succeed. */
 function runOn(version: string, command: string, ...args: string[]): string {
   if (!binaries.has(version)) binaries.set(version, installNode(version, folder));
   // With a part of the full run, vitest would find none of the fast tests.
   const own = { NO_COLOR: "1", SEEDQUAKE_PART: "", SEEDQUAKE_RESULTS: "", SEEDQUAKE_ALL: "" };
-  const env = { ...process.env, ...own, PATH: `${dirname(binaries.get(version)!)}${delimiter}${process.env["PATH"]}` };
+  const env = {
+    ...process.env,
+    ...npmSettings,
+    ...own,
+    PATH: `${dirname(binaries.get(version)!)}${delimiter}${process.env["PATH"]}`,
+  };
   const { status, stdout, stderr } = spawnSync(command, args, { cwd: root, env, encoding: "utf8", maxBuffer: 1e9 });
   expect(status, `${stdout.slice(-4_000)}${stderr.slice(-20_000)}`).toBe(0);
   return stdout;
