@@ -258,9 +258,9 @@ export class Cluster extends FaultableCluster {
     this.recorder.halt(family, check, sentence, details);
   }
 
-  /** Calls `onEvent` before each handler of a node. It may halt the run. */
-  watchEvents(onEvent: (node: NodeId) => void): void {
-    this.parts.handler.onEvent = onEvent;
+  /** Calls `onMessage` before a node handles a message from the network. It may halt the run. */
+  watchMessages(onMessage: (node: NodeId) => void): void {
+    this.parts.handler.onMessage = onMessage;
   }
 
   /** Records a fact about a node from outside its handlers. Monitors and waiting faults see it like any other. */

@@ -257,7 +257,7 @@ describe("a report", () => {
 
   it("marks the line that saved a lost item, and says which tabs share a profile", async () => {
     const page = pageWith(`const save = add;
-      add = (item) => save(item).then(() => store().clear());`);
+      add = (item) => (localStorage.setItem("time", Date.now()), save(item).then(() => store().clear()));`);
     const { run } = await runPage({ page, role: { tabs: 2, profiles: 2 }, scenario: editing() });
     const cause = causeOf(run, edits)!;
     const marks = cause.steps.flatMap((step) => (step.weight === "fact" ? (step.marks ?? []) : []));
@@ -271,36 +271,41 @@ describe("a report", () => {
 });
 
 describe("a replica that never comes to rest", () => {
-  /** It saves nothing, and has about 165 timers in each second of these periods. */
-  const busy = (...periods: [number, number][]): string =>
-    pageWith(`add = () => {};
-      for (const [fromMs, untilMs] of ${JSON.stringify(periods)}) setTimeout(() => {
-        const timers = [11, 13].map((ms) => setInterval(() => {}, ms));
-        setTimeout(() => timers.map(clearInterval), untilMs - fromMs);
-      }, fromMs);`);
-  const endOf = async (page: string, settle?: string) => (await runPage({ page, scenario: editing({ settle }) })).run;
-
-  it("ends its run without a verdict, 20 s after the last edit", async () => {
-    const run = await endOf(busy([0, 30_000]));
-    expect(run).toMatchObject({
-      verdict: "unknown",
-      unknown: expect.stringContaining("tab has handled at least 120 events in every second"),
+  const savesNothing = "add = () => {};";
+  /** The server sends the page a message every 7 ms in these periods. */
+  const busy = (periods: [number, number][], setUp = savesNothing, settle?: string) =>
+    runPage({
+      page: pageWith(`${setUp} fetch("/").then(({ body }) => body.pipeTo(new WritableStream()));`),
+      server: `import { createServer } from "node:http";
+        const isBusy = () => ${JSON.stringify(periods)}.some(([from, until]) => performance.now() >= from && performance.now() < until);
+        createServer((_, response) => {
+          const timer = setInterval(() => (isBusy() ? response.write("x") : performance.now() > 30_000 && clearInterval(timer)), 7);
+          response.on("close", () => clearInterval(timer));
+        }).listen(80);`,
+      scenario: editing({ settle }),
     });
-    expect(Math.floor(run.virtualUs / 1e6)).toBe(22);
-  });
 
-  it("also ends a run whose long outage has extended the settle time", async () => {
-    const scenario = editing({ settle: undefined });
-    const { run, prepared } = await runPage({ page: busy([0, 30_000]), scenario });
+  it("ends its run without a verdict 20 s after the last edit, also if a long outage has extended the settle time", async () => {
+    const { run, prepared } = await busy([[0, 30_000]]);
+    expect(run).toMatchObject({ verdict: "unknown", unknown: expect.stringContaining("tab has received at least 120 messages") });
+    expect(Math.floor(run.virtualUs / 1e6)).toBe(22);
     const plan = { ...run.plan, longOutage: { timerUs: 1_000_000 } };
-    expect((await inMacrotask(() => runOnce(prepared, run.seed, { plan }))).unknown).toContain(
-      "tab has handled at least 120 events",
-    );
+    expect((await inMacrotask(() => runOnce(prepared, run.seed, { plan }))).unknown).toBe(run.unknown);
   });
 
   it("gets its verdict if it rests in between, or if the scenario has a longer settle time", async () => {
-    expect((await endOf(busy([0, 15_000], [18_000, 30_000]))).violation?.code).toBe("lost");
-    expect((await endOf(busy([0, 30_000]), "3m")).violation?.code).toBe("lost");
+    const periods: [number, number][] = [
+      [0, 15_000],
+      [18_000, 30_000],
+    ];
+    expect((await busy(periods)).run.violation?.code).toBe("lost");
+    expect((await busy([[0, 30_000]], savesNothing, "3m")).run.violation?.code).toBe("lost");
+  });
+
+  it("gets its verdict if the replicas agree, or if only its timers keep it busy", async () => {
+    expect((await busy([[0, 30_000]], "")).run.verdict).toBe("valid");
+    const timer = "const timer = setInterval(() => {}, 5); setTimeout(() => clearInterval(timer), 30_000);";
+    expect((await busy([], savesNothing + timer)).run.violation?.code).toBe("lost");
   });
 });
 

@@ -3,7 +3,7 @@
 import { DiskError, type NodeId, type ViolationData } from "../../protocol.ts";
 import { type Effects, effectKind } from "../contract/effects.ts";
 import { type AmbientError, enterHandler, leaveHandler } from "../contract/guards.ts";
-import { handlerLabel } from "../contract/handler-kinds.ts";
+import { handlerKind, handlerLabel } from "../contract/handler-kinds.ts";
 import {
   CannotHostError,
   ContractError,
@@ -50,8 +50,8 @@ export class ActiveHandler {
   constructing: { readonly id: NodeId } | undefined = undefined;
   /** Describes the first call that the traps have refused during this handler. */
   refusal: string | undefined = undefined;
-  /** See `Cluster.watchEvents`. */
-  onEvent: ((node: NodeId) => void) | undefined = undefined;
+  /** See `Cluster.watchMessages`. */
+  onMessage: ((node: NodeId) => void) | undefined = undefined;
   /** Only in a run that explains a failure. */
   readonly staleWrites: StaleWrites | undefined;
   private readonly deps: Dependencies;
@@ -76,7 +76,7 @@ export class ActiveHandler {
       const sentence = `more than ${budgets.pending} messages and timers were pending at once; the last event was at ${node.id}`;
       recorder.halt("budget", "pending", sentence);
     }
-    this.onEvent?.(node.id);
+    if (kind === handlerKind.message) this.onMessage?.(node.id);
     if (beat !== undefined) beat(events, node.index, loop.nowUs);
     this.kind = kind;
     this.subject = subject;

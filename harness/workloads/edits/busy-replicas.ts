@@ -8,8 +8,8 @@ import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { formatUs } from "../../text/units.ts";
 
-/** Animation frames and a timer of 10 ms each stay below this. An exchange over the default network has about 170 round trips in a second. */
-const minEventsPerSecond = 120;
+/** Polling stays well below this. An exchange over the default network has about 170 round trips in a second. */
+const minMessagesPerSecond = 120;
 const maxBusySeconds = 20;
 const secondUs = 1_000_000;
 
@@ -17,23 +17,23 @@ const secondUs = 1_000_000;
 interface Activity {
   since: number;
   second: number;
-  events: number;
+  messages: number;
 }
 
 export class BusyReplicas {
   private readonly cluster: Cluster;
   private readonly activities: ReadonlyMap<NodeId, Activity>;
-  private lastEditUs = 0;
+  private countsFromUs = 0;
 
   constructor(cluster: Cluster, replicas: readonly NodeId[]) {
     this.cluster = cluster;
-    this.activities = new Map(replicas.map((id) => [id, { since: 0, second: 0, events: 0 }]));
-    cluster.watchEvents((node) => this.count(node));
+    this.activities = new Map(replicas.map((id) => [id, { since: 0, second: 0, messages: 0 }]));
+    cluster.watchMessages((node) => this.count(node));
   }
 
-  /** A dense workload may keep a replica busy, so only the time after the last planned edit counts. */
-  expectEdit(atUs: number): void {
-    this.lastEditUs = Math.max(this.lastEditUs, atUs);
+  /** The time before this does not count: a dense workload may keep a replica busy, and replicas that agree may be as busy as they like. */
+  countFrom(atUs: number): void {
+    this.countsFromUs = Math.max(this.countsFromUs, atUs);
   }
 
   private count(node: NodeId): void {
@@ -41,19 +41,19 @@ export class BusyReplicas {
     if (activity === undefined) return;
     const second = Math.floor(this.cluster.nowUs / secondUs);
     if (second !== activity.second) {
-      if (second > activity.second + 1 || activity.events < minEventsPerSecond) activity.since = second;
+      if (second > activity.second + 1 || activity.messages < minMessagesPerSecond) activity.since = second;
       activity.second = second;
-      activity.events = 0;
-      if (second - Math.max(activity.since, Math.ceil(this.lastEditUs / secondUs)) >= maxBusySeconds) this.halt(node, activity);
+      activity.messages = 0;
+      if (second - Math.max(activity.since, Math.ceil(this.countsFromUs / secondUs)) >= maxBusySeconds) this.halt(node, activity);
     }
-    activity.events++;
+    activity.messages++;
   }
 
   private halt(node: NodeId, { since, second }: Activity): void {
     const sentence =
-      `${node} has handled at least ${minEventsPerSecond} events in every second from ${formatUs(since * secondUs)} to ${formatUs(second * secondUs)}, ` +
+      `${node} has received at least ${minMessagesPerSecond} messages in every second from ${formatUs(since * secondUs)} to ${formatUs(second * secondUs)}, ` +
       "long after the last edit. It and another node may be replying to each other without end; `seedquake replay` with this seed shows their messages. " +
-      "If that much work is intended, set `settle` above its default, and the run goes on";
+      "If that much traffic is intended, set `settle` above its default, and the run goes on";
     this.cluster.halt({ check: "events", sentence }, "budget");
   }
 }

@@ -28,11 +28,12 @@ export class EditsCourse implements Course {
 
   offer(planned: PlannedOperation): void {
     this.editor.offer(planned);
-    this.busyReplicas?.expectEdit(planned.atUs);
+    this.busyReplicas?.countFrom(planned.atUs);
   }
 
   settle(isExcused: boolean): Settled {
-    const { comparison, settled } = new EndPhase(this.cluster, this.context, () => this.edits).run(isExcused);
+    const onAgreement = (): void => this.busyReplicas?.countFrom(this.cluster.nowUs);
+    const { comparison, settled } = new EndPhase(this.cluster, this.context, () => this.edits, onAgreement).run(isExcused);
     this.comparison = comparison;
     return settled;
   }

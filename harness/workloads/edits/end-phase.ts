@@ -26,16 +26,18 @@ export class EndPhase {
   private readonly cluster: Cluster;
   private readonly context: CourseContext;
   private readonly recording: () => EditsRecording;
+  private readonly onAgreement: () => void;
   private rounds = 0;
   /** Since when all comparisons have succeeded. */
   private agreedSinceUs: number | undefined;
   /** What the last reads have shown, and since when. */
   private shown = { text: "", sinceUs: 0 };
 
-  constructor(cluster: Cluster, context: CourseContext, recording: () => EditsRecording) {
+  constructor(cluster: Cluster, context: CourseContext, recording: () => EditsRecording, onAgreement: () => void) {
     this.cluster = cluster;
     this.context = context;
     this.recording = recording;
+    this.onAgreement = onAgreement;
   }
 
   /** There is no comparison if the run has ended early. If `isExcused`, a monitor that still waits at the end reports no violation. */
@@ -89,6 +91,7 @@ export class EndPhase {
       if (cluster.stop !== undefined) return undefined;
       const problem = compareReplicas(this.context.history(), this.recording(), comparison);
       this.agreedSinceUs = problem === undefined ? (agreedSinceUs ?? comparison.atUs) : undefined;
+      if (problem === undefined) this.onAgreement();
       if (comparison.atUs >= (problem === undefined ? endUs : deadlineUs)) return { comparison, problem };
       if (this.context.mayEndEarly === true && this.isStuck({ comparison, problem })) return { comparison, problem };
     }

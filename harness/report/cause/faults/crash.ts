@@ -12,6 +12,7 @@ type Write = RecordOf<"write" | "append" | "truncate">;
 const maxNames = 3;
 
 const nameOf = (write: Write): string => (write.kind === "write" ? write.record : write.log);
+const isDirectory = (name: string): boolean => /^\/.*\/$/.test(name);
 
 /** What the node had written and not synced. A process that is killed leaves such writes to its machine. */
 function unsyncedWrites(trace: Trace, { n, node, lost, torn }: Crash): Write[] {
@@ -45,9 +46,7 @@ export function damagedWrites(trace: Trace, crash: Crash): { readonly name: stri
     return { name: visible(name), write: written.findLast((write) => nameOf(write) === id) };
   });
   // A file implies its directory.
-  return all.filter(
-    ({ name }) => !/^\/.*\/$/.test(name) || !all.some((other) => other.name !== name && other.name.startsWith(name)),
-  );
+  return all.filter(({ name }) => !isDirectory(name) || !all.some((other) => other.name !== name && other.name.startsWith(name)));
 }
 
 /** The disk knows a file by the path under which it was created, with a number if that path was used before. */
@@ -68,20 +67,12 @@ function pathOf(trace: Trace, crash: TraceRecord, id: string): string {
   return createdAs(id);
 }
 
-/** "/data/db", or for a rename "/data/db.tmp to db". */
-export function changedPaths({ path, from }: NonNullable<RecordOf<"write">["change"]>): string {
-  if (from === undefined) return visible(path);
-  const folderOf = (one: string): string => one.slice(0, one.lastIndexOf("/") + 1);
-  return visible(`${from} to ${folderOf(from) === folderOf(path) ? path.slice(folderOf(path).length) : path}`);
-}
-
 /** "crashes; 1 of 2 unsynced writes lost: jobs (queue.ts:45)", with the lines of source that it concerns. */
 export function describeCrash(trace: Trace, crash: Crash): { readonly text: string; readonly marks: readonly Mark[] } {
   const { node, cut, site } = crash;
   const damaged = damagedWrites(trace, crash);
   const names = damaged.map(({ name, write }) => {
-    const change = write?.kind === "write" ? write.change : undefined;
-    const what = change?.call === "rename" ? `the rename of ${changedPaths(change)}, whose directory was not synced` : name;
+    const what = isDirectory(name) ? `a change of the directory ${name}, such as a rename` : name;
     return write?.site === undefined ? what : `${what} (${shortSite(write.site)})`;
   });
   const listed = names.length > maxNames ? [...names.slice(0, maxNames), `${names.length - maxNames} more`] : names;

@@ -56,13 +56,12 @@ it("counts effects that leave no record, and rounds a generated share", () => {
   expect(told(rows, { isMinimal: true }, effects)[1]).toBe("fault idle: n1, share: 99.9%");
 });
 
-it("names a rename that a power cut has undone", () => {
-  const change = { call: "rename", path: "/data/state.json", from: "/data/state.new" } as const;
+it("says what it means that a write to a directory is lost", () => {
   const rows: Row[] = [
-    [1, "n1", { kind: "write", record: "/data/", value: {}, change }],
+    [1, "n1", { kind: "write", record: "/data/", value: {} }],
     crash(2, "n1", "cut", { how: "power-cut", lost: 1, damaged: ["/data/"] }),
   ];
-  expect(told(rows)[0]).toContain("lost (cut): the rename of /data/state.new to state.json, whose directory was not synced");
+  expect(told(rows)[0]).toContain("lost (cut): a change of the directory /data/, such as a rename");
 });
 
 it("names the file that a crash tore, although another file was synced since and its process was killed", () => {

@@ -89,7 +89,7 @@ function rankFacts(
   return [...new Set(groups.flatMap((group) => group.slice(-max.ofGroup).reverse()))];
 }
 
-/** `savesItem`: it is the first transaction after an edit of the violation's item, so its line is where the page takes that edit. */
+/** `savesItem`: it is the first commit that has the item of the violation. */
 function factStep({ n, atUs, node, name, page }: TabFact, savesItem: boolean): CauseStep {
   const { line, missedBy = [] } = page;
   const missed = missedBy.length === 0 ? "" : `; ${missedBy.join(" and ")} ${missedBy.length === 1 ? "is" : "are"} not listening`;
@@ -154,9 +154,10 @@ export function withPageSteps(
   const ends = endsAfterItem(run, facts).filter((end) => !shown.includes(end));
   const ranked = rankFacts(run, facts, [...shown, ...ends], operations).slice(0, max.steps);
   const item = run.violation!.data?.["item"];
-  const edits = operations.filter(({ input }) => item !== undefined && input["item"] === item);
-  const saves = editRequests(trace, edits).flatMap((edit) => firstAfter(named(facts, "storage-commit"), edit.node, edit));
-  const factSteps = ranked.map((fact) => factStep(fact, saves.includes(fact)));
+  const hasItem = ({ page }: TabFact): boolean =>
+    typeof item === "string" && [page, ...(page.contents ?? [])].some(({ text }) => text.includes(item));
+  const saving = named(facts, "storage-commit").find(hasItem);
+  const factSteps = ranked.map((fact) => factStep(fact, fact === saving));
   return [...reworded, ...ends.map((end) => endStep(trace, facts, end)), ...factSteps];
 }
 

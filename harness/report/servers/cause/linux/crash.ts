@@ -2,12 +2,12 @@
 
 import type { TracedRun } from "../../../../run/run.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
-import { changedPaths, durationText } from "../../../cause/faults/crash.ts";
+import { durationText } from "../../../cause/faults/crash.ts";
 import { type RecordOf, withoutImportPath } from "../../../words/events.ts";
 import { ms, visible } from "../../../words/text.ts";
 import { containerStopOf } from "./container-stops.ts";
 import { serverLines } from "./log-lines.ts";
-import { type Loss, lossesNamedIn, lossesOf, lossList, lossText } from "./losses.ts";
+import { changedPaths, type Loss, lossesNamedIn, lossesOf, lossList, lossText } from "./losses.ts";
 import { stackText } from "./stacks.ts";
 
 type Trace = readonly TraceRecord[];

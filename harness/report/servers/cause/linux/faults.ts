@@ -4,7 +4,7 @@ import type { TracedRun } from "../../../../run/run.ts";
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import { describeServerFault } from "../../../../text/fault-words.ts";
 import { groupBy } from "../../../../text/group-by.ts";
-import { changedPaths, durationText, endOfStop } from "../../../cause/faults/crash.ts";
+import { durationText, endOfStop } from "../../../cause/faults/crash.ts";
 import { effectsOfFaults, type FaultEffects } from "../../../cause/faults/effects.ts";
 import { brokenPairs, describeCountedEffects, describeInputs, verbOf } from "../../../cause/faults/steps.ts";
 import type { CauseStep } from "../../../cause/step.ts";
@@ -15,7 +15,7 @@ import { type Clue, stepAt } from "./clue.ts";
 import { describeServerCrash, isHostLoss } from "./crash.ts";
 import { type Focus, nearness } from "./focus.ts";
 import { shortLinks } from "./links.ts";
-import { hasGraveLoss } from "./losses.ts";
+import { changedPaths, hasGraveLoss } from "./losses.ts";
 import { stackText } from "./stacks.ts";
 
 export interface FaultClue extends Clue {

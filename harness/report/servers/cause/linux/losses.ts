@@ -2,7 +2,6 @@
 
 import type { TraceRecord } from "../../../../sim/model/trace.ts";
 import type { NameChange, PathLoss } from "../../../../sim/servers/activity.ts";
-import { changedPaths } from "../../../cause/faults/crash.ts";
 import { type RecordOf, shortSite } from "../../../words/events.ts";
 import { count, ms, visible, wordsOf } from "../../../words/text.ts";
 import { ownFrames } from "./stacks.ts";
@@ -50,6 +49,13 @@ export function hasGraveLoss(trace: Trace, crash: Crash): boolean {
   return lossesOf(trace, crash).some(
     ({ what, records }) => what === "torn" || (what !== "back" && (records[0]?.atUs ?? 0) < crash.atUs),
   );
+}
+
+/** "/data/db", or for a rename "/data/db.tmp to db". */
+export function changedPaths({ path, from }: NameChange): string {
+  if (from === undefined) return visible(path);
+  const folderOf = (one: string): string => one.slice(0, one.lastIndexOf("/") + 1);
+  return visible(`${from} to ${folderOf(from) === folderOf(path) ? path.slice(folderOf(path).length) : path}`);
 }
 
 function actionText(loss: Loss): string {
