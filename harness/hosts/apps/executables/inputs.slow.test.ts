@@ -118,7 +118,9 @@ describe("a saved failure of an executable", () => {
     const compared = seedquake(baseline);
     expect(compared).toMatchObject({ status: 0, said: expect.stringMatching(found) });
     expect(compared.said).not.toMatch(/\bfixed/);
-    expect(seedquake(`${baseline} --update-baseline`).said).toContain("1 known failure, unchanged");
+    expect(seedquake(`${baseline} --update-baseline`).said).toMatch(
+      /1 known failure, .* kept r: .* still fails in 3 recorded seeds/,
+    );
   });
 
   it("passes as a regression once the bug is gone, and says what was tried", () => {
@@ -129,7 +131,8 @@ describe("a saved failure of an executable", () => {
     expect(regression.runs).toHaveLength(2 + 12);
     const replayed = seedquake(`replay ${file}`);
     expect(replayed).toMatchObject({ status: 3, said: expect.stringMatching(passed) });
-    const compared = seedquake("run r.yaml --runs 1 --baseline known.json");
+    // The last update has recorded the seeds that failed with that build.
+    const compared = seedquake("run r.yaml --seed 2 --runs 1 --baseline known.json");
     expect(compared).toMatchObject({ status: 0, said: expect.stringMatching(passed) });
     for (const { said } of [regression, replayed, compared]) expect(said).not.toMatch(/\b(?:fixed|gone)\b/);
     expect(seedquake("run r.yaml --runs 1 --baseline known.json --update-baseline").said).toContain("0 known failures");
