@@ -22,7 +22,9 @@ it("runs three pods with delayed probes within its counts", { timeout: 200_000 }
   expect(status, said).toBe(0);
   const costs: SimulationCosts = JSON.parse(read("reports/summary.json")).campaigns[0].timing.simulations;
   const reasons = Object.entries(costs).flatMap(([reason, { count }]) => (count > 0 ? reason : []));
-  expect(reasons).toEqual(Object.keys(limits));
+  expect(reasons).toEqual(["start", ...Object.keys(limits)]);
+  // The dry run and the seed each start the pods once.
+  expect(costs.start!.count).toBe(2);
   for (const reason of ["dry-run", "seed"] as const)
     for (const figure of ["count", "virtualUs", "events", "roundTrips"] as const)
       expect.soft(costs[reason]![figure], `${figure} of ${reason}`).toBeLessThanOrEqual(limits[reason][figure]);
