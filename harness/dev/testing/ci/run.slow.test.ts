@@ -151,11 +151,11 @@ describe("the cases", () => {
   });
 
   it("keep the certificates that the other steps do without", () => {
-    writeStandIn("../bin/npm", 'echo "certificates: $NODE_EXTRA_CA_CERTS." >> ../log; [ "$1" != config ] || echo /ca.pem');
+    writeStandIn("../bin/npm", 'echo "certificates of $1: $NODE_EXTRA_CA_CERTS." >> ../log; [ "$1" != config ] || echo /ca.pem');
     write("../shared/cases/a/good/check.sh", '[ "$NODE_EXTRA_CA_CERTS" = /ca.pem ] && echo "right good"');
     const { result, log } = run(["--full", "cases/a/good"], { NODE_EXTRA_CA_CERTS: "/ca.pem" });
     expect(result).toBe("0: 1 passed, 0 failed");
-    expect(log).toMatch(/^npm ci .*\ncertificates: \.$/m);
+    expect(log).toMatch(/^certificates of ci: \.$/m);
   });
 
   it("are selected and resumed one by one", () => {
