@@ -126,7 +126,7 @@ export class Plans implements SeedPlans {
   protected createContext(reruns: Reruns): PlanContext {
     const { prepared, catalogue } = this;
     const { scenario, system, workload } = prepared;
-    const { survivesWithout = {}, unharmed, devices } = clusterOf(scenario, catalogue);
+    const { survivesWithout = {}, unharmed, devices, profiles = {} } = clusterOf(scenario, catalogue);
     return {
       scenario,
       source: planSource(scenario, catalogue, reruns),
@@ -134,6 +134,7 @@ export class Plans implements SeedPlans {
       survivesWithout,
       unharmed,
       devices,
+      tabs: Object.values(profiles).flat(),
       needsOverlap: workload.needsOverlap === true,
       allowsReordering: transportOf(system, scenario) === "datagram",
       ignoresWallClock: system.ignoresWallClock === true,

@@ -89,6 +89,8 @@ export interface PlanContext {
   readonly unharmed?: readonly string[] | undefined;
   /** See `devices` of Cluster. */
   readonly devices?: readonly NodeId[] | undefined;
+  /** The servers that are tabs of a browser. */
+  readonly tabs?: readonly NodeId[] | undefined;
   /** The servers that run containers. */
   readonly containers?: ReadonlyMap<NodeId, ContainerTraits> | undefined;
   /** The maintenance operations that a built-in client performs. */

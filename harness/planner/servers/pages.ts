@@ -65,7 +65,7 @@ function keepItems(context: PlanContext, plan: Plan, count: number, chance: Chan
 
 /** Chooses among the facts that the page has stated in the planning runs. */
 function aimStrikes(
-  { source, counts, scenario }: PlanContext,
+  { source, counts, scenario, tabs = [] }: PlanContext,
   aimed: readonly AimedItem[],
   untilUs: number,
   chance: Chance,
@@ -78,7 +78,8 @@ function aimStrikes(
   // A page that listens for `beforeunload` runs on for a while after a reload has begun, so only a kill is sure to end it at the fact.
   const weighted = itemsAt(fact).flatMap((item) => (item.fault === "kill" ? [item, item, item] : item));
   const items = chance.some(weighted, 3);
-  const causes = scenario.faults.filter((item) => item.isOptional === true && causesFact(item, fact));
+  const pageRoles = scenario.servers.flatMap(({ id, role }) => (tabs.includes(id) ? role : []));
+  const causes = scenario.faults.filter((item) => item.isOptional === true && causesFact(item, fact, pageRoles));
   const planned = ({ id, fault }: FaultItem, suffix: string, atUs: number): PlannedFault => {
     const forUs = source.lasting(chance.next, id);
     return { id: `${id}.${suffix}`, fault, atUs, ...(forUs !== undefined && { forUs }), params: source.params(chance.next, id) };
@@ -94,7 +95,7 @@ function aimStrikes(
 }
 
 /** A reload makes a tab load, and closing the holder of a lock passes the lock on. */
-function causesFact(item: FaultItem, fact: Fact): boolean {
-  if (fact === "page-load") return item.id.startsWith("tolerated-reload-") && !isAimed(item);
+function causesFact(item: FaultItem, fact: Fact, pageRoles: readonly string[]): boolean {
+  if (fact === "page-load") return !isAimed(item) && pageRoles.includes(Object(item.item).terminate);
   return fact === "lock-grant" && isAimed(item) && item.when.moment.name === fact && item.fault === "close";
 }
