@@ -29,9 +29,6 @@ describe("seedquake explain", () => {
   });
 
   it("explains codes and pasted messages, quoted or not", async () => {
-    expect((await seedquake("explain", "starts")).out.replace(/\s+/g, " ")).toContain(
-      "a server did not recover (docs/violations.md#every-server-must-recover)",
-    );
     const byCode = await seedquake("explain", "no-effect");
     expect(byCode.status).toBe(0);
     for (const part of ["no-effect: a fault", "Usual causes", "What to do", "`seedquake points <scenario>`", "For example"])
@@ -42,6 +39,17 @@ describe("seedquake explain", () => {
     const two = (await seedquake("explain", "not-answered", "no-effect")).out;
     expect(two).toContain("not-answered: ");
     expect(two).toContain(byCode.out.trim());
+  });
+
+  it("explains the codes that mention a name", async () => {
+    const headings = async (name) =>
+      [...(await seedquake("explain", name)).out.matchAll(/^([a-z-]+): .*\n\n/gm)].map(([, code]) => code);
+    expect(await headings("starts")).toEqual(["invariant"]);
+    expect(await headings("converges")).toContain("anomaly");
+    expect(await headings("settle")).toContain("liveness");
+    expect((await seedquake("explain", "starts")).out.replace(/\s+/g, " ")).toContain(
+      "a server did not recover (docs/violations.md#every-server-must-recover)",
+    );
   });
 
   it("asks whether another code was meant", async () => {

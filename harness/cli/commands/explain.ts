@@ -40,17 +40,19 @@ function explain(words: readonly string[]): number {
   return exit.asExpected;
 }
 
-/** Results name the built-in invariant like any other check. */
-const codeOfName = (name: string): string => (name === "starts" ? "invariant" : name);
-
-/** The codes that were named, or those that match a pasted message. */
+/** The codes that were named, those that match a pasted message, or those that mention a name, such as that of a check or a key. */
 function findExplanations(words: readonly string[], explanations: readonly Explanation[]): readonly Explanation[] {
-  const known = words.map((word) => explanations.find(({ code }) => code === codeOfName(word.toLowerCase())));
+  const known = words.map((word) => explanations.find(({ code }) => code === word.toLowerCase()));
   const named = known.filter((one) => one !== undefined);
   if (named.length === words.length) return named;
   const sentence = words.join(" ");
   const found = explanationsOf(sentence, explanations);
   if (found.length > 0) return found;
+  const mentioning = explanations.filter((one) => mentions(one, sentence));
+  if (mentioning.length > 0) {
+    out(`"${sentence}" is not a code. The explanations of these codes mention it.\n`);
+    return mentioning;
+  }
   const names = explanations.map(({ code }) => code);
   const meant = words.length > 1 || /\s/.test(sentence) ? undefined : closest(sentence, names);
   throw new UsageError(
@@ -60,6 +62,9 @@ function findExplanations(words: readonly string[], explanations: readonly Expla
     "unknown-name",
   );
 }
+
+const mentions = ({ example, means, causes }: Explanation, name: string): boolean =>
+  example.includes(` violates ${name}:`) || [means, ...causes].some((text) => text.includes(`\`${name}\``));
 
 function listCodes(groups: readonly ExplanationGroup[]): string[] {
   const longest = Math.max(...groups.flatMap(({ explanations }) => explanations.map(({ code }) => code.length)));
