@@ -6,7 +6,7 @@
 import type { EventEmitter } from "node:events";
 import { readFileSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { compileFunction } from "node:vm";
 
 type Client = new (...args: unknown[]) => EventEmitter & { binaryType: string; readonly readyState: number };
@@ -18,8 +18,10 @@ const compiled = new Map<string, ReturnType<typeof compileFunction>>();
 
 function compile(name: string): ReturnType<typeof compileFunction> {
   if (!compiled.has(name)) {
-    const filename = join(dirname(createRequire(import.meta.url).resolve("ws")), "lib", `${name}.js`);
-    compiled.set(name, compileFunction(readFileSync(filename, "utf8"), ["module", "require", "process"], { filename }));
+    const code = readFileSync(join(dirname(createRequire(import.meta.url).resolve("ws")), "lib", `${name}.js`), "utf8");
+    // A program may load the same files. Under their paths, these frames would count as its own, and hide the line that has sent a message.
+    const filename = `seedquake:ws/${basename(name)}.js`;
+    compiled.set(name, compileFunction(code, ["module", "require", "process"], { filename }));
   }
   return compiled.get(name)!;
 }
