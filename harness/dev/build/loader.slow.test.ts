@@ -71,3 +71,18 @@ it("does not use code that was compiled in another folder, whose stack traces wo
   expect(statusOf(right)).toBe(0);
   expect(uses()[0]).toBe("run");
 });
+
+it("initializes no module of the simulated browser for a protocol", () => {
+  writeFileSync(join(copy, "one.yaml"), right);
+  const coverage = join(copy, "coverage");
+  const args = ["dist/harness/cli.js", "run", "one.yaml", "--runs", "1", "--workers", "1"];
+  expect(spawnSync(process.execPath, args, { cwd: copy, env: { ...process.env, NODE_V8_COVERAGE: coverage } }).status).toBe(0);
+  // The bundle names the function that initializes a module by its path.
+  const functions = readdirSync(coverage)
+    .flatMap((name) => JSON.parse(readFileSync(join(coverage, name), "utf8")).result)
+    .flatMap((script) => script.functions);
+  const counts = (folder) =>
+    functions.filter(({ functionName }) => functionName.startsWith(folder)).map(({ ranges }) => ranges[0].count);
+  expect(counts("harness/sim/")).toContain(1);
+  expect(new Set(counts("harness/hosts/browser/"))).toEqual(new Set([0]));
+});
