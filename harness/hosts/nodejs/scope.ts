@@ -1,6 +1,6 @@
 /** The globals of a hosted program. */
 
-import { isBuiltin, Module } from "node:module";
+import { isBuiltin } from "node:module";
 import nodeTimers from "node:timers";
 import { makeBroadcastChannel, makeMessageChannel } from "../../sim/ambient/channels.ts";
 import { nodeHostKey } from "../common/node-host.ts";
@@ -63,7 +63,7 @@ export function makeScope(
   const { performance, module: perfModule } = makePerformance(proc);
   let moduleSystem: object | undefined;
   const { builtin, http, webCrypto } = makeModules(proc, {
-    module: () => moduleSystem && withAbsentRest("module", () => Module, moduleSystem),
+    module: () => moduleSystem && withAbsentRest("module", moduleSystem),
     timers: () => like(nodeTimers, { ...timers, ...("enroll" in nodeTimers ? enrolling() : {}), promises: timerPromises }),
     "timers/promises": () => timerPromises,
     process: () => process,

@@ -1,5 +1,6 @@
 /** The globals and the exports of Node.js that a simulated process does not have. See lacking.ts. */
 
+import { createRequire } from "node:module";
 import { type AbsentApi, prototypeWithAbsent } from "../lacking.ts";
 
 const storage = ["getItem", "setItem", "removeItem", "clear", "key"];
@@ -26,18 +27,27 @@ export const globalsOfThisNode: ReadonlySet<string> = new Set(
   absentGlobals.map(({ name }) => name).filter((name) => name in globalThis),
 );
 
+const nodeRequire = createRequire(import.meta.url);
+
+function realOf(label: string): object {
+  const [module, member] = label.split(".");
+  const exports = nodeRequire(`node:${module}`) as Record<string, object>;
+  return member === undefined ? exports : exports[member]!;
+}
+
+/** These outlive the runs, so they must not refer to a simulated process. */
 const prototypes = new Map<string, object>();
 
 /**
- * Makes the functions that `real` has and `imitation` lacks absent APIs, which covers those that a later Node adds. `label`: how users
- * write the object, such as "crypto.subtle". `real` is called only when a property is missed.
+ * Makes the functions that the real object has and `imitation` lacks absent APIs, which covers those that a later Node adds. `label`: a
+ * module of Node or one of its members, such as "crypto.subtle". The real module is loaded only when a property is missed.
  */
-export function withAbsentRest<T extends object>(label: string, real: () => object, imitation: T): T {
+export function withAbsentRest<T extends object>(label: string, imitation: T): T {
   let prototype = prototypes.get(label);
   if (prototype === undefined) {
     const known = new Map<string, AbsentApi | undefined>();
     const make = (name: string): AbsentApi | undefined =>
-      typeof Reflect.get(real(), name) === "function"
+      typeof Reflect.get(realOf(label), name) === "function"
         ? { name, sentence: `${label}.${name} is not simulated; leave the call out in the test, or run with --live` }
         : undefined;
     const find = (name: string) => (known.has(name) ? known : known.set(name, make(name))).get(name);

@@ -3,7 +3,7 @@
  * blocks, and the program gets the result at a simulated moment.
  */
 
-import { createHash, webcrypto } from "node:crypto";
+import { createHash, type webcrypto } from "node:crypto";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import type { AppProcess } from "../app-process.ts";
 import { permit } from "../escapes.ts";
@@ -54,7 +54,7 @@ export function makeSubtle(proc: AppProcess): object {
     };
     return later({ value: { publicKey: imported("publicKey", "spki"), privateKey: imported("privateKey", "pkcs8") } });
   };
-  return withAbsentRest("crypto.subtle", () => webcrypto.subtle, {
+  return withAbsentRest("crypto.subtle", {
     ...Object.fromEntries(methods.map((method) => [method, (...args: unknown[]) => call(method, ...args)])),
     async digest(algorithm: Algorithm, data: webcrypto.BufferSource) {
       const bytes = ArrayBuffer.isView(data) ? (data as Uint8Array) : new Uint8Array(data);

@@ -102,7 +102,7 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
   };
   const standIn = (name: string): unknown => {
     const module = makeStandIn(proc, name) as object | undefined;
-    return module && isBuiltin(`node:${name}`) ? withAbsentRest(name, () => nodeRequire(`node:${name}`), module) : module;
+    return module && isBuiltin(`node:${name}`) ? withAbsentRest(name, module) : module;
   };
   const made = new Map<string, unknown>();
   const builtin = (name: string): unknown => {
