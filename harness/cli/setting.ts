@@ -14,6 +14,7 @@ import { recordOf, withStableCrashPoints } from "../run/failure/regression.ts";
 import { holders } from "../run/metrics/holders.ts";
 import { workloadOf, worldOf } from "../scenario/catalogue.ts";
 import { type Catalogue, type Scenario, writeExplicit } from "../scenario/index.ts";
+import { withViolatedCheck } from "../scenario/stored/edition.ts";
 import { Secrets } from "../text/secrets.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import { intactValues } from "../workloads/servers/intact-values.ts";
@@ -65,11 +66,9 @@ export function setting(catalogue: Catalogue, outDir: string, failures: readonly
     },
     yaml: (scenario) => {
       const violation = violations.get(scenario);
-      return writeExplicit(
-        scenario,
-        catalogue,
-        violation === undefined ? [] : [`${violation.check} is violated: ${violation.sentence}`],
-      );
+      if (violation === undefined) return writeExplicit(scenario, catalogue);
+      const { check, sentence } = violation;
+      return writeExplicit(withViolatedCheck(scenario, check), catalogue, [`${check} is violated: ${sentence}`]);
     },
     recordOf: (origin, { scenario, violation, run }) =>
       recordOf(origin, withStableCrashPoints(scenario, run.trace, catalogue), violation, catalogue),

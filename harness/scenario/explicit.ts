@@ -18,10 +18,22 @@ import { healAt } from "./plan/plan.ts";
 import { sized } from "./plan/sizes.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import type { ScenarioFile } from "./schema.ts";
+import { edition } from "./stored/edition.ts";
 import { isBound } from "./values/limits.ts";
 
 /** Keys that only explicit scenarios have. */
-const keys = ["seed", "boot-seed", "skip-starts", "start-offsets", "final-round", "heal", "plan", "inputs"] as const;
+const keys = [
+  "edition",
+  "violated",
+  "seed",
+  "boot-seed",
+  "skip-starts",
+  "start-offsets",
+  "final-round",
+  "heal",
+  "plan",
+  "inputs",
+] as const;
 
 /** Whether the file is explicit. Reports a file that has only some of the keys of one. */
 export function isExplicit(file: ScenarioFile, report: Report): boolean {
@@ -223,6 +235,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     longestOutageUs: _longest,
     hasExtraClients: _extra,
     supports: _supports,
+    violated: _violated,
     ...own
   } = withSettleOf(sized(scenario, seed), plan);
   const { options = scenario.options, profile: _profile, longOutage: _long, reactive, start: ownStart, ...rest } = plan;
@@ -243,6 +256,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     limits: scenario.limits.filter(isBound),
     runs: 1,
     format,
+    edition,
     explicit: { seed, plan: planned },
   };
 }

@@ -6,6 +6,8 @@
  */
 const keys = {
   format: "file",
+  edition: "file",
+  violated: "file",
   description: "case",
   aliases: "both",
   claim: "file",

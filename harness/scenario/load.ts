@@ -50,6 +50,7 @@ import { withPlatformApp } from "./servers/platform-app.ts";
 import { compileArguments, readProgramKeys } from "./servers/program.ts";
 import { checkRecreation, untestedAddresses } from "./servers/recreation.ts";
 import { compileRoundTrip, compileServices, limitsOf, withServiceChecks } from "./servers/services.ts";
+import { checkInComment } from "./stored/violated-check.ts";
 import { readYaml, type Yaml } from "./text/yaml.ts";
 import { readTolerated, toleratedWord } from "./tolerated.ts";
 import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
@@ -138,10 +139,13 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
     if (!explicit) return scenario;
     const plan = readPlan(written, variant.data["plan"], scenario, catalogue, here);
     stop();
+    const violated = written.violated ?? (written.edition === undefined ? checkInComment(text) : undefined);
     return {
       ...scenario,
       ...(written.format === 1 && format > 1 && { hasPlainFaults: true }),
       format: written.format!,
+      ...(written.edition !== undefined && { edition: written.edition }),
+      ...(violated !== undefined && { violated }),
       explicit: { seed: written.seed!, plan },
       ...(written.inputs && { inputs: written.inputs }),
     };

@@ -48,6 +48,8 @@ export interface Unusable {
 
 const runKeys = [
   "format",
+  "edition",
+  "violated",
   "supports",
   "nodes",
   "spare",
@@ -67,7 +69,7 @@ const runKeys = [
   "known-findings",
 ];
 
-/** `explicit`: a counterexample from the campaign of `scenario`. */
+/** `explicit`: a counterexample from the campaign of `scenario`, which `withViolatedCheck` has marked. */
 export function savedRunOf(explicit: Scenario, { options, settleUs }: Scenario, catalogue: Catalogue): SavedRun {
   const generated = Object.entries(explicit.options).filter(
     ([name, value]) => JSON.stringify(options[name]) !== JSON.stringify(value),

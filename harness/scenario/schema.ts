@@ -286,6 +286,16 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]),
       "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 also checks the final state before the final requests, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate. In format 4, a rename between directories syncs neither of them. In format 5, the seed makes the choices that Linux leaves open, and the disk and sockets follow Linux more closely. In format 6, every server must serve again at the end of the run, and every exit of a process is judged. In format 7, the system must become as healthy as it was without faults. In format 8, replication must recover too, and restarted servers are watched for longer. In format 9, a run waits less. In format 10, Node.js servers start at different times. In format 11, the current one for apps and Maelstrom nodes, a reliable link loses what is sent between two connections.",
     ).optional(),
+    edition: doc(
+      z.int().min(1),
+      "Explicit scenarios: the edition of the simulator that saved it. Every plan runs under the rules of the current edition.",
+      15,
+    ).optional(),
+    violated: doc(
+      z.string().min(1),
+      "Counterexamples: the check that the run violated when it was saved.",
+      "linearizable",
+    ).optional(),
     ...seedKeys,
     heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),
     plan: doc(z.array(planned), "Explicit scenarios: every operation of every client.").optional(),

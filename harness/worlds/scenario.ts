@@ -277,6 +277,10 @@ export interface Scenario {
   readonly format?: Format;
   /** For an explicit scenario (`format: 1`): its plan, and the seed for message delays and losses. Nothing else is generated. */
   readonly explicit?: { readonly seed: number; readonly plan: Plan };
+  /** For an explicit scenario: the edition that saved it. Absent if it was written by hand, or by a release up to 0.13.0. */
+  readonly edition?: number;
+  /** For a counterexample: the check that its run violated when it was saved. Absent in a plan that is not known to have failed. */
+  readonly violated?: string;
   /** For a counterexample of executables: what its run read when it was saved. */
   readonly inputs?: RunInputs | undefined;
   /** 1-based line of the case, or of the protocol key, for annotations. */

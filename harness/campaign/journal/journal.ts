@@ -13,8 +13,6 @@ import type { CampaignJournal, Entry, Shard } from "./slices.ts";
 const name = "journal.jsonl";
 /** Grows with the form of the lines. */
 const format = 1;
-/** Grows when seeds give other runs than in the last release. */
-export const edition = 14;
 
 /** What was asked for: parts belong together when all of it is the same, but for the shard. */
 export interface Asked {

@@ -4,13 +4,15 @@ import type { FailureTask, FoundFailure } from "../../run/failure/failure.ts";
 import { sameKind } from "../../run/failure/shrink/search.ts";
 import type { Catalogue, Scenario } from "../../scenario/index.ts";
 import { loadSavedRun, savedRunOf } from "../../scenario/saved-runs.ts";
+import { withViolatedCheck } from "../../scenario/stored/edition.ts";
 import { type Dispatch, type Steps, wait } from "../dispatch.ts";
 import type { ShrunkRun } from "../failure-groups.ts";
 
 /** `scenario`: that of the failure's campaign. */
 export function shrunkRunOf(found: FoundFailure, scenario: Scenario, catalogue: Catalogue): ShrunkRun {
   const { before, shrinkRuns, minimal, cutShort = false } = found;
-  return { ...savedRunOf(found.scenario, scenario, catalogue), before, shrinkRuns, minimal, cutShort };
+  const explicit = withViolatedCheck(found.scenario, found.violation.check);
+  return { ...savedRunOf(explicit, scenario, catalogue), before, shrinkRuns, minimal, cutShort };
 }
 
 /** The result that `task` had. Undefined if the shrunk run does not fail here, so that the caller shrinks the failure again. */

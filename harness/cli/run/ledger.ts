@@ -4,9 +4,10 @@ import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { seedsOf } from "../../campaign/baseline/figures.ts";
 import type { Campaign } from "../../campaign/campaign.ts";
-import { campaignKey, edition } from "../../campaign/journal/journal.ts";
+import { campaignKey } from "../../campaign/journal/journal.ts";
 import { type LedgerLine, nextSeed, readLedger } from "../../campaign/journal/ledger.ts";
 import type { Scenario } from "../../scenario/index.ts";
+import { edition } from "../../scenario/stored/edition.ts";
 import { ourPackage } from "../package.ts";
 
 /** The ledger's path: in the reports folder, unless --ledger sets another one. */

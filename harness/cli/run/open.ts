@@ -1,11 +1,12 @@
 /** The first steps of `seedquake run`: it checks the flags, loads the scenarios, and chooses the base seed. */
 
 import { dirname } from "node:path";
-import { type Asked, edition, readJournal } from "../../campaign/journal/journal.ts";
+import { type Asked, readJournal } from "../../campaign/journal/journal.ts";
 import type { Shard } from "../../campaign/journal/slices.ts";
 import type { Address } from "../../campaign/queue/address.ts";
 import { ensureWritable } from "../../report/write.ts";
 import { fullName } from "../../scenario/index.ts";
+import { edition } from "../../scenario/stored/edition.ts";
 import { openScenarios } from "../open-scenario.ts";
 import { nextSeedMark, randomSeedMark, seed } from "../options.ts";
 import { ourPackage } from "../package.ts";

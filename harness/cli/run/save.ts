@@ -12,6 +12,7 @@ import type { TracedRun, Violation } from "../../run/run.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import { type Catalogue, flow, fullName, type Scenario, withRegression, writeExplicit } from "../../scenario/index.ts";
 import type { FailureRecord } from "../../scenario/saved-runs.ts";
+import { withViolatedCheck } from "../../scenario/stored/edition.ts";
 import { readSuite, usualAround } from "../../scenario/suite.ts";
 import { formatUs } from "../../text/units.ts";
 import { UsageError } from "../usage.ts";
@@ -98,9 +99,10 @@ export function saveRegression(
     throw new UsageError(`--save ${name}: ${file} already exists; choose another name, or delete the file`, "nothing-to-save");
   mkdirSync(dirname(file), { recursive: true });
   const comment = [`${violation.check} was violated: ${violation.sentence}`];
+  const saved = withViolatedCheck(withStableCrashPoints(explicit, trace, catalogue), violation.check);
   writeText(
     file,
-    writeExplicit(withStableCrashPoints(explicit, trace, catalogue), catalogue, comment, (path) => pathFrom(file, path)),
+    writeExplicit(saved, catalogue, comment, (path) => pathFrom(file, path)),
   );
   const record = given ?? recordOf(origin, explicit, violation, catalogue);
   const check = chosenCheck(explicit, violation, catalogue);

@@ -5,6 +5,7 @@ import { itemOf } from "../../planner/common/groups.ts";
 import { usualLimitUs } from "../../planner/variations.ts";
 import { type Catalogue, faultOf } from "../../scenario/catalogue.ts";
 import { type FailureRecord, savedRunOf } from "../../scenario/saved-runs.ts";
+import { withViolatedCheck } from "../../scenario/stored/edition.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { parseRange } from "../../text/units.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
@@ -51,7 +52,7 @@ export function recordOf(
   const { recorded } = origin;
   const isOwn = origin.explicit === undefined && origin.regression !== true && origin.testCommand === undefined;
   if ((!isOwn && recorded?.isLastFailed !== true) || (origin.mutant ?? origin.mutation) !== undefined) return undefined;
-  const saved = savedRunOf(counterexample, origin, catalogue);
+  const saved = savedRunOf(withViolatedCheck(counterexample, violation.check), origin, catalogue);
   if (saved.run["plan"] === undefined) return undefined;
   const check = chosenCheck(counterexample, violation, catalogue);
   if (isOwn) {

@@ -33,9 +33,7 @@ export function writeExplicit(
   const { plan, seed } = explicit;
   const protocol = protocolOf(scenario, catalogue);
   const { name, settings } = scenario.workload;
-  const lines = comment
-    .flatMap((text) => text.split("\n"))
-    .map((line) => `# ${line.replace(/[\p{C}\u2028\u2029]/gu, "")}`.trimEnd());
+  const lines = commentLines(comment);
   const modules = Object.values(catalogue.own?.names ?? {}).flatMap((names) => Object.values(names));
   const paths = Object.fromEntries(modules.map((path) => [path, pathOf(path)]));
   const write = (value: unknown): string => flow(replacePathsWithNames(value, paths));
@@ -48,6 +46,8 @@ export function writeExplicit(
   };
   const { runs, programHash } = worldOf(protocol);
   add("format", formatOf(scenario, catalogue));
+  add("edition", scenario.edition);
+  add("violated", scenario.violated);
   add("description", scenario.description);
   const platformOf = (app: string): object | undefined => {
     const keys = catalogue.own?.platformApps?.[app];
@@ -91,6 +91,10 @@ export function writeExplicit(
   list("plan", plan.operations.map(explicitOperation));
   if (scenario.inputs !== undefined) lines.push(...inputLines(scenario.inputs));
   return `${lines.join("\n")}\n`;
+}
+
+function commentLines(comment: readonly string[]): string[] {
+  return comment.flatMap((text) => text.split("\n")).map((line) => `# ${line.replace(/[\p{C}\u2028\u2029]/gu, "")}`.trimEnd());
 }
 
 function explicitOffsets(scenario: Scenario, catalogue: Catalogue): object | undefined {

@@ -10,6 +10,7 @@ import { withKnown } from "../../../run/known-findings.ts";
 import type { Violation } from "../../../run/run.ts";
 import type { Scenario } from "../../../scenario/index.ts";
 import { loadSavedRun, savedRunOf, type Unusable } from "../../../scenario/saved-runs.ts";
+import { withViolatedCheck } from "../../../scenario/stored/edition.ts";
 import type { Campaign, Failure } from "../../campaign.ts";
 import { coversOrigin, fieldsOf } from "../entries.ts";
 import type { Example, Replay } from "../evidence.ts";
@@ -111,7 +112,11 @@ export class Comparer {
   async exampleOf(failure: Failure): Promise<Example | undefined> {
     const fingerprint = await this.fingerprintOf(failure);
     if (fingerprint === undefined) return undefined;
-    const saved = savedRunOf(failure.scenario, this.campaign.scenario, this.runner.catalogue);
+    const saved = savedRunOf(
+      withViolatedCheck(failure.scenario, failure.violation.check),
+      this.campaign.scenario,
+      this.runner.catalogue,
+    );
     // The run may be too large for a file.
     return saved.run["plan"] === undefined ? undefined : { ...saved, fingerprint };
   }

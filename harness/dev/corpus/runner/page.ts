@@ -1,6 +1,6 @@
 /** The results in docs/internals/corpus.md, from the latest search for each bug. */
 
-import { edition } from "../../../campaign/journal/journal.ts";
+import { edition } from "../../../scenario/stored/edition.ts";
 import { countOf } from "../../../text/count.ts";
 import type { Bug, Release } from "./bugs.ts";
 import type { Result } from "./results.ts";
