@@ -3,8 +3,6 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, relative, resolve } from "node:path";
-import { latestFormat, legacyOf } from "../compat/formats.ts";
-import type { GoBuilds } from "../hosts/apps/go/prepare.ts";
 import type { PreparedApp } from "../hosts/apps/prepare.ts";
 import type { App } from "../hosts/common/define.ts";
 import { InputRecords, reportInputs } from "../hosts/common/inputs.ts";
@@ -12,7 +10,7 @@ import { ImageError } from "../hosts/images/error.ts";
 import type { ProgramMode } from "../hosts/maelstrom/prepare.ts";
 import { type OwnFiles, ownPath, textsOf } from "../scenario/index.ts";
 import type { PlatformApp } from "../scenario/servers/platform.ts";
-import { appPaths, documentPaths, type ExportedModule, exportKey, programPaths, statedFormat } from "../scenario/user-files.ts";
+import { appPaths, documentPaths, type ExportedModule, exportKey, programPaths } from "../scenario/user-files.ts";
 import { withLf } from "../text/line-ends.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { ExportError } from "./git-export.ts";
@@ -35,13 +33,11 @@ export async function bundleUserModules(
   const namedAsApps = new Set<string | undefined>();
   const documents = new Map<string, string>();
   const olds: OldModules = { exported: {}, byName: new Map() };
-  const goBuilds = { covered: false, plain: false };
   const composed = new PlatformApps();
   const records = new InputRecords();
   for (const file of files) {
     const text = existsSync(file) ? readFileSync(file, "utf8") : "";
     const texts = textsOf(text);
-    if (texts.includes("app")) goBuilds[legacyOf(statedFormat(text) ?? latestFormat).uncoveredCode ? "plain" : "covered"] = true;
     notByPath(file, texts);
     const own = programPaths(text);
     checkProgramPaths(file, own);
@@ -77,7 +73,7 @@ export async function bundleUserModules(
   if (found.size === 0) return undefined;
   const apps = await prepareApps(
     new Map([...found].filter(([, path]) => !existsSync(path) || !documents.has(realpathSync(path)))),
-    { isLive, compiles, goBuilds, platformApps: composed.apps, records, namedAsApps },
+    { isLive, compiles, platformApps: composed.apps, records, namedAsApps },
     olds,
   );
   const bundled = await bundleFiles(
@@ -194,7 +190,6 @@ function notByPath(file: string, texts: readonly string[]): void {
 async function prepareApps(
   files: ReadonlyMap<string, string>,
   mode: ProgramMode & {
-    readonly goBuilds: GoBuilds;
     readonly platformApps: Readonly<Record<string, PlatformApp>>;
     readonly records: InputRecords;
     readonly namedAsApps: ReadonlySet<string | undefined>;
@@ -233,9 +228,7 @@ async function prepareApps(
       // esbuild names a file by where it really lies: a package that was installed from a folder is a link to it.
       apps.set(
         realpathSync(path),
-        await mode.records.add(name, () =>
-          mode.isLive ? live() : prepareApp(name, path, live, upgrade, mode.compiles, mode.goBuilds),
-        ),
+        await mode.records.add(name, () => (mode.isLive ? live() : prepareApp(name, path, live, upgrade, mode.compiles))),
       );
     } catch (error) {
       const exported = Object.values(olds.exported).find((one) => one.name === name);

@@ -2,7 +2,6 @@
 
 import { resolve } from "node:path";
 import { isFinalRequest } from "../../check/final-requests.ts";
-import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { ClientContext, ClientPolicy, Context, NodeId, Options } from "../../protocol.ts";
 import { profilesOf, worldOf } from "../../scenario/catalogue.ts";
 import { type Cluster, defaultEpochMs } from "../../sim/index.ts";
@@ -155,12 +154,11 @@ export class AppRun {
 
   private clientOptions(env: Options): NodeMachineOptions {
     const { app } = this;
-    const legacy = legacyOf(this.options.setup.format ?? latestFormat);
     return {
       ...this.machineOptions,
       program: app.programOf(app.hosted.client),
       // `operate` gets the scenario's variables, as in a live run. Other apps were released without them.
-      env: () => ({ ...(app.hasExecutables && (env as Environment)), ...app.clientVariables(legacy) }),
+      env: () => ({ ...(app.hasExecutables && (env as Environment)), ...app.clientVariables() }),
       ...(app.hasContainers && { onExit: onClientExit }),
       image: app.emptyDisk,
       facts: app.definition.facts,

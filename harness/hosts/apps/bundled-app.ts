@@ -3,7 +3,6 @@
 import { readFileSync } from "node:fs";
 import { dirname, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Legacy } from "../../compat/formats.ts";
 import type { Variables } from "../../text/secrets.ts";
 import type { ResultCache } from "../../worlds/servers/world.ts";
 import { type PlainTarget, targetVariable } from "../clients/attach.ts";
@@ -18,7 +17,6 @@ import { type BundledProgram, loadProgram } from "../nodejs/program.ts";
 import { Discovery } from "../nodejs/scraper/discovery.ts";
 import { embeddedSqlite } from "../simulated-databases/sqlite/index.ts";
 import { connectionOf } from "./connect/connection.ts";
-import { withPlainForms } from "./connect/steps.ts";
 import { tlsWithId } from "./connect/tls.ts";
 import type { HostedApp, HostedNative, HostedRole } from "./hosted-app.ts";
 import { platformOf } from "./platforms.ts";
@@ -83,11 +81,8 @@ export class BundledApp {
   }
 
   /** The variables that tell a built-in client where to connect. */
-  clientVariables({ unaskedReplay, earlyClients, plainForms }: Legacy): Environment {
-    if (this.target === undefined) return {};
-    const { steps } = this.target;
-    const target = steps !== undefined && plainForms ? { ...this.target, steps: withPlainForms(steps) } : this.target;
-    return { [targetVariable]: JSON.stringify({ ...target, isEarly: earlyClients, unaskedReplay }) };
+  clientVariables(): Environment {
+    return this.target === undefined ? {} : { [targetVariable]: JSON.stringify(this.target) };
   }
 
   /** The role that clients use, unless the scenario names another. */

@@ -2,7 +2,6 @@
 
 import type { ClientContext, ClientPolicy, Context, Request } from "../../protocol.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
-import type { MachineContext } from "../../sim/servers/machine.ts";
 import { isMaintenance } from "../../workloads/servers/maintenance.ts";
 import { startedNodeOf } from "../common/api-client/http.ts";
 import { longTimeoutMs, operateApi, type Surroundings } from "../common/api-client/operate.ts";
@@ -190,8 +189,7 @@ export class ClientMachine extends Machine<NodeProcess> {
     const { replica } = request.op as Operation;
     const all = nodes(this.policy.role);
     // A last read is meant for one server, whichever of the list the app picks.
-    const isLastRead =
-      !(client as unknown as MachineContext).legacy.finalRequestsFirst && typeof replica === "string" && all.includes(replica);
+    const isLastRead = typeof replica === "string" && all.includes(replica);
     const session = this.readiness?.sessions.get(this.id);
     const asked = {
       servers: isLastRead ? all.map(() => replica) : all,

@@ -1,7 +1,6 @@
 /** The phases of one run of a hosted app, and what they add to its recording. */
 
 import type { Recording } from "../../check/checkers/recording.ts";
-import { type Legacy, latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { NodeId } from "../../protocol.ts";
 import { minBoot } from "../../run/servers/shared-boots.ts";
 import type { Cluster } from "../../sim/index.ts";
@@ -38,7 +37,7 @@ import { endSharedBoot, listThreads } from "./executables/launch.ts";
 import { runningGoProcesses } from "./go/machines.ts";
 import type { Hosting, StartedApp } from "./hosting.ts";
 import { AppInstruments } from "./instruments/instruments.ts";
-import type { Boot } from "./lifetime/legacy/last-starts.ts";
+import type { Boot } from "./lifetime/run-recovery.ts";
 import { RunRecovery } from "./lifetime/run-recovery.ts";
 import { runInspector } from "./open-run.ts";
 import { withServerWords } from "./server-faults.ts";
@@ -63,7 +62,6 @@ export class HostedRun {
   private readonly seed: number;
   private readonly options: WorldOptions;
   private readonly hosting: Hosting | undefined;
-  private readonly legacy: Legacy;
   private readonly hasServers: boolean;
   private readonly boots: Boot[] = [];
   private readonly purpose: Purpose;
@@ -88,7 +86,6 @@ export class HostedRun {
     this.options = options;
     this.hosting = hosting;
     this.purpose = purposeOf(setup.scenario, options);
-    this.legacy = legacyOf(setup.format ?? latestFormat);
     this.hasServers = setup.protocol.world?.hasCompleteServers === true;
   }
 
@@ -207,7 +204,7 @@ export class HostedRun {
   private get asksRoles(): boolean {
     const { script, runsToEnd } = this.setup.workload;
     const hasOwnCourse = (script ?? runsToEnd ?? this.options.script) !== undefined;
-    return this.hosting?.hasStatus === true && !this.legacy.unaskedRoles && !hasOwnCourse && this.purpose.kind !== "form";
+    return this.hosting?.hasStatus === true && !hasOwnCourse && this.purpose.kind !== "form";
   }
 
   private beginPolling(cluster: Cluster): void {
@@ -299,7 +296,7 @@ export class HostedRun {
     const onBoot = (node: NodeId): void => void this.boots.push({ node, atUs: cluster.nowUs });
     this.app = this.hosting?.begin(setup, onBoot, this.instruments, cluster, this.seed);
     if (hasServers && this.app !== undefined) this.states = new StateWatch(cluster, this.app.readiness.machines);
-    if (this.app !== undefined && hasServers && !this.legacy.eagerClients) this.app.readiness.backoff = new StartBackoff(cluster);
+    if (this.app !== undefined && hasServers) this.app.readiness.backoff = new StartBackoff(cluster);
     this.recovery = new RunRecovery(setup, run, this.app, this.boots);
   }
 
@@ -356,14 +353,10 @@ export class HostedRun {
     return this.instruments?.directedStarts.has(node) === true || this.app?.readiness.ports.get(node)?.() !== undefined;
   }
 
-  private get checksEnd(): boolean {
-    return this.hasServers && !this.legacy.uncheckedEnd;
-  }
-
   /** Lists the threads of the servers for a trace. After a run that has settled, a cycle of locks among them is a deadlock. */
   private withThreads(cluster: Cluster, recording: Recording): Recording {
     const { script, trace, lingersUs } = this.options;
-    const findsDeadlocks = this.checksEnd && script === undefined && recording.settled !== undefined && !recording.stop;
+    const findsDeadlocks = this.hasServers && script === undefined && recording.settled !== undefined && !recording.stop;
     const hanging = this.recovery!.hangingServer;
     if (trace !== true && !findsDeadlocks && hanging === undefined) return recording;
     if (lingersUs !== undefined) cluster.linger(lingersUs);
@@ -390,10 +383,10 @@ export class HostedRun {
     const lacksResponses = recording.stop === undefined && (recording.settled?.unanswered.length ?? 0) > 0;
     const hasStalled =
       blamed !== undefined || lacksResponses || (recording.stop !== undefined && this.status?.hasStalled === true);
-    this.followsShortTimeout = hasStalled && activity?.hasShortenedTimeout === true && !this.legacy.undescribedHealth;
+    this.followsShortTimeout = hasStalled && activity?.hasShortenedTimeout === true;
     if (hosting?.hasContainers === true) warnOfFailures(recording);
     for (const { input, outcome } of recording.maintenance ?? []) activity?.onMaintenance(input.f, outcome === "ok");
-    const mayEnd = this.checksEnd || this.setup.workload.runsToEnd === true;
+    const mayEnd = this.hasServers || this.setup.workload.runsToEnd === true;
     const program = mayEnd ? app?.ends?.resultOf(this.plan, recording.firstEffectsUs) : undefined;
     const mustServe = this.hasServers && program === undefined && recording.skipsWorkload !== true;
     const diagnosis = mustServe && app?.waits === true ? app.readiness.diagnosis : undefined;

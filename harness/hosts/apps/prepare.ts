@@ -54,7 +54,7 @@ import {
 import type { AppSite } from "./connect/prepare.ts";
 import { devicesOf } from "./devices/describe.ts";
 import { findMissing } from "./executables/availability.ts";
-import { type GoBuilds, prepareGoRole } from "./go/prepare.ts";
+import { prepareGoRole } from "./go/prepare.ts";
 import { defaultClientMs, type HostedApp, type HostedNative, type HostedRole } from "./hosted-app.ts";
 import { reportPrograms } from "./inputs.ts";
 import { services } from "./services.ts";
@@ -85,7 +85,6 @@ export async function prepareApp(
   live?: (app: App) => Promise<PreparedApp>,
   upgrade?: UpgradeSite,
   compiles = true,
-  goBuilds: GoBuilds = { covered: true, plain: false },
 ): Promise<PreparedApp> {
   const [root, from] = [rootOf(path), dirname(path)];
   const client = await bundleProgram(path, { root, from });
@@ -109,7 +108,7 @@ export async function prepareApp(
     definition.roles as Record<string, AppRole | PageRole | GoRole | ExecutableRole | ImageRole | ComposeRole | ServiceRole>,
   );
   const prepareNative = (whose: string, fields: GoRole | ExecutableRole): Promise<HostedNative> =>
-    prepareNativeRole(`${name}: ${whose}`, fields, { root, from, compiles, goBuilds, programs, notes });
+    prepareNativeRole(`${name}: ${whose}`, fields, { root, from, compiles, programs, notes });
   // Services come last, because they load what the programs will ask of them.
   const servicesLast = listed.toSorted(([, a], [, b]) => Number("service" in a) - Number("service" in b));
   for (const [role, fields] of servicesLast) {
@@ -207,7 +206,6 @@ interface NativeSite {
   readonly root: string;
   readonly from: string;
   readonly compiles: boolean;
-  readonly goBuilds: GoBuilds;
   /** The role's files and notes are added to these. */
   readonly programs: Map<string, Bundle<string | Buffer>>;
   readonly notes: string[];
@@ -215,13 +213,13 @@ interface NativeSite {
 
 /** `whose` begins its error messages. @throws BundleError */
 async function prepareNativeRole(whose: string, fields: GoRole | ExecutableRole, site: NativeSite): Promise<HostedNative> {
-  const { root, from, compiles, goBuilds, programs, notes } = site;
+  const { root, from, compiles, programs, notes } = site;
   const { files = [], empty = [] } = fields;
   const disk = packFiles(listRoleFiles(files, from).plain, root, emptyFiles([...empty, "./"], root, from), true);
   const placed = { files: disk.name, directory: posix.resolve(toSimulatedPath(from, root)) };
   programs.set(disk.name, disk);
   if ("executable" in fields) return fields.args === idleProgram.args ? { ...placed, isTester: true } : placed;
-  const { hosted, executable, others = [], notes: more } = await prepareGoRole(whose, fields, from, compiles, goBuilds);
+  const { hosted, executable, others = [], notes: more } = await prepareGoRole(whose, fields, from, compiles);
   for (const one of executable === undefined ? [] : [executable, ...others]) programs.set(one.name, one);
   notes.push(...more);
   return { go: hosted, ...placed };

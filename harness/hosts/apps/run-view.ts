@@ -1,6 +1,5 @@
 /** Shows one run to the platform of its containers. */
 
-import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { startOf } from "../../worlds/servers/first-start.ts";
@@ -27,7 +26,6 @@ export function runViewOf(
   machineOf: (node: NodeId) => Machine | undefined,
 ): RunView {
   return {
-    legacy: legacyOf(setup.format ?? latestFormat),
     testsDisks: testsDisks(setup),
     testsService: setup.scenario.services !== undefined,
     isFirstStart: startOf(setup, seed) === "first",

@@ -1,7 +1,6 @@
 /** Confirms a failure to recover before the servers are blamed for it: nothing that seedquake itself has chosen may be its cause. */
 
 import { isFinalRequest } from "../../check/final-requests.ts";
-import { latestFormat, legacyOf } from "../../compat/formats.ts";
 import { defaultEpochMs } from "../../sim/index.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import { linuxTimeoutUs } from "../../sim/servers/health.ts";
@@ -69,8 +68,7 @@ function canRepeat({ observer, step, survey }: WorldOptions): boolean {
 }
 
 function confirm(runOnce: RunOnce, first: Trial, original: Given): PlayedRecording {
-  const confirmLacks = legacyOf(original.setup.format ?? latestFormat).sameSeedControl ? confirmWithTwin : confirmWithControls;
-  const [trial, given] = confirmLacks(runOnce, first, original);
+  const [trial, given] = confirmWithControls(runOnce, first, original);
   const { setup, plan, seed, options } = given;
   const { recording } = trial;
   if (!trial.followsShortTimeout || options.hasViolation?.(recording) === true)
@@ -147,14 +145,4 @@ function runControl(runOnce: RunOnce, { recording, recovery }: Trial, { setup, p
 
 function controlOptions({ endUs }: PlayedRecording, { beat }: WorldOptions): WorldOptions {
   return { purpose: { kind: "control", atUs: endUs }, ...(beat && { beat }) };
-}
-
-/** Format 7 has one control run, with the same seed and all servers. */
-function confirmWithTwin(runOnce: RunOnce, first: Trial, original: Given): [Trial, Given] {
-  const { setup, plan, seed, options } = original;
-  if (first.recovery.blamed?.isDoubtful !== true || setup.healthy === undefined) return [first, original];
-  const { healthy } = runOnce(setup, { ...plan, faults: [] }, seed, controlOptions(first.recording, options)).recording;
-  if (healthy === undefined || JSON.stringify(healthy) === JSON.stringify(setup.healthy)) return [first, original];
-  const narrowed = { ...setup, healthy };
-  return [runOnce(narrowed, plan, seed, options), { ...original, setup: narrowed }];
 }

@@ -14,19 +14,12 @@ export interface PlainTarget extends Omit<Target, "portOf"> {
   readonly ports: Readonly<Record<string, number>>;
   /** That of any other server. */
   readonly port: number;
-  readonly earlyReading?: ConnectionString["earlyReading"];
+  readonly isPasswordUser?: ConnectionString["isPasswordUser"];
 }
 
-export function targetOf({ ports, port, earlyReading, ...rest }: PlainTarget): Target {
+export function targetOf({ ports, port, isPasswordUser, ...rest }: PlainTarget): Target {
   const target: Target = { ...rest, portOf: (server) => (Object.hasOwn(ports, server) ? ports[server]! : port) };
-  if (!target.isEarly) return { ...target, mayBeUser: earlyReading?.isPasswordUser === true && target.password !== undefined };
-  return {
-    ...target,
-    path: earlyReading?.path ?? target.path,
-    ...(earlyReading?.isPasswordUser && { user: target.password, password: undefined }),
-    // sslmode=prefer was accepted, and never tried.
-    tls: target.tls?.mode === "require" ? target.tls : undefined,
-  };
+  return { ...target, mayBeUser: isPasswordUser === true && target.password !== undefined };
 }
 
 /** The session of a client that has `learn`. `own` is the result of the app's `setup`. */
@@ -45,7 +38,7 @@ export function attachClient(app: App, drivers: Readonly<Record<string, unknown>
     if (created !== undefined) return created;
     const client = clientOf(ownTarget().scheme)!;
     const own = client.create(drivers as never, ownTarget());
-    created = ownTarget().isEarly ? own : { ...own, ready: explainingStart(client, ownTarget(), own.ready) };
+    created = { ...own, ready: explainingStart(client, ownTarget(), own.ready) };
     return created;
   }
   /** An app's own `operate` performs the maintenance that the app lists. */

@@ -23,8 +23,8 @@ export interface ConnectionString extends Pick<Target, "scheme" | "user" | "pass
   /** The names of the options that have no effect. */
   readonly ignoredOptions: readonly string[];
   readonly tls: TlsRequest | undefined;
-  /** Where the releases up to format 7 read the string in another way. */
-  readonly earlyReading: { readonly path?: string; readonly isPasswordUser?: true };
+  /** Set if the credentials were one word, which may be a user's name as well as a password. */
+  readonly isPasswordUser?: true | undefined;
 }
 
 /** One URL of a string, with the values of its variables. */
@@ -125,7 +125,7 @@ export function parseConnectionString(written: string, variables: Variables): Co
   let text = written.trim();
   // A variable may hold the whole string. Its value has no further variables.
   if ((cutUrls(text) ?? cutKeywords(text)) === undefined) text = fill(text, variables).trim().replaceAll("$", "$$$$");
-  if (isHttpUrl(text)) return { ...readHttpUrl(text, variables), secretOptions: {}, earlyReading: {} };
+  if (isHttpUrl(text)) return { ...readHttpUrl(text, variables), secretOptions: {} };
   const { scheme, urls } = readUrls(text, variables) ?? {};
   if (scheme === undefined || urls === undefined)
     throw new ConnectError(`expected a connection string that begins with a scheme, such as ${example}`);
@@ -151,10 +151,7 @@ export function parseConnectionString(written: string, variables: Variables): Co
       urls.map(({ path }) => path.replace(/\/+$/, "")),
     ),
     ...{ options: pick(false), secretOptions: pick(true), ignoredOptions: ignored },
-    earlyReading: {
-      ...(urls[0]!.path.endsWith("/") && { path: urls[0]!.path }),
-      ...(first?.user !== undefined && credentialsOf(first).password === first.user && { isPasswordUser: true }),
-    },
+    ...(first?.user !== undefined && credentialsOf(first).password === first.user && { isPasswordUser: true }),
   };
 }
 

@@ -146,14 +146,14 @@ class SqlClient<Connection extends SqlConnection> {
   async form({ servers, nodes, signal }: Omit<Asked, "session">): Promise<void> {
     const primary = await this.connect(servers[0]!, { servers, signal }).catch(from(servers[0]!));
     const server = this.serverOf.get(primary)!;
-    if (!this.target.isEarly) await this.sql.checkNeeds?.(primary);
+    await this.sql.checkNeeds?.(primary);
     await this.awaitReplicas(primary, nodes().length - servers.length, servers.length - 1);
     await this.createTables(primary).catch(from(server));
     await this.checkRollback(primary);
     const mark = await this.commitMark(primary).catch(from(server));
     const advice = " within a second; if it is delayed on purpose, leave it out of `connect`";
     for (const other of servers) if (other !== server) await this.catchUp(other, mark, signal, advice).catch(from(other));
-    if (!this.target.isEarly) for (const other of servers) if (other !== server) await this.checkWriter(other, servers, signal);
+    for (const other of servers) if (other !== server) await this.checkWriter(other, servers, signal);
   }
 
   /** Clients write to every server that looks like a primary, so a write on each must reach all others. */

@@ -19,8 +19,6 @@ export interface Step {
   readonly isJson?: true;
   /** It is set if a browser would load the response as a page, as after a form. */
   readonly isNavigation?: true;
-  /** It is set in the replay of an earlier format (`plainForms` in compat/formats.ts). */
-  readonly isPlain?: true;
   /** These four are the keys of the scenario. */
   readonly page?: string;
   readonly contains?: string;
@@ -66,10 +64,6 @@ export interface Target {
   readonly tls?: Tls | undefined;
   /** By server: the port in the container, where the string has the one under which the compose file publishes that. */
   readonly innerPorts?: Readonly<Record<string, number>> | undefined;
-  /** Set in the replay of an earlier format (`earlyClients` in compat/formats.ts). */
-  readonly isEarly?: boolean;
-  /** See compat/formats.ts. */
-  readonly unaskedReplay?: boolean;
   /** Returns the port that the string gives for one of `servers`, or else the default of the scheme. */
   portOf(server: string): number;
 }

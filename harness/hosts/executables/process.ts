@@ -17,7 +17,6 @@ import { FailedCalls } from "../syscalls/exits/failed-calls.ts";
 import { errorNameOf } from "../syscalls/failure.ts";
 import { Locks } from "../syscalls/files/locks.ts";
 import { Kernel, type KernelOptions } from "../syscalls/kernel.ts";
-import { variantOf } from "../syscalls/legacy/variants.ts";
 import { LimitError } from "../syscalls/limit-error.ts";
 import type { Output } from "../syscalls/output.ts";
 import { StandardStreams } from "../syscalls/standard-streams.ts";
@@ -97,11 +96,7 @@ export class ExecutableProcess implements Process {
     this.host = host;
     this.options = options;
     // No two machines read the same nanoseconds.
-    this.kernel = new Kernel(
-      host,
-      { ...options, bootNs: uptimeAtStartNs + (host.draw() % 1e9) },
-      variantOf(host.ctx.legacy).substitutes,
-    );
+    this.kernel = new Kernel(host, { ...options, bootNs: uptimeAtStartNs + (host.draw() % 1e9) });
     this.table = new ProcessTable(this.kernel, {
       createSpace: () => new AddressSpace(this.kernel, new Stub(this.group, addressesIn(stubFile))),
       onExit: (process, status, thread) => this.onExit(process, status, thread),
@@ -241,9 +236,8 @@ export class ExecutableProcess implements Process {
   }
 
   programs(): Program[] {
-    return this.serverProcesses().flatMap((one) => {
+    return this.serverProcesses().map((one) => {
       const isForked = one !== this.first && !one.hasExecuted;
-      if (isForked && this.kernel.legacy.uncountedForks) return [];
       // A fork that starts programs is a part of a script, such as a loop that ends when it has promoted a replica.
       const isIncidental = one.mayServeConnection || (isForked && one.hasStartedProgram);
       return { name: basename(one.executable), isForked, isIncidental };

@@ -16,7 +16,7 @@ import { NativeClientNode } from "./native-client.ts";
 import { ClientNode } from "./nodes.ts";
 import type { AppFiles } from "./orders.ts";
 import { runLive } from "./run.ts";
-import { createServerNode, starts } from "./server-node.ts";
+import { ServerNode, starts } from "./server-node.ts";
 import { compareLive, liveMigrationOf, type RoleShape } from "./upgrades/compare.ts";
 
 /** What is known of an app before any run: plain data, written into the bundle of the user's own files. */
@@ -149,7 +149,7 @@ export function hostLive(app: LiveApp, folder: string): System {
         migrationOf: (database) => liveMigrationOf(database, old!, app) as PendingMigration,
         inspection: setup.workload.usesInstruments && inspection,
         nodes: (remote, instruments) => ({
-          create: (ctx) => createServerNode(ctx, remote, facts, instruments()),
+          create: (ctx) => new ServerNode(ctx, remote, facts, instruments()),
           createClient: (ctx, _options, _settings, policy) =>
             nativeClient === undefined
               ? new ClientNode(ctx, remote, facts, policy, instruments())

@@ -64,12 +64,7 @@ function crashOf({ signal = "" }: ExitNews): Crash | undefined {
   return isAccidental === undefined ? undefined : { message: signal, sourceLine: undefined, isAccidental };
 }
 
-/** Up to format 6, a server is a plain process, which recovery does not see. */
-export function createServerNode(...args: ConstructorParameters<typeof ProcessNode>): ProcessNode {
-  return (args[0] as MachineContext).legacy.undescribedHealth ? new ProcessNode(...args) : new ServerNode(...args);
-}
-
-class ServerNode extends ProcessNode implements WatchedServer {
+export class ServerNode extends ProcessNode implements WatchedServer {
   readonly id = this.ctx.id;
   readonly role = this.ctx.role;
   readonly stability = new Stability();

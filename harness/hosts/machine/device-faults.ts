@@ -17,7 +17,7 @@ export function damageDisk(files: Files, { damage, draw }: DamageOrder): string 
 
 export function breakConnections(ctx: MachineContext, tcp: TcpStack, order: BreakOrder): void {
   const { peer, heard, arriving } = order;
-  const inTransit = ctx.legacy.wholeTransfers ? [] : (arriving as readonly Segment[]);
+  const inTransit = arriving as readonly Segment[];
   const log = (line: string): void => ctx.logEvent(line, { kind: "break", peer });
   const count = tcp.breakWith(peer, heard, inTransit, (bytes, of) =>
     log(`only ${bytes} of ${of} bytes from ${peer} arrive before the connection breaks`),

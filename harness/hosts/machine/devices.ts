@@ -27,16 +27,8 @@ type Send = (to: NodeId, segment: Segment) => void;
 
 export function createFiles(host: DeviceHost, options: MachineOptions, model: DiskModel): Files {
   const { ctx } = host;
-  const { legacy } = ctx;
-  const files = new Files(ctx.drive(), home, () => host.now(), options.image, {
-    model,
-    copiesOnWrite: legacy.plainFaults,
-    nextRandom: legacy.wholeTransfers ? undefined : () => host.draw(),
-    syncsMoves: legacy.syncingRenames,
-    isCoarse: legacy.coarseDisk,
-    hasOneTime: legacy.oneFileTime,
-  });
-  if (!legacy.unaimedDisk && options.packetRefusal === undefined) files.onSyncBegin = () => ctx.beforeSync();
+  const files = new Files(ctx.drive(), home, () => host.now(), options.image, { model, nextRandom: () => host.draw() });
+  if (options.packetRefusal === undefined) files.onSyncBegin = () => ctx.beforeSync();
   files.onAccess = options.onFileAccess;
   return files;
 }
@@ -54,7 +46,6 @@ export function createTcp(
   const tcp = new TcpStack({ send, draw }, kernel, () => host.elapsed(), timeoutMs, progress);
   if (options.isClient !== true && ctx.streamTimeoutMs === undefined) tcp.watcher = new StallWatcher(ctx);
   options.discovery?.stacks.set(ctx.id, tcp);
-  tcp.reusesPorts = !ctx.legacy.simpleSockets;
   tcp.forwarded = forwardedPorts(options.hosts ?? [], ctx.role);
   return tcp;
 }

@@ -108,13 +108,11 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     this.options = options;
     this.id = ctx.id;
     this.kernel = new EventLoop(() => this.elapsed());
-    const { legacy } = this.ctx;
     this.progress = new Progress(this.ctx);
-    const model = createDiskModel(this.ctx.diskModel ?? options.diskModel ?? "strict", legacy.coarseDisk);
+    const model = createDiskModel(this.ctx.diskModel ?? options.diskModel ?? "strict");
     this.diskCrash = model.crash;
     this.writtenBack = model.writtenBack;
-    this.remainsOf = legacy.plainFaults ? undefined : model.remainsOf;
-    if (this.hasSteps) this.remainsOf = (...crash) => model.remainsOf(...crash, { prefersTears: true });
+    this.remainsOf = this.hasSteps ? (...crash) => model.remainsOf(...crash, { prefersTears: true }) : model.remainsOf;
     this.files = createFiles(this, options, model);
     const send = (to: NodeId, segment: Segment): void => this.transmit(to, segment);
     this.tcp = createTcp(this, options, send, this.kernel, this.progress);
@@ -148,7 +146,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     this.ctx.log(message);
   }
   print(line: string, masked = this.mask?.(line) ?? line, source?: ContainerOutput): void {
-    const shown = masked === line || this.ctx.legacy.maskedNames ? masked : (this.mask?.forReaders?.(line) ?? masked);
+    const shown = masked === line ? masked : (this.mask?.forReaders?.(line) ?? masked);
     printing.onLine(shown, this.id);
     this.onLine?.(shown);
     const { facts = {} } = this.options;
@@ -310,7 +308,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   }
 
   get mayBeBusy(): boolean {
-    return !this.ctx.legacy.effectLimitIsViolation;
+    return true;
   }
 
   get isContainer(): boolean {
@@ -409,7 +407,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
       this.cancelRestart();
       sendResets();
       // The process may have ended in the part of the handler that never happened, and its sockets must be closed all the same.
-      this.tcp.closeAll(this.ctx.legacy.plainFaults);
+      this.tcp.closeAll();
       this.stop();
     });
   }
@@ -516,7 +514,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
   }
 
   private get hasSteps(): boolean {
-    return this.executable !== undefined && !this.isClient && !this.ctx.legacy.unaimedDisk;
+    return this.executable !== undefined && !this.isClient;
   }
 
   private passStep(step: string, weight: number): void {
@@ -556,8 +554,7 @@ export class Machine<P extends Process = Process> implements MachineNode, Proces
     onBoot?.(this.id);
     this.finished = undefined;
     this.startedMs = this.elapsed();
-    const stepMask = this.ctx.legacy.unmaskedSteps ? undefined : this.mask;
-    this.files.steps = this.hasSteps ? new StepNames((step, weight) => this.passStep(step, weight), stepMask) : undefined;
+    this.files.steps = this.hasSteps ? new StepNames((step, weight) => this.passStep(step, weight), this.mask) : undefined;
     if (this.files.steps !== undefined) this.files.steps.onUse = (use) => this.ctx.noteDiskUse(use);
     this.files.home = home;
     this.files.deploy(overlay?.());

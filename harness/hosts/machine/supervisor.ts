@@ -103,7 +103,7 @@ const maxFailedStarts = 3;
 export const maxEarlyExits = 20;
 
 /**
- * Supervises Node.js roles and clients, and Linux servers up to format 5. Their failed calls are not followed, so an uncaught error after a
+ * Supervises Node.js roles and clients. Their failed calls are not followed, so an uncaught error after a
  * restart may be due to a fault, and only a crash loop is a violation then. A job is not restarted, such as a migration that exits with code 0
  * and has never listened. While `isAppStarting` returns true, a process that gives up is restarted, as one must be that cannot yet join its cluster.
  */
@@ -166,7 +166,7 @@ export function reportCrash(ctx: MachineContext, crash: Crash, who: string = ctx
       handler: "message",
       error,
       ...(description !== undefined && { description }),
-      ...(!ctx.legacy.unjudgedExits && { cause: causeOf({ crash }) }),
+      cause: causeOf({ crash }),
     },
     ...(sourceLine !== undefined && { where: sourceLine }),
   });

@@ -34,11 +34,10 @@ export class ReliableLinks {
   send(peer: NodeId, message: unknown): void {
     const { ctx } = this;
     const link = this.linkTo(peer);
-    const { keptMessages } = ctx.legacy;
     if (peer === ctx.id) ctx.send(peer, message);
-    else if (link.opened === 0 || (keptMessages && !link.isOpen)) link.waiting.push(message);
+    else if (link.opened === 0) link.waiting.push(message);
     // Without a connection, the stream records the loss.
-    else if (!link.isOpen || keptMessages || this.isKnown(link)) ctx.send(peer, message);
+    else if (!link.isOpen || this.isKnown(link)) ctx.send(peer, message);
     else ctx.log(`a message to ${peer} is lost, because it was sent before onConnect reported the new connection`);
   }
 

@@ -2,7 +2,6 @@
 
 import { AsyncResource } from "node:async_hooks";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Legacy } from "../../compat/formats.ts";
 import type { MachineEvent, Statement } from "../../sim/model/trace.ts";
 import type { ApiResponse } from "../common/api-client/http.ts";
 import type { NodeHost } from "../common/maelstrom/node.ts";
@@ -55,8 +54,6 @@ export interface InstrumentHooks {
 export interface Host {
   readonly id: string;
   readonly isClient: boolean;
-  /** Default: the behaviour of the latest format. */
-  readonly legacy?: Legacy;
   /** Only on servers, in runs of the workload `api`. */
   readonly instruments?: InstrumentHooks | undefined;
   /** In the trace, what happens next follows from this record. */

@@ -1,6 +1,5 @@
 /** Node.js as the process of a simulated machine. */
 
-import type { Legacy } from "../../compat/formats.ts";
 import type { NodeId } from "../../protocol.ts";
 import { CannotHostError } from "../../sim/contract/violation.ts";
 import type { MachineEvent, Statement } from "../../sim/model/trace.ts";
@@ -75,7 +74,6 @@ export function withNode(id: NodeId, options: NodeMachineOptions): MachineOption
 export class NodeProcess implements Process, Host {
   readonly id: NodeId;
   readonly isClient: boolean;
-  readonly legacy: Legacy;
   readonly instruments: InstrumentHooks | undefined;
   readonly files: Files;
   readonly tcp: TcpStack;
@@ -94,7 +92,6 @@ export class NodeProcess implements Process, Host {
     this.options = options;
     this.id = machine.id;
     this.isClient = machine.isClient;
-    this.legacy = machine.ctx.legacy;
     this.instruments = options.instruments;
     this.files = machine.files;
     this.tcp = machine.tcp;

@@ -1,7 +1,7 @@
 /** A machine that runs a service. Its replica is kept on the same node, so that the role's host name always leads to the primary. */
 
 import type { Context } from "../../protocol.ts";
-import type { MachineContext, MachineOrder } from "../../sim/servers/machine.ts";
+import type { MachineOrder } from "../../sim/servers/machine.ts";
 import { Machine } from "../machine/machine.ts";
 import { currentProcess } from "../nodejs/app-process.ts";
 import { type NodeMachineOptions, withNode } from "../nodejs/node-process.ts";
@@ -29,7 +29,7 @@ export class ServiceMachine extends Machine {
       const randomMs = (): number => transitionMs.min + (proc.host.draw() % (transitionMs.max - transitionMs.min));
       const running = server.start(proc, isPromoted);
       state.running = running;
-      if (running === undefined || (ctx as MachineContext).legacy.abruptShutdown) return;
+      if (running === undefined) return;
       if (wasShutDown) running.startUp(randomMs());
       proc.emit = (event) => {
         if (event !== "SIGTERM") return false;

@@ -34,7 +34,7 @@ export class Clock {
   constructor(host: ProcessHost, bootNs: number) {
     this.host = host;
     this.bootNs = bootNs;
-    this.wallOffsetNs = host.ctx.legacy.identicalWallClocks ? 0 : bootNs % maxWallOffsetNs;
+    this.wallOffsetNs = bootNs % maxWallOffsetNs;
   }
 
   get monotonicNs(): number {

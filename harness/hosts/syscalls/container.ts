@@ -93,7 +93,7 @@ export interface Container {
   readonly openFiles?: readonly [soft: number, hard: number] | undefined;
   /** The working directory of the first process, and of processes that are started from outside. It has no links. */
   readonly directory?: string;
-  /** Undefined in earlier formats. */
+  /** The names that the engine of the container resolves. */
   readonly names?: NameDirectory | undefined;
   /** Whether another container has stopped, although it keeps its address. It then responds to no ping. */
   readonly isStopped?: ((node: NodeId) => boolean) | undefined;
@@ -102,8 +102,8 @@ export interface Container {
   readonly root?: string | undefined;
   /** The folders and files that are not below its root. */
   readonly mounts: readonly ContainerMount[];
-  /** Its volumes, its bind mounts and the files of its engine, the deepest first. Undefined in earlier formats. */
-  readonly mountPoints?: readonly MountPoint[] | undefined;
+  /** Its volumes, its bind mounts and the files of its engine, the deepest first. */
+  readonly mountPoints: readonly MountPoint[];
   /** The file locks of the other running containers. Undefined if it shares no volume. */
   readonly otherLocks?: (() => readonly Locks[]) | undefined;
   /** Whether the sync of an unchanged file takes almost no time, as on Linux. Otherwise it takes as long as any other. */

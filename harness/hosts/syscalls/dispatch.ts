@@ -43,7 +43,7 @@ export function recordProgress({ kernel, tid }: Task, name: string, args: Readon
   const { absent } = kernel.missing;
   const waits = typeof result !== "number";
   const isCleanExit = name === "exit_group" && args[0] === 0;
-  if (!kernel.legacy.guessedExits) kernel.missing.onCall(tid, waits || result >= 0 ? name : undefined, isCleanExit);
+  kernel.missing.onCall(tid, waits || result >= 0 ? name : undefined, isCleanExit);
   if (isCleanExit) absent.forget(tid);
   else if (waits || result >= 0) absent.onCall(tid, name, waits, kernel.nowMs);
 }

@@ -1,7 +1,6 @@
 /** What all processes of one start of a program share. The kernel ends with that program. */
 
 import { createHash } from "node:crypto";
-import type { Legacy } from "../../compat/formats.ts";
 import { defaultCpus, type ProcessHost } from "../machine/process.ts";
 import { Clock } from "./clock.ts";
 import type { Container } from "./container.ts";
@@ -16,15 +15,11 @@ export interface KernelOptions extends MissingOptions {
   readonly container?: Container | undefined;
 }
 
-/** Subclasses that a kernel creates in place of their base classes, by base class. See legacy/variants.ts. */
-export type Substitutes = ReadonlyMap<object, object>;
-
 /** With `isShared`, the containers of a pod have one instance, which keeps the kernel of the first. It may use only that kernel's machine. */
 type Part<T> = (new (kernel: Kernel) => T) & { readonly isShared?: boolean };
 
 export class Kernel {
   readonly host: ProcessHost;
-  readonly legacy: Legacy;
   readonly clock: Clock;
   readonly missing: MissingFeatures;
   readonly cpus: number;
@@ -34,19 +29,16 @@ export class Kernel {
   /** Called before the programs run, for state that changes without a callback. */
   readonly pollers = new Set<() => void>();
   hasListened = false;
-  private readonly substitutes: Substitutes | undefined;
   /** The processes that have called `listen`. */
   readonly listeners = new WeakSet<object>();
   private readonly parts = new Map<Part<unknown>, unknown>();
 
-  constructor(host: ProcessHost, options: KernelOptions, substitutes?: Substitutes) {
-    this.substitutes = substitutes;
+  constructor(host: ProcessHost, options: KernelOptions) {
     this.host = host;
     this.container = options.container;
-    this.legacy = host.ctx.legacy;
     this.clock = new Clock(host, options.bootNs ?? 0);
     this.missing = new MissingFeatures(options);
-    this.cpus = this.legacy.oneProcessor ? 1 : (options.cpus ?? defaultCpus);
+    this.cpus = options.cpus ?? defaultCpus;
     this.secret = host.draw() * 2 ** 20 + (host.draw() >>> 12);
   }
 
@@ -59,18 +51,12 @@ export class Kernel {
     return this.clock.nowMs;
   }
 
-  /** Creates an object of the kernel, such as a socket, from this class or its substitute. */
-  create<T, A extends unknown[]>(kind: new (kernel: Kernel, ...args: A) => T, ...args: A): T {
-    const chosen = (this.substitutes?.get(kind) ?? kind) as typeof kind;
-    return new chosen(this, ...args);
-  }
-
   /** The kernel's one instance of a class, such as the table of file locks. It is created when it is first needed. */
   part<T>(kind: Part<T>): T {
     let part = this.parts.get(kind) as T | undefined;
     if (part === undefined) {
       const shared = kind.isShared === true ? this.container?.sandbox?.parts : undefined;
-      part = (shared?.get(kind) as T | undefined) ?? this.create(kind);
+      part = (shared?.get(kind) as T | undefined) ?? new kind(this);
       shared?.set(kind, part);
       this.parts.set(kind, part);
     }
@@ -85,9 +71,9 @@ export class Kernel {
     for (const poll of this.pollers) poll();
   }
 
-  /** Makes a choice that Linux leaves open. Returns a number in 0..count-1 that follows the seed, or 0 in earlier formats. */
+  /** Makes a choice that Linux leaves open. Returns a number in 0..count-1 that follows the seed. */
   choose(count: number): number {
-    return count < 2 || this.legacy.fixedChoices ? 0 : this.host.draw() % count;
+    return count < 2 ? 0 : this.host.draw() % count;
   }
 
   randomBytes(length: number): Buffer {

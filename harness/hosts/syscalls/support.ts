@@ -11,7 +11,7 @@
  */
 
 import type { ErrorName } from "./failure.ts";
-import type { Arguments, Handler, Task } from "./task.ts";
+import type { Handler, Task } from "./task.ts";
 
 export type Degree = "full" | "partial" | "missing" | "absent";
 
@@ -54,16 +54,6 @@ export function each<T extends Task = Task>(names: string, call: SystemCall<T>):
   return Object.fromEntries(names.split(" ").map((name) => [name, call]));
 }
 
-/** These calls, which are missing under `legacy.sparseKernel`. */
-export function recent<T extends Task>(calls: CallTable<T>): CallTable<T> {
-  const entries = Object.entries(calls).map(([name, call]) => {
-    const handler = (task: T, ...args: Arguments) =>
-      task.kernel.legacy.sparseKernel ? task.kernel.unsupported(`the system call ${name}`) : call.handler!(task, ...args);
-    return [name, { ...call, handler }];
-  });
-  return Object.fromEntries(entries);
-}
-
 /** Constants by their names in Linux. */
 type Constants = Readonly<Record<string, number>>;
 
@@ -72,8 +62,6 @@ export interface FeatureOptions {
   readonly notes?: Readonly<Record<string, string>>;
   readonly missing?: Constants;
   readonly absent?: Constants;
-  /** The names of the constants that are missing under `legacy.sparseKernel`. Only for Choices. */
-  readonly recent?: readonly string[];
   /** The bits that Linux ignores, apart from those that are listed. Only for Flags. */
   readonly ignored?: number;
   /** The error for what is not supported. Default: EINVAL. */
@@ -133,7 +121,7 @@ export class Flags extends Features {
   check(task: Task, flags: number): number {
     let others = flags & ~this.supportedBits;
     if (others === 0) return flags;
-    if (!task.kernel.legacy.refusedFlags) others &= ~this.ignoredBits;
+    others &= ~this.ignoredBits;
     if (others === 0) return flags & this.supportedBits;
     const feature = this.all.find(({ value }) => (value & others) !== 0);
     return this.refuse(task, feature, `the flags ${hex(others)}`);
@@ -143,17 +131,13 @@ export class Flags extends Features {
 /** An argument that selects one command or option. */
 export class Choices extends Features {
   private readonly supportedValues: ReadonlySet<number>;
-  private readonly recent: readonly Feature[];
 
   constructor(subject: string, supported: Constants, options: FeatureOptions = {}) {
     super(subject, supported, options);
     this.supportedValues = new Set(Object.values(supported));
-    this.recent = this.all.filter(({ name }) => options.recent?.includes(name));
   }
 
   check(task: Task, choice: number): void {
-    const recent = task.kernel.legacy.sparseKernel ? this.recent.find(({ value }) => value === choice) : undefined;
-    if (recent !== undefined) this.refuse(task, { ...recent, degree: "missing" }, "");
     if (this.supportedValues.has(choice)) return;
     const feature = this.all.find(({ value }) => value === choice);
     this.refuse(task, feature, `the value ${hex(choice)}`);

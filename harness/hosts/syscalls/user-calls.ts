@@ -81,8 +81,7 @@ export const userCalls: CallTable = {
     "It has no effect. Outside a container, it can only drop all capabilities.",
     ({ kernel, memory, tid }, _headerAt, at) => {
       if (kernel.container !== undefined) return;
-      if (kernel.legacy.sparseKernel || memory.read(at, capabilitySetBytes).some((byte) => byte !== 0))
-        kernel.absent(tid, "capset", "EPERM");
+      if (memory.read(at, capabilitySetBytes).some((byte) => byte !== 0)) kernel.absent(tid, "capset", "EPERM");
     },
   ),
 };

@@ -18,10 +18,6 @@ export class Syncs {
   /** @throws FileError EIO */
   begin(entry: Entry): void {
     const { host } = this;
-    if (host.ctx.legacy.instantSyncs) {
-      host.files.sync(entry);
-      return;
-    }
     const { ms, finish } = host.files.beginSync(entry);
     this.unfinished.set(++this.count, finish);
     this.begun = { id: this.count, us: Math.min(2 ** 31 - 1, Math.round(ms * 1_000) + usualSyncUs(host.draw())) };

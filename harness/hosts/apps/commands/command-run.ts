@@ -1,7 +1,6 @@
 /** One run under the workload `commands`: the first command, those of the plan, and one final command, all of the same template. */
 
 import { finalRequestId } from "../../../check/final-requests.ts";
-import { latestFormat, legacyOf } from "../../../compat/formats.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { finish, hashText } from "../../../sim/index.ts";
 import { assertionsCheck } from "../../../sim/servers/assertions.ts";
@@ -149,7 +148,7 @@ export class CommandRun {
   /** A driver that was killed may have left a lock or a place in a queue behind, so `judgeUnended` then needs further evidence. */
   private onFinalTimeout(command: TestCommand, hasKilledDriver: boolean): void {
     const { name, node, kind } = command;
-    if (hasKilledDriver && !legacyOf(this.setup.format ?? latestFormat).blamedFinalCommands) {
+    if (hasKilledDriver) {
       this.unended.push({ name, node, kind, isOverdue: true, isWaiting: false });
       this.jobs.cancelAll();
       this.awaitJobs();
@@ -195,8 +194,7 @@ export class CommandRun {
   /** A command may wait for a server that never returns. */
   private get mustEnd(): boolean {
     return [...this.options.readiness.machines.values()].every(
-      ({ id, ctx }) =>
-        !ctx.legacy.unendedCommands && !ctx.isGone(id) && !ctx.isDamaged && ctx.roster?.standingOf(id) !== "removed",
+      ({ id, ctx }) => !ctx.isGone(id) && !ctx.isDamaged && ctx.roster?.standingOf(id) !== "removed",
     );
   }
 

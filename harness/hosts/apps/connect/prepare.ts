@@ -122,7 +122,7 @@ function traitsOf({ login, read }: Steps): Partial<System["builtInClient"]> {
 /** @throws BundleError */
 export async function prepareClient(request: ConnectRequest): Promise<PreparedClient> {
   const [connection, servers] = atPlace(request, () => readRequest(request));
-  const { client, scheme, user, password, path, options, earlyReading, ignoredOptions, secrets } = connection;
+  const { client, scheme, user, password, path, options, isPasswordUser, ignoredOptions, secrets } = connection;
   const { ports, innerPorts, port = client.schemes[scheme]! } = servers;
   // The user of an HTTP service may be an API key, which no bundle may have.
   const plain = {
@@ -130,7 +130,7 @@ export async function prepareClient(request: ConnectRequest): Promise<PreparedCl
     user: client.isHttpService && password === undefined ? undefined : user,
     path,
     options,
-    earlyReading,
+    isPasswordUser,
     ports,
     innerPorts,
     port,

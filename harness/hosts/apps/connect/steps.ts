@@ -142,13 +142,6 @@ function checkVariables(requests: HttpRequests, variables: Variables): void {
   });
 }
 
-/** Returns the requests as an earlier format sends them (`plainForms` in compat/formats.ts). */
-export function withPlainForms(steps: Steps): Steps {
-  const plain = ({ isNavigation: _, ...step }: Step): Step => ({ ...step, isPlain: true });
-  const [login, write, read] = [steps.login, steps.write, steps.read].map((step) => step && plain(step));
-  return { ...steps, login, write, read };
-}
-
 /** @throws ConnectError, whose message begins with the key */
 export function readSteps(requests: HttpRequests, given: Variables): { steps: Steps; secrets: Variables[] } {
   const variables = { ...withSavedNames(requests, given), value: placeholder };

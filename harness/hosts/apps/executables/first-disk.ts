@@ -2,7 +2,6 @@
 
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
-import { setupFormatOf } from "../../../compat/formats.ts";
 import { CannotHostError, describeOwnError } from "../../../sim/contract/violation.ts";
 import type { MachineContext } from "../../../sim/servers/machine.ts";
 import { configOf } from "../../common/native-roles.ts";
@@ -41,11 +40,7 @@ export class FirstDisks {
   /** Without what the setup writes. @throws CannotHostError */
   configured(ctx: MachineContext, launch: ExecutableLaunch): Image {
     const config = this.configFiles(ctx, launch);
-    const { plainModes } = ctx.legacy;
-    return this.remember(launch, JSON.stringify([config, plainModes]), () => {
-      const files = this.withConfig(config);
-      return [makeImage(usualFolders, plainModes ? files.map(([path, bytes]) => [path, bytes]) : files), this.hashes];
-    });
+    return this.remember(launch, JSON.stringify(config), () => [makeImage(usualFolders, this.withConfig(config)), this.hashes]);
   }
 
   /** @throws CannotHostError if the setup fails */
@@ -58,8 +53,7 @@ export class FirstDisks {
     const { setup, env, cpus } = commands;
     const config = this.configFiles(ctx, launch);
     const nodes = ctx.servers;
-    const format = setupFormatOf(ctx.legacy);
-    const place = [ctx.id, nodes, ctx.epochMs, format, launch.directory, ctx.legacy.plainModes];
+    const place = [ctx.id, nodes, ctx.epochMs, launch.directory];
     const key = JSON.stringify([place, setup, env, cpus, config, goProgram?.hash]);
     return this.remember(launch, key, () => {
       const options = {
@@ -67,7 +61,6 @@ export class FirstDisks {
         role: ctx.role,
         nodes,
         epochMs: ctx.epochMs,
-        format,
         directory: launch.directory,
         image,
         commands,

@@ -29,8 +29,6 @@ export interface SetupOptions {
   readonly nodes: readonly NodeId[];
   /** When the runs begin. The setup is over by then. */
   readonly epochMs: number;
-  /** See `setupFormatOf`. */
-  readonly format: number;
   readonly directory: string;
   readonly image: Image;
   readonly commands: Commands;
@@ -39,13 +37,13 @@ export interface SetupOptions {
   readonly mask?: ExecutableLaunch["mask"];
 }
 
-interface Surroundings extends Pick<SetupOptions, "id" | "epochMs" | "format"> {
+interface Surroundings extends Pick<SetupOptions, "id" | "epochMs"> {
   readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
   readonly seed: number;
 }
 
 /** A cluster without faults, in which only the node `id` has a machine. */
-export function clusterAround({ id, servers, epochMs, format, seed }: Surroundings, create: (ctx: Context) => Machine): Cluster {
+export function clusterAround({ id, servers, epochMs, seed }: Surroundings, create: (ctx: Context) => Machine): Cluster {
   return new Cluster({
     roots: roots(seed),
     servers,
@@ -56,14 +54,13 @@ export function clusterAround({ id, servers, epochMs, format, seed }: Surroundin
     selectors: {},
     goals: [],
     epochMs,
-    format,
     budgets: { ...defaultBudgets, effects: Number.POSITIVE_INFINITY },
     create: (ctx) => (ctx.id === id ? create(ctx) : { onMessage() {} }),
   });
 }
 
 function runCommand(
-  { id, role, nodes, epochMs, format, directory, image, commands, goProgram, mask }: SetupOptions,
+  { id, role, nodes, epochMs, directory, image, commands, goProgram, mask }: SetupOptions,
   argv: readonly string[],
   seed: number,
 ): Image {
@@ -73,7 +70,7 @@ function runCommand(
   let endUs: number | undefined;
   const printed: string[] = [];
   const servers = nodes.map((node) => ({ id: node, role }));
-  const cluster: Cluster = clusterAround({ id, servers, epochMs, format, seed }, (ctx) => {
+  const cluster: Cluster = clusterAround({ id, servers, epochMs, seed }, (ctx) => {
     const machine: Machine = new Machine(ctx, {
       image,
       diskModel: "ext4",

@@ -35,9 +35,8 @@ export interface GoLaunch extends ExecutableLaunch {
 
 /** @throws CannotHostError if the program was not built, or the app's file cannot say how to start it */
 export function launchGo(host: ProcessHost, launch: GoLaunch): GoProcess {
-  const { program: built, fields, onLine } = launch;
-  if ("unbuilt" in built) throw new CannotHostError(built.unbuilt);
-  const program = host.ctx.legacy.uncoveredCode ? (built.plain ?? built) : built;
+  const { program, fields, onLine } = launch;
+  if ("unbuilt" in program) throw new CannotHostError(program.unbuilt);
   const node = nativeNodeOf(host, launch);
   const { args, env } = fromAppFile(host, () => ({ args: argumentsOf(fields, node), env: environmentOf(node, fields, launch) }));
   host.files.home = launch.directory;

@@ -18,8 +18,6 @@ export interface BuiltGoProgram extends GoProgram {
   readonly hash: string;
   /** With coverage: the name of the file with its `CoverageLayout`. */
   readonly layoutFile?: string;
-  /** The same program without coverage, for counterexamples of earlier formats. */
-  readonly plain?: BuiltGoProgram;
 }
 
 /** A program that was not built has a sentence that says why. */
@@ -75,24 +73,12 @@ export async function prepareGoProgram(
   }
 }
 
-/** Which builds of a role the scenarios need. Coverage changes the runs, and counterexamples up to format 4 were found without it. */
-export interface GoBuilds {
-  readonly covered: boolean;
-  readonly plain: boolean;
-}
-
 /** Like `prepareGoProgram`, with the coverage that the role asks for. */
-export async function prepareGoRole(
+export function prepareGoRole(
   whose: string,
   { go, cover = [] }: GoRole,
   from: string,
   compiles: boolean,
-  builds: GoBuilds,
 ): Promise<PreparedGoProgram> {
-  if (cover === false || !builds.covered) return prepareGoProgram(whose, go, from, compiles);
-  const covered = await prepareGoProgram(whose, go, from, compiles, coveredLinux(cover));
-  if (!builds.plain || "unbuilt" in covered.hosted) return covered;
-  const { hosted: plain, executable } = await prepareGoProgram(whose, go, from, compiles);
-  if ("unbuilt" in plain) return { hosted: plain, notes: [] };
-  return { ...covered, hosted: { ...covered.hosted, plain }, others: [...(covered.others ?? []), executable!] };
+  return prepareGoProgram(whose, go, from, compiles, cover === false ? undefined : coveredLinux(cover));
 }

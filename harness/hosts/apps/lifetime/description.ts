@@ -5,11 +5,8 @@ import type { Scenario } from "../../../worlds/scenario.ts";
 import { vitalsOf, type WatchedCluster, type WatchedServer } from "./servers.ts";
 import { type Watch, watchCluster } from "./watch.ts";
 
-/** Divides servers into groups that may swap places. Those of one role are always in one group. */
-export type Grouping = (servers: readonly WatchedServer[]) => WatchedServer[][];
-
 /** Servers may swap places if they run a common program, whatever their names are. So may all whose programs are unknown. */
-export const groupByProgram: Grouping = (servers) => {
+export function groupByProgram(servers: readonly WatchedServer[]): WatchedServer[][] {
   const areAlike = ({ role, programs = [] }: WatchedServer, other: WatchedServer): boolean => {
     const others = other.programs ?? [];
     return role === other.role || programs.length + others.length === 0 || programs.some((name) => others.includes(name));
@@ -20,7 +17,7 @@ export const groupByProgram: Grouping = (servers) => {
     groups = [...groups.filter((group) => !alike.includes(group)), [...alike.flat(), server]];
   }
   return groups;
-};
+}
 
 /** An ability, and since when a server has had it without a gap, in µs. */
 interface Held {
@@ -54,13 +51,12 @@ export function describeServers(
   cluster: WatchedCluster,
   all: readonly WatchedServer[],
   watch: Watch,
-  group: Grouping = groupByProgram,
 ): Healthy {
   const servers = all.filter(({ id }) => !scenario.servers.some((one) => one.id === id && one.spare === true));
   const fromUs = cluster.nowUs;
   const lasting = watchLasting(cluster, servers, watch);
   const abilitiesOf = (server: WatchedServer): Ability[] => lasting.get(server)!.map(({ ability }) => ability);
-  const groups = group(servers).map((members) => {
+  const groups = groupByProgram(servers).map((members) => {
     const health = describeGroup(members.map((server) => new Set(abilitiesOf(server).map(({ name }) => name))));
     return [members[0]!.role, { ...health, roles: [...new Set(members.map(({ role }) => role))] }];
   });

@@ -1,6 +1,5 @@
 /** Waits after the heal until the processes and ports of the servers match the description of the healthy system, and names one that does not. */
 
-import { latestFormat, legacyOf } from "../../../compat/formats.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { type Ability, describeGroup } from "../../../sim/servers/health.ts";
 import { formatUs } from "../../../text/units.ts";
@@ -17,7 +16,7 @@ import { findShortfalls, isEssential, type Shortfall } from "./shortfalls.ts";
 import { probationUs } from "./stability.ts";
 import { type Watch, watchCluster } from "./watch.ts";
 
-export interface RecoverySetup extends Pick<Setup, "healthy" | "invariants" | "format" | "shortWait"> {
+export interface RecoverySetup extends Pick<Setup, "healthy" | "invariants" | "shortWait"> {
   readonly scenario: Pick<Scenario, "settleUs" | "old" | "services">;
   readonly containers?: World["containers"];
   /** See `Stage`. The deadlines allow for it as they do for a back-off. */
@@ -30,10 +29,6 @@ interface Lack extends Shortfall {
 }
 
 export class Recovery {
-  /** Whether a run may name the server that runs but does not serve. */
-  readonly findsHangingServer = true;
-  /** Whether clients may wait longer than the default `settle` although no server was restarted. */
-  readonly allowsSlowRecovery = true;
   private readonly setup: RecoverySetup;
   private readonly cluster: WatchedCluster;
   private readonly servers: () => readonly WatchedServer[];
@@ -181,12 +176,9 @@ export class Recovery {
 
   /** Whether this part of the description applies to this run. */
   private applies({ ability, members }: Shortfall): boolean {
-    const { scenario, format = latestFormat } = this.setup;
     if (ability.kind === "ready" || members.some((server) => isEssential(server, ability))) return true;
     // Another version may have other ports and programs.
-    if (scenario.old !== undefined) return false;
-    const isUnseenPort = ability.kind === "port" && !members.some(({ openedPorts }) => openedPorts.has(ability.name));
-    return !(isUnseenPort && legacyOf(format).sameSeedControl);
+    return this.setup.scenario.old === undefined;
   }
 
   private mustRecover(id: NodeId): boolean {

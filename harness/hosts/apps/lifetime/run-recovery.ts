@@ -1,11 +1,10 @@
 /** The phases of a simulated run that concern the health of its servers: describing it, and waiting for it after the heal. */
 
-import { type Legacy, latestFormat, legacyOf } from "../../../compat/formats.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Healthy } from "../../../sim/servers/health.ts";
 import { isMaintenance } from "../../../workloads/servers/maintenance.ts";
-import { hasLongWatch, hasLongWatches, longWatchUs, sendFinalRequestsAgain } from "../../../worlds/servers/long-watch.ts";
+import { hasLongWatch, longWatchUs, sendFinalRequestsAgain } from "../../../worlds/servers/long-watch.ts";
 import { awaitValues, proveRoundTrip } from "../../../worlds/servers/service-requests/values.ts";
 import { findCalmFailures } from "../../../worlds/servers/service-requests/without-faults.ts";
 import { hasLastReads, isEndStillJudged } from "../../../worlds/settle.ts";
@@ -14,11 +13,8 @@ import type { Setup } from "../../../worlds/world.ts";
 import { activity, remark } from "../../machine/activity.ts";
 import type { StartedApp } from "../hosting.ts";
 import { type Control, confirmedPartOf, repeatRequests, takeAway } from "./control.ts";
-import { describeServers, groupByProgram } from "./description.ts";
+import { describeServers } from "./description.ts";
 import { earlierWaitUs } from "./earlier-wait.ts";
-import { commonHealth, groupByName } from "./legacy/format-7.ts";
-import { awaitLastStarts, type Boot } from "./legacy/last-starts.ts";
-import { LegacyRecovery } from "./legacy/recovery.ts";
 import { Lives } from "./lives.ts";
 import { Recovery } from "./recovery.ts";
 import { type Blame, noRecovery, type RecoveryResult } from "./result.ts";
@@ -32,6 +28,12 @@ const lastEvents = { min: 300, share: 0.1 } as const;
 const minDescribingUs = 30_000_000;
 const dryQuietUs = 3_000_000;
 const controlWatch: Watch = { forUs: 10_000_000, maxEvents: Number.POSITIVE_INFINITY };
+
+/** The start of a process. */
+export interface Boot {
+  readonly node: NodeId;
+  readonly atUs: number;
+}
 
 /** What the world adds to the setup of each run. */
 export interface RecoveryOptions {
@@ -51,10 +53,9 @@ export class RunRecovery {
   private readonly cluster: Cluster;
   private readonly app: StartedApp | undefined;
   private readonly boots: readonly Boot[];
-  private readonly legacy: Legacy;
   private readonly hasServers: boolean;
   private readonly lives: Lives | undefined;
-  private recovery: Recovery | LegacyRecovery | undefined;
+  private recovery: Recovery | undefined;
   private undisturbedUs = 0;
   /** When the last fault other than a crash has ended, in µs. It is known from the heal on. */
   private calmSinceUs = 0;
@@ -70,17 +71,18 @@ export class RunRecovery {
     this.cluster = cluster;
     this.app = app;
     this.boots = boots;
-    this.legacy = legacyOf(setup.format ?? latestFormat);
     this.hasServers = setup.protocol.world?.hasCompleteServers === true;
-    if (app === undefined || this.legacy.unjudgedExits) return;
+    if (app === undefined) return;
     const { waits, readiness } = app;
     const lives = new Lives(setup, cluster, () => waits && !readiness.areClientsReady);
     readiness.onMachine = (machine) => lives.watch(machine);
     this.lives = lives;
     const timeoutsEndUs = (): number => Math.max(this.timeoutsAtHealUs, lives.timeoutsEndUs());
-    this.recovery = this.legacy.undescribedHealth
-      ? new LegacyRecovery(setup, lives)
-      : new Recovery({ ...setup, containers: setup.protocol.world?.containers, timeoutsEndUs }, cluster, () => lives.all);
+    this.recovery = new Recovery(
+      { ...setup, containers: setup.protocol.world?.containers, timeoutsEndUs },
+      cluster,
+      () => lives.all,
+    );
   }
 
   /** From now on, repeated starts are skipped. See `Plan`. */
@@ -109,7 +111,11 @@ export class RunRecovery {
     if (lives === undefined) return undefined;
     const maxEvents = Math.max(describingEvents, cluster.events / 4);
     const longUs = Math.max(minDescribingUs, longWatchUs - this.measureUndisturbedUs());
-    const servers = this.describeServers({ forUs: watchUs, maxEvents, minUs: hasLongWatches(setup) ? longUs : 0 });
+    const servers = describeServers(setup.scenario, cluster, lives.all, {
+      forUs: watchUs,
+      maxEvents,
+      minUs: this.hasServers ? longUs : 0,
+    });
     onIdle();
     const programs = Object.fromEntries(lives.all.map(({ id, programs }) => [id, programs]));
     if (setup.scenario.services !== undefined) {
@@ -131,7 +137,6 @@ export class RunRecovery {
     cluster.runUntil(atUs - controlWatch.forUs);
     if (control?.restarted !== undefined) onRecovery?.({ ...noRecovery, lateRequests: this.sendLateRequests(control.restarted) });
     if (healthy === undefined) return undefined;
-    if (this.legacy.sameSeedControl) return commonHealth(healthy, this.describeServers(controlWatch));
     return confirmedPartOf(healthy, cluster, lives!.all, controlWatch);
   }
 
@@ -148,7 +153,7 @@ export class RunRecovery {
 
   private countEarlierWait(): void {
     const { cluster, boots, calmSinceUs } = this;
-    if (!this.hasServers || this.legacy.uncountedWaits || cluster.firstEffectsUs.size === 0) return;
+    if (!this.hasServers || cluster.firstEffectsUs.size === 0) return;
     const isAway = (id: NodeId): boolean => !cluster.isUp(id) || cluster.isTerminating(id) || cluster.isGone(id);
     const { servers, membership } = this.setup.scenario;
     // A change of the members may be completed after the heal.
@@ -169,7 +174,7 @@ export class RunRecovery {
    * has recovered if the cluster has no `stop` afterwards, and the run's `settled` has no unanswered client.
    */
   recover(skipsWatch = false): RecoveryResult {
-    const { app, recovery, hasServers, legacy, run, cluster } = this;
+    const { app, recovery, hasServers, run, cluster } = this;
     const { isExcused } = run;
     const awaitListeners = (): void => (isExcused || !hasServers ? undefined : recovery?.awaitListeners());
     app?.commands?.finish(awaitListeners);
@@ -177,7 +182,7 @@ export class RunRecovery {
     this.skippedQuietUs = this.needlessQuietUs();
     const hasResponded = run.sendFinalRequests({
       isHosted: true,
-      outagesExtendSettle: hasServers && !legacy.periodicSeeds,
+      outagesExtendSettle: hasServers,
       mayRecoverSlowly: this.mayRecoverSlowly(),
       skippedQuietUs: this.skippedQuietUs,
       restartedByUs: this.restartedByUs,
@@ -217,7 +222,7 @@ export class RunRecovery {
   /** The server that runs but does not serve at the end, where the run shows which one it is. */
   get hangingServer(): NodeId | undefined {
     const { blamed } = this;
-    if (!this.hasServers || this.recovery?.findsHangingServer !== true) return undefined;
+    if (!this.hasServers || this.recovery === undefined) return undefined;
     if (blamed !== undefined) return blamed.isFailing ? undefined : blamed.id;
     const { servers } = this.setup.scenario;
     const [waiting] = this.run.settled?.unanswered ?? [];
@@ -227,22 +232,14 @@ export class RunRecovery {
   /** The time since the last fault has ended and any server has started or opened a port, in µs. It counts towards a watch. */
   private measureUndisturbedUs(): number {
     const { nowUs } = this.cluster;
-    if (this.legacy.uncountedUptime) return 0;
     const changesUs = this.lives!.all.map(({ upSinceUs }) => upSinceUs);
     return nowUs - Math.max(this.calmSinceUs, ...changesUs);
-  }
-
-  private describeServers(watch: Watch): Healthy {
-    const { scenario } = this.setup;
-    const grouping = this.legacy.groupsByName ? groupByName(scenario) : groupByProgram;
-    return describeServers(scenario, this.cluster, this.lives!.all, watch, grouping);
   }
 
   /** After the final requests: watches the servers if one was restarted, and waits until they match the description. */
   private awaitServers(): RecoveryResult["lateRequests"] {
     const { app, recovery, cluster, setup } = this;
-    if (app === undefined || this.legacy.uncheckedLastStarts) return undefined;
-    if (recovery === undefined) return void awaitLastStarts(cluster, app.readiness.restarts, this.boots);
+    if (app === undefined || recovery === undefined) return undefined;
     // The checker `exit-status` judges an app whose nodes have all turned out to be programs that end.
     if (setup.workload.runsToEnd !== true && app.ends?.isProgram() === true) return undefined;
     const restarted = this.lives!.all.flatMap(({ id, stability, machine }) =>
@@ -255,7 +252,7 @@ export class RunRecovery {
     const usualEvents = Math.max(lastEvents.min, cluster.events * lastEvents.share);
     const leftUs = longWatchUs - this.undisturbedUs;
     // Only a quiet cluster is watched beyond the long watch.
-    const isCovered = !this.legacy.uncountedUptime && (isLong || leftUs <= 0);
+    const isCovered = isLong || leftUs <= 0;
     const maxEvents = isCovered ? Math.min(usualEvents, describingEvents) : usualEvents;
     const forUs = Math.max(0, watchUs - this.undisturbedUs);
     recovery.awaitServers({ forUs, maxEvents, minUs: isLong ? leftUs : 0 });
@@ -289,6 +286,6 @@ export class RunRecovery {
     if (!this.hasServers || this.lives === undefined || settleUs < defaultUs) return false;
     if (this.lives.all.some(({ stability }) => stability.starts > 1)) return true;
     const hasServed = this.cluster.operations.some(({ outcome }) => outcome === "ok");
-    return this.recovery?.allowsSlowRecovery === true && settleUs === defaultUs && hasServed;
+    return settleUs === defaultUs && hasServed;
   }
 }

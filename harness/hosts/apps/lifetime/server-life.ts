@@ -312,7 +312,7 @@ export class ServerLife implements Life, WatchedServer {
       isJoining,
       awaitsPeer: this.hasContactedPeer && (isAppStarting || (isRestarting && (missesPeer || isJoining))),
       isDamaged: ctx.isDamaged,
-      isStalled: !ctx.legacy.unexcusedStalls && this.run.cluster.hasStalledSyncs(this.id),
+      isStalled: this.run.cluster.hasStalledSyncs(this.id),
       isRemoved: ctx.roster?.standingOf(this.id) === "removed",
       isTerminating: wasTerminating,
       isTest: this.isTest,

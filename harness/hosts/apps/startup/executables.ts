@@ -8,10 +8,9 @@ import { watchCertificates } from "./certificates.ts";
 
 /** The options of a machine that runs an executable with these fields and files. */
 export function executableOptions(
-  ctx: Pick<MachineContext, "id" | "role" | "epochMs" | "legacy">,
+  ctx: Pick<MachineContext, "id" | "role" | "epochMs">,
   { ports = {}, expectedExits }: Pick<NativeRole, "ports" | "expectedExits">,
   image: Image,
 ): Pick<MachineOptions, "image" | "executable" | "onFileAccess" | "onPrint"> {
-  if (ctx.legacy.uncheckedExecutables) return { image };
   return { image, executable: { port: Object.values(ports)[0], expectedExits }, ...watchCertificates(ctx, image) };
 }

@@ -92,7 +92,7 @@ export class Readiness {
 
   /** Whether the start waits even after a permanent error, because a job may still change how the servers respond. */
   get isPatient(): boolean {
-    return [...this.machines.values()].some((one) => one.ctx.legacy.patientStarts || isUnfinishedJob(one, this.longestStartMs));
+    return [...this.machines.values()].some((one) => isUnfinishedJob(one, this.longestStartMs));
   }
 
   /** Adds the latest line of the server that the start waits for. */

@@ -30,11 +30,6 @@ export class Restarts {
     return (this.processes.get(node)?.length ?? 0) > 1;
   }
 
-  /** Whether its last process has ended without having done its work for good. */
-  awaitsRestart(node: NodeId): boolean {
-    return this.processes.get(node)?.at(-1)?.isDead === true && this.servers.get(node)?.isFinished() === false;
-  }
-
   /** `wakeClient`: given if the app has `ready`. It must lead to a call of `confirm`. */
   isReady(node: NodeId, wakeClient?: () => void): boolean {
     const server = this.servers.get(node);

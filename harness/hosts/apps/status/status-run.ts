@@ -1,6 +1,5 @@
 /** What the hidden client does in each phase of a run: it finds the servers, polls their roles, and checks replication after the heal. */
 
-import { latestFormat, legacyOf } from "../../../compat/formats.ts";
 import type { Context, NodeId } from "../../../protocol.ts";
 import { clientFactsOf } from "../../../run/servers/client-facts.ts";
 import type { Cluster } from "../../../sim/index.ts";
@@ -212,8 +211,7 @@ export class StatusRun {
   private createPoller(healthy: HealthyStatuses, { proc }: ClientProcess): RolePoller {
     const { cluster } = this;
     const stateOf = (node: NodeId): number => Number(cluster.isUp(node)) + Number(cluster.isPaused(node)) * 2;
-    const { scenario, format = latestFormat } = this.options.setup;
-    const expectsFailover = scenario.toleratesFailover === true && !legacyOf(format).latePromotions;
+    const expectsFailover = this.options.setup.scenario.toleratesFailover === true;
     return new RolePoller(healthy, {
       nowUs: () => cluster.nowUs,
       state: () => [cluster.firstEffectsUs.size, cluster.healed, ...cluster.servers.map(stateOf)].join(),

@@ -63,7 +63,7 @@ export class Browser {
       const { status, body } = exchange;
       if (classOf(status) === 2) {
         this.pages.add(page);
-        found = { page, extras: extrasIn(body, page, step.path, Object.keys(step.form ?? {}), step.isPlain) };
+        found = { page, extras: extrasIn(body, page, step.path, Object.keys(step.form ?? {})) };
         break;
       }
       if (step.page !== undefined || (classOf(status) === 5 && this.pages.has(page))) throw new PageError(page, exchange);
@@ -80,7 +80,7 @@ export class Browser {
   private async follow(step: Step, send: (step: Step) => Promise<Exchange>, follows: StepOptions["follows"]): Promise<Exchange> {
     let response = await send(step);
     if (step.method === "GET" && step.isWrite !== true) return response;
-    for (let left = maxMoves, { path } = step; left > 0 && isMove(response, step); left--) {
+    for (let left = maxMoves, { path } = step; left > 0 && isMove(response); left--) {
       const next = redirectTargetOf(response, { ...step, path });
       // Only the host or the scheme differs, and all requests go to those of `connect`.
       if (next === path || follows?.(next) !== true) break;

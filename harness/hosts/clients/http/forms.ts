@@ -40,18 +40,17 @@ function fieldsOf({ fields, buttons: [button, ...others] }: Form): Field[] {
 
 /**
  * `body` is the response for the path `page`. The form is sent to `target`, and the scenario has `given` these of its fields.
- * See `Step` for `isPlain`.
  */
-export function extrasIn(body: string, page: string, target: string, given: readonly string[] = [], isPlain = false): Extras {
+export function extrasIn(body: string, page: string, target: string, given: readonly string[] = []): Extras {
   const tags = tagsIn(body);
   const named = (name: string) => tags.filter((tag) => tag.name === name).map(({ attributes }) => attributes);
   const candidates = formsIn(tags).filter((form) => isSentTo(target, page, form));
-  const own = isPlain ? candidates[0] : ownFormAmong(candidates, given);
+  const own = ownFormAmong(candidates, given);
   // The other forms of a page may hide an id or a method, so only their token is used.
   const tokens = named("input").flatMap(({ type, name = "", value = "" }): Field[] =>
     type?.toLowerCase() === "hidden" && tokenName.test(name) ? [[name, value]] : [],
   );
-  const fields = own === undefined ? [...new Map(tokens)] : isPlain ? [...own.hidden] : fieldsOf(own);
+  const fields = own === undefined ? [...new Map(tokens)] : fieldsOf(own);
   const meta = new Map(named("meta").map(({ name, content }) => [name, content]));
   const inJson = /^\s*\{/.test(body) ? /"_?[cx]srf[-_]?(?:token)?"\s*:\s*"([!#-[\]-~]+)"/i.exec(body)?.[1] : undefined;
   const inForm = fields.find(([name]) => tokenName.test(name))?.[1];

@@ -6,11 +6,10 @@
  */
 
 import { valuePattern } from "../../../check/servers/requests.ts";
-import type { Step } from "../target.ts";
 import { withoutQuery } from "./cookies.ts";
 import type { Response } from "./response.ts";
 
-export const isMove = ({ status }: Response, { isPlain }: Step): boolean => (status === 307 || status === 308) && !isPlain;
+export const isMove = ({ status }: Response): boolean => status === 307 || status === 308;
 
 /** These parts differ between two writes. */
 const varying = new RegExp(`${valuePattern}|[\\da-f]{8}(?:-[\\da-f]{4}){3}-[\\da-f]{12}`, "gi");

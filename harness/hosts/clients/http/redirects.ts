@@ -17,7 +17,7 @@ const mayBeTime = (part: string): boolean => part.replace(/\D/g, "").length >= 6
 /** Returns the segments of a redirect's path, and then the name and value of each parameter. */
 export function redirectPartsOf(response: Response, step: Step): string[] | undefined {
   const { location } = response.headers;
-  if (classOf(response.status) !== 3 || isMove(response, step) || location === undefined) return undefined;
+  if (classOf(response.status) !== 3 || isMove(response) || location === undefined) return undefined;
   const base = `http://host${step.path}`;
   if (!URL.canParse(location, base)) return [location];
   const { pathname, searchParams } = new URL(location, base);

@@ -109,8 +109,7 @@ async function tryWrite(steps: Steps, client: TrialClient): Promise<{ parts?: st
   const response = await client.send(step);
   if (client.isRefusal(response, step))
     throw startError("`write`", response, steps.login ? "check the credentials of `login`" : "add `login` or `headers`");
-  if (isMove(response, step))
-    throw startError("`write`", response, "it was not performed, so write the URL that the service expects");
+  if (isMove(response)) throw startError("`write`", response, "it was not performed, so write the URL that the service expects");
   if (classOf(response.status) > 3) throw startError("`write`", response, adviceOnWrite(step, response));
   const parts = redirectPartsOf(response, step);
   if (hasText(step, response)) return { parts };

@@ -114,7 +114,7 @@ export class Setup {
   private async perform(send: Send, step: Step, name: string): Promise<void> {
     const fallbacks = [this.target.requestTarget!].filter((path) => !hasPlaceholder(path));
     const response = await this.browser.perform(send, { ...step, isWrite: true }, { fallbacks, follows: () => true });
-    if (classOf(response.status) > 3 || isMove(response, step))
+    if (classOf(response.status) > 3 || isMove(response))
       throw startError(name, response, "check its path and body, and that an earlier step logs in if it needs a user");
     try {
       await this.checkText(send, step, response, name);

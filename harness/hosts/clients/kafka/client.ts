@@ -60,11 +60,9 @@ class Partition {
   private readonly topic: string;
   private readonly leader: Broker;
   private readonly signal: AbortSignal;
-  private readonly isEarly: boolean;
 
   constructor(target: Target, leader: Broker, signal: AbortSignal) {
     this.topic = topicOf(target);
-    this.isEarly = target.isEarly === true;
     this.leader = leader;
     this.signal = signal;
   }
@@ -111,7 +109,7 @@ class Partition {
       return responses[0]?.partitions[0]?.messages ?? [];
     } catch (error) {
       // A topic that existed may have lost its oldest records to retention.
-      const first = offset === 0 && !this.isEarly && typeOf(error) === "OFFSET_OUT_OF_RANGE" ? await this.firstOffset() : 0;
+      const first = offset === 0 && typeOf(error) === "OFFSET_OUT_OF_RANGE" ? await this.firstOffset() : 0;
       if (first <= 0) throw error;
       return this.fetch(first);
     }
@@ -196,7 +194,7 @@ async function createTopic(cluster: Cluster, metadata: Metadata, target: Target)
   const settings = target.options["settings"] === "server" ? {} : topicSettings(Math.floor(replicationFactor / 2) + 1);
   const configEntries = Object.entries(settings).map(([name, value]) => ({ name, value }));
   // A broker may compress what it gets, and KafkaJS decodes only gzip.
-  if (configEntries.length > 0 && !target.isEarly) configEntries.push({ name: "compression.type", value: "producer" });
+  if (configEntries.length > 0) configEntries.push({ name: "compression.type", value: "producer" });
   const topics = [{ topic: topicOf(target), numPartitions: 1, replicationFactor, configEntries }];
   try {
     await broker.createTopics({ topics, timeout: driverTimeoutMs });

@@ -40,7 +40,7 @@ async function open(drivers: Drivers, target: Target, host: string, signal: Abor
   } else if (await setting(connection, "group_replication_group_name")) {
     if ((await setting(connection, "group_replication_single_primary_mode")) === "OFF") multiPrimary.add(connection);
     await run(connection, "set session group_replication_consistency = 'BEFORE'").catch((error: Mysql.QueryError) => {
-      if (error.errno !== unknownVariable || target.isEarly) throw error;
+      if (error.errno !== unknownVariable) throw error;
       if (multiPrimary.has(connection)) throw lacking(needs.server.freshReads, error);
       mayLag.add(connection);
     });
@@ -91,7 +91,7 @@ function serverOf(drivers: Drivers, target: Target, openQuery: OpenQuery): SqlSe
     async isReplica(connection, server, signal) {
       if (multiPrimary.has(connection)) return false;
       const query = queryOn(connection);
-      const channels = target.isEarly ? undefined : await channelsOf(query);
+      const channels = await channelsOf(query);
       return channels === undefined ? hasChannel(connection) : writers.isReplica(server, query, channels, signal);
     },
     onReadOnly: (server) => writers.wereReadOnly.add(server),

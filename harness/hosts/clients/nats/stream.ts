@@ -141,7 +141,7 @@ export function connect(
     // Without null, the driver uses TLS wherever the server offers it.
     const options = { tls: tls === undefined ? null : { ...tls, handshakeFirst: handshakesFirst(target) } };
     return connectWith(drivers, target, address, signal, {
-      ...(!(target.isEarly && tls === undefined) && options),
+      ...options,
       ...more,
     } as Transport.ConnectionOptions);
   });

@@ -20,13 +20,13 @@ const distributed = { CockroachDB: /^CockroachDB \S+ v(\S+)/, YugabyteDB: /^Post
 const table = "to_regclass('seedquake_marks')";
 const subscriptions = `pg_subscription s join pg_subscription_rel r on r.srsubid = s.oid and s.subenabled and r.srrelid = ${table}`;
 
-/** A row of pg_stat_wal_receiver appears when the connection is made. Without pg_read_all_stats, all its columns but `pid` are null. */
+/**
+ * A row of pg_stat_wal_receiver appears when the connection is made. Without pg_read_all_stats, all its columns but `pid` are null.
+ * A standby goes on streaming while its replay is paused, as it is when a setting is lower than on the primary.
+ */
 const stateQuery = `select pg_is_in_recovery() as is_standby, current_setting('transaction_read_only') = 'on' as is_read_only,
   (select to_jsonb(w) - 'conninfo' from pg_stat_wal_receiver w) as receiver, ${table} is not null as has_table,
-  exists (select from pg_subscription_rel where srrelid = ${table}) as has_subscription`;
-
-/** A standby goes on streaming while its replay is paused, as it is when a setting is lower than on the primary. */
-const pausedColumn = ", case when pg_is_in_recovery() then pg_is_wal_replay_paused() end as is_paused";
+  exists (select from pg_subscription_rel where srrelid = ${table}) as has_subscription, case when pg_is_in_recovery() then pg_is_wal_replay_paused() end as is_paused`;
 
 const subscriberQuery = `select exists (select from pg_stat_subscription w where w.subid = r.srsubid and w.relid is null and w.pid is not null) as is_applying,
   exists (select from pg_publication_tables where tablename = 'seedquake_marks') as publishes from ${subscriptions}`;
@@ -139,7 +139,7 @@ export function postgresStatus(target: Target, requested: string, open: OpenQuer
     const { isDistributed, ...named } = found;
     const product = asked.needsDetails && named;
     if (isDistributed) return (await query("select 1")) && { role: "peer", ...product };
-    const state = await rowOf(query, target.unaskedReplay ? stateQuery : stateQuery + pausedColumn);
+    const state = await rowOf(query, stateQuery);
     if (state === undefined) return undefined;
     const isMember =
       members.has(host) || asked.servers.includes(host) || state["has_table"] || (await isCopy(query, state, asked));

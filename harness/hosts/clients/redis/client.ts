@@ -44,7 +44,7 @@ return 1`;
 const readsOf = (key: string): string => `{${key}}:reads`;
 
 /** Returns the commands that wait until a write to this key is as safe as the server can make it. Each must return its first argument. */
-async function waitsFor(connection: Connection, key: string, target: Target): Promise<Command[]> {
+async function waitsFor(connection: Connection, key: string): Promise<Command[]> {
   const [exists, replication, persistence, policy] = await pipeline(connection, [
     ["exists", key],
     ["info", "replication"],
@@ -56,7 +56,7 @@ async function waitsFor(connection: Connection, key: string, target: Target): Pr
   const info = parseInfo(`${replication}\n${persistence}`);
   // WAITAOF would never return. A server may refuse CONFIG.
   const neverSyncs = Array.isArray(policy) && policy[1] === "no";
-  const replicas = countOnline(info, target.isEarly);
+  const replicas = countOnline(info);
   const waits: Command[] = [];
   // The timeout 0 leaves it to the client's own.
   if (info["aof_enabled"] === "1" && !neverSyncs) waits.push(["waitaof", 1, 0, 0]);
@@ -80,12 +80,10 @@ async function confirm(connection: Connection, key: string, waits: readonly Comm
 /** Reads and writes keys on one connection, with the guarantee of the connection string. */
 class Store {
   private readonly connection: Connection;
-  private readonly target: Target;
   private readonly waits: boolean;
 
   constructor(connection: Connection, target: Target, waits = target.options["wait"] !== "off") {
     this.connection = connection;
-    this.target = target;
     this.waits = waits;
   }
 
@@ -105,8 +103,7 @@ class Store {
     const { connection } = this;
     const keys = [...batches.keys()];
     // Without this first request, a connection that is already broken would leave the outcome unknown.
-    const prepare = (key: string) =>
-      this.waits ? waitsFor(connection, key, this.target) : connection.exists(key).then(() => []);
+    const prepare = (key: string) => (this.waits ? waitsFor(connection, key) : connection.exists(key).then(() => []));
     const waits = await Promise.all(keys.map(prepare)).catch((cause: unknown) => {
       throw new NotDone("the command was not sent", { cause });
     });
@@ -170,7 +167,7 @@ function create({ ioredis }: { readonly ioredis: Driver }, target: Target): Clie
   const keys = target.scheme === "redis+cluster" ? setKeys : setKeys.slice(0, 1);
   async function form(asked: Omit<Asked, "session">): Promise<void> {
     await servers.form(asked);
-    if (target.user === undefined || target.isEarly) return;
+    if (target.user === undefined) return;
     // A user's ACL may forbid what every operation needs. This read changes no value of a workload.
     const store = new Store(await servers.connect(asked.servers[0]!, asked), target);
     await store

@@ -77,8 +77,8 @@ export function replicasIn(info: Info): string[] {
 }
 
 /** The number of a primary's replicas that have its data. Kvrocks lists only those, and gives them no state. */
-export function countOnline(info: Info, requiresState = false): number {
-  return replicasIn(info).filter((line) => line.includes("state=online") || !(requiresState || line.includes("state="))).length;
+export function countOnline(info: Info): number {
+  return replicasIn(info).filter((line) => line.includes("state=online") || !line.includes("state=")).length;
 }
 
 /** ioredis rejects with "Connection is closed", and reports the reason only as an event. */

@@ -78,7 +78,7 @@ export class Servers {
     }
     // A single host may be a proxy, which must not be bypassed.
     if (servers.length === 1) return this.open(address, signal);
-    return this.openPrimary(address, signal, this.target.isEarly === true ? 1 : maxChainLength);
+    return this.openPrimary(address, signal, maxChainLength);
   }
 
   /** A replica may follow another replica. */
@@ -86,7 +86,7 @@ export class Servers {
     const redis = await this.open(address, signal);
     if (maxHops === 0) return redis;
     const response = await redis.info("replication").catch((error: unknown) => {
-      if (!isForbidden(error) || this.target.isEarly) throw error;
+      if (!isForbidden(error)) throw error;
     });
     if (response === undefined) return this.findPrimaryByHello(redis, signal);
     const { role, master_host: host, master_port: port } = parseInfo(response);

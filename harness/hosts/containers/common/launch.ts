@@ -15,8 +15,7 @@ export interface Placement extends Pick<Container, "root" | "names" | "isStopped
   readonly mounts: readonly ContainerMount[];
 }
 
-const filesInMemory = (image: Image, host: ProcessHost): Files =>
-  new Files(memoryDisk(), "/", () => host.now(), image, { hasOneTime: host.ctx.legacy.oneFileTime });
+const filesInMemory = (image: Image, host: ProcessHost): Files => new Files(memoryDisk(), "/", () => host.now(), image);
 
 /** An empty folder in memory. */
 export function tmpfsAt(target: string, host: ProcessHost): ContainerMount {
@@ -58,7 +57,7 @@ export function containerOf(spec: ContainerSpec, host: ProcessHost, placement: P
     ...placement,
     directory: spec.tree.resolve(spec.startup.directory),
     mounts: [...foreign, ...inner],
-    mountPoints: host.ctx.legacy.hiddenMounts ? undefined : mountPointsOf(spec),
+    mountPoints: mountPointsOf(spec),
     isMounted: (path) => spec.mounts.some(({ target }) => isWithin(path, target)),
     isReadOnly: (path) => deepestFirst.find(({ target }) => isWithin(path, target))?.isReadOnly ?? spec.hasReadOnlyRoot,
   };

@@ -1,6 +1,5 @@
 /** What the rest of an app needs of a container platform. `../compose/` and `../kubernetes/` implement it, and `hosts/apps/platforms.ts` chooses one. */
 
-import type { Legacy } from "../../../compat/formats.ts";
 import type { Disk, NodeId } from "../../../protocol.ts";
 import type { Cluster } from "../../../sim/index.ts";
 import type { Orchestrator } from "../../../sim/servers/orchestrator.ts";
@@ -13,7 +12,6 @@ import type { ContainerSpec } from "./spec.ts";
 
 /** What a platform may know of its run. */
 export interface RunView {
-  readonly legacy: Legacy;
   /** Whether the run tests a first start, of which nothing may then be skipped. */
   readonly isFirstStart: boolean;
   /** Whether the scenario has a fault that concerns disks. */

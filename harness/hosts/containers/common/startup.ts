@@ -66,11 +66,7 @@ function stopSignalOf({ name, stopSignal }: ProcessSettings, settings: ImageSett
 }
 
 /** Engines take an empty command for none. `keepsEmpty`: it discards that of the image instead. */
-export function argvOf(
-  own: Pick<ProcessSettings, "entrypoint" | "command">,
-  settings: ImageSettings,
-  keepsEmpty: boolean,
-): string[] {
+function argvOf(own: Pick<ProcessSettings, "entrypoint" | "command">, settings: ImageSettings, keepsEmpty: boolean): string[] {
   const given = keepsEmpty || own.command?.length ? own.command : undefined;
   // An entry point of its own also discards the command of the image.
   const command = given ?? (own.entrypoint?.length ? [] : settings.Cmd) ?? [];

@@ -223,7 +223,7 @@ export class ComposeRun implements ContainerRun {
     if (state.hooks?.version !== version) state.hooks = { version, count: postStart.length, succeeded: 0, mayRetry: true };
     runHooks(process, host, postStart, state.hooks);
     if (state.health.state === "starting") checks?.awaitResult(state.health, awaitedAs.includes("service_healthy"));
-    else if (!host.ctx.legacy.healthOnlyAtStart) checks?.watch(this.checksHealth);
+    else checks?.watch(this.checksHealth);
   }
 
   onExit(spec: ServiceSpec, { code }: Exit, isTerminating: boolean): void {
@@ -271,7 +271,7 @@ export class ComposeRun implements ContainerRun {
     state.awaitsDependencies = false;
     if (replacement.beforeStart(spec, contents, host)) delete state.hooks;
     const pool = addressPoolOf(spec);
-    if (pool === undefined || !this.view.exchangesAddresses || host.ctx.legacy.reservedAddresses) return;
+    if (pool === undefined || !this.view.exchangesAddresses) return;
     if (this.exchange.beforeStart(host, pool, isRecreated)) replacement.hasMoved = true;
   }
 
@@ -302,8 +302,7 @@ export class ComposeRun implements ContainerRun {
     if (!home.isOnDisk && !this.separate.has(diskName))
       this.separate.set(diskName, { disk: memoryDisk(), image: forOneDisk(owner.image) });
     const { disk, image } = this.separate.get(diskName) ?? owner;
-    const hasOneTime = host.ctx.legacy.oneFileTime;
-    const files = new MountedFiles({ disk, image, source: home.path, target, guest: host.id, hasOneTime }, () => host.now());
+    const files = new MountedFiles({ disk, image, source: home.path, target, guest: host.id }, () => host.now());
     let reportedPorts: number | undefined;
     files.onAccess = (id, how) => {
       if (how === "reads") owner.onRead(id);

@@ -2,30 +2,29 @@
 
 import { hostnamesOf } from "../../images/compose/topology.ts";
 import { type FileTree, plainDirectory, textFile } from "../../images/file-tree.ts";
-import { nameServer } from "../../syscalls/sockets/dns.ts";
 import { dockerNameServer } from "./names.ts";
 import type { ServiceSpec } from "./spec.ts";
 
 export const hostsFile = "/etc/hosts";
 export const hostnameFile = "/etc/hostname";
 
-/** Other nodes are found through the name server. `isPlain`: see `plainContainers`. */
-export function hostLinesOf(spec: ServiceSpec, address: string, isPlain: boolean): string[] {
+/** Other nodes are found through the name server. */
+export function hostLinesOf(spec: ServiceSpec, address: string): string[] {
   const own = new Set(hostnamesOf(spec).reverse());
-  if (!isPlain) own.add(spec.startup.hostname.split(".")[0]!);
+  own.add(spec.startup.hostname.split(".")[0]!);
   const extra = (spec.service.extra_hosts ?? []).map((line) => line.replace(/^([^=:]+)[=:](.*)/, "$2\t$1"));
   return ["127.0.0.1\tlocalhost", ...extra, `${address}\t${[...own].join(" ")}`];
 }
 
 /** A copy of the container's tree with those files. */
-export function withEngineFiles(spec: ServiceSpec, address: string, isPlain: boolean): FileTree {
+export function withEngineFiles(spec: ServiceSpec, address: string): FileTree {
   const tree = spec.tree.copy();
   const domains = (spec.service.dns_search ?? []).filter((domain) => domain !== ".");
   const search = domains.length === 0 ? [] : [`search ${domains.join(" ")}`];
   const files = {
-    [hostsFile]: hostLinesOf(spec, address, isPlain),
+    [hostsFile]: hostLinesOf(spec, address),
     [hostnameFile]: [spec.startup.hostname],
-    "/etc/resolv.conf": [`nameserver ${isPlain ? nameServer.address : dockerNameServer}`, ...search, "options ndots:0"],
+    "/etc/resolv.conf": [`nameserver ${dockerNameServer}`, ...search, "options ndots:0"],
   };
   for (const [path, lines] of Object.entries(files))
     if (tree.get(path)?.source === undefined) tree.put(path, textFile(`${lines.join("\n")}\n`));

@@ -52,8 +52,6 @@ export interface FirstStartOptions extends Pick<MachineOptions, "image" | "addre
   readonly id: NodeId;
   readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
   readonly epochMs: number;
-  /** See `setupFormatOf`. */
-  readonly format: number;
   readonly sharedFolders: readonly string[];
   processOptions(host: ProcessHost, shared: readonly ContainerMount[]): ExecutableOptions;
 }

@@ -78,7 +78,7 @@ export class OrderlyStop {
 
   /** Returns false if the container has to be killed now. */
   begin(): boolean {
-    if (this.spec.preStop.length === 0 || this.host.ctx.legacy.noStopHooks) return this.process.terminate();
+    if (this.spec.preStop.length === 0) return this.process.terminate();
     this.runHook(0);
     return true;
   }
@@ -122,7 +122,6 @@ export class OrderlyStop {
       return;
     }
     warnOfKill(host, spec.graceMs, cause);
-    if (host.ctx.legacy.unexplainedKills) return;
     host.ctx.logEvent(`is killed after its grace period: ${cause}`, { kind: "platform", change: "overdue" });
   }
 }

@@ -50,7 +50,7 @@ export class Replacement {
     host.ctx.logEvent(`gets a new container${loss}`, { kind: "platform", change: "recreated", losesFiles: lost !== undefined });
     this.root = { path: this.disk.attach(`container:${spec.name}`, contents), contents };
     if (isDue && this.losesAddress(spec)) this.addresses.renew(host);
-    if (isDue && !host.ctx.legacy.lastingHostNames) this.rename(spec, host);
+    if (isDue) this.rename(spec, host);
     this.isDue = false;
     return true;
   }
@@ -82,7 +82,7 @@ export class Replacement {
   private rewrittenFiles(spec: ServiceSpec, host: ProcessHost): ContainerMount[] {
     if (this.root === undefined && !this.hasMoved) return [];
     const named = this.named(spec);
-    const files = [fileAt(hostsFile, hostLinesOf(named, host.address(host.id), false), host)];
+    const files = [fileAt(hostsFile, hostLinesOf(named, host.address(host.id)), host)];
     if (named !== spec) files.push(fileAt(hostnameFile, [named.startup.hostname], host));
     return files.filter((file) => !spec.mounts.some(({ target }) => isWithin(file.target, target)));
   }

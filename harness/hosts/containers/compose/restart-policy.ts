@@ -38,10 +38,3 @@ export function restartPolicyWarnings(name: string, { deploy }: Service): string
   if (attempts === 0 || condition === "on-failure") return [];
   return [warning(`Docker would refuse to create ${name}, whose \`max_attempts\` needs \`condition: on-failure\``)];
 }
-
-/** The service as earlier formats have it: see `defaultRestartCondition`. */
-export function withDefaultCondition(service: Service): Service {
-  const { deploy } = service;
-  if (deploy?.restart_policy === undefined) return service;
-  return { ...service, deploy: { ...deploy, restart_policy: { condition: "any", ...deploy.restart_policy } } };
-}

@@ -1,7 +1,6 @@
 /** The nodes of a role that run one Docker container each: services of a compose file, or a role with `image`. */
 
 import { createHash } from "node:crypto";
-import { setupFormatOf } from "../../../compat/formats.ts";
 import type { NodeId } from "../../../protocol.ts";
 import { CannotHostError } from "../../../sim/contract/violation.ts";
 import type { Version } from "../../../sim/model/rollout.ts";
@@ -33,8 +32,7 @@ import { type FirstStart, rehearseFirstStart } from "./first-start.ts";
 import { withContainerId } from "./host-names.ts";
 import { imageNodeOf, specOfImageNode } from "./image-role.ts";
 import { dockerDirectory } from "./names.ts";
-import { withDefaultCondition } from "./restart-policy.ts";
-import { isRepeated, plainSpecOf, type ServiceSpec } from "./spec.ts";
+import { isRepeated, type ServiceSpec } from "./spec.ts";
 
 type Fields = Partial<ComposeRole>;
 
@@ -46,7 +44,7 @@ class ServiceNode {
   private readonly version: Version;
   private readonly stored: StoredTree;
   private readonly image: Image;
-  private readonly firstStarts = new Map<number, FirstStart>();
+  private firstStart: FirstStart | undefined;
   /** The runs that begin from it. */
   private readonly runs = new WeakMap<ComposeRun, FirstStart>();
 
@@ -68,9 +66,8 @@ class ServiceNode {
         const containers = run.containers as ComposeRun;
         // Hooks run beside the entry script, so nothing of it can be skipped.
         if (!containers.view.isFirstStart && this.spec.postStart.length === 0) {
-          const format = setupFormatOf(ctx.legacy);
-          if (!this.firstStarts.has(format)) this.firstStarts.set(format, this.rehearse(ctx, format));
-          this.runs.set(containers, this.firstStarts.get(format)!);
+          this.firstStart ??= this.rehearse(ctx);
+          this.runs.set(containers, this.firstStart);
         }
         return containers.add(
           this.spec,
@@ -128,7 +125,7 @@ class ServiceNode {
     isStopped: (node: NodeId) => boolean,
   ): ExecutableOptions {
     const { argv, env } = spec.startup;
-    const names = host.ctx.legacy.plainContainers ? undefined : dockerDirectory(spec.names, host, isStopped);
+    const names = dockerDirectory(spec.names, host, isStopped);
     return {
       argv,
       env,
@@ -138,13 +135,13 @@ class ServiceNode {
     };
   }
 
-  private rehearse(ctx: MachineContext, format: number): FirstStart {
+  private rehearse(ctx: MachineContext): FirstStart {
     const { id, epochMs } = ctx;
     const { addressing: first, hosts = [] } = this.app.machineOptions;
     const { containerId } = this.spec;
     const addressing = first && containerId ? { ...first, aliases: new Map(first.aliases).set(containerId, id) } : first;
     const servers = ctx.servers.map((server) => ({ id: server, role: ctx.roleOf(server) }));
-    const place = { id, servers, epochMs, format, hosts };
+    const place = { id, servers, epochMs, hosts };
     const sharedFolders = this.spec.mounts.flatMap(({ home, target }) => (home ? target : []));
     const run = (): FirstStart =>
       rehearseFirstStart({
@@ -181,21 +178,16 @@ export function loadServiceRole(app: BundledApp, role: HostedNativeRole): RoleHo
       const host = hostOf(ctx, app.machineOptions);
       const node = nativeNodeOf(host, { app: app.definition, version, fromScenario });
       const own = role.image && fromAppFile(host, () => imageNodeOf(fields, node, fromFile));
-      const isPlain = ctx.legacy.plainContainers;
-      // The name of the service is easier to read in logs, but it would still resolve after a recreation.
-      const hasId = toleratesRecreation && !ctx.legacy.lastingHostNames;
-      const restartsAlways = ctx.legacy.defaultRestartCondition;
-      const key = JSON.stringify([ctx.id, ctx.servers, ctx.epochMs, version, fromScenario, own, isPlain, hasId, restartsAlways]);
+      const key = JSON.stringify([ctx.id, ctx.servers, ctx.epochMs, version, fromScenario, own, toleratesRecreation]);
       if (!nodes.has(key)) {
         const spec = own
           ? fromAppFile(host, () => specOfImageNode(own, role.image!))
           : (app.platform as Composition).specs.get(ctx.id);
         if (spec === undefined) throw new CannotHostError(`${app.hosted.name} has no service for the node ${ctx.id}`);
-        const named = hasId ? withContainerId(spec, 0) : spec;
-        const base = isPlain ? plainSpecOf(named) : named;
-        const service = restartsAlways ? withDefaultCondition(base.service) : base.service;
-        const complete = { ...base, service, startup: withVariables(base.startup, fromScenario) };
-        nodes.set(key, new ServiceNode(app, complete, fields, version, withEngineFiles(complete, node.host, isPlain)));
+        // The name of the service is easier to read in logs, but it would still resolve after a recreation.
+        const named = toleratesRecreation ? withContainerId(spec, 0) : spec;
+        const complete = { ...named, startup: withVariables(named.startup, fromScenario) };
+        nodes.set(key, new ServiceNode(app, complete, fields, version, withEngineFiles(complete, node.host)));
       }
       return nodes.get(key)!.releaseOn(ctx);
     },

@@ -10,7 +10,7 @@ import { ImageError } from "../../images/error.ts";
 import type { FileTree } from "../../images/file-tree.ts";
 import type { Credentials } from "../../syscalls/container.ts";
 import type { ContainerSpec, Startup } from "../common/spec.ts";
-import { accountOf, argvOf, type ProcessSettings, startupOf } from "../common/startup.ts";
+import { accountOf, type ProcessSettings, startupOf } from "../common/startup.ts";
 import { restartPolicyOf } from "./restart-policy.ts";
 
 export interface HealthCheck {
@@ -126,11 +126,6 @@ function hooksOf(instance: Instance, listed: Service["post_start"], image: Liste
     const env = { ...(!hasOwnHome && { HOME: home }), ...environment };
     return { argv: command, env, directory: directory && tree.resolve(directory), credentials };
   });
-}
-
-/** The container as earlier formats have it: see `plainContainers`. */
-export function plainSpecOf({ names: _names, ...spec }: ServiceSpec): ServiceSpec {
-  return { ...spec, startup: { ...spec.startup, argv: argvOf(spec.service, spec.image.settings, true), openFiles: undefined } };
 }
 
 /** `keepsEmpty`: see `argvOf`. @throws ImageError */

@@ -1,6 +1,5 @@
 /** The pods and Services of one version of an app. */
 
-import type { Legacy } from "../../../compat/formats.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { KubernetesSettings } from "../../../scenario/servers/kubernetes.ts";
 import type { Variables } from "../../../text/secrets.ts";
@@ -19,7 +18,7 @@ import { domainOf, labelOf } from "./network/cluster-dns.ts";
 import { PodImages } from "./pod-images.ts";
 import { identityOf } from "./pod-slot.ts";
 import { changesOf, type Upgrade, upgradeOf } from "./upgrade.ts";
-import { scheduleOf, skippedJobsOf, type UpgradeJobs, upgradeJobsOf } from "./upgrade-jobs.ts";
+import { scheduleOf, type UpgradeJobs, upgradeJobsOf } from "./upgrade-jobs.ts";
 import { whyIncompatible } from "./versions.ts";
 
 /** What a container gets after its stop signal at least, and a sidecar after that. In ms. */
@@ -99,7 +98,6 @@ export class PodPlatform implements Platform {
   /** By the installed version. */
   private readonly upgrades = new WeakMap<PodPlatform, Upgrade>();
   private readonly jobs = new WeakMap<PodPlatform, UpgradeJobs>();
-  private plain: PodPlatform | undefined;
   /** By the version that follows. */
   private readonly aligned = new WeakMap<PodPlatform, PodPlatform>();
 
@@ -130,13 +128,6 @@ export class PodPlatform implements Platform {
     return new Map(this.manifests.workloads.flatMap((workload) => workload.pods.map((pod) => filesOf(pod, workload))));
   }
 
-  /** The same manifests, as a run in this format reads them. */
-  inFormat({ plainManifests }: Legacy): PodPlatform {
-    if (!plainManifests || this.settings.isPlain === true) return this;
-    this.plain ??= new PodPlatform({ ...this.settings, isPlain: true }, this.listedImages);
-    return this.plain;
-  }
-
   /** Returns the same manifests on the nodes of the version that follows. @throws ImageError */
   alignedWith(next: PodPlatform): PodPlatform {
     const alignment = alignmentOf(this.manifests, next.manifests);
@@ -146,17 +137,17 @@ export class PodPlatform implements Platform {
   }
 
   createRun(view: RunView, installed?: Platform): ControlPlane {
-    const { manifests, addressing } = this.inFormat(view.legacy);
+    const { manifests, addressing } = this;
     const plane = new ControlPlane(manifests, addressing, view);
-    if (installed instanceof PodPlatform) plane.install(installed.inFormat(view.legacy).manifests, manifests);
+    if (installed instanceof PodPlatform) plane.install(installed.manifests, manifests);
     return plane;
   }
 
   compareWith(old: Platform, context: VersionContext): VersionComparison | string {
-    return old instanceof PodPlatform ? this.inFormat(context.legacy).changesFrom(old.inFormat(context.legacy), context) : {};
+    return old instanceof PodPlatform ? this.changesFrom(old, context) : {};
   }
 
-  private changesFrom(old: PodPlatform, { legacy, hasOtherEnv }: VersionContext): VersionComparison | string {
+  private changesFrom(old: PodPlatform, { hasOtherEnv }: VersionContext): VersionComparison | string {
     const { mask } = new Secrets([...old.secrets, ...this.secrets]);
     try {
       const aligned = old.alignedWith(this);
@@ -164,7 +155,6 @@ export class PodPlatform implements Platform {
       if (incompatibility !== undefined) return incompatibility;
       const removedJobs = jobPodsOnlyIn(old.manifests, this.manifests);
       const ofOld = removedJobs.length > 0 && { removedJobs };
-      if (legacy.reinstalledPods) return { ...ofOld, notes: skippedJobsOf(this).notes };
       const changes = changesOf(aligned, this.upgradeFrom(old, true), hasOtherEnv);
       if (typeof changes === "string") return changes;
       const jobs = this.jobsFrom(old);
@@ -192,7 +182,6 @@ export class PodPlatform implements Platform {
   /** Call it after `upgradeFrom`, whose rendering it shares. */
   jobsFrom(old: PodPlatform): UpgradeJobs {
     const { settings, jobs } = this;
-    if (settings.isPlain === true) return skippedJobsOf(this);
     const read = (): Manifests => readUpgrade({ ...settings, hasUpgradeHooks: true }, old.settings, false);
     if (!jobs.has(old)) jobs.set(old, upgradeJobsOf(old.manifests, this, read));
     return jobs.get(old)!;

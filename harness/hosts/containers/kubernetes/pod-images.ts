@@ -104,7 +104,6 @@ export class PodImages {
       user: container.uid?.toString(),
       group: container.gid?.toString(),
       furtherGroups: [...(pod.fsGroup === undefined ? [] : [pod.fsGroup]), ...pod.supplementalGroups],
-      stopSignal: container.stopSignal,
       hostname: ownNameOf(pod, identity),
       hasInit: false,
       hasInput: container.hasInput,

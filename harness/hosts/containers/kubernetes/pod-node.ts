@@ -70,7 +70,7 @@ function processCreatorOf(
 
 function firstStartOf(slot: PodSlot, { platform, leftOut }: PodRelease, { view }: ControlPlane): FirstStartWatch {
   const kind = leftOut === undefined ? "installation" : "upgrade";
-  const objects = view.legacy.plainManifests ? [] : (leftOut ?? platform.manifests.leftOut);
+  const objects = leftOut ?? platform.manifests.leftOut;
   slot.firstStarts[kind] ??= new FirstStartWatch(slot, kind, objects, view);
   return slot.firstStarts[kind];
 }
@@ -192,13 +192,12 @@ export function removedJobRelease(app: BundledApp, ctx: MachineContext, env: Env
   return loadPodRole(app, app.platform as PodPlatform).releaseOn!(ctx, env, "old", false, next)!;
 }
 
-export function loadPodRole(app: BundledApp, latest: PodPlatform): RoleHost {
+export function loadPodRole(app: BundledApp, written: PodPlatform): RoleHost {
   return {
     releaseOn(ctx, env, version, _toleratesRecreation, otherVersion) {
-      const other = otherVersion instanceof PodPlatform ? otherVersion.inFormat(ctx.legacy) : undefined;
-      const written = latest.inFormat(ctx.legacy);
+      const other = otherVersion instanceof PodPlatform ? otherVersion : undefined;
       const platform = version === "old" && other !== undefined ? written.alignedWith(other) : written;
-      const old = version === "new" && !ctx.legacy.reinstalledPods ? other : undefined;
+      const old = version === "new" ? other : undefined;
       const own = old === undefined ? platform : platform.upgradeFrom(old);
       const ofUpgrade = old && { leftOut: platform.jobsFrom(old).leftOut };
       const spec = own.manifests.workloads.flatMap(({ pods }) => pods).find(({ node }) => node === ctx.id);

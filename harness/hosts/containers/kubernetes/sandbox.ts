@@ -71,14 +71,14 @@ export class PodSandbox implements Sandbox {
     this.options = options;
     this.sharedMemory = tmpfsAt(sharedMemoryFolder, host).files;
     const { spec, disk } = options;
-    disk.isAttachedChangeable = !host.ctx.legacy.fixedVolumeRoots;
+    disk.isAttachedChangeable = true;
     const owner = spec.fsGroup === undefined ? { mode: 0o777, gid: 0 } : { mode: 0o2777, gid: spec.fsGroup };
     for (const [name, volume] of spec.volumes) {
       if (volume.kind === "files") continue;
       const folder = this.folderOf(name);
       if (isInMemory(volume)) this.inMemory.set(name, tmpfsAt(`/${folder}`, host).files);
       else if (!disk.isAttached(folder) || (isNewPod && volume.kind === "emptyDir")) disk.attach(folder, noFiles, owner);
-      else if (spec.fsGroup !== undefined && disk.isAttachedChangeable) restoreGroup(host.files, `/${folder}`, spec.fsGroup);
+      else if (spec.fsGroup !== undefined) restoreGroup(host.files, `/${folder}`, spec.fsGroup);
     }
   }
 
@@ -105,7 +105,7 @@ export class PodSandbox implements Sandbox {
     const volume = spec.volumes.get(name)!;
     const usual = folderOf(name, volume);
     if (volume.kind !== "claim") return usual + suffix;
-    const key = this.host.ctx.legacy.reinstalledPods ? name : volume.claimName;
+    const key = volume.claimName;
     if (!claims.has(key)) claims.set(key, [...claims.values()].includes(usual) ? `${usual}~${key}` : usual);
     return claims.get(key)!;
   }

@@ -16,13 +16,6 @@ export interface UpgradeJobs extends PodVersion {
 
 const nodesOf = ({ pods }: Workload): NodeId[] => pods.map(({ node }) => node);
 
-/** For the formats in which an upgrade runs none. */
-export function skippedJobsOf(current: PodVersion): UpgradeJobs {
-  const names = current.manifests.workloads.flatMap(({ kind, name }) => (kind === "Job" ? name : []));
-  const notes = names.length === 0 ? [] : [notTested(`the new version of ${names.join(", ")}, because an upgrade runs no Jobs`)];
-  return { ...current, workloads: [], leftOut: [], notes };
-}
-
 /** `read` returns the new version with the hooks of an upgrade. Those may need what the simulation refuses. */
 export function upgradeJobsOf(old: Manifests, current: PodVersion, read: () => Manifests): UpgradeJobs {
   try {

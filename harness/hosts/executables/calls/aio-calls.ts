@@ -13,14 +13,11 @@ import type { Thread } from "../tasks/tasks.ts";
 /** Linux refuses a ring of more than 256 MiB before it looks at the limit of the machine. */
 const maxSize = 2 ** 22;
 
-/** In earlier formats no context could be set up, and the other calls were missing. */
-function contextOf({ kernel, memory, call }: Thread, id: number): Context {
-  if (kernel.legacy.noAsynchronousIo) kernel.unsupported(`the system call ${call!.entry.name}`);
+function contextOf({ kernel, memory }: Thread, id: number): Context {
   return kernel.part(Contexts).get(memory, id);
 }
 
-function setUp({ kernel, memory, tid }: Thread, size: number, idAt: number): void {
-  if (kernel.legacy.noAsynchronousIo) kernel.absent(tid, "the system call io_setup", "ENOSYS");
+function setUp({ kernel, memory }: Thread, size: number, idAt: number): void {
   if (wordIn(memory.read(idAt, 8), 0) !== 0 || size === 0 || size > maxSize) fail("EINVAL");
   // Fails before there is a context if the id cannot be stored.
   memory.write(idAt, words(0));
@@ -50,8 +47,7 @@ function submitAll(thread: Thread, id: number, count: number, listAt: number): n
 
 /** Only a poll can be cancelled. Its event goes to the ring, and the call reports that as an error. */
 function cancel(thread: Thread, id: number, iocbAt: number): void {
-  if (!thread.kernel.legacy.noAsynchronousIo && thread.memory.read(iocbAt + iocbKeyOffset, 4).readUInt32LE() !== 0)
-    fail("EINVAL");
+  if (thread.memory.read(iocbAt + iocbKeyOffset, 4).readUInt32LE() !== 0) fail("EINVAL");
   const request = [...contextOf(thread, id).requests].find((one) => one.iocb.address === iocbAt && one.cancel !== undefined);
   (request ?? fail("EINVAL")).cancel!();
   fail("EINPROGRESS");

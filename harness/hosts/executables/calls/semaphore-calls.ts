@@ -5,7 +5,7 @@ import * as abi from "../../syscalls/abi/semaphores.ts";
 import { integers, msOfTimespec, words } from "../../syscalls/abi/structures.ts";
 import { credentialsOf } from "../../syscalls/container.ts";
 import { errorNumber, fail } from "../../syscalls/failure.ts";
-import { type CallTable, Choices, partial, recent } from "../../syscalls/support.ts";
+import { type CallTable, Choices, partial } from "../../syscalls/support.ts";
 import type { Result } from "../../syscalls/task.ts";
 import { type Operation, SemaphoreSet, Semaphores } from "../tasks/semaphores.ts";
 import type { Thread } from "../tasks/tasks.ts";
@@ -105,9 +105,9 @@ function control(thread: Thread, id: number, index: number, command: number, arg
 const note =
   "Permissions are not checked. Sets end with the role's first process. Only threads share what SEM_UNDO has recorded.";
 
-export const semaphoreCalls: CallTable<Thread> = recent({
+export const semaphoreCalls: CallTable<Thread> = {
   semget: partial(note, getSet),
   semop: partial(note, (thread: Thread, id, at, count) => operate(thread, id, at, count, 0)),
   semtimedop: partial(note, operate),
   semctl: partial(note, control, controlCommands),
-});
+};

@@ -106,7 +106,7 @@ export class Crashes {
     this.linesOfLastText.set(process, isContinuation ? (this.linesOfLastText.get(process) ?? 0) + 1 : 1);
     this.rememberPlace(printed);
     this.rememberLine(thread, printed);
-    if (line === tracebackHeading && !this.kernel.legacy.guessedExits) {
+    if (line === tracebackHeading) {
       const other = thread.call?.args[0] === 2 ? "interpreter" : "unknown";
       this.tracePrinters.set(process, isInProgram(thread) ? "program" : other);
     }
@@ -158,7 +158,7 @@ export class Crashes {
 
   /** A supervisor may end a worker with SIGABRT to get a core file. That is counted among the exits. */
   private isEndedByOther({ signalsFromOthers, executable }: LinuxProcess, signal: number): boolean {
-    if (!crashes.includes(signal) || !signalsFromOthers.has(signal) || this.kernel.legacy.blamedSignals) return false;
+    if (!crashes.includes(signal) || !signalsFromOthers.has(signal)) return false;
     remark("exit", `a process of ${basename(executable)} was ended with ${nameOfSignal(signal)} by another process of its node`);
     return true;
   }
@@ -166,13 +166,12 @@ export class Crashes {
   private exceptionOf(thread: Thread, code: number): Crash | undefined {
     const { process } = thread;
     const printer = this.tracePrinters.get(process);
-    const { host, legacy } = this.kernel;
+    const { host } = this.kernel;
     const lines = this.lastWordsOf(process);
     const ending = {
       code,
       linesOfLastText: this.linesOfLastText.get(process) ?? 1,
       isTraceLogged: printer === "program" || (printer === "unknown" && isInProgram(thread)),
-      blamesThreads: legacy.guessedExits,
     };
     return readCrash(host.mask, (form) => uncaughtIn(formOf(lines, form), ending));
   }

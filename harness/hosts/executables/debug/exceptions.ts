@@ -17,8 +17,6 @@ export interface Ending {
   readonly linesOfLastText: number;
   /** Whether the program itself has printed the latest traceback of Python. */
   readonly isTraceLogged: boolean;
-  /** Whether the death of another thread counts even if the program then chose to exit. */
-  readonly blamesThreads: boolean;
 }
 
 /**
@@ -33,8 +31,8 @@ export function isInProgram(thread: Thread): boolean {
 }
 
 /** The death of a thread other than the main one gives no exit code, so after it a program has chosen to fail. */
-function ofOtherThread(crash: Crash, { code, blamesThreads }: Ending): Crash | undefined {
-  return code === 0 || blamesThreads || crash.isAccidental === true || crash.isAssertion === true ? crash : undefined;
+function ofOtherThread(crash: Crash, { code }: Ending): Crash | undefined {
+  return code === 0 || crash.isAccidental === true || crash.isAssertion === true ? crash : undefined;
 }
 
 /** The errors that the runtimes raise for a mistake in the program, like a nil pointer in Go. */

@@ -43,8 +43,8 @@ export class Workers {
 
   /** Whether a process other than the first belongs to the running server. */
   includes(process: LinuxProcess): boolean {
-    const { hasListened, nowMs, legacy } = this.kernel;
-    if (legacy.guessedExits || this.spawnedSessions.has(process.sessionId)) return false;
+    const { hasListened, nowMs } = this.kernel;
+    if (this.spawnedSessions.has(process.sessionId)) return false;
     // A start that never ends in an open port fails the recovery.
     if (hasListened || this.history.hasListened) return hasListened;
     return (

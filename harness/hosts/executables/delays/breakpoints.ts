@@ -98,7 +98,7 @@ export class Breakpoints {
       const code = region.isShared ? undefined : codeIn(process, region);
       if (code === undefined || !code.isProgram || !code.file.hasDebugInfo) continue;
       const loss = `no thread is delayed at the source lines of ${basename(code.path)}`;
-      const findPoints = () => sourcePointsOf(code.file, this.kernel.legacy.uncorrectedLines);
+      const findPoints = () => sourcePointsOf(code.file);
       for (const point of this.kernel.part(Warnings).unlessFailing(loss, findPoints) ?? []) {
         const address = code.bias + point.address;
         if (address < region.start || address >= region.end) continue;

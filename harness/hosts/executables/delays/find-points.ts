@@ -116,7 +116,7 @@ function pointOf({ address, next, callee }: Candidate, frames: readonly SourceFr
   return { address, line, operation };
 }
 
-function analyse(file: CodeFile, isUncorrected: boolean): SourcePoint[] {
+function analyse(file: CodeFile): SourcePoint[] {
   const { elf } = file;
   const callees = findCallees(file);
   const sizes = new Map(file.functions.map(({ address, size }) => [address, size]));
@@ -130,7 +130,7 @@ function analyse(file: CodeFile, isUncorrected: boolean): SourcePoint[] {
   const replaced = new Set(patchesOf(elf.contents).instructions);
   const points = new Map<number, SourcePoint>();
   for (const [i, candidate] of candidates.entries()) {
-    const point = pointOf(candidate, isUncorrected ? frames[i]! : withTrueFile(elf, candidate.address, frames[i]!));
+    const point = pointOf(candidate, withTrueFile(elf, candidate.address, frames[i]!));
     const offset = point && elf.offsetOf(point.address);
     if (point === undefined || offset === undefined || replaced.has(offset)) continue;
     points.set(point.address, { ...point, opcode: elf.contents.readAt(offset, 1)[0]! });
@@ -138,13 +138,11 @@ function analyse(file: CodeFile, isUncorrected: boolean): SourcePoint[] {
   return [...points.values()].sort((a, b) => a.address - b.address);
 }
 
-const known = new WeakMap<CodeFile, Map<boolean, readonly SourcePoint[]>>();
+const known = new WeakMap<CodeFile, readonly SourcePoint[]>();
 
-/** By address. The file must have debug information. `isUncorrected`: see `uncorrectedLines` of Legacy. @throws BinutilsError */
-export function sourcePointsOf(file: CodeFile, isUncorrected: boolean): readonly SourcePoint[] {
-  const own = known.get(file) ?? new Map<boolean, readonly SourcePoint[]>();
-  const points =
-    own.get(isUncorrected) ?? cachedFor(file, ["points", version, isUncorrected], () => analyse(file, isUncorrected));
-  known.set(file, own.set(isUncorrected, points));
+/** By address. The file must have debug information. @throws BinutilsError */
+export function sourcePointsOf(file: CodeFile): readonly SourcePoint[] {
+  const points = known.get(file) ?? cachedFor(file, ["points", version], () => analyse(file));
+  known.set(file, points);
   return points;
 }

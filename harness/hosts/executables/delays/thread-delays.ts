@@ -1,6 +1,5 @@
 /** The delay points of one machine's programs. Asks the faults how long a thread that has reached one must wait. */
 
-import { earlierDelayedCalls } from "../../../compat/formats.ts";
 import type { CallStack } from "../../../sim/servers/activity.ts";
 import { type DelaySite, type NodeDelays, type SitePass, withoutNumbers } from "../../../sim/servers/delays.ts";
 import { stackRecorder } from "../../machine/call-stacks.ts";
@@ -98,7 +97,6 @@ export class ThreadDelays {
 
   /** Makes a thread wait before the call that it has begun. Returns false if it goes on at once. */
   holdBeforeCall(thread: Thread, call: string): boolean {
-    if (this.kernel.legacy.fewDelayedCalls && !earlierDelayedCalls.has(call)) return false;
     thread.returnsFrom = call;
     const untilMs = this.passCall(thread, "before", call);
     if (untilMs === undefined) return false;
@@ -158,7 +156,7 @@ export class ThreadDelays {
       this.faults.ran({ line: point.line, operation: call, isOwn: true });
     }
     point.passes++;
-    if (point.passes === (this.kernel.legacy.fewDelayedCalls ? 1 : countedPass)) this.pointCount++;
+    if (point.passes === countedPass) this.pointCount++;
     if (this.faults.epoch === 0) return undefined;
     const { line } = point;
     const callSite = callSiteOf(point, thread, address);

@@ -11,6 +11,6 @@ export const standInFile = fileURLToPath(new URL("../stub/native/voidstar", impo
 
 /** Other machines do not get it, because a statically linked program that finds it cannot load it, and then exits. */
 export function replaceSdkLibrary(task: Task): void {
-  const path = task.kernel.legacy.noAssertions ? undefined : findPath(task, sdkLibraryPath)?.path;
+  const path = findPath(task, sdkLibraryPath)?.path;
   if (path !== undefined) task.kernel.part(Tree).mount(path, new RealVolume(path, standInFile, { isExecutable: true }));
 }

@@ -10,7 +10,6 @@ export const stopFaultsFile = fileURLToPath(new URL("../stub/native/stop-faults"
 
 /** Mounts the program, and returns the variable that names it. */
 export function mountStopFaults(kernel: Kernel): Record<string, string> {
-  if (kernel.legacy.noQuietPeriods) return {};
   kernel.part(Tree).mount(path, new RealVolume(path, stopFaultsFile, { isExecutable: true }));
   return { ANTITHESIS_STOP_FAULTS: path };
 }

@@ -4,7 +4,6 @@
  */
 
 import { wordIn } from "../../syscalls/abi/structures.ts";
-import type { Kernel } from "../../syscalls/kernel.ts";
 import type { AddressSpace } from "../memory/address-space.ts";
 import type { Thread } from "../tasks/tasks.ts";
 
@@ -21,17 +20,11 @@ const longWait = { turns: 6, skippedYields: 256 } as const;
 const minYields = 10;
 
 export class BusyWaits {
-  private readonly kernel: Kernel;
   /** The addresses to which sched_yield returns in the recognized loops. */
   private readonly loops = new WeakMap<AddressSpace, Set<number>>();
 
-  constructor(kernel: Kernel) {
-    this.kernel = kernel;
-  }
-
   /** For a thread that calls sched_yield. `pause`: see `Report`. */
   onYield(thread: Thread, pause: number): void {
-    if (this.kernel.legacy.trappedPauses) return;
     const { memory } = thread;
     const top = memory.stub.read(thread.rsp, 8);
     if (top.length < 8) return;

@@ -143,7 +143,7 @@ export function loadProgram(space: AddressSpace, launch: Launch): void {
   const { program, interpreter } = launch;
   const { elf } = program;
   const bias = mapFile(space, program, layout.program);
-  if (!space.kernel.legacy.unhookedSelect) hookSelect(space, elf, bias);
+  hookSelect(space, elf, bias);
   let entry = bias + elf.entry;
   let AT_BASE = 0;
   if (interpreter !== undefined) {

@@ -107,7 +107,7 @@ export class Thread implements Task {
     this.process = process;
     this.tid = tid;
     this.name = name;
-    this.callFiles = this.kernel.create(CallFiles);
+    this.callFiles = new CallFiles();
     if (tid === process.pid) process.mainThread = this;
     this.slot = process.space.takeSlot();
     process.threads.push(this);

@@ -41,6 +41,7 @@ export const rootContainer: Container = {
   stopSignal: SIGTERM,
   hasInput: false,
   mounts: [],
+  mountPoints: [],
   isMounted: () => false,
   isReadOnly: () => false,
 };
@@ -48,7 +49,6 @@ export const rootContainer: Container = {
 export interface Options extends Pick<ExecutableOptions, "onCall" | "cpus" | "container"> {
   readonly forMs?: number;
   readonly seed?: number;
-  readonly format?: number;
   readonly streamTimeoutUs?: number;
   readonly env?: Readonly<Record<string, string>>;
   /** Real folders that the programs may read, besides those of the system. */
@@ -70,7 +70,6 @@ export function simulate(commands: Readonly<Record<NodeId, readonly string[]>>, 
     roots: roots(options.seed ?? 1),
     servers: Object.keys(commands).map((id) => ({ id, role: id })),
     clients: [],
-    ...(options.format !== undefined && { format: options.format }),
     ...(options.streamTimeoutUs !== undefined && { streamTimeoutUs: options.streamTimeoutUs }),
     conditions: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
     policy: { target: "any", tryMs: 80, timeoutMs: 400, retry: false },

@@ -43,7 +43,7 @@ export class DelaySites {
 
   constructor(ctx: MachineContext, sources: GoSources) {
     this.ctx = ctx;
-    this.sources = ctx.legacy.fixedChoices ? { ...sources, workspacePackages: [] } : sources;
+    this.sources = sources;
   }
 
   /** See `seedquakeDelayEpoch` in points.go. */

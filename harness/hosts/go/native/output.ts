@@ -28,7 +28,7 @@ export class GoOutput extends Output {
     super.flush();
     const lines = this.runtimeText.trimEnd().split("\n");
     const isHidden = panicIn(lines, []) !== undefined && panicIn(formOf(this.lastLines, "unmasked"), []) === undefined;
-    if (isHidden && !this.host.ctx.legacy.fixedChoices) for (const line of lines) this.print(line);
+    if (isHidden) for (const line of lines) this.print(line);
   }
 
   protected override print(line: string): void {

@@ -16,11 +16,11 @@ import { narrowArguments } from "../../syscalls/abi/arguments.ts";
 import { SIGKILL, SIGTERM } from "../../syscalls/abi/signals.ts";
 import { mountAssertionSink } from "../../syscalls/assertions/sink.ts";
 import { CallFiles } from "../../syscalls/call-files.ts";
+import { linuxCalls } from "../../syscalls/calls.ts";
 import { toleranceMs } from "../../syscalls/clock.ts";
 import { continuationOf, Dispatcher, invoke, recordProgress } from "../../syscalls/dispatch.ts";
 import { FailedCalls } from "../../syscalls/exits/failed-calls.ts";
 import { Kernel, type KernelOptions } from "../../syscalls/kernel.ts";
-import { variantOf, variants } from "../../syscalls/legacy/variants.ts";
 import { StandardStreams } from "../../syscalls/standard-streams.ts";
 import type { Blocked, Handler } from "../../syscalls/task.ts";
 import { RealVolume } from "../../syscalls/tree/real-volume.ts";
@@ -65,7 +65,7 @@ const polling = { wakeups: 200, pauseMs: 0.11, waitMs: 10 } as const;
 
 const stackCall = callNumbers.get("stack");
 
-const dispatchers = new Map(variants.map((one) => [one, new Dispatcher<GoTask>({ ...one.calls, ...goCalls }, callNumbers)]));
+const dispatcher = new Dispatcher<GoTask>({ ...linuxCalls, ...goCalls }, callNumbers);
 
 /** A call that has had to wait. */
 interface Waiting {
@@ -84,7 +84,6 @@ export class GoProcess implements Process {
   isDead = false;
   private readonly options: GoProcessOptions;
   private readonly kernel: Kernel;
-  private readonly dispatcher: Dispatcher<GoTask>;
   private readonly task: GoTask;
   private readonly output: GoOutput;
   private readonly streams: StandardStreams;
@@ -111,10 +110,8 @@ export class GoProcess implements Process {
     this.options = options;
     // Hashing and arithmetic would otherwise depend on the instructions that the processor has.
     const GODEBUG = [options.env["GODEBUG"], "cpu.all=off"].filter(Boolean).join();
-    const variant = variantOf(host.ctx.legacy);
-    this.kernel = new Kernel(host, options, variant.substitutes);
+    this.kernel = new Kernel(host, options);
     this.env = { ...options.env, GODEBUG, ...mountAssertionSink(this.kernel) };
-    this.dispatcher = dispatchers.get(variant)!;
     this.failedCalls = this.kernel.part(FailedCalls);
     this.offsetsNs = { monotonic: 1e9 + (host.draw() % 1e9), wall: host.draw() % 100_000 };
     this.output = new GoOutput(host, options.onLine);
@@ -238,13 +235,7 @@ export class GoProcess implements Process {
     const textAt = (at: number, length: number): string => this.task.memory.read(at, length).toString();
     return {
       start: () => {
-        const { oneProcessor, fixedChoices } = this.host.ctx.legacy;
-        this.channel!.enqueue(
-          commands.configure,
-          oneProcessor ? 0 : this.kernel.cpus,
-          Number(fixedChoices),
-          Number(this.host.recordsStacks === true),
-        );
+        this.channel!.enqueue(commands.configure, this.kernel.cpus, Number(this.host.recordsStacks === true));
         return Number(this.options.beforeMain !== undefined);
       },
       stack: () => {
@@ -339,7 +330,7 @@ export class GoProcess implements Process {
       let call = resumed?.call ?? channel.receive();
       let responses = 0;
       for (let waiting: Waiting | undefined = resumed; ; call = channel.receive(), waiting = this.takeParked(call)) {
-        const files = waiting?.files ?? this.kernel.create(CallFiles);
+        const files = waiting?.files ?? new CallFiles();
         const result = this.handle(call, waiting && continuationOf(waiting.blocked), files);
         const { stack } = this;
         if (call.number !== stackCall) this.stack = undefined;
@@ -402,7 +393,7 @@ export class GoProcess implements Process {
 
   /** The result, or a negated error number. */
   private handle({ number, args, data }: Call, continuation: Handler | undefined, files: CallFiles): number | Blocked {
-    const { name, pattern, handler } = this.dispatcher.entryOf(number);
+    const { name, pattern, handler } = dispatcher.entryOf(number);
     this.task.data = data;
     const result = invoke(continuation ?? this.own[name] ?? handler, this.task, narrowArguments(pattern, args), files);
     if (this.own[name] === undefined || name === "wait") recordProgress(this.task, name, args, result);

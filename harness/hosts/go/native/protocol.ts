@@ -84,7 +84,7 @@ export const commands = {
   delays: 9,
   /** (three words) Seeds the runtime's random numbers, which decide the ordering of goroutines, `select` cases and maps. */
   seed: 10,
-  /** (the number of processors, or 0 for `oneProcessor` of Legacy; 1 for `fixedChoices`; 1 for stacks) Sent once, before the result of `start`. */
+  /** (the number of processors; 1 for stacks) Sent once, before the result of `start`. */
   configure: 11,
 } as const;
 

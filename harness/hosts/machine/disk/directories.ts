@@ -22,6 +22,9 @@ class Revision {
   }
 }
 
+/** A change of a larger directory does not copy its names. */
+const maxCopiedNames = 32;
+
 /** A new value for the record of a directory. */
 export interface DirectoryRecord {
   readonly name: string;
@@ -39,14 +42,12 @@ export class Directories {
   readonly added = new Set<AddedFiles>();
   private readonly disk: Drive;
   private readonly image: Image;
-  private readonly maxCopiedNames: number;
   /** By directory: the revision that was used last, and its names. */
   private readonly revised = new Map<string, { revision: Revision; readonly names: Record<string, Entry> }>();
 
-  constructor(disk: Drive, image: Image, maxCopiedNames: number) {
+  constructor(disk: Drive, image: Image) {
     this.disk = disk;
     this.image = image;
-    this.maxCopiedNames = maxCopiedNames;
   }
 
   /** The next change of the directory may change the result. */
@@ -70,7 +71,7 @@ export class Directories {
     const previous = this.stored(id);
     const own = this.resolve(id, previous);
     const deployed = this.overlay?.names.get(id);
-    const isLarge = previous instanceof Revision || Object.keys(own).length > this.maxCopiedNames;
+    const isLarge = previous instanceof Revision || Object.keys(own).length > maxCopiedNames;
     if (!isLarge || deployed !== undefined)
       return { name, value: applied({ ...overlaid(own, deployed, this.image.divergence) }, changes) };
     const summary = Object.fromEntries(changes.map(([changed, entry]) => [changed, entry ?? null]));

@@ -67,8 +67,7 @@ export class FileHandle {
     if (at < 0) throw new FileError("EINVAL");
     const end = at + bytes.length;
     this.checkSize(end);
-    if (end > maxDataBytes && (this.files.isCoarse || this.files.dataSize(this.entry) + bytes.length > maxDataBytes))
-      throw new FileError("EFBIG");
+    if (end > maxDataBytes && this.files.dataSize(this.entry) + bytes.length > maxDataBytes) throw new FileError("EFBIG");
     const count = this.files.writeSome(this.entry, at, bytes);
     if (offset === undefined) this.position = at + count;
     return count;
@@ -101,7 +100,7 @@ export class FileHandle {
   }
 
   private checkSize(size: number): void {
-    if (size > maxFileBytes && !this.files.isCoarse) throw new FileError("EFBIG");
+    if (size > maxFileBytes) throw new FileError("EFBIG");
   }
 
   close(): void {

@@ -80,7 +80,7 @@ export class FileSystem {
       inode: this.inodeOf(entry),
       links: files.linksOf(entry),
       size,
-      allocatedBytes: entry.kind === "file" && !files.isCoarse ? files.allocatedSize(entry) : size,
+      allocatedBytes: entry.kind === "file" ? files.allocatedSize(entry) : size,
       accessedMs,
       changedMs,
       statusChangedMs,

@@ -114,9 +114,8 @@ export class Files extends Namespace {
 
   /** As with the mount option `noatime`, reading a file does not change the time of access. */
   timesOf(file: Entry): Times {
-    const { times, hasOneTime, image } = this;
+    const { times, image } = this;
     const changedMs = this.changedMs(file);
-    if (hasOneTime) return { accessedMs: changedMs, changedMs, statusChangedMs: changedMs };
     const firstMs = file.ms ?? (image.divergence?.copies.get(file.id) ?? this.storedOf(file))?.ms ?? 0;
     return {
       accessedMs: times.accessed.get(file.id) ?? firstMs,
@@ -182,7 +181,7 @@ export class Files extends Namespace {
 
   /** In bytes: 0 while a fault has filled the disk, and otherwise `diskBytes`. */
   freeSpace(): number {
-    return this.isCoarse || this.disk.lackOfSpace("/") === undefined ? diskBytes : 0;
+    return this.disk.lackOfSpace("/") === undefined ? diskBytes : 0;
   }
 
   /** The present files, whether they were synced or not, as the image for another disk. It lacks what is unchanged in `stored`. */
@@ -213,7 +212,6 @@ export class Files extends Namespace {
   /** The system call: returns how many bytes it wrote, which on a full disk may be fewer. @throws DiskError if it can write none */
   writeSome(file: Entry, at: number, bytes: Buffer): number {
     this.step("write", file);
-    if (this.copiesOnWrite) this.space.need(file.id);
     const count = this.space.roomFor(file.id, this.load(file), at, bytes.length);
     if (count < bytes.length) this.shortWrites++;
     this.putBytes(file, at, bytes.subarray(0, count));
@@ -230,7 +228,7 @@ export class Files extends Namespace {
     for (let from = 0; from < bytes.length; from += pieceBytes) {
       const piece = bytes.subarray(from, from + pieceBytes);
       const [start, oldSize, ms] = [at + from, this.size(file), this.now()];
-      const isLarge = !this.isCoarse && piece.length > maxHashedBytes;
+      const isLarge = piece.length > maxHashedBytes;
       if (isLarge && isZero(piece)) {
         this.change(file, { at: start, bytes: "", zeroes: piece.length, oldSize, ms });
         continue;
@@ -245,15 +243,13 @@ export class Files extends Namespace {
     const contents = this.load(file);
     if (contents.size === size && contents.reserved.end <= blockEnd(size)) return;
     this.step("truncate", file);
-    if (this.copiesOnWrite) this.space.need(file.id);
     if (size === 0 && this.model.flushesReplacements) this.emptied.add(file.id);
     this.change(file, { size, ms: this.now() });
   }
 
   /** Reserves blocks, so that writes to them succeed on a full disk. @throws DiskError on a full disk, unless the file has them all */
   allocate(file: Entry, at: number, length: number, keepsSize = false): void {
-    if (!this.isCoarse) this.reserve(file, "allocate", at, length, keepsSize);
-    else if (!keepsSize && at + length > this.size(file)) this.truncate(file, at + length);
+    this.reserve(file, "allocate", at, length, keepsSize);
   }
 
   /** Like `allocate`, and the range then reads as zeroes. */
@@ -280,7 +276,7 @@ export class Files extends Namespace {
     if (!this.emptied.delete(file.id)) return;
     const [size, { changedMs: ms, statusChangedMs }] = [this.size(file), this.timesOf(file)];
     // A truncation would free the blocks that are reserved beyond the end.
-    const change: Change = this.isCoarse ? { size, ms } : { how: "allocate", at: 0, length: 0, minSize: size, ms };
+    const change: Change = { how: "allocate", at: 0, length: 0, minSize: size, ms };
     this.change(file, change, { orderedWith: [...(this.model.metadataOrder ?? []), file.id] });
     this.setTimes(file, { statusChangedMs });
   }

@@ -12,7 +12,6 @@ export interface MountOptions {
   readonly target: string;
   /** See FilesOptions. */
   readonly guest: string;
-  readonly hasOneTime: boolean;
 }
 
 /** Its paths are those of the mounting machine, and have no symbolic links before the last name. */
@@ -20,7 +19,7 @@ export class MountedFiles extends Files {
   private readonly mount: MountOptions;
 
   constructor(mount: MountOptions, now: () => number) {
-    super(mount.disk, "/", now, mount.image, { guest: mount.guest, hasOneTime: mount.hasOneTime });
+    super(mount.disk, "/", now, mount.image, { guest: mount.guest });
     this.mount = mount;
   }
 

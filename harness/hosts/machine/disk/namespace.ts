@@ -20,9 +20,6 @@ import type { StoredFile } from "./stored.ts";
 import { Syncs } from "./syncs.ts";
 import { FileTimes } from "./times.ts";
 
-/** A change of a larger directory does not copy its names. */
-const maxCopiedNames = 32;
-
 export const root: Entry = { id: "/", kind: "directory", mode: 0o755 };
 
 const joined = (names: readonly string[]): string => `/${names.join("/")}`;
@@ -30,16 +27,8 @@ const joined = (names: readonly string[]): string => `/${names.join("/")}`;
 export interface FilesOptions {
   /** Default: strict. */
   readonly model?: DiskModel;
-  /** An unsigned 32-bit number. Without it, a full disk never has a last free block, as up to format 2. */
+  /** An unsigned 32-bit number. Without it, a full disk never has a last free block. */
   readonly nextRandom?: (() => number) | undefined;
-  /** As in format 1: every change needs space, so a full disk refuses them all. */
-  readonly copiesOnWrite?: boolean;
-  /** As up to format 3: a rename between directories syncs its destination. */
-  readonly syncsMoves?: boolean;
-  /** As up to format 4: a sync covers the whole file, holes need no space, `allocate` reserves none, and the digest has every byte. */
-  readonly isCoarse?: boolean;
-  /** As up to format 9: a file has one time, `chmod` changes that of its directory, and users of a disk do not share what they set. */
-  readonly hasOneTime?: boolean;
   /** For a disk that others use too: a name that keeps the ids of new files apart from theirs. */
   readonly guest?: string;
 }
@@ -55,17 +44,12 @@ export abstract class Namespace {
   protected readonly paths: Paths | undefined;
   /** They are not on the disk. A power cut loses them all, except under a container image, where it loses none. */
   protected readonly times: FileTimes;
-  protected readonly hasOneTime: boolean;
   private readonly linked = new Set<string>();
   /** How many ids each path has used up. */
   private readonly generations = new Map<string, number>();
   /** The ids that had a name since the machine started. */
   protected named: Set<string> | undefined;
   protected readonly model: DiskModel;
-  private readonly syncsMoves: boolean;
-  protected readonly copiesOnWrite: boolean;
-  /** See FilesOptions. */
-  readonly isCoarse: boolean;
   /** The working directory of the process. */
   home: string;
   /** The owner of new files, in a container. */
@@ -80,16 +64,12 @@ export abstract class Namespace {
   /** `now`: the wall clock, in ms. `image`: the initial contents of the disk. */
   constructor(disk: Disk | Drive, home: string, now: () => number, image: Image, options: FilesOptions = {}) {
     this.model = options.model ?? strict;
-    this.isCoarse = options.isCoarse === true;
-    this.copiesOnWrite = options.copiesOnWrite === true;
-    this.syncsMoves = options.syncsMoves === true;
-    this.hasOneTime = options.hasOneTime === true;
-    this.times = (this.hasOneTime ? undefined : image.divergence?.times) ?? new FileTimes();
+    this.times = image.divergence?.times ?? new FileTimes();
     this.disk = "syncMs" in disk ? disk : withoutFaults(disk);
-    this.directories = new Directories(this.disk, image, this.isCoarse ? Number.POSITIVE_INFINITY : maxCopiedNames);
+    this.directories = new Directories(this.disk, image);
     this.paths = this.disk.isTraced ? new Paths(root, image, (directory) => this.names(directory)) : undefined;
-    this.space = new Space(this.disk, options.nextRandom, !this.isCoarse, this.paths);
-    this.syncs = new Syncs(this.disk, this.model, this.isCoarse, this.paths);
+    this.space = new Space(this.disk, options.nextRandom, this.paths);
+    this.syncs = new Syncs(this.disk, this.model, this.paths);
     this.image = image;
     this.home = home;
     this.now = now;
@@ -214,7 +194,6 @@ export abstract class Namespace {
   ): void {
     const record = this.directories.changed(directory, changes);
     this.namedIds();
-    if (this.copiesOnWrite) this.space.need(directory.id);
     const also = other && this.directories.changed(...other);
     const sequence = ++this.syncs.sequence;
     const before = this.names(directory);
@@ -237,7 +216,7 @@ export abstract class Namespace {
     for (const one of other === undefined ? [directory] : [directory, other[0]]) {
       this.syncs.onChange(recordOf(one));
       // The record of a directory has the modes of its entries, but on Linux they are no part of it.
-      if (change.call === "chmod" && !this.hasOneTime) continue;
+      if (change.call === "chmod") continue;
       this.times.changed.set(one.id, nowMs);
       this.times.statusChanged.set(one.id, nowMs);
     }
@@ -247,7 +226,7 @@ export abstract class Namespace {
     if (this.named !== undefined) return this.named;
     const named = new Set<string>();
     for (const id of this.idsBelow(root)) {
-      if (named.has(id) && !this.isCoarse) this.linked.add(id);
+      if (named.has(id)) this.linked.add(id);
       named.add(id);
     }
     this.named = named;
@@ -297,7 +276,7 @@ export abstract class Namespace {
       if (named.has(id) || this.isUsed(id, kind)) continue;
       this.generations.set(path, n);
       named.add(id);
-      if (!this.hasOneTime) this.times.onCreate(id);
+      this.times.onCreate(id);
       return id;
     }
   }
@@ -342,12 +321,7 @@ export abstract class Namespace {
     const orderedWith = flushesReplacements && there?.kind === "file" ? [...(metadataOrder ?? []), entry.id] : metadataOrder;
     const rename: NameChange = { call: "rename", path: joined(target), from: joined(names) };
     if (source.id === destination.id) this.changeNames(rename, source, [removal, addition], { orderedWith });
-    else if (!this.syncsMoves) this.changeNames(rename, destination, [addition], { other: [source, [removal]], orderedWith });
-    else {
-      this.changeNames(rename, destination, [addition], { orderedWith });
-      this.disk.sync(recordOf(destination));
-      this.changeNames({ call: "remove", path: joined(names) }, source, [removal]);
-    }
+    else this.changeNames(rename, destination, [addition], { other: [source, [removal]], orderedWith });
   }
 
   /** Changes the mode of what a path leads to, and its owner if one is given. */
@@ -363,7 +337,7 @@ export abstract class Namespace {
 
   /** How many names a file has. Only files that had several or none are counted, as that takes a search. */
   linksOf(entry: Entry): number {
-    if (!this.isCoarse) this.namedIds();
+    this.namedIds();
     return this.knownLinksOf(entry);
   }
 

@@ -9,16 +9,14 @@ import type { Paths } from "./paths.ts";
 export class Space {
   private readonly disk: Drive;
   private readonly nextRandom: (() => number) | undefined;
-  private readonly holesNeedSpace: boolean;
   private readonly paths: Paths | undefined;
   /** Files that have used the rest of their last block on a full disk. */
   private readonly exhausted = new Set<string>();
 
-  constructor(disk: Drive, nextRandom: (() => number) | undefined, holesNeedSpace: boolean, paths?: Paths) {
+  constructor(disk: Drive, nextRandom: (() => number) | undefined, paths?: Paths) {
     this.paths = paths;
     this.disk = disk;
     this.nextRandom = nextRandom;
-    this.holesNeedSpace = holesNeedSpace;
   }
 
   /** @throws DiskError on a full disk */
@@ -37,7 +35,7 @@ export class Space {
   roomFor(id: string, contents: Contents, at: number, length: number): number {
     const { size } = contents;
     const end = at + length;
-    const hole = this.holesNeedSpace ? contents.nextUnallocated(at) : end;
+    const hole = contents.nextUnallocated(at);
     const meetsHole = hole < Math.min(end, size);
     const tail = Math.max(at, size);
     const reservedEnd = contents.reserved.nextGap(tail);

@@ -30,17 +30,15 @@ export class Syncs {
   readonly unwritten = new Set<string>();
   private readonly disk: Drive;
   private readonly model: DiskModel;
-  private readonly coversWholeFiles: boolean;
   private readonly paths: Paths | undefined;
   /** For each name on the disk: how often it was changed, and how many of the changes a sync has dealt with. */
   private readonly changes = new Map<string, { made: number; synced: number }>();
   /** The slow syncs of a call in the thread pool; undefined outside of one. */
   private slowSyncs: SlowSync[] | undefined;
 
-  constructor(disk: Drive, model: DiskModel, coversWholeFiles: boolean, paths: Paths | undefined) {
+  constructor(disk: Drive, model: DiskModel, paths: Paths | undefined) {
     this.disk = disk;
     this.model = model;
-    this.coversWholeFiles = coversWholeFiles;
     this.paths = paths;
   }
 
@@ -81,7 +79,7 @@ export class Syncs {
   }
 
   private startSync(entry: Entry, options: SyncOptions): StartedSync {
-    const sync = this.trySync(nameOnDisk(entry), this.coversWholeFiles ? {} : options);
+    const sync = this.trySync(nameOnDisk(entry), options);
     if (sync === undefined) throw new FileError("EIO");
     return sync;
   }

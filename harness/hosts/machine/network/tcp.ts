@@ -48,8 +48,6 @@ export class TcpStack implements Stack {
   responses = 0;
   /** Ports that lead to the first listener, unless they have one of their own. */
   forwarded: readonly number[] = [];
-  /** False in earlier formats, in which ports grow past 65535. */
-  reusesPorts = true;
   watcher: TrafficWatcher | undefined;
   /** The ports that the kernel has chosen, since no program asked for a particular one. */
   readonly chosenPorts = new Set<number>();
@@ -91,7 +89,7 @@ export class TcpStack implements Stack {
   /** The next port that is not in use. If all are, connections share one, since their numbers tell them apart. */
   freePort(isBound?: (port: number) => boolean): number {
     for (let tries = 1; ; tries++) {
-      if (this.nextPort > ephemeralPorts.last && this.reusesPorts) {
+      if (this.nextPort > ephemeralPorts.last) {
         this.nextPort = ephemeralPorts.first;
         this.hasUsedAllPorts = true;
       }
@@ -232,13 +230,13 @@ export class TcpStack implements Stack {
     };
   }
 
-  /** The process is gone, and the kernel closes its sockets. `resets`: as if each had unread data. */
-  closeAll(resets = false): void {
+  /** The process is gone, and the kernel closes its sockets. */
+  closeAll(): void {
     this.listeners.clear();
     this.former = undefined;
     for (const connection of [...this.connections.values()]) {
       if (connection.outlivesProcess) continue;
-      if (resets || this.unaccepted.has(connection)) connection.reset();
+      if (this.unaccepted.has(connection)) connection.reset();
       else connection.close();
     }
     this.unaccepted.clear();

@@ -291,7 +291,7 @@ export class Socket extends Duplex {
         this.connecting = false;
         this.connection = undefined;
         const error = refused ? socketError(code, "connect", address, port) : socketError(code, during);
-        if (during === "read" && !this.hasEarlyEvents) afterMicrotasks(() => this.destroy(error));
+        if (during === "read") afterMicrotasks(() => this.destroy(error));
         else this.destroy(error);
       },
       drained: () => {
@@ -394,8 +394,7 @@ export class Socket extends Duplex {
     }
     full?.(error);
     done(error);
-    const defer = this.hasEarlyEvents ? process.nextTick : afterMicrotasks;
-    defer(() => {
+    afterMicrotasks(() => {
       this.emit("close", error !== null);
       for (const fail of waiting)
         fail(withCode("ERR_SOCKET_CLOSED_BEFORE_CONNECTION", new Error("Socket closed before the connection was established")));
@@ -406,10 +405,6 @@ export class Socket extends Duplex {
     this._server = null;
     server._connections--;
     server._emitCloseIfDrained?.();
-  }
-
-  private get hasEarlyEvents(): boolean {
-    return this[owner].host.legacy?.earlySocketEvents === true;
   }
 
   protected touch(): void {

@@ -87,13 +87,12 @@ const sinkNode: Node = {
 const sinkVolume: Volume = { magic: TMPFS_MAGIC, lookup: () => sinkNode, list: () => [] };
 
 /** Whether a path names the file, which may be opened beyond the limit on descriptors. */
-export function isAssertionFile({ legacy }: Kernel, path: string): boolean {
-  return !legacy.limitedAssertions && normalize(path) === outputFile;
+export function isAssertionFile(path: string): boolean {
+  return normalize(path) === outputFile;
 }
 
 /** Mounts the file, and returns the variables that name it. They must override the app's own, or its assertions would go unseen. */
 export function mountAssertionSink(kernel: Kernel): Record<string, string> {
-  if (kernel.legacy.noAssertions) return {};
   kernel.part(Tree).mount(outputFile, sinkVolume);
   return { ANTITHESIS_OUTPUT_DIR: outputFolder, ANTITHESIS_SDK_LOCAL_OUTPUT: outputFile };
 }

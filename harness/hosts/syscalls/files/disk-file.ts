@@ -220,7 +220,6 @@ export class DiskFile extends OpenFile implements Inode {
     if (whence === SEEK_END) return handle.seek(offset, "end");
     if (whence !== SEEK_DATA && whence !== SEEK_HOLE) return handle.seek(offset, "start");
     const { files, entry } = this;
-    if (files.isCoarse) fail("EINVAL");
     return handle.seek(whence === SEEK_DATA ? files.seekData(entry, offset) : files.seekHole(entry, offset), "start");
   }
 
@@ -243,7 +242,7 @@ export class DiskFile extends OpenFile implements Inode {
     const after = this.handle.size;
     if (after !== before) this.mappings?.onChange(this, after, Math.max(0, before - after));
     // Linux changes the times even if the size stays, which makes `: > file` a heartbeat.
-    else if (!this.kernel.legacy.oneFileTime) this.files.setTimes(this.entry, { changedMs: this.kernel.clock.wallMs });
+    else this.files.setTimes(this.entry, { changedMs: this.kernel.clock.wallMs });
   }
 
   /** Closing any descriptor of a file releases the POSIX locks that the process has on it. */

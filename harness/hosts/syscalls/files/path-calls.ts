@@ -115,7 +115,6 @@ function openPath(task: Task, directory: number, name: string, flags: number, mo
 }
 
 function openUnnamed(task: Task, directory: number, name: string, flags: number, mode: number): OpenFile {
-  if (task.kernel.legacy.coarseDisk) fail("EOPNOTSUPP");
   if ((flags & (O_DIRECTORY | O_CREAT)) !== O_DIRECTORY || (flags & O_ACCMODE) === O_RDONLY) fail("EINVAL");
   const tree = treeOf(task);
   const found = tree.find(task, directory, name, (flags & O_NOFOLLOW) === 0);
@@ -126,7 +125,7 @@ function openUnnamed(task: Task, directory: number, name: string, flags: number,
 function openAt(task: Task, directory: number, at: number, givenFlags: number, mode: number): Result {
   const flags = openFlags.check(task, (givenFlags & O_PATH) === 0 ? givenFlags : givenFlags & flagsWithPath);
   // A leak of descriptors must not keep a program from reporting it.
-  if (!task.descriptors.hasRoom() && isAssertionFile(task.kernel, pathAt(task, at)))
+  if (!task.descriptors.hasRoom() && isAssertionFile(pathAt(task, at)))
     return task.descriptors.add(openPath(task, directory, pathAt(task, at), flags), flags, 0, Number.POSITIVE_INFINITY);
   task.descriptors.checkRoom();
   return finishOpening(task, task.descriptors.add(openPath(task, directory, pathAt(task, at), flags, mode), flags));

@@ -196,7 +196,7 @@ function changeOwner(task: Task, target: Target, user: number, group: number): v
   const isToOwnGroup = owner.uid === uid && uid === own.uid[1] && [own.gid[1], ...own.groups].includes(owner.gid);
   if (!isSame && !isToOwnGroup && !isPrivileged(own)) fail("EPERM");
   if (isSame || !(found?.volume instanceof DiskVolume)) {
-    if (!task.kernel.legacy.oneFileTime) noteStatusChange(target);
+    noteStatusChange(target);
     return;
   }
   const volume = task.kernel.part(Tree).writable(found);
@@ -216,13 +216,13 @@ interface NewTimes {
 /** Reads two times of `length` bytes each. A null pointer stands for the present. */
 function readTimes({ kernel, memory }: Task, at: number, length: number, msOf: (time: Buffer) => number | undefined): NewTimes {
   const read = (index: number) => (at === 0 ? kernel.clock.wallMs : msOf(memory.read(at + index * length, length)));
-  return { accessedMs: kernel.legacy.oneFileTime ? undefined : read(0), changedMs: read(1) };
+  return { accessedMs: read(0), changedMs: read(1) };
 }
 
 function setTimes(task: Task, found: Target, times: NewTimes): void {
   if (found === undefined || (times.accessedMs ?? times.changedMs) === undefined) return;
   if (found instanceof DiskFile) {
-    if (!task.kernel.legacy.oneFileTime) found.files.setTimes(found.entry, times);
+    found.files.setTimes(found.entry, times);
     return;
   }
   const volume = task.kernel.part(Tree).writable(found);

@@ -98,7 +98,6 @@ function allocate(task: Task, fd: number, mode: number, offset: number, length: 
   if (offset < 0 || length <= 0) fail("EINVAL");
   allocationModes.check(task, mode);
   const how = allocations.get(mode) ?? fail("EOPNOTSUPP");
-  if (how !== "allocate" && task.kernel.legacy.coarseDisk) fail("EOPNOTSUPP");
   if ((file.flags & O_ACCMODE) === O_RDONLY) fail("EBADF");
   if (!(file instanceof DiskFile)) fail(typeOf(file.status()) === S_IFIFO ? "ESPIPE" : "ENODEV");
   // As on tmpfs.

@@ -45,8 +45,6 @@ class Interest implements FileWatcher {
   mode = 0;
   data: Buffer = Buffer.alloc(0);
   isListed = false;
-  /** Rises when it is added or reported. Earlier formats report in this order. */
-  rank = 0;
 
   constructor(epoll: Epoll, fd: number, file: OpenFile) {
     this.epoll = epoll;
@@ -59,7 +57,7 @@ class Interest implements FileWatcher {
   }
 
   onChange(_file: OpenFile, isEvent: boolean, events: number): void {
-    if (isEvent && this.epoll.isWanted(events, this.wanted)) this.epoll.list(this);
+    if (isEvent && (withSynonyms(events) & this.wanted) !== 0) this.epoll.list(this);
   }
 
   onFileClosed(): void {
@@ -72,7 +70,6 @@ export class Epoll extends OpenFile {
   private readonly interests = new Map<OpenFile, Interest[]>();
   /** Those that may be ready, in the order of their events. */
   private listed: Interest[] = [];
-  private lastRank = 0;
 
   constructor(kernel: Kernel) {
     super();
@@ -100,7 +97,6 @@ export class Epoll extends OpenFile {
   add(fd: number, file: OpenFile): Interest {
     if (file instanceof Epoll && (file.contains(this) || this.levelsAbove + file.levels >= maxNesting)) fail("ELOOP");
     const interest = new Interest(this, fd, file);
-    interest.rank = ++this.lastRank;
     this.interests.set(file, [...(this.interests.get(file) ?? []), interest]);
     file.watchers.add(interest);
     return interest;
@@ -113,11 +109,6 @@ export class Epoll extends OpenFile {
     else this.interests.set(file, others);
     file.watchers.delete(interest);
     if (interest.isListed) this.listed.splice(this.listed.indexOf(interest), 1);
-  }
-
-  /** Whether these events of a file put it on the ready list. */
-  isWanted(events: number, wanted: number): boolean {
-    return (withSynonyms(events) & wanted) !== 0;
   }
 
   list(interest: Interest): void {
@@ -136,7 +127,6 @@ export class Epoll extends OpenFile {
       const at = epollEventLayout.bytes * ((first + i) % ready.length);
       records.writeInt32LE(interest.events, at);
       records.set(interest.data, at + epollEventLayout.data);
-      interest.rank = ++this.lastRank;
       if ((interest.mode & EPOLLONESHOT) !== 0) interest.wanted = 0;
       // A level-triggered one goes to the end, so that the others get their turn.
       interest.isListed = (interest.mode & (EPOLLET | EPOLLONESHOT)) === 0;
@@ -147,7 +137,6 @@ export class Epoll extends OpenFile {
 
   private takeReady(max: number): Interest[] {
     const { listed } = this;
-    if (this.kernel.legacy.fixedChoices) listed.sort((a, b) => a.rank - b.rank);
     const ready: Interest[] = [];
     let seen = 0;
     while (seen < listed.length && ready.length < max) {
@@ -248,10 +237,10 @@ function wait(task: Task, args: Arguments, timeoutMs: number): Result {
 }
 
 export const epollCalls: CallTable = {
-  epoll_create: full(({ kernel, descriptors }, size) => (size > 0 ? descriptors.add(kernel.create(Epoll)) : fail("EINVAL"))),
+  epoll_create: full(({ kernel, descriptors }, size) => (size > 0 ? descriptors.add(new Epoll(kernel)) : fail("EINVAL"))),
   epoll_create1: full((task, flags) => {
     createFlags.check(task, flags);
-    return task.descriptors.add(task.kernel.create(Epoll), flags);
+    return task.descriptors.add(new Epoll(task.kernel), flags);
   }, createFlags),
   epoll_ctl: full(control, eventFlags),
   epoll_wait: full((task: Task, ...args: Arguments) => wait(task, args, args[3])),

@@ -71,7 +71,7 @@ const createFlags = new Flags("eventfd2", { EFD_CLOEXEC: O_CLOEXEC, EFD_NONBLOCK
 
 function create(task: Task, count: number, flags: number): number {
   createFlags.check(task, flags);
-  return task.descriptors.add(task.kernel.create(EventCounter, count, (flags & EFD_SEMAPHORE) !== 0), flags);
+  return task.descriptors.add(new EventCounter(task.kernel, count, (flags & EFD_SEMAPHORE) !== 0), flags);
 }
 
 export const eventfdCalls: CallTable = {

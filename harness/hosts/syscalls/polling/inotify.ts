@@ -18,7 +18,7 @@ import { encodeText } from "../abi/text.ts";
 import { fail } from "../failure.ts";
 import { placeOf, type Watch, type WatchEvent, Watches } from "../files/watches.ts";
 import { OpenFile, type Status } from "../open-file.ts";
-import { type CallTable, Flags, full, partial, recent } from "../support.ts";
+import { type CallTable, Flags, full, partial } from "../support.ts";
 import type { Task } from "../task.ts";
 import { DiskVolume } from "../tree/disk-volume.ts";
 import { pathAt, Tree } from "../tree/tree.ts";
@@ -137,9 +137,9 @@ function addWatch(task: Task, fd: number, at: number, mask: number): number {
 const gaps =
   "A watch belongs to a name, so it misses changes through another hard link, and ends when that name is removed. Listing a directory causes no event. Neither does another service in a shared volume, and a warning says so.";
 
-export const inotifyCalls: CallTable = recent({
+export const inotifyCalls: CallTable = {
   inotify_init: full((task) => create(task, 0)),
   inotify_init1: full(create, createFlags),
   inotify_add_watch: partial(gaps, addWatch, watchFlags),
   inotify_rm_watch: full((task, fd, wd) => task.descriptors.as(fd, Inotify, "EINVAL").unwatch(wd)),
-});
+};

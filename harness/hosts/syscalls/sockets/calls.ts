@@ -70,7 +70,6 @@ const internetTypes = new Choices(
   {
     notes: { SOCK_RAW: "Only for ICMP, and for root in a container. Other protocols are missing." },
     absent: { SOCK_SEQPACKET },
-    recent: ["SOCK_RAW"],
     error: "ESOCKTNOSUPPORT",
   },
 );
@@ -83,7 +82,6 @@ const internetProtocols = new Choices(
         "A machine responds only to echo requests, also while it is paused. No error is reported for a host that cannot be reached.",
     },
     absent: { IPPROTO_ICMPV6, IPPROTO_MPTCP, IPPROTO_SCTP, IPPROTO_UDPLITE },
-    recent: ["IPPROTO_ICMP", "IPPROTO_ICMPV6"],
     error: "EPROTONOSUPPORT",
   },
 );
@@ -100,9 +98,9 @@ const descriptorFlags = new Flags("socket, socketpair or accept4", { SOCK_CLOEXE
 
 function createIcmpSocket({ kernel, process, tid }: Task, family: number, type: number): Socket {
   if (family !== AF_INET || type === SOCK_STREAM) fail("EPROTONOSUPPORT");
-  if (type === SOCK_DGRAM) return kernel.create(PingSocket);
+  if (type === SOCK_DGRAM) return new PingSocket(kernel);
   return isPrivileged(credentialsOf(process))
-    ? kernel.create(RawIcmpSocket)
+    ? new RawIcmpSocket(kernel)
     : kernel.absent(tid, "an IP socket with SOCK_RAW", "EPERM");
 }
 
@@ -113,23 +111,22 @@ function createSocket(task: Task, family: number, typeAndFlags: number, protocol
   families.check(task, family);
   if (family === AF_UNIX) {
     if (protocol !== 0 && protocol !== AF_UNIX) fail("EPROTONOSUPPORT");
-    if (type === SOCK_DGRAM || type === SOCK_RAW) return kernel.create(UnixSocket, SOCK_DGRAM);
-    return type === SOCK_STREAM || type === SOCK_SEQPACKET ? kernel.create(UnixSocket, type) : fail("ESOCKTNOSUPPORT");
+    if (type === SOCK_DGRAM || type === SOCK_RAW) return new UnixSocket(kernel, SOCK_DGRAM);
+    return type === SOCK_STREAM || type === SOCK_SEQPACKET ? new UnixSocket(kernel, type) : fail("ESOCKTNOSUPPORT");
   }
   if (family === AF_NETLINK) {
     if (type !== SOCK_DGRAM && type !== SOCK_RAW) fail("ESOCKTNOSUPPORT");
     netlinkProtocols.check(task, protocol);
-    return kernel.create(NetlinkSocket, task, type);
+    return new NetlinkSocket(kernel, task, type);
   }
   internetTypes.check(task, type);
   // Only for this error does `ping` go on silently with IPv4.
-  if (protocol === IPPROTO_ICMPV6 && !kernel.legacy.sparseKernel)
-    kernel.absent(task.tid, "an IP socket with IPPROTO_ICMPV6", "EAFNOSUPPORT");
+  if (protocol === IPPROTO_ICMPV6) kernel.absent(task.tid, "an IP socket with IPPROTO_ICMPV6", "EAFNOSUPPORT");
   internetProtocols.check(task, protocol);
   if (protocol === IPPROTO_ICMP) return createIcmpSocket(task, family, type);
   if (type === SOCK_RAW) kernel.unsupported("a raw socket for another protocol than ICMP", "EPROTONOSUPPORT");
   if (protocol === (type === SOCK_STREAM ? IPPROTO_UDP : IPPROTO_TCP)) fail("EPROTONOSUPPORT");
-  return type === SOCK_STREAM ? kernel.create(TcpSocket, family) : kernel.create(UdpSocket, family);
+  return type === SOCK_STREAM ? new TcpSocket(kernel, family) : new UdpSocket(kernel, family);
 }
 
 function createPair(task: Task, family: number, type: number, protocol: number, at: number): void {

@@ -23,7 +23,7 @@ function encodeName(name: string): Buffer {
 }
 
 /** The record of a host name, if it has one. */
-export function addressRecordsOf(name: string, { host }: Kernel): readonly NameRecord[] {
+function addressRecordsOf(name: string, { host }: Kernel): readonly NameRecord[] {
   const address = host.lookUp(name);
   return address === undefined ? [] : [{ type: "A", address }];
 }
@@ -66,10 +66,10 @@ export function stoppedPeerOf(query: Buffer, { container }: Kernel): NodeId | un
 }
 
 /** The response to a query, with the records that fit. Undefined if the bytes are no query. */
-export function responseTo(query: Buffer, kernel: Kernel, lookUp = recordsOf): Buffer | undefined {
+export function responseTo(query: Buffer, kernel: Kernel): Buffer | undefined {
   const { name, at } = parseQuery(query);
   if (at + 4 > query.length) return undefined;
-  const records = lookUp(name, kernel);
+  const records = recordsOf(name, kernel);
   const question = query.subarray(headerBytes, at + 4);
   const fitting = Math.max(1, Math.floor((maxResponseBytes - at - 4) / addressRecordBytes));
   const matching = records.filter(({ type }) => recordTypes[type] === query.readUInt16BE(at)).slice(0, fitting);

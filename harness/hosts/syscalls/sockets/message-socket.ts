@@ -42,7 +42,7 @@ export abstract class MessageSocket extends Socket {
     return { ...message, bytes: message.bytes.subarray(0, length), fullLength: message.bytes.length };
   }
 
-  protected get isFull(): boolean {
+  private get isFull(): boolean {
     return this.chargedBytes >= (this.bufferBytes(SO_RCVBUF) ?? defaultBufferBytes);
   }
 

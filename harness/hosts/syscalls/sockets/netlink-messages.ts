@@ -29,19 +29,13 @@ export function findAttribute(list: Buffer, type: number): Buffer | undefined {
   return undefined;
 }
 
-/** struct ifinfomsg, and the attributes that identify the interface. */
-export function identifyLink({ index, name, flags, hardwareType, hardwareAddress, mtu }: NetworkInterface): Buffer {
-  return Buffer.concat([
-    integers(hardwareType << 16, index, flags, 0),
-    attribute(abi.IFLA_ADDRESS, hardwareAddress),
-    attribute(abi.IFLA_IFNAME, text(name)),
-    attribute(abi.IFLA_MTU, integers(mtu)),
-  ]);
-}
-
+/** struct ifinfomsg, and the attributes of the interface. */
 export function describeLink(link: NetworkInterface): Buffer {
   return Buffer.concat([
-    identifyLink({ ...link, flags: link.flags | abi.IFF_LOWER_UP }),
+    integers(link.hardwareType << 16, link.index, link.flags | abi.IFF_LOWER_UP, 0),
+    attribute(abi.IFLA_ADDRESS, link.hardwareAddress),
+    attribute(abi.IFLA_IFNAME, text(link.name)),
+    attribute(abi.IFLA_MTU, integers(link.mtu)),
     attribute(abi.IFLA_BROADCAST, broadcastHardwareAddressOf(link)),
     attribute(abi.IFLA_QDISC, text("noqueue")),
     attribute(abi.IFLA_TXQLEN, integers(queueLength)),
@@ -51,24 +45,17 @@ export function describeLink(link: NetworkInterface): Buffer {
   ]);
 }
 
-/** struct ifaddrmsg, and the attributes that hold the address. */
-export function identifyAddress({ index, address, broadcast, prefixLength }: NetworkInterface): Buffer {
+/** struct ifaddrmsg, and the attributes of the address. */
+export function describeAddress({ index, name, address, broadcast, prefixLength }: NetworkInterface): Buffer {
   return Buffer.concat([
     Buffer.of(abi.AF_INET, prefixLength, abi.IFA_F_PERMANENT, broadcast === undefined ? abi.RT_SCOPE_HOST : 0),
     integers(index),
     attribute(abi.IFA_ADDRESS, address),
     attribute(abi.IFA_LOCAL, address),
+    ...(broadcast === undefined ? [] : [attribute(abi.IFA_BROADCAST, broadcast)]),
+    attribute(abi.IFA_LABEL, text(name)),
+    attribute(abi.IFA_CACHEINFO, integers(forever, forever, 0, 0)),
   ]);
-}
-
-/** With its label and its broadcast address. */
-export function labelAddress(link: NetworkInterface): Buffer {
-  const broadcast = link.broadcast === undefined ? [] : [attribute(abi.IFA_BROADCAST, link.broadcast)];
-  return Buffer.concat([identifyAddress(link), ...broadcast, attribute(abi.IFA_LABEL, text(link.name))]);
-}
-
-export function describeAddress(link: NetworkInterface): Buffer {
-  return Buffer.concat([labelAddress(link), attribute(abi.IFA_CACHEINFO, integers(forever, forever, 0, 0))]);
 }
 
 /** struct rtmsg and its attributes, for an entry of a routing table. */

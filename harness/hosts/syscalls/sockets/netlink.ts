@@ -30,7 +30,6 @@ export const netlinkRequests = new Choices(
       RTM_GETROUTE: "No machine has the address of the default gateway. A look-up considers only the destination.",
       RTM_NEWLINK: "Only the empty request with which `ip link` begins. Any change is missing.",
     },
-    recent: ["RTM_NEWLINK"],
     error: "EOPNOTSUPP",
   },
 );
@@ -47,7 +46,7 @@ const addressOf = (port: number): Buffer => integers(AF_NETLINK, port, 0);
 
 export class NetlinkSocket extends MessageSocket {
   /** The thread that has created it. */
-  protected readonly task: Task;
+  private readonly task: Task;
   private port: number;
 
   constructor(kernel: Kernel, task: Task, type: number) {
@@ -94,12 +93,12 @@ export class NetlinkSocket extends MessageSocket {
   }
 
   /** @throws Failure if the request is not supported */
-  protected wantsList(type: number, flags: number): boolean {
+  private wantsList(type: number, flags: number): boolean {
     netlinkRequests.check(this.task, type);
     return type !== RTM_NEWLINK && (flags & abi.NLM_F_DUMP) !== 0;
   }
 
-  protected list(type: number, family: number | undefined): Buffer[] {
+  private list(type: number, family: number | undefined): Buffer[] {
     const { kernel } = this;
     if (type === RTM_GETLINK) return interfacesOf(kernel).map(describeLink);
     if (family === AF_INET6) return [];
@@ -107,7 +106,7 @@ export class NetlinkSocket extends MessageSocket {
   }
 
   /** The one entry that the body of a request asks for. */
-  protected find(type: number, body: Buffer): Buffer | ErrorName {
+  private find(type: number, body: Buffer): Buffer | ErrorName {
     if (type === RTM_GETLINK) return this.findLink(body);
     if (type === RTM_NEWLINK)
       return body.every((byte) => byte === 0)
@@ -116,7 +115,7 @@ export class NetlinkSocket extends MessageSocket {
     return type === RTM_GETROUTE ? this.findRoute(body) : this.refuseOneEntry();
   }
 
-  protected refuseOneEntry(): never {
+  private refuseOneEntry(): never {
     return this.kernel.unsupported("a netlink request for one entry", "EOPNOTSUPP");
   }
 

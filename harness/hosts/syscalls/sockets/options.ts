@@ -96,7 +96,6 @@ interface LevelOptions {
   readonly supported: Partial<Record<Name, Option>>;
   readonly missing?: readonly Name[];
   readonly absent?: readonly Name[];
-  readonly recent?: readonly Name[];
 }
 
 /** The options of one protocol. */
@@ -105,7 +104,7 @@ class Level {
   readonly choices: Choices;
   private readonly options = new Map<number, Option>();
 
-  constructor(level: Name, { appliesTo, supported, missing = [], absent = [], recent = [] }: LevelOptions) {
+  constructor(level: Name, { appliesTo, supported, missing = [], absent = [] }: LevelOptions) {
     const constants = (names: readonly Name[]) => Object.fromEntries(names.map((name) => [name, numbers[name]]));
     const names = Object.keys(supported) as Name[];
     const notes: Record<string, string> = {};
@@ -115,7 +114,7 @@ class Level {
       if (option.note !== undefined) notes[name] = option.note;
     }
     this.appliesTo = appliesTo;
-    const others = { missing: constants(missing), absent: constants(absent), recent };
+    const others = { missing: constants(missing), absent: constants(absent) };
     this.choices = new Choices(`a socket option of ${level}`, constants(names), { notes, ...others, error: "ENOPROTOOPT" });
   }
 
@@ -161,7 +160,6 @@ const socketLevel = new Level("SOL_SOCKET", {
     SO_INCOMING_CPU: integer(noEffect, -1, -1),
     SO_TIMESTAMP: flag("Only UDP and ICMP sockets report it."),
   },
-  recent: ["SO_TIMESTAMP"],
   missing: ["SO_PASSCRED", "SO_BINDTODEVICE", "SO_ATTACH_FILTER", "SO_ATTACH_REUSEPORT_CBPF", "SO_TIMESTAMPNS"],
   absent: ["SO_PEERSEC", "SO_SNDBUFFORCE", "SO_RCVBUFFORCE", "SO_TIMESTAMPING", "SO_INCOMING_NAPI_ID", "SO_ZEROCOPY"],
 });
@@ -188,7 +186,6 @@ const ipLevel = new Level("IPPROTO_IP", {
     IP_MULTICAST_ALL: flag(noEffect, 1),
     IP_RETOPTS: flag(noEffect),
   },
-  recent: ["IP_RETOPTS"],
   missing: ["IP_MTU", "IP_TRANSPARENT", "IP_MULTICAST_IF", "IP_ADD_MEMBERSHIP", "MCAST_JOIN_GROUP"],
   absent: ["IP_LOCAL_PORT_RANGE", "SO_ORIGINAL_DST"],
 });

@@ -23,11 +23,11 @@ export interface PortUser extends InternetSocket {
 /** A part of the kernel. */
 export class TcpPorts {
   static readonly isShared = true;
-  protected readonly kernel: Kernel;
+  private readonly kernel: Kernel;
   /** The sockets that were bound or accepted. A port that `connect` has chosen keeps nobody from binding it. */
   private readonly users = new Map<number, Set<PortUser>>();
   /** The stack has one listener for each port, which stands for all of these. */
-  protected readonly listeners = new Map<number, PortUser[]>();
+  private readonly listeners = new Map<number, PortUser[]>();
   /** Of the machine's connections to itself, by the port of the client. */
   private readonly routes = new Map<number, Route>();
 
@@ -61,7 +61,7 @@ export class TcpPorts {
   }
 
   /** Whether `owner` keeps a socket without SO_REUSEPORT from using its address. */
-  protected excludes(owner: PortUser, socket: PortUser): boolean {
+  private excludes(owner: PortUser, socket: PortUser): boolean {
     return owner.isListening || !bothHave(owner, socket, SO_REUSEADDR);
   }
 
@@ -101,7 +101,7 @@ export class TcpPorts {
   }
 
   /** A server that listens only on loopback works with --live, so other machines reach it here too. */
-  protected candidates(port: number, peer: NodeId, { to }: Route): readonly PortUser[] {
+  private candidates(port: number, peer: NodeId, { to }: Route): readonly PortUser[] {
     const listeners = this.listeners.get(port)!;
     const best = bestFor(listeners, to);
     return best.length > 0 || peer === this.kernel.host.id ? best : listeners;

@@ -68,7 +68,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
   private readonly input: TcpInput;
   private state: "new" | "listening" | "connecting" | "connected" | "failed" = "new";
   /** What the program has passed to `bind`. */
-  protected bound: Endpoint;
+  private bound: Endpoint;
   private peer: Endpoint | undefined;
   private connection: Connection | undefined;
   private readonly unaccepted: TcpSocket[] = [];
@@ -204,7 +204,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
   }
 
   takeConnection(connection: Connection, { from, to }: Route): void {
-    const socket = this.kernel.create(TcpSocket, this.family);
+    const socket = new TcpSocket(this.kernel, this.family);
     socket.connection = connection;
     socket.bound = this.local;
     socket.local = { address: to, port: connection.localPort };
@@ -217,7 +217,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     this.notify(POLLIN);
   }
 
-  protected inheritOptions(listener: TcpSocket): void {
+  private inheritOptions(listener: TcpSocket): void {
     for (const [key, value] of listener.options) this.options.set(key, value);
   }
 
@@ -239,11 +239,12 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
   override connect(encoded: Buffer): void {
     if (encoded.readUInt16LE() === AF_UNSPEC) this.abort();
     else if (this.isConnectPending) this.finishConnect();
-    else this.beginConnect(encoded, this.local);
+    else this.beginConnect(encoded);
   }
 
-  protected beginConnect(encoded: Buffer, local: Endpoint): never {
+  private beginConnect(encoded: Buffer): never {
     if (this.state !== "new") fail("EISCONN");
+    const { local } = this;
     const { host } = this.kernel;
     const peer = decodeRemote(this, encoded);
     const destination = host.route(isIpv6(peer.address) ? loopback : peer.address, peer.port) ?? fail("EHOSTUNREACH");
@@ -318,13 +319,13 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     if (hasWritten && (this.isWriteShut || this.connection?.state !== "open")) fail("EPIPE");
   }
 
-  protected afterSend(wasShort: boolean): void {
+  private afterSend(wasShort: boolean): void {
     if (wasShort || !this.isWritable) this.waitForRoom();
     // After a write that the seed has cut short, there is room at once.
     if (wasShort && this.isWritable) this.poll();
   }
 
-  protected waitForRoom(): void {
+  private waitForRoom(): void {
     this.waitsForRoom = true;
     this.polled.add(this);
   }
@@ -355,7 +356,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
   }
 
   /** Whether a reset may come that the connection does not report. */
-  protected get mayBeReset(): boolean {
+  private get mayBeReset(): boolean {
     return this.hasPeerEnded;
   }
 
@@ -371,7 +372,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     if (isReset || (!this.waitsForRoom && !mayBeReset)) this.polled.delete(this);
   }
 
-  protected applyTimeouts(): void {
+  private applyTimeouts(): void {
     if (this.connection === undefined) return;
     this.connection.timeouts = timeoutsOf({
       userTimeoutMs: this.option(IPPROTO_TCP, TCP_USER_TIMEOUT),
@@ -424,7 +425,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     this.notify();
   }
 
-  protected refuseData(): void {
+  private refuseData(): void {
     this.connection!.refusesData = true;
   }
 
@@ -449,7 +450,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     this.notify();
   }
 
-  protected configureConnection(): void {
+  private configureConnection(): void {
     this.applyOptions();
     if (this.kernel.choose(shortWrites.odds) === 1) this.maxWriteBytes = shortWrites.bytes;
   }
@@ -460,7 +461,7 @@ export class TcpSocket extends Socket implements SocketEnd, PortUser {
     if (this.input.length >= this.maxUnreadBytes) this.pause(this.connection!);
   }
 
-  protected pause(connection: Connection): void {
+  private pause(connection: Connection): void {
     connection.pauseUntilFailure();
   }
 

@@ -39,8 +39,8 @@ interface Port {
 /** Which UDP sockets have which ports. A part of the kernel. */
 export class UdpPorts {
   static readonly isShared = true;
-  protected readonly kernel: Kernel;
-  protected readonly ports = new Map<number, Port>();
+  private readonly kernel: Kernel;
+  private readonly ports = new Map<number, Port>();
 
   constructor(kernel: Kernel) {
     this.kernel = kernel;
@@ -57,7 +57,7 @@ export class UdpPorts {
   }
 
   /** @throws Failure EADDRINUSE unless the socket may use the port of the others */
-  protected checkSharing(socket: UdpSocket, address: string, others: readonly UdpSocket[]): void {
+  private checkSharing(socket: UdpSocket, address: string, others: readonly UdpSocket[]): void {
     for (const other of others) {
       const mayShare = bothHave(socket, other, SO_REUSEADDR) || bothHave(socket, other, SO_REUSEPORT);
       if (overlaps(socket, address, other) && !mayShare) fail("EADDRINUSE");
@@ -107,8 +107,8 @@ export class UdpSocket extends MessageSocket {
   stoppedPeer: NodeId | undefined;
   private readonly ports: UdpPorts;
   /** What the program has passed to `bind`. */
-  protected bound: Endpoint;
-  protected binding: Binding | undefined;
+  private bound: Endpoint;
+  private binding: Binding | undefined;
 
   constructor(kernel: Kernel, family: number) {
     super(kernel, family, SOCK_DGRAM);
@@ -132,14 +132,14 @@ export class UdpSocket extends MessageSocket {
     if (wanted.port !== 0) this.kernel.onListen();
   }
 
-  protected takePort(wanted: Endpoint): Binding {
+  private takePort(wanted: Endpoint): Binding {
     this.binding = this.ports.add(this, wanted);
     this.local = { address: wanted.address, port: this.binding.local.port };
     return this.binding;
   }
 
   /** An IPv6 socket also takes an address of IPv4, on which glibc's getaddrinfo relies. */
-  protected decodeDestination(encoded: Buffer): Endpoint {
+  private decodeDestination(encoded: Buffer): Endpoint {
     return decodeRemote(this, encoded, encoded.readUInt16LE() === AF_INET ? AF_INET : this.family);
   }
 
@@ -156,7 +156,7 @@ export class UdpSocket extends MessageSocket {
     this.peer = peer;
   }
 
-  protected destinationOf(encoded: Buffer | undefined): Endpoint {
+  private destinationOf(encoded: Buffer | undefined): Endpoint {
     return encoded === undefined ? (this.peer ?? fail("EDESTADDRREQ")) : this.decodeDestination(encoded);
   }
 

@@ -40,7 +40,6 @@ function createFile(task: Task, name: Buffer, type: number): void {
 /** A part of the kernel. */
 export class UnixNames {
   static readonly isShared = true;
-  protected readonly fileType: number = S_IFSOCK;
   private readonly sockets = new Map<string, Socket>();
   private readonly keys = new Map<Socket, string>();
   private lastAutomatic = 0;
@@ -53,7 +52,7 @@ export class UnixNames {
     if (!isAbstract(name) && task.kernel.part(Tree).resolve(task, AT_FDCWD, decodeText(name), false).node !== undefined)
       fail("EADDRINUSE");
     if (isBound) fail("EINVAL");
-    if (!isAbstract(name)) createFile(task, name, this.fileType);
+    if (!isAbstract(name)) createFile(task, name, S_IFSOCK);
     const key = keyOf(task, name, socket.type);
     if (isAbstract(name) && this.sockets.has(key)) fail("EADDRINUSE");
     this.sockets.set(key, socket);

@@ -54,7 +54,7 @@ export class UnixSocket extends Socket {
   /** The sockets that wait for room in it. */
   private readonly waiting = new Set<UnixSocket>();
   private isReadShut = false;
-  protected isWriteShut = false;
+  private isWriteShut = false;
   private isClosed = false;
 
   constructor(kernel: Kernel, type: number) {
@@ -64,7 +64,7 @@ export class UnixSocket extends Socket {
 
   /** Creates the other socket of a pair. */
   createPeer(identity: Identity): UnixSocket {
-    const other = this.kernel.create(UnixSocket, this.type);
+    const other = new UnixSocket(this.kernel, this.type);
     this.join(other, identity);
     other.join(this, identity);
     return other;
@@ -182,7 +182,7 @@ export class UnixSocket extends Socket {
     if (listener.unaccepted === undefined || listener.isReadShut) fail("ECONNREFUSED");
     if (!this.hasRoomIn(listener)) this.waitForRoomIn(listener);
     if (!this.isUnconnected) fail(this.isListening ? "EINVAL" : "EISCONN");
-    const accepted = this.kernel.create(UnixSocket, this.type);
+    const accepted = new UnixSocket(this.kernel, this.type);
     accepted.name = listener.name;
     accepted.join(this, identityOf(task.process));
     this.join(accepted, listener.identity);
@@ -306,14 +306,14 @@ export class UnixSocket extends Socket {
     if (this.type !== SOCK_DGRAM) this.peer?.shutOwnEnd(writing, reading);
   }
 
-  protected shutOwnEnd(reading: boolean, writing: boolean): void {
+  private shutOwnEnd(reading: boolean, writing: boolean): void {
     this.isReadShut ||= reading;
     this.isWriteShut ||= writing;
     this.notify();
   }
 
   /** Its listener was closed before the program accepted it. */
-  protected closeUnaccepted(): void {
+  private closeUnaccepted(): void {
     this.peer!.error = "ECONNRESET";
     this.close();
   }

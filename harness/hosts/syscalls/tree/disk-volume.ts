@@ -52,9 +52,7 @@ export class DiskVolume implements Volume, Disk {
   static inMemory(kernel: Kernel): DiskVolume {
     const files =
       kernel.container?.sandbox?.sharedMemory ??
-      new Files(memoryDisk(), "/", () => kernel.clock.wallMs, makeImage([sharedMemoryFolder]), {
-        hasOneTime: kernel.legacy.oneFileTime,
-      });
+      new Files(memoryDisk(), "/", () => kernel.clock.wallMs, makeImage([sharedMemoryFolder]));
     return new DiskVolume(kernel, { files, target: sharedMemoryFolder }, devices.memory);
   }
 
@@ -81,7 +79,7 @@ export class DiskVolume implements Volume, Disk {
   deviceAt(path: string): number {
     const { container } = this.kernel;
     if (this.device !== devices.disk || container === undefined) return this.device;
-    const isMounted = container.mountPoints?.some(({ target }) => isWithin(path, target)) ?? container.isMounted(path);
+    const isMounted = container.mountPoints.some(({ target }) => isWithin(path, target));
     return isMounted ? devices.mounted : this.device;
   }
 

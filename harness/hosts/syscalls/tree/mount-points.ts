@@ -8,7 +8,7 @@ import { devices } from "./volume.ts";
 
 /** The mount of a container that has this path. Undefined for its root, and outside a container. */
 export function mountOf({ container }: Kernel, path: string): MountPoint | undefined {
-  return container?.mountPoints?.find(({ target }) => isWithin(path, target));
+  return container?.mountPoints.find(({ target }) => isWithin(path, target));
 }
 
 /** Whether a container has a mount at exactly this path. */
@@ -26,11 +26,10 @@ const rootId = 1;
 /** The lower ones belong to the mounts that every machine has. */
 const firstId = 5;
 
-const hasControlGroup = ({ container, legacy }: Kernel): boolean => container !== undefined && !legacy.sparseKernel;
 const accessOf = (isReadOnly: boolean): string => `${isReadOnly ? "ro" : "rw"},relatime`;
 
 function rootAccessOf({ container }: Kernel): string {
-  return accessOf(container?.mountPoints !== undefined && container.isReadOnly("/"));
+  return accessOf(container?.isReadOnly("/") === true);
 }
 
 /** The kernel writes the characters that separate its fields in octal. */
@@ -50,7 +49,7 @@ interface Row {
 
 /** The mounts of a container, each after the one that contains it. */
 function rowsOf({ container }: Kernel): Row[] {
-  if (container?.mountPoints === undefined) return [];
+  if (container === undefined) return [];
   const points = container.mountPoints.filter(({ target }) => target !== sharedMemoryFolder).reverse();
   return points.map(({ target, isReadOnly, isTmpfs }, i) => {
     const parent = points.slice(0, i).findLastIndex((outer) => isWithin(target, outer.target));
@@ -75,7 +74,7 @@ export function mountLines(kernel: Kernel): string[] {
     "proc /proc proc rw 0 0",
     "sysfs /sys sysfs ro 0 0",
     "tmpfs /dev/shm tmpfs rw 0 0",
-    ...(hasControlGroup(kernel) ? ["cgroup /sys/fs/cgroup cgroup2 ro 0 0"] : []),
+    ...(kernel.container !== undefined ? ["cgroup /sys/fs/cgroup cgroup2 ro 0 0"] : []),
     ...rowsOf(kernel).map(({ source, path, type, access }) => `${source} ${path} ${type} ${access} 0 0`),
   ];
 }
@@ -88,7 +87,7 @@ export function mountInfoLines(kernel: Kernel): string[] {
     `1 1 0:1 / / ${rootAccessOf(kernel)} - ext4 /dev/vda rw`,
     "2 1 0:3 / /proc rw - proc proc rw",
     "3 1 0:4 / /dev/shm rw - tmpfs tmpfs rw",
-    ...(hasControlGroup(kernel) ? ["4 1 0:5 / /sys/fs/cgroup ro - cgroup2 cgroup rw"] : []),
+    ...(kernel.container !== undefined ? ["4 1 0:5 / /sys/fs/cgroup ro - cgroup2 cgroup rw"] : []),
     ...rowsOf(kernel).map(lineOf),
   ];
 }

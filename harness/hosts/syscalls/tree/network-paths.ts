@@ -10,7 +10,7 @@ import {
 } from "../sockets/interfaces.ts";
 import { maskOf, routesOf } from "../sockets/routes.ts";
 import type { Task } from "../task.ts";
-import { lines, link, marked, noUsage, type PathTable, value, within } from "./system-path.ts";
+import { lines, link, noUsage, type PathTable, value, within } from "./system-path.ts";
 
 /** Linux pads each line of the table to this length. */
 const routeLineLength = 127;
@@ -68,12 +68,9 @@ function pathsOf(name: string): PathTable {
   };
 }
 
-export const networkPaths: PathTable = marked(
-  { isRecent: true },
-  {
-    "/proc/PID/net/route": lines(routeTable),
-    "/proc/PID/net/dev": lines(deviceTable, noUsage),
-    "/proc/sys/net/ipv4/ping_group_range": value("0\t2147483647"),
-    ...Object.assign({}, ...Object.keys(interfaceIndexes).map(pathsOf)),
-  },
-);
+export const networkPaths: PathTable = {
+  "/proc/PID/net/route": lines(routeTable),
+  "/proc/PID/net/dev": lines(deviceTable, noUsage),
+  "/proc/sys/net/ipv4/ping_group_range": value("0\t2147483647"),
+  ...Object.assign({}, ...Object.keys(interfaceIndexes).map(pathsOf)),
+};

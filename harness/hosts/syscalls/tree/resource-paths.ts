@@ -70,7 +70,7 @@ const controlGroup: PathTable = {
 
 export const resourcePaths: PathTable = {
   ...within("/sys/devices/system/cpu", { online: allProcessors, possible: allProcessors, present: allProcessors }),
-  ...marked({ isRecent: true, degree: "partial", note: "There is one package, with one thread in each core." }, topology),
-  ...marked({ isRecent: true }, hugePages),
-  ...marked({ isRecent: true, isOnlyInContainers: true }, controlGroup),
+  ...marked({ degree: "partial", note: "There is one package, with one thread in each core." }, topology),
+  ...hugePages,
+  ...marked({ isOnlyInContainers: true }, controlGroup),
 };

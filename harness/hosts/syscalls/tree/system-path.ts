@@ -20,10 +20,6 @@ export interface SystemPath extends Support {
   readonly device?: Make<DeviceOptions>;
   /** Elsewhere it is absent. */
   readonly isOnlyInContainers?: true;
-  /** It is absent under `legacy.noCrashSettings`. */
-  readonly isCrashSetting?: true;
-  /** It is absent under `legacy.sparseKernel`, and so is a directory that has only such paths. */
-  readonly isRecent?: true;
 }
 
 export type PathTable = Readonly<Record<string, SystemPath>>;

@@ -38,7 +38,7 @@ function randomUuid(task: Task): string {
 
 /** Servers look up the account without rights even when they cannot change to it. */
 function accounts(root: string, own: string, withoutRights: string): SystemPath {
-  return lines(({ kernel }) => (kernel.legacy.fewSystemFiles ? [root, own] : [root, own, withoutRights]));
+  return lines(() => [root, own, withoutRights]);
 }
 
 const onlyOpenSockets = "It lists only sockets that have a descriptor, and none of their timers.";
@@ -155,7 +155,6 @@ export const systemPaths: PathTable = {
       "It takes decimal values from 0 to 1000, which have no effect.",
     ),
     write: (_task, process) => (bytes) => adjustOomScore(process, bytes),
-    isCrashSetting: true,
   },
   "/proc/PID/wchan": file(() => "0", "It names no function of the kernel."),
   "/proc/PID/maps": file((_task, process) => process.describeMappings(), "It is empty for a Go role."),
@@ -206,9 +205,8 @@ export const systemPaths: PathTable = {
     "raw raw6 packet netlink icmp icmp6 udplite udplite6 sctp ax25 ipx sockstat6".replace(/\w+/g, "/proc/PID/net/$&"),
   ),
   "/proc/cpuinfo": lines(({ kernel }) => processors(kernel).flatMap((cpu) => describeProcessor(cpu, kernel))),
-  "/proc/meminfo": lines(({ kernel }) => {
+  "/proc/meminfo": lines(() => {
     const sizes = ["MemTotal", "MemFree", "MemAvailable"].map((name) => `${name}: ${kB(memoryBytes)}`);
-    if (kernel.legacy.fewSystemFiles) return sizes;
     return [...sizes, ...["Buffers", "Cached", "SwapTotal", "SwapFree"].map((name) => `${name}: 0 kB`)];
   }, noUsage),
   "/proc/stat": lines(({ kernel }) => {
@@ -223,8 +221,8 @@ export const systemPaths: PathTable = {
   "/proc/sys/kernel/hostname": lines(({ kernel }) => [kernel.hostname]),
   "/proc/sys/kernel/osrelease": value(kernelRelease),
   "/proc/sys/kernel/cap_last_cap": value(40),
-  "/proc/sys/kernel/core_pattern": { ...value("core"), isCrashSetting: true },
-  "/proc/sys/kernel/sem": { ...value([SEMMSL, SEMMSL * SEMMNI, SEMOPM, SEMMNI].join("\t")), isRecent: true },
+  "/proc/sys/kernel/core_pattern": value("core"),
+  "/proc/sys/kernel/sem": value([SEMMSL, SEMMSL * SEMMNI, SEMOPM, SEMMNI].join("\t")),
   "/proc/sys/kernel/pid_max": value(2 ** 22),
   "/proc/sys/kernel/ngroups_max": value(65_536),
   "/proc/sys/kernel/random/uuid": lines((task) => [randomUuid(task)], "The bytes follow the seed."),

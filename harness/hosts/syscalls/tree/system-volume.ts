@@ -1,7 +1,6 @@
 /** The files of the operating system, as system-paths.ts lists them. They are not on the simulated disk, so no fault reaches them. */
 
 import { basename, dirname } from "node:path/posix";
-import { earlierSystemFiles } from "../../../compat/formats.ts";
 import { O_ACCMODE, O_RDONLY, PROC_SUPER_MAGIC, S_IFCHR, S_IFDIR, S_IFIFO, S_IFLNK, S_IFREG, S_IFSOCK } from "../abi/files.ts";
 import { encodeText } from "../abi/text.ts";
 import { fail } from "../failure.ts";
@@ -130,16 +129,13 @@ function nodeOf(
   return { type: S_IFREG, isWritable: true, status, open };
 }
 
-function isHidden({ kernel: { container, legacy } }: Task, key: string, entry: SystemPath): boolean {
-  if (entry.isRecent && legacy.sparseKernel) return true;
-  if (entry.isOnlyInContainers) return container === undefined || legacy.plainContainers;
-  if (entry.isCrashSetting) return legacy.noCrashSettings;
-  return legacy.fewSystemFiles && !earlierSystemFiles.has(key);
+function isHidden({ kernel }: Task, entry: SystemPath): boolean {
+  return entry.isOnlyInContainers === true && kernel.container === undefined;
 }
 
+/** A directory is absent if all paths below it are. */
 function isHiddenDirectory(task: Task, key: string): boolean {
-  const isLeftOut = (leaf: string): boolean => systemPaths[leaf]?.isRecent === true && isHidden(task, leaf, systemPaths[leaf]);
-  return leaves.get(key)?.every(isLeftOut) === true;
+  return leaves.get(key)?.every((leaf) => systemPaths[leaf] !== undefined && isHidden(task, systemPaths[leaf])) === true;
 }
 
 /** The names that a name in the table stands for. */
@@ -158,7 +154,7 @@ export const systemVolume: Volume = {
     if (directories.has(key)) return isHiddenDirectory(task, key) ? undefined : directoryNode(path);
     if (dirname(key) !== descriptorFolder) {
       const entry = Object.hasOwn(systemPaths, key) ? systemPaths[key] : undefined;
-      return entry === undefined || isHidden(task, key, entry) ? undefined : nodeOf(task, subject, path, entry);
+      return entry === undefined || isHidden(task, entry) ? undefined : nodeOf(task, subject, path, entry);
     }
     const file = /^\d+$/.test(basename(key)) ? subject.process.descriptors.find(Number(basename(key))) : undefined;
     return file && descriptorNode(path, file);

@@ -164,15 +164,15 @@ export class Tree {
   list(task: Task, path: string): Listed[] {
     const directory = this.find(task, AT_FDCWD, path, true);
     const byName = new Map(directory.volume.list(task, path).map((entry) => [entry.name, entry]));
-    const { legacy, secret } = this.kernel;
-    for (const name of legacy.fewSystemFiles ? [] : (this.implied.get(path) ?? [])) {
+    const { secret } = this.kernel;
+    for (const name of this.implied.get(path) ?? []) {
       const { node } = this.lookup(task, directory, name);
       if (node !== undefined) byName.set(name, { name, type: node.type, inode: inodeOfPath(childOf(path, name)) });
     }
     const entries = [...byName.values()];
     // Real files are sorted, so that finding a class or a plug-in does not depend on the seed.
     if (!(directory.volume instanceof DiskVolume)) entries.sort((a, b) => (a.name < b.name ? -1 : 1));
-    else if (!legacy.fixedChoices) entries.sort((a, b) => hashOfName(a.name, secret) - hashOfName(b.name, secret));
+    else entries.sort((a, b) => hashOfName(a.name, secret) - hashOfName(b.name, secret));
     const dot = (name: string): Listed => {
       const { inode = 1 } = this.find(task, AT_FDCWD, `${path}/${name}`, true).node.status();
       return { name, type: S_IFDIR, inode };
@@ -180,7 +180,7 @@ export class Tree {
     return [dot("."), dot(".."), ...entries];
   }
 
-  protected lookup(task: Task, parent: Resolved, name: string): Resolved {
+  private lookup(task: Task, parent: Resolved, name: string): Resolved {
     if (isNameTooLong(name)) fail("ENAMETOOLONG");
     const path = childOf(parent.path, name);
     const isNearMounts = parent.mayHaveMounts !== false;
@@ -195,7 +195,7 @@ export class Tree {
   }
 
   /** Linux keeps the directories above a mount point in memory, so a read error of the disk hides no other volume. */
-  protected lookupImplied(task: Task, volume: Volume, path: string): Node {
+  private lookupImplied(task: Task, volume: Volume, path: string): Node {
     try {
       return volume.lookup(task, path) ?? directoryNode(path);
     } catch (thrown) {

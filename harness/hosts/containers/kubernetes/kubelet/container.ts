@@ -186,7 +186,7 @@ export class RunningContainer {
     // A program that a fault has paused is not to blame.
     const cause = isPaused ? undefined : process.describeStop();
     if (cause !== undefined) warnOfKill(host, graceMs, cause, this.spec.name);
-    const detail = cause === undefined || host.ctx.legacy.unexplainedKills ? "" : `: ${cause}`;
+    const detail = cause === undefined ? "" : `: ${cause}`;
     this.log("overdue", `is killed, because it still runs after its grace period of ${duration(graceMs)}${detail}`);
     this.onExit(killed);
   }

@@ -84,8 +84,6 @@ export interface PodContainer {
   readonly gid?: number | undefined;
   readonly hasReadOnlyRoot: boolean;
   readonly hasInput: boolean;
-  /** Only in earlier formats: see `plainManifests`. */
-  readonly stopSignal?: string | undefined;
   /** The TCP ports that it declares. */
   readonly ports: readonly number[];
   readonly portNames?: ReadonlyMap<number, string>;

@@ -26,8 +26,6 @@ export type Phase = "pre-install" | "install" | "post-install";
 
 /** How to read the objects. */
 export interface Reading extends Pick<KubernetesSettings, "namespace" | "ignore"> {
-  /** See `plainManifests` in compat/formats.ts. */
-  readonly isPlain?: boolean;
   /** Whether the Jobs and Pods among the hooks are those of an upgrade. */
   readonly hasUpgradeHooks?: boolean;
   readonly alignment?: Alignment;
@@ -103,7 +101,6 @@ export class Objects {
   /** That of the release. */
   readonly namespace: string;
   readonly ignore: IgnoreList;
-  readonly isPlain: boolean;
   private readonly hasUpgradeHooks: boolean;
   private readonly ignored: LeftOut[] = [];
   private readonly autoscalers: Written[] = [];
@@ -121,8 +118,7 @@ export class Objects {
   private readonly barePods: string[] = [];
 
   /** It changes `written`. @throws ImageError */
-  constructor(written: readonly Written[], { namespace, ignore = [], isPlain = false, hasUpgradeHooks = false }: Reading) {
-    this.isPlain = isPlain;
+  constructor(written: readonly Written[], { namespace, ignore = [], hasUpgradeHooks = false }: Reading) {
     this.hasUpgradeHooks = hasUpgradeHooks;
     this.ignore = new IgnoreList(
       ignore,
@@ -137,7 +133,7 @@ export class Objects {
     this.refusals.push(...supported.flatMap(unsupportedIn));
     if (this.refusals.length > 0) throw refusalOf(this.refusals);
     for (const { data } of this.autoscalers) this.ignore.removeSupported(data);
-    this.scaling = scaleUp(isPlain ? [] : this.autoscalers, supported, this.namespace);
+    this.scaling = scaleUp(this.autoscalers, supported, this.namespace);
     for (const one of supported) this.add(one);
   }
 
@@ -247,7 +243,7 @@ export class Objects {
     for (const path of harmlessFields.othersIn(schemas[kind], data, [kind])) {
       const gated = [...featureGates.keys()].find((field) => endsWith(path, field));
       if (gated === undefined) this.inert.add(path.at(-1)!);
-      else if (!this.isPlain) this.gated.add(gated);
+      else this.gated.add(gated);
     }
     if (!isUnset(valueAt(data, ["metadata", "finalizers"]))) this.inert.add("finalizers");
     forEachField(data["spec"], (owner, names) => {

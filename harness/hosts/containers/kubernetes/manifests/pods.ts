@@ -83,7 +83,6 @@ function containerOf(around: Surroundings, container: DraftContainer, volumes: R
     gid: own.runAsGroup ?? shared.runAsGroup,
     hasReadOnlyRoot: own.readOnlyRootFilesystem,
     hasInput: fields.stdin,
-    stopSignal: around.objects.isPlain ? lifecycle.stopSignal?.toString() : undefined,
     ports: fields.ports.filter(({ protocol }) => protocol === "TCP").map(({ containerPort }) => containerPort),
     portNames: new Map(fields.ports.map(({ containerPort, name = "" }) => [containerPort, name])),
     mounts: mountsOf(around, container, volumes),

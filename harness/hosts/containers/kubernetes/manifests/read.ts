@@ -142,7 +142,7 @@ export function readUpgrade(settings: KubernetesSettings & Reading, old: Kuberne
   // The files beside a chart were not visible to its installation either.
   const own = loadOnce(old, defaultEpochMs, false).sources.filter(({ isRendered }) => isRendered || old.chart === undefined);
   const installed = dataIn(own);
-  const upgrade = settings.chart === undefined ? undefined : { installed, ...(settings.isPlain !== true && { revision: 2 }) };
+  const upgrade = settings.chart === undefined ? undefined : { installed, revision: 2 };
   const { sources, ...ofChart } = loadOnce(settings, defaultEpochMs, isFresh, upgrade);
   return manifestsIn(sources, settings, ofChart, installed);
 }

@@ -2,7 +2,6 @@
 
 import { createHash } from "node:crypto";
 import { realpathSync } from "node:fs";
-import { latestFormat } from "../../../../compat/formats.ts";
 import { leaveHandler } from "../../../../sim/contract/guards.ts";
 import { clusterAround } from "../../../apps/executables/setup.ts";
 import { systemPath } from "../../../apps/native/node.ts";
@@ -46,7 +45,7 @@ function attempt({ args, files, epochMs }: HelmRun, volumes: readonly RealVolume
     files.map(([path, bytes]) => [`${home}/${path}`, bytes]),
   );
   const env = { ...helmEnvironmentOf("/tmp"), PATH: systemPath.join(":") };
-  const surroundings = { id, servers: [{ id, role: id }], epochMs: epochMs - longestMs, format: latestFormat, seed: 1 };
+  const surroundings = { id, servers: [{ id, role: id }], epochMs: epochMs - longestMs, seed: 1 };
   const cluster = clusterAround(surroundings, (ctx) => {
     return new Machine(ctx, {
       image,

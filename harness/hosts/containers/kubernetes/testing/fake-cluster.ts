@@ -162,7 +162,7 @@ export class FakeCluster {
   }
 
   private hostOf(id: NodeId): ProcessHost {
-    const ctx = { servers: this.nodes, legacy: {}, logEvent() {} };
+    const ctx = { servers: this.nodes, logEvent() {} };
     return {
       id,
       ctx,

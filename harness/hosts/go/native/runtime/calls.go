@@ -26,15 +26,12 @@ func seedquakeAsk(number, a1, a2, a3 uintptr) uintptr {
 	return seedquakeEnter(seedquakeCallerBlocks, number, &[6]uintptr{a1, a2, a3})
 }
 
-// The second result is the register RDX, in which the kernel leaves the third argument. Earlier formats have 0.
+// The second result is the register RDX, in which the kernel leaves the third argument.
 //
 //go:nosplit
 func seedquakeSplit(result, a3 uintptr) (r1, r2, errno uintptr) {
 	if -result < 4096 && result != 0 {
 		return ^uintptr(0), 0, -result
-	}
-	if seedquakeIsLegacy {
-		return result, 0, 0
 	}
 	return result, a3, 0
 }
@@ -58,7 +55,7 @@ func seedquakeSyscall(number, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2, errno uin
 	if seedquakeCanPark() {
 		caller = uintptr(unsafe.Pointer(gp))
 	}
-	interleaves := !seedquakeIsLegacy && caller != seedquakeCallerBlocks
+	interleaves := caller != seedquakeCallerBlocks
 	if interleaves {
 		before := gp.stack
 		seedquakeCallPoint()

@@ -137,8 +137,8 @@ func seedquakeAwaitResult() uintptr {
 		case seedquakeCommand_delays:
 			seedquakeDelayEpoch = uint32(command.a)
 		case seedquakeCommand_configure:
-			seedquakeCPUs, seedquakeIsLegacy = int32(command.a), command.b != 0
-			seedquakeSendsStacks = command.c != 0
+			seedquakeCPUs = int32(command.a)
+			seedquakeSendsStacks = command.b != 0
 		}
 	}
 }

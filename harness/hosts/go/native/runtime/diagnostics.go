@@ -25,8 +25,5 @@ func seedquakeListGoroutinesAndExit() {
 //
 //go:linkname seedquakeReportRecovered
 func seedquakeReportRecovered(describe func() string) {
-	// The text is allocated, which would change the run of an earlier format.
-	if !seedquakeIsLegacy {
-		seedquakeSendText(seedquakeCallerAsync, seedquakeSys_recovered, 0, 0, 0, describe())
-	}
+	seedquakeSendText(seedquakeCallerAsync, seedquakeSys_recovered, 0, 0, 0, describe())
 }

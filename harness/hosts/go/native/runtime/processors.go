@@ -5,11 +5,8 @@ package runtime
 
 import "unsafe"
 
-// What NumCPU and GOMAXPROCS return. With 0 they return the real number of Ps, which is 1.
+// What NumCPU and GOMAXPROCS return. Until the process is configured, they return the real number of Ps, which is 1.
 var seedquakeCPUs, seedquakeMaxProcs int32
-
-// Whether the run has an earlier format, in which no other goroutine runs around a system call that does not wait.
-var seedquakeIsLegacy bool
 
 // `procs` is what the runtime has read from the variable GOMAXPROCS, if that is set.
 func seedquakeInitMaxProcs(procs int32) {

@@ -2,7 +2,6 @@
 
 import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { latestFormat } from "../../../../compat/formats.ts";
 import type { NodeId } from "../../../../protocol.ts";
 import { Cluster } from "../../../../sim/cluster.ts";
 import { roots } from "../../../../sim/core/chance.ts";
@@ -29,7 +28,6 @@ export const buildProbes = (): Promise<GoProgram> => buildPackage(probes, simula
 export interface Options {
   readonly forMs?: number;
   readonly seed?: number;
-  readonly format?: number;
   /** Plans what happens to the machines. */
   readonly during?: (cluster: Cluster) => void;
 }
@@ -42,7 +40,6 @@ export function simulate(program: GoProgram, nodes: Readonly<Record<NodeId, read
     roots: roots(options.seed ?? 1),
     servers: Object.keys(nodes).map((id) => ({ id, role: id })),
     clients: [],
-    format: options.format ?? latestFormat,
     conditions: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
     policy: { target: "any", tryMs: 80, timeoutMs: 400, retry: false },
     create: (ctx) =>
