@@ -111,6 +111,7 @@ describe("seedquake", () => {
     const report = replayed!.replace(/\/counterexample\.yaml$/, "");
     expect(readdirSync(join(folder, report)).sort()).toEqual(
       [
+        ".checksums",
         "counterexample.yaml",
         "dashboard.json",
         "metrics.om",

@@ -147,6 +147,7 @@ export const codes = [
   // Files, folders and code of your own
   "no-such-file",
   "reports-folder",
+  "cannot-write",
   "no-report",
   "baseline-file",
   "race-file",

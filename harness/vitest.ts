@@ -126,7 +126,7 @@ async function judge(
     ...notes,
   ];
   const files: { message: string; path: string }[] = [];
-  for (const [failure, reported] of reportedFailures([campaign])) {
+  for (const [failure, reported] of reportedFailures([campaign], how)) {
     lines.push("", ...failureLines(campaign, failure, reported, how));
     const folder = writeRun(out, reported, how);
     for (const [name, message] of [

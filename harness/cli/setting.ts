@@ -1,5 +1,6 @@
 /** What reports need from the command line: the catalogue, the output folder, colours. */
 
+import { join } from "node:path";
 import { alertsDemand } from "../alerts/monitoring/checker.ts";
 import { alertsCheck } from "../alerts/monitoring/settings.ts";
 import type { Campaign } from "../campaign/campaign.ts";
@@ -9,7 +10,8 @@ import { invariant } from "../check/invariants/index.ts";
 import { deadlock } from "../check/servers/deadlock.ts";
 import { exitStatus } from "../check/servers/exit-status.ts";
 import { responses } from "../check/servers/responses.ts";
-import type { Setting } from "../report/index.ts";
+import { mayBeEdited } from "../report/edited-folders.ts";
+import { inFolder, type Setting } from "../report/index.ts";
 import { recordOf, withStableCrashPoints } from "../run/failure/regression.ts";
 import { holders } from "../run/metrics/holders.ts";
 import { workloadOf, worldOf } from "../scenario/catalogue.ts";
@@ -23,10 +25,19 @@ import { pageParts } from "./page-parts.ts";
 import { thisPlatform } from "./platform.ts";
 import { describeSettingPlace } from "./setting-places.ts";
 import { linesOf, sourceLines } from "./source-lines.ts";
-import { missingParts, paint } from "./terminal.ts";
+import { complain, missingParts, paint } from "./terminal.ts";
 
 /** Longer lines are hard to read. */
 const widest = 120;
+
+const announcedFolders = new Set<string>();
+
+/** A command writes a report several times, and prints this once. */
+function announceKept(kept: string, folder: string): void {
+  if (announcedFolders.has(kept)) return;
+  announcedFolders.add(kept);
+  complain(`note: ${kept} was kept, because it was edited or is from an earlier version; the new report is in ${folder}`);
+}
 
 function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): string | undefined {
   if (check === alertsCheck && scenario.observe !== undefined) return alertsDemand;
@@ -92,6 +103,8 @@ export function setting(catalogue: Catalogue, outDir: string, failures: readonly
     missing: missingParts,
     page: pageParts(),
     out: outDir.replaceAll("\\", "/"),
+    mayBeEdited: (folder) => mayBeEdited(join(outDir, folder)),
+    onKeptFolder: (kept, folder) => announceKept(inFolder(outDir, kept), inFolder(outDir, folder)),
     paint,
     platform: thisPlatform(),
   };

@@ -7,6 +7,7 @@ import { CodedError } from "../codes.ts";
 import { HistoryFileError } from "../project/histories.ts";
 import { LoadError } from "../project/load.ts";
 import { UserModuleError } from "../project/user-bundle.ts";
+import { WriteError } from "../project/write-file.ts";
 import { SummaryError } from "../report/reporters/summary-schema.ts";
 import { TrendError } from "../report/studies/trend.ts";
 import { ReportError } from "../report/write.ts";
@@ -29,6 +30,7 @@ const userErrors = [
   UserErrors,
   UsageError,
   LoadError,
+  WriteError,
   UserModuleError,
   HistoryFileError,
   ScenarioError,

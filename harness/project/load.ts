@@ -1,6 +1,6 @@
 /** Finds scenario files, reads them, and imports the registry of protocols and workloads. */
 
-import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
 import { globSync } from "tinyglobby";
 import { TextDecoding } from "../check/formats/bytes.ts";
@@ -148,21 +148,6 @@ export function readText(file: string): string {
       throw new LoadError(`${file}:${Math.max(1, error.line)}: ${error.message}`, "not-a-scenario");
     throw new LoadError(
       `${file}: expected a readable file, found an error (${(error as NodeJS.ErrnoException).code ?? String(error)})`,
-      "no-such-file",
-    );
-  }
-}
-
-/** Replaces the file's text, whole or not at all. @throws LoadError */
-export function writeText(file: string, text: string): void {
-  const temporary = `${file}.new`;
-  try {
-    writeFileSync(temporary, text);
-    renameSync(temporary, file);
-  } catch (error) {
-    rmSync(temporary, { force: true });
-    throw new LoadError(
-      `${file}: this file could not be written (${(error as NodeJS.ErrnoException).code ?? String(error)})`,
       "no-such-file",
     );
   }

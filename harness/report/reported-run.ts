@@ -22,6 +22,8 @@ export interface ReportedRun {
   readonly run: TracedRun;
   /** Its folder inside the reports folder. */
   readonly folder: string;
+  /** The folder that it would have had, if the user had not edited the report in there. */
+  readonly keptFolder?: string;
   /** Present when it is a failure of a campaign. */
   readonly failure?: Failure;
   /** The parts that the violation needs, and its point of no return. Only for an explicit plan. */
@@ -43,22 +45,40 @@ export function reportedFailure(origin: Scenario, failure: Failure): ReportedRun
   return { origin, scenario, run, failure, why: failure, folder: folderName(origin, idOf(failure)) };
 }
 
+/** What decides whether a report may take a folder. */
+export interface FolderUse {
+  /** Whether the user may have edited the report in this folder inside the reports folder. A new report then takes another folder. */
+  readonly mayBeEdited?: (folder: string) => boolean;
+}
+
+/** Appends a number to the run's folder if the user has edited that folder, or if it is among the lower-case names in `taken`. */
+export function inFreeFolder(reported: ReportedRun, { mayBeEdited }: FolderUse, taken?: ReadonlySet<string>): ReportedRun {
+  let { folder, keptFolder } = reported;
+  for (let i = 2; ; folder = `${reported.folder}.${i++}`) {
+    // Some file systems are case-insensitive.
+    if (taken?.has(folder.toLowerCase()) === true) continue;
+    if (mayBeEdited?.(folder) !== true) return { ...reported, folder, ...(keptFolder !== undefined && { keptFolder }) };
+    keptFolder ??= folder;
+  }
+}
+
 /**
  * The failures of a suite in order, each with a folder of its own: where two scenarios have the same name ("a/b" and "a-b"),
  * the later one's folder gets a number. The names of the first campaigns do not depend on later ones.
  */
-export function reportedFailures(campaigns: readonly Campaign[]): ReadonlyMap<Failure, ReportedRun> {
+export function reportedFailures(campaigns: readonly Campaign[], use: FolderUse = {}): ReadonlyMap<Failure, ReportedRun> {
   const reported = new Map<Failure, ReportedRun>();
   const taken = new Set<string>();
   for (const { scenario: origin, failures, metrics } of campaigns) {
     for (const failure of failures) {
-      const name = failure.fromTest?.folder ?? folderName(origin, idOf(failure));
-      let folder = name;
-      // Some file systems are case-insensitive.
-      for (let i = 2; taken.has(folder.toLowerCase()); i++) folder = `${name}.${i}`;
-      taken.add(folder.toLowerCase());
-      const { scenario, run } = failure;
-      reported.set(failure, { origin, scenario, run, folder, failure, why: failure, disruptions: metrics.search?.disruptions });
+      const folder = failure.fromTest?.folder ?? folderName(origin, idOf(failure));
+      const own = inFreeFolder(
+        { ...reportedFailure(origin, failure), folder, disruptions: metrics.search?.disruptions },
+        use,
+        taken,
+      );
+      taken.add(own.folder.toLowerCase());
+      reported.set(failure, own);
     }
   }
   const pages = [...reported].map(([failure, { folder }]) => ({

@@ -9,7 +9,7 @@ import type { Workload } from "../workloads/workload.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { OtherReport } from "./html/model.ts";
 import type { MissingPartSink } from "./missing.ts";
-import type { ReportedRun } from "./reported-run.ts";
+import type { FolderUse, ReportedRun } from "./reported-run.ts";
 import type { Detection, Scored } from "./reporters/confidence.ts";
 
 /**
@@ -37,7 +37,7 @@ export interface SourceLines {
 }
 
 /** What a report needs to know beside the runs. */
-export interface Setting extends MissingPartSink {
+export interface Setting extends MissingPartSink, FolderUse {
   /** The words of the workload of this name. */
   readonly words: (workload: string, roundTrip?: Scenario["roundTrip"]) => Words;
   /** An explicit scenario as the YAML that replays it. */
@@ -60,6 +60,8 @@ export interface Setting extends MissingPartSink {
   readonly page: PageParts;
   /** The reports folder as the user gave it, with forward slashes. */
   readonly out: string;
+  /** Called whenever a report is written to `folder`, because the user may have edited the one in `kept`. */
+  readonly onKeptFolder?: (kept: string, folder: string) => void;
   /** The text of a source file; undefined if it cannot be read. */
   readonly readSource?: (path: string) => string | undefined;
   readonly paint: Paint;

@@ -1,4 +1,14 @@
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -45,7 +55,7 @@ describe("writing reports", () => {
     writeFileSync(join(out, folder, "notes.txt"), "mine");
     const whole = everything(out);
     writeCounterexample(out, reportedFailures(suite.campaigns).get(failure)!, setting);
-    expect(readdirSync(join(out, folder)).sort()).toEqual(["counterexample.yaml", "notes.txt", "trace.jsonl"]);
+    expect(readdirSync(join(out, folder)).sort()).toEqual([".checksums", "counterexample.yaml", "notes.txt", "trace.jsonl"]);
     writeReports(out, suite, setting);
     expect(everything(out)).toEqual(whole);
   });
@@ -56,6 +66,7 @@ describe("writing reports", () => {
       "index.html",
       "junit.xml",
       ...[
+        ".checksums",
         "counterexample.yaml",
         "dashboard.json",
         "failure.json",
@@ -100,7 +111,7 @@ describe("writing reports", () => {
     const own = { "notes.txt": "my notes", "logs/notes.md": "more notes", "logs/mine.log": "my log" };
     mkdirSync(join(out, folder, "logs"));
     const trace = '{"n":1,"atUs":0,"node":"n1","kind":"log","message":"old"}\n';
-    for (const [name, text] of Object.entries({ ...own, "race.json": "old", "logs/n1.log": "old\n", "trace.jsonl": trace }))
+    for (const [name, text] of Object.entries({ ...own, "logs/n1.log": "old\n", "trace.jsonl": trace }))
       writeFileSync(join(out, folder, name), text);
     writeReports(out, suite, setting);
     expect(everything(join(out, folder))).toEqual({ ...before, ...own });
@@ -119,6 +130,7 @@ describe("writing reports", () => {
     const path = writeRun(out, reportedRun(scenario, { ...rest, verdict: "valid" }), setting);
     expect(path).toBe(join(out, folder));
     expect(readdirSync(path).sort()).toEqual([
+      ".checksums",
       "dashboard.json",
       "history.jsonl",
       "metrics.om",
@@ -129,6 +141,43 @@ describe("writing reports", () => {
       "trace.jsonl",
       "traces.json",
     ]);
+  });
+});
+
+describe("a folder that the user may have edited", () => {
+  const reported = reportedFailures(suite.campaigns).get(failure)!;
+  const changes = {
+    "an edited counterexample": () => appendFileSync(join(out, folder, "counterexample.yaml"), "# mine\n"),
+    "an edited story": () => appendFileSync(join(out, folder, "story.txt"), "mine\n"),
+    "no checksums": () => rmSync(join(out, folder, ".checksums")),
+  };
+
+  it.each(Object.entries(changes))("stays as it is with %s, and the reports name the new folder", (_, change) => {
+    writeReports(out, suite, setting);
+    change();
+    const before = everything(join(out, folder));
+    const said = new Set<string>();
+    const how: Setting = { ...setting, onKeptFolder: (kept, now) => void said.add(`${kept} ${now}`) };
+    writeCounterexample(out, reported, how);
+    expect(writeRun(out, reported, how)).toBe(join(out, `${folder}.2`));
+    writeReports(out, other, how);
+    expect(everything(join(out, folder))).toEqual(before);
+    expect(
+      readdirSync(out)
+        .filter((name) => name.startsWith(folder))
+        .sort(),
+    ).toEqual([folder, `${folder}.2`]);
+    for (const file of ["summary.json", "summary.md", "junit.xml", `${folder}.2/failure.json`])
+      expect(readFileSync(join(out, file), "utf8")).toContain(`${folder}.2/counterexample.yaml`);
+    expect([...said]).toEqual([`${folder} ${folder}.2`]);
+  });
+
+  it("is replaced if only the line ends have changed, or a file was deleted", () => {
+    writeReports(out, suite, setting);
+    const path = join(out, folder, "counterexample.yaml");
+    writeFileSync(path, readFileSync(path, "utf8").replaceAll("\n", "\r\n"));
+    rmSync(join(out, folder, "story.txt"));
+    expect(writeRun(out, reported, setting)).toBe(join(out, folder));
   });
 });
 
@@ -240,7 +289,7 @@ describe("a write that fails", () => {
         },
       },
     };
-    leavesAllAsItWas(() => writeReports(out, other, vanishing), /junit\.xml" cannot be written: the system reported ENOENT; /);
+    leavesAllAsItWas(() => writeReports(out, other, vanishing), /junit\.xml" cannot be written: its folder does not exist; /);
   });
 
   it("is one whole sentence when the reports folder is a file, or lies below one", () => {

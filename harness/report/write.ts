@@ -18,8 +18,10 @@ import {
 import { basename, dirname, join, resolve } from "node:path";
 import type { Campaign, Suite } from "../campaign/campaign.ts";
 import { CodedError } from "../codes.ts";
+import { writeFailureOf, writeUserFile } from "../project/write-file.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { orElse } from "../text/or-else.ts";
+import { checksumsName, checksumsOf, mayBeEdited } from "./edited-folders.ts";
 import { printedBy, processLogs } from "./failure/log.ts";
 import { withOthers } from "./html/index.ts";
 import type { OtherReport } from "./html/model.ts";
@@ -27,7 +29,7 @@ import { reporters, runFiles } from "./index.ts";
 import { partOf } from "./missing.ts";
 import { otherReport } from "./other-report.ts";
 import { isForeign } from "./own-files.ts";
-import { type ReportedRun, reportedFailures } from "./reported-run.ts";
+import { inFreeFolder, type ReportedRun, reportedFailures } from "./reported-run.ts";
 import type { Reporter, Setting } from "./reporter.ts";
 import { coverageFiles, coverageFolders, coveragePage, coverageProfile } from "./servers/coverage/files.ts";
 
@@ -42,26 +44,13 @@ interface StagedEntry {
   readonly backup: string;
 }
 
-const reasons: Readonly<Record<string, string>> = {
-  EACCES: "permission is denied",
-  EPERM: "the operation is not permitted",
-  EROFS: "the file system is read-only",
-  ENOSPC: "no space is left on the device",
-  EDQUOT: "the disk quota is exceeded",
-  ENOTDIR: "a part of the path is a file, where a folder was expected",
-  EEXIST: "it is a file, where a folder was expected",
-  EISDIR: "it is a folder, where a file was expected",
-  ENAMETOOLONG: "the path is too long",
-};
-
 /**
  * Converts a file system error to a ReportError that says what could not be written and why. Returns other errors
  * unchanged.
  */
 function toReportError(error: unknown, what: string, option: string): unknown {
-  if (!(error instanceof Error) || !("syscall" in error && "code" in error)) return error;
-  const code = String(error.code);
-  const why = reasons[code] ?? `the system reported ${code}`;
+  const why = writeFailureOf(error);
+  if (why === undefined) return error;
   return new ReportError(
     `${what} cannot be written: ${why}; correct that, or choose another folder with ${option}.`,
     "reports-folder",
@@ -166,8 +155,9 @@ function commit(all: readonly StagedEntry[]): void {
 /** Moves what the user has put into the folder of an older report, such as notes, to the folder that replaces it. */
 function keepForeignFiles(from: string, to: string): void {
   const logs = isFolder(join(from, "logs")) ? readdirSync(join(from, "logs")) : undefined;
+  const own = [checksumsName, ...runFiles.map(({ name }) => name)];
   const foreign = [
-    ...readdirSync(from).filter((name) => (name === "logs" ? logs === undefined : !runFiles.some((file) => file.name === name))),
+    ...readdirSync(from).filter((name) => (name === "logs" ? logs === undefined : !own.includes(name))),
     ...(logs ?? []).map((name) => join("logs", name)).filter((path) => !isProcessLog(from, path)),
   ];
   for (const path of foreign) {
@@ -216,7 +206,14 @@ function stageRun(root: string, run: ReportedRun, setting: Setting, staged: Stag
     mkdirSync(join(temporary, "logs"));
     for (const [name, text] of processLogs(run)) writeDurably(join(temporary, "logs", name), text);
   }
+  writeDurably(join(temporary, checksumsName), checksumsOf(temporary));
   syncFolder(temporary);
+  if (run.keptFolder !== undefined) setting.onKeptFolder?.(run.keptFolder, run.folder);
+}
+
+/** Whatever a caller's setting says, no folder with an edit is replaced. */
+function keepingEdits(outDir: string, setting: Setting): Setting {
+  return { ...setting, mayBeEdited: (folder) => mayBeEdited(join(outDir, folder)) };
 }
 
 function stageFile(root: string, name: string, text: string, staged: StagedEntry[]): void {
@@ -288,9 +285,10 @@ export function ensureWritable(outDir: string, option?: string): void {
  * when nothing can be written the older reports are unchanged. A part that cannot be made is left out, and listed in `setting.missing`.
  * @throws ReportError with a sentence for the user when the folder cannot be written.
  */
-export function writeReports(outDir: string, suite: Suite, given: Setting): string[] {
+export function writeReports(outDir: string, suite: Suite, callerSetting: Setting): string[] {
+  const given = keepingEdits(outDir, callerSetting);
   return write(outDir, (root, staged) => {
-    const own = [...reportedFailures(suite.campaigns).values()];
+    const own = [...reportedFailures(suite.campaigns, given).values()];
     for (const run of own) stageRun(root, run, given, staged);
     for (const [campaign, folder] of coverageFolders(suite.campaigns)) stageCoverage(join(root, folder), campaign, given, staged);
     const setting = { ...given, others: otherReports(root, new Set(own.map(({ folder }) => folder))) };
@@ -310,7 +308,7 @@ export function writeReports(outDir: string, suite: Suite, given: Setting): stri
 export function writeCounterexample(outDir: string, run: ReportedRun, setting: Setting): void {
   const files = runFiles.filter(({ name }) => name === "counterexample.yaml" || name === "trace.jsonl");
   try {
-    write(outDir, (root, staged) => stageRun(root, run, setting, staged, files));
+    write(outDir, (root, staged) => stageRun(root, inFreeFolder(run, keepingEdits(outDir, setting)), setting, staged, files));
   } catch (error) {
     if (!(error instanceof ReportError)) throw error;
   }
@@ -353,11 +351,13 @@ function sortSummaryLast(all: readonly Reporter[]): readonly Reporter[] {
 }
 
 /**
- * Writes the folder of one run that was asked for by its seed, whatever its verdict, and returns its path. An index.html that is there lists
- * it from then on.
+ * Writes the folder of one run that was asked for by its seed, whatever its verdict, and returns its path. That has a number appended if
+ * the user has edited the folder of this name. An index.html that is there lists it from then on.
  */
 export function writeRun(outDir: string, run: ReportedRun, setting: Setting): string {
-  const folder = write(outDir, (root, staged) => stageRun(root, run, setting, staged))[0]!;
+  const folder = write(outDir, (root, staged) =>
+    stageRun(root, inFreeFolder(run, keepingEdits(outDir, setting)), setting, staged),
+  )[0]!;
   write(outDir, (root, staged) => {
     const index = textOf(join(root, "index.html"));
     const page = index === undefined ? undefined : withOthers(index, (own) => otherReports(root, own), setting.page);
@@ -366,7 +366,9 @@ export function writeRun(outDir: string, run: ReportedRun, setting: Setting): st
   return folder;
 }
 
-/** Writes one file, whole or not at all, and returns its path. */
+/** Writes one file like `writeUserFile`, creates its folder if necessary, and returns its path. */
 export function writePage(path: string, text: string): string {
-  return write(dirname(path), (root, staged) => stageFile(root, basename(path), text, staged))[0]!;
+  makeFolder(dirname(path));
+  writeUserFile(path, text);
+  return resolve(path);
 }

@@ -14,6 +14,7 @@ import {
   updateBaseline,
 } from "./index.ts";
 import { saidBy } from "./testing/said.ts";
+import { whyKept } from "./update.ts";
 
 const file = "scenarios/baseline.json";
 const name = "mutants/raft-local-reads";
@@ -130,8 +131,15 @@ describe("a suite against its baseline", () => {
     expect(compareWithBaseline(file, [{ ...valid, scenario, verdict: "interrupted" }], [stale], false).fixed).toEqual([]);
   });
 
+  it("keeps an entry without a counterexample in an update, and says how to remove it", () => {
+    const passing = { ...valid, scenario };
+    expect(updateFailures([gone], [passing])).toEqual([gone]);
+    expect(whyKept(gone, [passing])?.why).toMatch(/no counterexample.*delete its line/);
+    expect(updateFailures([{ scenario: name, verdict: "inconclusive" }], [passing])).toEqual([]);
+  });
+
   it("is rewritten with the current failures in a stable order, keeping other scenarios and the user's notes", () => {
-    const old = [{ ...stale, note: "issue 412" }, gone, elsewhere];
+    const old = [{ ...stale, note: "issue 412" }, elsewhere];
     const now = updateFailures(old, [failing(["linearizable", "linearizable"], ["liveness", "liveness"]), valid]);
     const counts = { failed: 3, runs: violated.runs };
     expect(now).toEqual([elsewhere, { ...stale, ...counts, note: "issue 412" }, { ...stale, ...counts, check: "liveness" }]);

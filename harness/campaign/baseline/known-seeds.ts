@@ -1,6 +1,8 @@
 /** Finds the entries of a baseline for each finding of a sample, and pairs the recorded seeds with the present ones. */
 
-import { exitCauseIn } from "../../run/failure/identity.ts";
+import { exitCauseIn, findingIdOf } from "../../run/failure/identity.ts";
+import type { Violation } from "../../run/run.ts";
+import type { Scenario } from "../../worlds/scenario.ts";
 import { coversOrigin } from "./entries.ts";
 import type { RecordedSeeds, Sample, SampledFinding } from "./evidence.ts";
 import type { BaselineEntry } from "./file.ts";
@@ -9,6 +11,11 @@ import { type Context, occurrencesIn, SeedComparison, timingOf } from "./recorde
 /** Whether an entry has the check, service and cause of a finding. */
 export function isEntryOf(entry: BaselineEntry, { kind, id: { service, cause } }: SampledFinding): boolean {
   return entry.check === kind && coversOrigin(entry, { service, cause: cause === undefined ? [] : [cause] });
+}
+
+/** Whether a run cannot go on after this violation, which is an error in a handler or the end of a process. */
+export function endsRun(violation: Violation, { servers }: Scenario): boolean {
+  return violation.family === "contract" || findingIdOf(violation, servers).service !== undefined;
 }
 
 /** The entries for the end of a process that no longer occurs. It has hidden whatever else the recorded runs would have shown. */

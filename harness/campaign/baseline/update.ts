@@ -1,17 +1,19 @@
 /** Makes the entries that `--update-baseline` writes. This module is pure. */
 
+import { limitName } from "../../scenario/index.ts";
 import { fullName } from "../../worlds/scenario.ts";
 import type { Campaign } from "../campaign.ts";
 import { accepts, type CurrentEntry, currentEntries, figuresEntryOf, isComplete, isFailureEntry, replayFor } from "./entries.ts";
 import type { RecordedSeeds, RemainingBug } from "./evidence.ts";
 import { isUnjudged, knownFiguresOf } from "./figures.ts";
 import type { BaselineEntry } from "./file.ts";
+import { endsRun } from "./known-seeds.ts";
 import { rateOf } from "./rates.ts";
 import { isInRange, occurrencesIn, rangeOf } from "./recorded-seeds.ts";
 
 /** The baseline after this suite: what was found now, the bugs that are not shown to be fixed, and the scenarios that did not run to their end. */
 export function updateBaseline(entries: readonly BaselineEntry[], campaigns: readonly Campaign[]): readonly BaselineEntry[] {
-  const ended = campaigns.filter((campaign) => isComplete(campaign) && !isUnjudged(campaign));
+  const ended = campaigns.filter(hasEnded);
   const names = new Set(ended.map(({ scenario }) => fullName(scenario)));
   const found = ended.flatMap((campaign) => currentEntries(campaign).map((one) => newEntry(one, campaign, entries)));
   const measured = ended.flatMap((campaign): BaselineEntry[] => {
@@ -20,21 +22,64 @@ export function updateBaseline(entries: readonly BaselineEntry[], campaigns: rea
     return figures === undefined ? [] : [{ scenario: fullName(campaign.scenario), verdict: "violation", note, figures }];
   });
   const kept = entries.flatMap((entry) => {
-    if (!names.has(entry.scenario)) return entry;
-    const remaining = remainingBugOf(entry, ended);
+    const remaining = whyKept(entry, ended);
     return remaining === undefined ? [] : withSeeds(entry, remaining.seeds);
   });
   // A failure that stays keeps its scenario's figures, unless this campaign has new ones.
   const figures = entries.filter((entry) => !isFailureEntry(entry) && kept.some(({ scenario }) => scenario === entry.scenario));
-  const all = [...kept, ...figures, ...found, ...measured];
-  const byKey = new Map(all.map((entry) => [keyOf(entry), entry]));
-  return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
+  const recorded = entriesByKey([...found, ...measured]);
+  return sortedEntries([
+    ...entries.filter(({ scenario }) => !names.has(scenario)),
+    ...[...kept, ...figures].filter((entry) => !recorded.has(keyOf(entry))),
+    ...[...recorded.values()].map((same) => same.at(-1)!),
+  ]);
 }
 
-/** Why an update keeps this entry although no failure has shown it, if it does. */
+/** Why an update keeps this entry although its scenario ran and no failure has taken its place, if it does. */
+export function whyKept(entry: BaselineEntry, campaigns: readonly Campaign[]): RemainingBug | undefined {
+  const own = campaigns.filter((campaign) => hasEnded(campaign) && fullName(campaign.scenario) === entry.scenario);
+  if (own.length === 0 || !isFailureEntry(entry)) return undefined;
+  if (entry.example !== undefined || entry.seeds !== undefined) return remainingBugOf(entry, own);
+  if (own.flatMap(currentEntries).some((found) => accepts(entry, found))) return undefined;
+  const why = own.flatMap((campaign) => whyNotShownFixed(entry, campaign) ?? [])[0];
+  return why === undefined ? undefined : { why: `${why}. If it is fixed, delete its line` };
+}
+
+/** For an entry with neither a counterexample nor seeds. The campaign itself may be its counterexample. */
+function whyNotShownFixed({ verdict, check }: BaselineEntry, campaign: Campaign): string | undefined {
+  // Any other verdict is a statement about the campaign, which now has another.
+  if (verdict !== "violation") return undefined;
+  const { scenario, coverage, failures, figures } = campaign;
+  const limit = scenario.limits.map(limitName).find((name) => check === `limit ${name}`);
+  if (limit !== undefined) return figures[limit] === undefined && failures.length > 0 ? "no run has measured it" : undefined;
+  // The user has removed the limit from the scenario.
+  if (check?.startsWith("limit ") === true) return undefined;
+  const repeatsItsRuns = scenario.live !== true && (scenario.explicit !== undefined || coverage !== undefined);
+  if (!repeatsItsRuns) return "it has no counterexample that could show a fix";
+  const isHidden = failures.some(({ violation }) => coverage === undefined || endsRun(violation, scenario));
+  return isHidden ? "another failure may hide it" : undefined;
+}
+
+/** Why a bug with a counterexample or recorded seeds is not shown to be fixed, if the runs of an update have found a reason. */
 export function remainingBugOf({ example, seeds }: BaselineEntry, campaigns: readonly Campaign[]): RemainingBug | undefined {
   const key = example ?? seeds;
   return key && campaigns.flatMap(({ stillFailing }) => stillFailing?.get(key) ?? [])[0];
+}
+
+function hasEnded(campaign: Campaign): boolean {
+  return isComplete(campaign) && !isUnjudged(campaign);
+}
+
+/** The entries in the order of the file. */
+export function sortedEntries(entries: readonly BaselineEntry[]): BaselineEntry[] {
+  return [...entriesByKey(entries)].sort(([a], [b]) => (a < b ? -1 : 1)).flatMap(([, same]) => same);
+}
+
+/** An update writes one entry for each key, but a merge of two branches may leave several. */
+export function entriesByKey(entries: readonly BaselineEntry[]): Map<string, BaselineEntry[]> {
+  const byKey = new Map<string, BaselineEntry[]>();
+  for (const entry of entries) byKey.set(keyOf(entry), [...(byKey.get(keyOf(entry)) ?? []), entry]);
+  return byKey;
 }
 
 /** The user's note stays with its bug, also if the counterexample could not confirm that it is the same. */
@@ -62,7 +107,6 @@ function countsOf(failed: number, { runs }: RecordedSeeds): Pick<BaselineEntry, 
   return { failed: Math.min(Math.max(1, failed), runs), runs };
 }
 
-/** A baseline has one entry for each key. */
 function keyOf({ scenario, verdict, check = "", signature = "", cause = [], effect, service }: BaselineEntry): string {
   return JSON.stringify([
     scenario,

@@ -108,6 +108,12 @@ it("keeps a bug that a new error hides", async () => {
   expect(errorsIn(await update({ ...both, throws: 100 }, known))).toEqual(["boom", "high", "low"]);
 });
 
+it("keeps a bug without recorded seeds until its counterexample passes", async () => {
+  const older = known.map(({ seeds: _seeds, ...entry }) => entry);
+  expect(errorsIn(await update({ ...both, throws: 100 }, older))).toEqual(["boom", "high", "low"]);
+  expect(errorsIn(await update({ errors: [] }, older))).toEqual([]);
+});
+
 async function isGreen(code: Code, entries: readonly BaselineEntry[], options = {}) {
   const campaign = await examine(code, entries, false, options);
   return compareWithBaseline("known.json", [campaign], entries, false).known.has(campaign);

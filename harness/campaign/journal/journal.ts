@@ -4,7 +4,8 @@ import { createHash } from "node:crypto";
 import { appendFileSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { LoadError, writeText } from "../../project/load.ts";
+import { LoadError } from "../../project/load.ts";
+import { writeUserFile } from "../../project/write-file.ts";
 import type { UsedImage } from "../../scenario/user-files.ts";
 import type { Scenario } from "../../worlds/scenario.ts";
 import type { InputState } from "./input-state.ts";
@@ -100,7 +101,7 @@ export function beginJournal(folder: string, asked: Asked, shard: Shard | undefi
     ...(hasLongSlices && { hasLongSlices }),
     writer: ourselves(),
   };
-  writeText(path, `${JSON.stringify(head)}\n`);
+  writeUserFile(path, `${JSON.stringify(head)}\n`);
   return outputTo(path);
 }
 
@@ -108,7 +109,7 @@ export function beginJournal(folder: string, asked: Asked, shard: Shard | undefi
 export function continueJournal({ path, head }: Omit<JournalFile, "entries">): JournalOutput {
   const text = readFileSync(path, "utf8");
   const entries = text.slice(text.indexOf("\n"), text.lastIndexOf("\n") + 1);
-  writeText(path, `${JSON.stringify({ ...head, writer: ourselves() })}${entries}`);
+  writeUserFile(path, `${JSON.stringify({ ...head, writer: ourselves() })}${entries}`);
   return outputTo(path);
 }
 
@@ -168,7 +169,7 @@ function outputTo(path: string): JournalOutput {
       append: (entry) => appendFileSync(path, lineOf(entry)),
       replace(entries) {
         const lines = readFileSync(path, "utf8").split(/(?<=\n)/);
-        writeText(path, [...lines.filter((line) => !line.startsWith(start)), ...entries.map(lineOf)].join(""));
+        writeUserFile(path, [...lines.filter((line) => !line.startsWith(start)), ...entries.map(lineOf)].join(""));
       },
     };
   };

@@ -1,6 +1,7 @@
 /** seedquake fmt: formats scenario files. */
 
-import { readText, writeText } from "../../project/load.ts";
+import { readText } from "../../project/load.ts";
+import { writeUserFile } from "../../project/write-file.ts";
 import { argument } from "../../report/words/names.ts";
 import { formatScenario } from "../../scenario/index.ts";
 import { withLf } from "../../text/line-ends.ts";
@@ -23,7 +24,7 @@ function fmt(paths: string[], flags: { check?: boolean }): number {
     const text = readText(file);
     // A file keeps the line ends that git has given it.
     const tidy = formatScenario(withLf(text), file).replaceAll("\n", text.includes("\r\n") ? "\r\n" : "\n");
-    if (tidy !== text && flags.check !== true) writeText(file, tidy);
+    if (tidy !== text && flags.check !== true) writeUserFile(file, tidy);
     return tidy !== text;
   });
   for (const file of changed)

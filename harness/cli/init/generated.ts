@@ -1,8 +1,9 @@
 /** Writes the files of `init` with a checksum, so that a later `init` can replace them unless the user has changed them. */
 
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { writeUserFile } from "../../project/write-file.ts";
 import { withLf } from "../../text/line-ends.ts";
 import type { Search } from "./search.ts";
 
@@ -27,7 +28,7 @@ export function writeGenerated(path: string, text: string): boolean {
   const comment = /\.yaml(?:\.draft)?$/.test(path) ? "#" : path.endsWith(".sql") ? "--" : "//";
   const whole = `${text}\n${comment} Written by \`seedquake init\`, which replaces this file only while it is unchanged (${checksumOf(`${text}\n`)}).\n`;
   if (usersText(path) !== undefined || (existsSync(path) && readFileSync(path, "utf8") === whole)) return false;
-  writeFileSync(path, whole);
+  writeUserFile(path, whole);
   return true;
 }
 
@@ -57,6 +58,6 @@ export function keepWorkingFiles(project: string, name: string): (() => void) | 
     return undefined;
   return () => {
     for (const path of paths()) if (!texts.has(path)) rmSync(path);
-    for (const [path, text] of texts) if (!existsSync(path) || !text.equals(readFileSync(path))) writeFileSync(path, text);
+    for (const [path, text] of texts) if (!existsSync(path) || !text.equals(readFileSync(path))) writeUserFile(path, text);
   };
 }

@@ -1,11 +1,12 @@
 /** Writes an app file and a scenario that fit a project's server, tries them, and reports what works and what is still needed. */
 
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { parseDocument } from "yaml";
 import { CodedError } from "../../codes.ts";
 import { isLoopback } from "../../hosts/common/hosts.ts";
 import type { Observation } from "../../hosts/nodejs/diagnostics/observations.ts";
+import { writeUserFile } from "../../project/write-file.ts";
 import { formatUs } from "../../text/units.ts";
 import type { Learned } from "../../web/learner/learn.ts";
 import { isListed } from "../../web/races/settings.ts";
@@ -265,7 +266,7 @@ function writeApp(job: Job, config: Config, requests: Learned | undefined): void
   }
   const start = /^export default defineApp\(\{[ \t]*\r?\n/m;
   if (!requests?.fields || /^\s*(?:async )?login\b/m.test(own) || !start.test(own)) return;
-  writeFileSync(
+  writeUserFile(
     join(project, app),
     own.replace(start, (line) => `${line}${requests.fields}\n`),
   );

@@ -1,11 +1,12 @@
 /** seedquake init: writes a small project, or adds what an existing one lacks, and prints the next steps. */
 
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import type { Command } from "commander";
+import { updateFile, writeUserFile } from "../../project/write-file.ts";
 import { argument, posixQuote } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
 import { orElse } from "../../text/or-else.ts";
@@ -232,19 +233,18 @@ async function setUp(
     const written = [...texts.keys()].filter((path) => !existsSync(join(target, path)));
     for (const [path, text] of texts) {
       mkdirSync(dirname(join(target, path)), { recursive: true });
-      writeFileSync(join(target, path), text);
+      writeUserFile(join(target, path), text);
     }
     if (needsPackage) {
       if (!existsSync(join(target, tarball))) written.push(tarball);
       mkdirSync(join(target, "vendor"), { recursive: true });
-      copyFileSync(join(staging, packed), join(target, tarball));
+      writeUserFile(join(target, tarball), readFileSync(join(staging, packed)));
     }
     const app = server && (await initServer(server, progress, limits));
     written.push(...(app?.files ?? []));
     const packages = Object.keys(app?.packages ?? {});
     if (packages.length > 0) {
-      const path = join(target, "package.json");
-      writeFileSync(path, withAdditions(readFileSync(path, "utf8"), { devDependencies: app!.packages }));
+      updateFile(join(target, "package.json"), (text) => withAdditions(text!, { devDependencies: app!.packages }));
     }
     const additions = [...added, ...packages.map((name) => `package.json: devDependencies.${name}`)];
     const lines = [

@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import type { Campaign, Failure } from "../../campaign/campaign.ts";
 import { codeOf } from "../../campaign/verdict.ts";
 import { describeCoverage } from "../../check/coverage.ts";
+import type { FolderUse } from "../../report/reported-run.ts";
 import { type ReportedRun, reportedFailures } from "../../report/reported-run.ts";
 import { posixQuote } from "../../report/words/names.ts";
 import { MetricsTotals } from "../../run/metrics/totals.ts";
@@ -143,7 +144,12 @@ export interface ReportedFinding {
 }
 
 /** Each failing finding with its report. `campaign`: what `campaignOf` has returned for this result. */
-export function reportedFindings(invocation: Invocation, result: SuiteResult, campaign: Campaign): ReportedFinding[] {
-  const reports = reportedFailures([campaign]);
+export function reportedFindings(
+  invocation: Invocation,
+  result: SuiteResult,
+  campaign: Campaign,
+  use: FolderUse = {},
+): ReportedFinding[] {
+  const reports = reportedFailures([campaign], use);
   return failingFindings(invocation, result).map((finding, i) => ({ finding, reported: reports.get(campaign.failures[i]!)! }));
 }

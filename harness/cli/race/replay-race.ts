@@ -1,6 +1,7 @@
 /** seedquake replay for a race file: runs only the tests that are involved, and tries the race again. */
 
 import { inFolder } from "../../report/index.ts";
+import { inFreeFolder } from "../../report/reported-run.ts";
 import { visible } from "../../report/words/text.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
 import { folderToWrite } from "../reports-folder.ts";
@@ -41,7 +42,7 @@ export async function replayRace(file: string, flags: { readonly out: string; re
   // Folders of their own keep the reports of `race` as they are.
   const failing = reportedFindings(invocation, result, campaign).map(({ finding, reported: { links: _, ...one } }) => ({
     finding,
-    reported: { ...one, folder: `${one.folder}.replay` },
+    reported: inFreeFolder({ ...one, folder: `${one.folder}.replay` }, setting),
   }));
   for (const { reported } of failing) writeRun(folder, reported, setting);
   write(consoleText({ result, summary: summaryOf(invocation, result), failing, known: [], log, wallMs }, setting));

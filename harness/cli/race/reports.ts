@@ -72,7 +72,9 @@ export class RaceReports {
     const before = compare();
     const changes = isUpdated ? gate.update([], { scenario: campaignName, entries: before.updated }) : [];
     const newEffectsOf = (finding: SuiteFinding) => before.newEffectsOf(finding);
-    const reported = reportedFindings(invocation, result, campaign);
+    // The tests may have written a report of their own meanwhile.
+    const folder = folderToWrite(this.folder);
+    const reported = reportedFindings(invocation, result, campaign, raceSetting(folder));
     const fresh = reported.filter(({ finding }) => newEffectsOf(finding).length > 0);
     const [added, failing] = isUpdated ? [fresh, []] : [[], fresh];
     const known = reported.filter((one) => !fresh.includes(one)).map((one) => one.reported.failure!);
@@ -83,8 +85,6 @@ export class RaceReports {
     const isAccepted = isComplete && reported.length > 0 && failing.length === 0;
     const { fixed, undecided } = compare();
     const suite: Suite = { campaigns: [campaign], baseSeed: 1, interrupted: result.isInterrupted, wallMs: Math.round(wallMs) };
-    // The tests may have written a report of their own meanwhile.
-    const folder = folderToWrite(this.folder);
     const setting: Setting = {
       ...raceSetting(folder),
       verbose: flags.verbose === true,

@@ -1,6 +1,7 @@
 /** seedquake record: records the requests of a browser or a test suite for the workload `api`. */
 
 import { rmSync, writeFileSync } from "node:fs";
+import { writeUserFile } from "../../project/write-file.ts";
 import { describeRecording, readRecording } from "../../web/races/requests/har.ts";
 import type { Add } from "../command.ts";
 import { complain, exit, out } from "../terminal.ts";
@@ -75,7 +76,7 @@ function save(file: string, recording: Recording): number {
     complain("no request was recorded, so no file was written");
     return exit.usage;
   }
-  writeFileSync(file, `${JSON.stringify(recording, null, 2)}\n`);
+  writeUserFile(file, `${JSON.stringify(recording, null, 2)}\n`);
   const usable = readRecording(recording);
   if (typeof usable === "string") {
     complain(`wrote ${file}, but a scenario cannot use it: ${usable}`);

@@ -1,6 +1,6 @@
 /** seedquake replay --live: tries one plan on real processes several times, and reports how often its violation occurs. */
 
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { withExecutor } from "../../campaign/executors/open.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { catalogueFor } from "../../project/load.ts";
@@ -82,8 +82,7 @@ export async function replayLive(scenario: Scenario, seed: number, catalogue: Ca
       const { scenario: own, times } = scenarioOfTry(scenario, tries.length + 1);
       const run = await executor.submit({ kind: "trace", scenario: own, seed });
       const reported = reportedRun(own, run);
-      const folder = `${reported.folder}.try-${tries.length + 1}`;
-      writeRun(how.out, { ...reported, folder }, how);
+      const folder = basename(writeRun(how.out, { ...reported, folder: `${reported.folder}.try-${tries.length + 1}` }, how));
       tries.push({ run, reported, page: inFolder(how.out, folder, "report.html") });
       const said = run.violation === undefined ? (run.unknown ?? "nothing was violated") : `${run.violation.check} is violated`;
       out(`try ${tries.length}${times === 1 ? "" : `, ${times} times slower`}: ${visible(said)}`);

@@ -8,7 +8,7 @@ import { failureOfUnfinished, runBatch, unlessHung } from "../../campaign/unfini
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { type RecordedDigest, readRecorded } from "../../project/load.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
-import { doesNotRepeat } from "../../report/reported-run.ts";
+import { doesNotRepeat, inFreeFolder } from "../../report/reported-run.ts";
 import { wordsOf } from "../../report/reporter.ts";
 import { runCosts } from "../../report/reporters/costs.ts";
 import { readAnalysis } from "../../report/reporters/summary-schema.ts";
@@ -307,7 +307,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       out(runCosts(metricsOf(traced.trace, traced.history, traced.samples, traced.virtualUs)));
     }
     // The folder gets its own name, so that the campaign's report is not overwritten.
-    const reported = { ...alone, folder: `${alone.folder}.replay`, why };
+    const reported = inFreeFolder({ ...alone, folder: `${alone.folder}.replay`, why }, how);
     writeRun(flags.out, reported, how);
     const page = inFolder(how.out, reported.folder, "report.html");
     if (violation === undefined) {

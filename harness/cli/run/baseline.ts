@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { examineCampaign } from "../../campaign/baseline/collect/index.ts";
 import { inheritedEntries, withAllVariations, withUntestedNote } from "../../campaign/baseline/collect/regressions.ts";
 import { runnerOn } from "../../campaign/baseline/collect/runner.ts";
+import { mergeUpdates } from "../../campaign/baseline/concurrent-updates.ts";
 import { isUnjudged } from "../../campaign/baseline/figures.ts";
 import {
   type BaselineEntry,
@@ -16,12 +17,13 @@ import {
   rulingsOf,
   updateBaseline,
 } from "../../campaign/baseline/index.ts";
-import { remainingBugOf } from "../../campaign/baseline/update.ts";
+import { whyKept } from "../../campaign/baseline/update.ts";
 import type { Campaign, Failure } from "../../campaign/campaign.ts";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import type { CampaignOptions } from "../../campaign/options.ts";
 import { currentCause } from "../../compat/unmasked-causes.ts";
-import { readText, writeText } from "../../project/load.ts";
+import { readText } from "../../project/load.ts";
+import { updateFile } from "../../project/write-file.ts";
 import { causesOf, qualifiedCheck } from "../../run/failure/identity.ts";
 import { secretsOf } from "../../run/servers/secrets.ts";
 import { type Catalogue, fullName } from "../../scenario/index.ts";
@@ -41,6 +43,8 @@ export class BaselineGate {
   /** Whether this command updates the baseline. */
   readonly isUpdate: boolean;
   private entries: readonly BaselineEntry[] = [];
+  /** The entries as the file had them when this command last read it. */
+  private stored: readonly BaselineEntry[] = [];
 
   /** Reads it. @throws UsageError, BaselineError */
   constructor({ baseline, updateBaseline, bail, shard }: BaselineFlags) {
@@ -61,6 +65,7 @@ export class BaselineGate {
     if (existsSync(this.file)) this.entries = readBaseline(readText(this.file), this.file);
     else if (updateBaseline !== true)
       throw new UsageError(`--baseline ${this.file}: there is no such file; add --update-baseline to create it`, "baseline-file");
+    this.stored = this.entries;
   }
 
   /**
@@ -158,11 +163,15 @@ export class BaselineGate {
     const failures = entries.filter(isFailureEntry);
     const after = linesOf(failures);
     const kept = others.flatMap((entry) => {
-      const why = remainingBugOf(entry, campaigns)?.why;
+      const why = whyKept(entry, campaigns)?.why;
       return why === undefined ? [] : `  kept ${describeBaselineEntry(entry)}, because ${why}`;
     });
-    writeText(file, baselineText(entries));
+    updateFile(file, (text) => {
+      const theirs = text === undefined ? [] : readBaseline(text, file);
+      return baselineText(mergeUpdates({ base: this.stored, ours: entries, theirs }, file));
+    });
     this.entries = entries;
+    this.stored = entries;
     const added = [...after].filter(([key]) => !before.has(key)).map(([, line]) => `  + ${line}`);
     const gone = [...before].filter(([key]) => !after.has(key)).map(([, line]) => `  - ${line}`);
     const same = isSame ? "unchanged" : "counts or counterexamples updated";
@@ -179,8 +188,18 @@ export class BaselineGate {
       ...gone,
       ...kept,
       ...skipped,
+      ...notRunLines(failures, [...campaigns.map(({ scenario }) => fullName(scenario)), own?.scenario]),
     ];
   }
+}
+
+/** An update keeps the entries of scenarios that did not run. It cannot tell whether those still exist, so it names them. */
+function notRunLines(entries: readonly BaselineEntry[], ran: readonly (string | undefined)[]): string[] {
+  const names = [...new Set(entries.map(({ scenario }) => scenario))].filter((name) => !ran.includes(name));
+  if (names.length === 0) return [];
+  return [
+    `  kept the entries of ${names.join(", ")}, which did not run. If you have deleted or renamed a scenario, delete its lines`,
+  ];
 }
 
 /** The description of each entry. The keys also tell entries apart that differ only in the part of the signature that is not printed. */

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import type { Campaign, Failure } from "../../campaign/campaign.ts";
 import { reportedFailures, reportedRun, type Setting } from "../../report/index.ts";
-import { reportedFailure } from "../../report/reported-run.ts";
+import { inFreeFolder, reportedFailure } from "../../report/reported-run.ts";
 import { inFolder } from "../../report/words/names.ts";
 import { ReportError, writeCounterexample, writeRun } from "../../report/write.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
@@ -40,9 +40,9 @@ export class EarlyReports {
   /** For a failure whose campaign goes on. A folder that cannot be written does not end the search. */
   writeFailure(scenario: Scenario, failure: Failure, say: ((line: string) => void) | undefined): void {
     const { out } = this;
-    const reported = reportedFailure(scenario, failure);
     // What is missing here is tried again at the end.
     const setting = { ...this.settingOf(out, [failure]), missing: [] };
+    const reported = inFreeFolder(reportedFailure(scenario, failure), setting);
     const what = `${visible(fullName(scenario))}: ${visible(failure.violation.check)} is violated at seed ${failure.seed}`;
     try {
       if (failure.run.story === "servers") writeCounterexample(out, reported, setting);
@@ -58,8 +58,9 @@ export class EarlyReports {
   /** For the last of these campaigns, which has ended. Its analyses and later campaigns can take minutes, and a second interrupt ends them. */
   writeCounterexamples(campaigns: readonly Campaign[]): void {
     const { failures } = campaigns.at(-1)!;
-    for (const failure of failures)
-      if (!this.written.has(failure.scenario))
-        writeCounterexample(this.out, reportedFailures(campaigns).get(failure)!, this.settingOf(this.out, failures));
+    for (const failure of failures.filter(({ scenario }) => !this.written.has(scenario))) {
+      const setting = this.settingOf(this.out, failures);
+      writeCounterexample(this.out, reportedFailures(campaigns, setting).get(failure)!, setting);
+    }
   }
 }

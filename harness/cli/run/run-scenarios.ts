@@ -86,8 +86,9 @@ export class ScenarioRunner {
     if (!hasGaps) recordSeeds(ledger, done.at(-1)!);
     early.writeCounterexamples(done);
     status.clear();
-    if (terminal.live !== undefined)
-      write(terminal.live.each(done, reportedFailures(done), settingOf(done), { ...look, scenarios }));
+    if (terminal.live === undefined) return;
+    const setting = settingOf(done);
+    write(terminal.live.each(done, reportedFailures(done, setting), setting, { ...look, scenarios }));
   }
 
   /** The options that are the same for all build groups. */

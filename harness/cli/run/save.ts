@@ -5,7 +5,7 @@ import { dirname, join, relative } from "node:path";
 import type { Campaign } from "../../campaign/campaign.ts";
 import { idOf } from "../../campaign/failure-groups.ts";
 import { isExpected } from "../../campaign/verdict.ts";
-import { readText, writeText } from "../../project/load.ts";
+import { updateFile } from "../../project/write-file.ts";
 import { folderName } from "../../report/index.ts";
 import { chosenCheck, longestDurations, recordOf, withStableCrashPoints } from "../../run/failure/regression.ts";
 import type { TracedRun, Violation } from "../../run/run.ts";
@@ -95,15 +95,13 @@ export function saveRegression(
       "option-value",
     );
   const file = regressionFile(name);
-  if (existsSync(file))
-    throw new UsageError(`--save ${name}: ${file} already exists; choose another name, or delete the file`, "nothing-to-save");
   mkdirSync(dirname(file), { recursive: true });
   const comment = [`${violation.check} was violated: ${violation.sentence}`];
   const saved = withViolatedCheck(withStableCrashPoints(explicit, trace, catalogue), violation.check);
-  writeText(
-    file,
-    writeExplicit(saved, catalogue, comment, (path) => pathFrom(file, path)),
-  );
+  updateFile(file, (existing) => {
+    if (existing === undefined) return writeExplicit(saved, catalogue, comment, (path) => pathFrom(file, path));
+    throw new UsageError(`--save ${name}: ${file} already exists; choose another name, or delete the file`, "nothing-to-save");
+  });
   const record = given ?? recordOf(origin, explicit, violation, catalogue);
   const check = chosenCheck(explicit, violation, catalogue);
   const longestUs = Object.entries(record?.longestUs ?? longestDurations(origin, explicit, catalogue));
@@ -118,11 +116,12 @@ export function saveRegression(
     // With a mutant, the file goes on expecting the violation.
     ...(explicit.mutant === undefined ? {} : { expect: "as-written" }),
   };
-  const before = existsSync(suite) ? readText(suite) : undefined;
-  const usual = withRegression(before, flow(fields));
   const isCheap = !worldOf(protocolOf(explicit, catalogue)).policy.hasProcesses && events <= cheap.maxEvents;
-  // A suite with a number of its own keeps that.
-  const getsMoreRuns = isCheap && explicit.mutant === undefined && readSuite(usual, suite)?.at(-1)?.around === usualAround;
-  writeText(suite, getsMoreRuns ? withRegression(before, flow({ ...fields, around: cheap.around })) : usual);
+  updateFile(suite, (before) => {
+    const usual = withRegression(before, flow(fields));
+    // A suite with a number of its own keeps that.
+    const getsMoreRuns = isCheap && explicit.mutant === undefined && readSuite(usual, suite)?.at(-1)?.around === usualAround;
+    return getsMoreRuns ? withRegression(before, flow({ ...fields, around: cheap.around })) : usual;
+  });
   return { file, suite };
 }

@@ -119,7 +119,7 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
     const how = setting(catalogue, reports, [again]);
     writeReports(reports, { campaigns: [again], baseSeed: flags.seed, interrupted: false }, how);
     const [failure] = again.failures;
-    const reported = failure && reportedFailures([again]).get(failure);
+    const reported = failure && reportedFailures([again], how).get(failure);
     const replay = reported === undefined ? `npx seedquake run ${argument(written)}` : replayOf(reported, how.out);
     return finish({ ...report, replay });
   });

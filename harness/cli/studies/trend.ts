@@ -1,7 +1,6 @@
 /** seedquake trend: writes the figures of the last run as this commit's line in a file, and compares them with the line before. */
 
-import { existsSync } from "node:fs";
-import { readText, writeText } from "../../project/load.ts";
+import { updateFile } from "../../project/write-file.ts";
 import { readTrend, trendDifferences, trendLine, trendText, withLine } from "../../report/studies/trend.ts";
 import { countOf } from "../../text/count.ts";
 import type { Add } from "../command.ts";
@@ -42,8 +41,12 @@ function trend({ file, out: folder }: TrendFlags): number {
     );
   const commit = headCommit(process.cwd(), file);
   const line = trendLine(summary, commit);
-  const { lines, before } = withLine(existsSync(file) ? readTrend(readText(file), file) : [], line);
-  writeText(file, trendText(lines));
+  let added = withLine([], line);
+  updateFile(file, (text) => {
+    if (text !== undefined) added = withLine(readTrend(text, file), line);
+    return trendText(added.lines);
+  });
+  const { lines, before } = added;
   const which = `${commit.hash.slice(0, 12)}${commit.dirty ? ", with uncommitted changes" : ""}`;
   out(`${file}: ${countOf(lines.length, "commit")}, this one ${which}`);
   if (before === undefined) out("this is the first line, so there is nothing to compare with");

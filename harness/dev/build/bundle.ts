@@ -15,6 +15,8 @@ const external = ["esbuild", "libpg-query", "pino", "vitest"];
 const lazy: Readonly<Record<string, string>> = {
   pino: "pino",
   tinyglobby: "globSync",
+  "proper-lockfile": "lockSync",
+  "write-file-atomic": "sync",
   "tough-cookie": "Cookie.parse",
   "@prometheus-io/lezer-promql": "parser.parse",
 };
@@ -40,7 +42,8 @@ export async function bundleProgram(): Promise<readonly string[]> {
     external,
     // A script has neither import() nor import.meta. The loader passes what stands in for them.
     supported: { "dynamic-import": false },
-    define: { "import.meta.url": "__url", "import.meta.resolve": "__addressOfLibrary" },
+    // write-file-atomic hashes `__filename` into its temporary names.
+    define: { __filename: "__url", "import.meta.url": "__url", "import.meta.resolve": "__addressOfLibrary" },
     banner: {
       js: [
         "(function (module, require, __import, __url, __addressOf) {",

@@ -33,7 +33,7 @@ import { count, visible } from "../words/text.ts";
 import { pageFormat, type SuiteFailure, type SuiteLimit, type SuitePage, type SuiteRow } from "./model.ts";
 
 export function suitePage(suite: Suite, setting: Setting): SuitePage {
-  const reported = reportedFailures(suite.campaigns);
+  const reported = reportedFailures(suite.campaigns, setting);
   const { campaigns, baseSeed, interrupted, notRun = [], skipped } = suite;
   const comparisons = compareCases(campaigns);
   const folders = coverageFolders(campaigns);

@@ -299,7 +299,7 @@ const maxNamed = 10;
  */
 function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): string[] {
   const { out, paint, width = Number.POSITIVE_INFINITY } = setting;
-  const reported = reportedFailures(campaigns);
+  const reported = reportedFailures(campaigns, setting);
   const isAlone = campaigns.length + notRun.length === 1;
   const text = campaigns.filter((campaign) => isAlone || !isGood(standing(campaign, setting)));
   const all = text.flatMap((campaign) => {
@@ -407,7 +407,9 @@ const live: Live = {
   end(suite, setting) {
     const last = suite.campaigns.at(-1);
     const before =
-      last === undefined ? undefined : campaignLines(last, reportedFailures(suite.campaigns), setting, lookOfSuite(suite)).at(-1);
+      last === undefined
+        ? undefined
+        : campaignLines(last, reportedFailures(suite.campaigns, setting), setting, lookOfSuite(suite)).at(-1);
     return [...(before === "" ? [] : [""]), ...endLines(suite, setting), ""].join("\n");
   },
 };
@@ -421,7 +423,7 @@ export const consoleReporter: Reporter = {
 
 /** Renders a live reporter's whole output for a finished suite. */
 export function rendered({ each, end }: Live, suite: Suite, setting: Setting, look: Look): string {
-  const reported = reportedFailures(suite.campaigns);
+  const reported = reportedFailures(suite.campaigns, setting);
   const pieces = suite.campaigns.map((_, i) => each(suite.campaigns.slice(0, i + 1), reported, setting, look));
   return pieces.join("") + end(suite, setting);
 }

@@ -28,7 +28,7 @@ function failedCampaigns({ campaigns }: Suite, setting: Setting): Suite["campaig
 }
 
 function failures(suite: Suite, setting: Setting): string[] {
-  const reported = reportedFailures(suite.campaigns);
+  const reported = reportedFailures(suite.campaigns, setting);
   const wrong = failedCampaigns(suite, setting);
   const look: Look = { nameWidth: nameWidth(wrong.map(({ scenario }) => fullName(scenario))), short: true };
   return wrong.flatMap((campaign) => {

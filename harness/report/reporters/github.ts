@@ -73,7 +73,7 @@ function skipAnnotations(skipped: readonly SkippedScenario[], setting: Setting):
 
 export function github(suite: Suite, setting: Setting): string {
   const { campaigns, notRun = [], skipped = [] } = suite;
-  const reported = reportedFailures(campaigns);
+  const reported = reportedFailures(campaigns, setting);
   const lineOf = (campaign: Campaign): string => {
     const { scenario, reason } = campaign;
     const failures = newFirst(campaign, setting);

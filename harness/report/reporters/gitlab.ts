@@ -118,7 +118,7 @@ function skipFinding(skipped: SkippedScenario, setting: Setting): object {
 }
 
 export function codeQuality({ campaigns, skipped = [] }: Suite, setting: Setting): string {
-  const reported = reportedFailures(campaigns);
+  const reported = reportedFailures(campaigns, setting);
   const all = [
     ...campaigns.flatMap((campaign) => findings(campaign, reported, setting)),
     ...skipped.map((one) => skipFinding(one, setting)),

@@ -148,7 +148,7 @@ function totals(campaigns: readonly Campaign[], left: readonly SkippedScenario[]
 export function junit(suite: Suite, setting: Setting, shape: Shape = "by the schema"): string {
   const { campaigns } = suite;
   const notRun = withoutCampaign(suite);
-  const reported = reportedFailures(campaigns);
+  const reported = reportedFailures(campaigns, setting);
   const files = [...new Set([...campaigns, ...notRun].map(({ scenario }) => scenario.file))];
   const suites = files.map((file): Element => {
     const own = campaigns.filter(({ scenario }) => scenario.file === file);

@@ -194,7 +194,7 @@ function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRu
 
 export function markdown(suite: Suite, setting: Setting): string {
   const { campaigns, baseSeed, interrupted, skipped = [] } = suite;
-  const reported = reportedFailures(campaigns);
+  const reported = reportedFailures(campaigns, setting);
   const bad = campaigns.filter((campaign) => !isGood(standing(campaign, setting)));
   const withStanding = (status: Standing): Campaign[] => campaigns.filter((campaign) => standing(campaign, setting) === status);
   const [good, passed, known] = [withStanding("as expected"), withStanding("passed"), withStanding("known")];

@@ -156,7 +156,7 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
 
 function summary(suite: Suite, setting: Setting): object {
   const { baseline, missing = [] } = setting;
-  const reported = reportedFailures(suite.campaigns);
+  const reported = reportedFailures(suite.campaigns, setting);
   const verdicts: Record<string, number> = {};
   for (const { verdict } of suite.campaigns) verdicts[verdict] = (verdicts[verdict] ?? 0) + 1;
   return {

@@ -76,7 +76,7 @@ function diagnostics(
 
 export function tap(suite: Suite, setting: Setting): string {
   const { campaigns, interrupted } = suite;
-  const reported = reportedFailures(campaigns);
+  const reported = reportedFailures(campaigns, setting);
   const ran = campaigns.flatMap((campaign, i) => {
     const status = standing(campaign, setting);
     const ok = status === "as expected" || status === "passed" || status === "interrupted";

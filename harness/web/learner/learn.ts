@@ -1,8 +1,9 @@
 /** Learns from the running app which requests it takes and how a user signs in, and writes that down for later runs. */
 
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { parse } from "yaml";
+import { writeUserFile } from "../../project/write-file.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import { countOf as count } from "../../text/count.ts";
 import { type Api, readOpenApi, whyNoOpenApi } from "../races/requests/openapi.ts";
@@ -206,7 +207,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     }
   }
   const text = writesFile ? String(document) : undefined;
-  if (text !== undefined && text !== before) writeFileSync(join(project, file), text);
+  if (text !== undefined && text !== before) writeUserFile(join(project, file), text);
 
   const inDocument: Parameters<typeof stuckWrites>[2]["inDocument"] = ({ f }, field) => {
     const path = writesFile ? file : posix.join(folder, source!);

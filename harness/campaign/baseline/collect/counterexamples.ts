@@ -15,6 +15,7 @@ import type { Campaign, Failure } from "../../campaign.ts";
 import { coversOrigin, fieldsOf } from "../entries.ts";
 import type { Example, Replay } from "../evidence.ts";
 import type { BaselineEntry } from "../file.ts";
+import { endsRun } from "../known-seeds.ts";
 import { occurrencesIn } from "../recorded-seeds.ts";
 import type { Runner } from "./runner.ts";
 
@@ -62,6 +63,30 @@ export class Comparer {
   /** What the counterexample of this entry does now. Undefined if it has none. */
   async resultOf(known: BaselineEntry): Promise<Replay["result"]> {
     return isRecorded(known) ? this.recurrenceOf(known) : undefined;
+  }
+
+  /** Why the run of the entry's counterexample is not a pass, as a predicate. Undefined if it passes, or if there is none. */
+  async whyNoPass({ example, check }: BaselineEntry): Promise<string | undefined> {
+    const loaded = example && this.load(example, undefined);
+    if (loaded === undefined) return undefined;
+    if ("error" in loaded) return `could not be run: ${loaded.error}`;
+    // A violation of another check hides nothing if the run goes on after it.
+    const others = (this.campaign.findings ?? []).filter(({ kind, violation }) => kind !== check && !endsRun(violation, loaded));
+    const scenario = withKnown(
+      loaded,
+      others.map(({ violation }) => violation),
+    );
+    const run = await this.runner.seed(scenario, loaded.explicit!.seed);
+    const violation = run?.violation;
+    if (violation === undefined) return run?.verdict === "valid" ? undefined : "could not be judged";
+    if (qualifiedCheck(violation) === check && (await this.isReworded(example!, scenario, violation))) return undefined;
+    return `does not pass: it violates ${qualifiedCheck(violation)}, which may hide the bug`;
+  }
+
+  /** Whether the counterexample fails exactly as it did, apart from the words of its error, and a failure of the campaign has those words. */
+  private async isReworded(example: Example, scenario: Scenario, violation: Violation): Promise<boolean> {
+    if (!this.campaign.failures.some((failure) => violationShape(failure.violation) === violationShape(violation))) return false;
+    return (await this.runner.task({ kind: "fingerprint", scenario }))?.outcome === example.fingerprint.outcome;
   }
 
   /** Whether the counterexamples of all these entries now pass, although their runs show no change of timing. */

@@ -145,7 +145,10 @@ async function whyNotFixed(entry: BaselineEntry, { searches }: Campaign, compare
   const search = entry.example && searches?.get(entry.example);
   const result = search === undefined ? await comparer.resultOf(entry) : "error" in search ? search : search.found && "recurs";
   if (typeof result === "object") return `its counterexample could not be run: ${result.error}. If it is fixed, delete its line`;
-  return result === "recurs" ? "its counterexample still fails" : undefined;
+  if (result === "recurs") return "its counterexample still fails";
+  // Recorded seeds that pass take the place of a stale counterexample.
+  const why = result === "stale" && entry.seeds === undefined ? "is stale" : await comparer.whyNoPass(entry);
+  return why && `its counterexample ${why}. If it is fixed, delete its line`;
 }
 
 /** Adds `searches`. A rebuilt executable gives every seed another run, so a known bug may be missing from a campaign by chance. */
