@@ -6,17 +6,14 @@ import type { InProcessOptions } from "./campaign/in-process.ts";
 import type { Scenario } from "./worlds/scenario.ts";
 
 export type { Campaign, Failure } from "./campaign/campaign.ts";
-export { type HereOptions, type InProcessOptions, runHere, runInProcess } from "./campaign/in-process.ts";
+export { type InProcessOptions, runInProcess } from "./campaign/in-process.ts";
 export { exitStatus } from "./campaign/verdict.ts";
 export * from "./check/index.ts";
 export {
   type BreachCode,
+  type InvariantShape,
+  type InvariantWording,
   invariant,
-  type PromiseShape as InvariantShape,
-  type PromiseShape,
-  type PromiseWording as InvariantWording,
-  type PromiseWording,
-  promise,
   type Sighting,
 } from "./check/invariants/index.ts";
 // This one takes the place of the function of that name above, and also accepts recorded events.

@@ -263,8 +263,8 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
   {
     what: /\b(async|await)\b(?! and)/,
     instead: "plain calls: a run is synchronous",
-    // The patterns of the first hold the word, as it is the name of a check. CASPaxos has async handlers.
-    allowed: ["harness/compat/released-messages.ts", "protocols/caspaxos/caspaxos.ts", "protocols/caspaxos/mutants.ts"],
+    // CASPaxos has async handlers.
+    allowed: ["protocols/caspaxos/caspaxos.ts", "protocols/caspaxos/mutants.ts"],
   },
   {
     what: /\.toLocale\w*\(|\blocaleCompare\b|\bIntl\./,

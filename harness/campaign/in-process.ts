@@ -38,9 +38,3 @@ export function runInProcess(scenario: Scenario, catalogue: Catalogue, options: 
   while (!step.done) step = loop.next(step.value());
   return step.value;
 }
-
-/** @deprecated Use InProcessOptions. */
-export type HereOptions = InProcessOptions;
-
-/** @deprecated Use runInProcess. */
-export const runHere = runInProcess;

@@ -1,9 +1,9 @@
 /** Runs a campaign on an executor: the asynchronous driver of the campaign loop. */
 
-import { inMacrotask } from "../hosts/nodejs/drain.ts";
 import { prepare } from "../run/prepare.ts";
 import { strategyOf } from "../run/seeds.ts";
 import type { Catalogue } from "../scenario/index.ts";
+import { inMacrotask } from "../sim/tasks/drain.ts";
 import type { Scenario } from "../worlds/scenario.ts";
 import type { Campaign } from "./campaign.ts";
 import type { Dispatch, Pending, Steps } from "./dispatch.ts";

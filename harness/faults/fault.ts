@@ -85,10 +85,6 @@ export interface Cluster {
   readonly hasDamagedFiles?: boolean;
   /** Whether the system does not declare how many servers it can lose. */
   readonly hasUnknownTolerance?: boolean;
-  /** @deprecated Use `usesTcp` or `hasSignals`. */
-  readonly hasMachines?: boolean;
-  /** @deprecated Use `usesTcp` or `hasSignals`. */
-  readonly isApp?: boolean;
   /** Names of the orders that the protocol's nodes understand, where the protocol is known. */
   readonly orders?: readonly string[];
   /** The role whose members change in this scenario, and its spares. False if none does; absent if unknown. */

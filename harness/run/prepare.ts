@@ -2,8 +2,7 @@
 
 import { alertChecker } from "../alerts/monitoring/checker.ts";
 import type { Checker } from "../check/checkers/checker.ts";
-import { linearizability } from "../check/checkers/linearizable.ts";
-import { promise } from "../check/invariants/index.ts";
+import { invariant } from "../check/invariants/index.ts";
 import { exitStatus } from "../check/servers/exit-status.ts";
 import { worldOf } from "../scenario/catalogue.ts";
 import { formatOf } from "../scenario/format.ts";
@@ -62,7 +61,6 @@ export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: Dr
     documents: catalogue.documents,
     checkers,
     assess,
-    linearizable: checkers.some(({ name }) => name === linearizability),
     plan: (seed) => plans.plan(seed),
     brokenSetUp: (seed) => plans.brokenSetUp?.(seed),
     failedStart: (seed) => plans.failedStart?.(seed),
@@ -95,7 +93,7 @@ function invariantsFor(scenario: Scenario, protocol: Prepared["protocol"], catal
         (scenario.check.includes("invariants") && (lemma !== true || checksLemma(scenario, name))),
     ),
     ...(catalogue.invariants ?? []).filter(({ name }) => scenario.check.includes(name)),
-    ...(scenario.promises ?? []).map((shape) => promise(shape)),
+    ...(scenario.promises ?? []).map((shape) => invariant(shape)),
   ];
 }
 

@@ -20,8 +20,6 @@ export interface Prepared extends Setup, SeedPlans {
   readonly checkers: readonly Checker[];
   /** With `observe`: how the alerts of a run fared. */
   readonly assess?: ((recording: Recording) => Assessment | undefined) | undefined;
-  /** @deprecated Look at `checkers`. */
-  readonly linearizable: boolean;
   /** The files of data that its workload names, by their paths. */
   readonly documents?: Readonly<Record<string, unknown>> | undefined;
 }

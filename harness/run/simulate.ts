@@ -1,7 +1,7 @@
 /** Makes one run of a scenario: its world runs the seed's plan, and its checkers judge the recording. */
 
 import type { Reruns } from "../check/checkers/reruns.ts";
-import type { Mutation, MutationSeen, Observer } from "../sim/index.ts";
+import type { Mutation, MutationSeen } from "../sim/index.ts";
 import { withSettleOf } from "../worlds/outages.ts";
 import { forReason } from "../worlds/reasons.ts";
 import type { Plan } from "../worlds/scenario.ts";
@@ -26,8 +26,6 @@ export interface RunOptions extends WorldOptions {
   /** It gets the result of the control runs. A repetition that is given that as `corrections` does not make them again. */
   readonly onCorrections?: (corrections: Corrections) => void;
   readonly corrections?: Corrections | undefined;
-  /** @deprecated Use `observer`. */
-  readonly scout?: Observer;
 }
 
 /** Runs a seed and keeps no trace, which is the fast way. A run that cannot be repeated keeps its trace: see `tracedOf`. */
@@ -58,8 +56,8 @@ export function runMutated(prepared: Prepared, seed: number, mutation: Mutation,
 
 /** Runs a seed and judges nothing. */
 export function record(prepared: Prepared, seed: number, given: RunOptions): PlayedRecording {
-  const { plan = prepared.plan(seed), observer = given.scout } = given;
-  const { setup, options } = prepared.kind.setUp(forSeed(prepared, seed, plan), plan, seed, { ...given, observer });
+  const { plan = prepared.plan(seed) } = given;
+  const { setup, options } = prepared.kind.setUp(forSeed(prepared, seed, plan), plan, seed, given);
   const watchers = runWatchers();
   for (const watcher of watchers) watcher.begins?.(prepared, seed, plan);
   const beat = watchers.reduce((all, watcher) => both(all, watcher.beat), options.beat);

@@ -112,8 +112,6 @@ export function clusterOf(
     hasThreads: (worldOf(protocol).executableRoles ?? []).length > 0,
     hasGoroutines: (worldOf(protocol).goRoles ?? []).length > 0,
     hasUnknownTolerance: hasMachines,
-    hasMachines,
-    isApp: hasMachines,
     orders: Object.keys(orders ?? {}),
     membership: role !== undefined && { role, spares },
     hasDamagedFiles: hasDamagedFiles(protocol, scenario),

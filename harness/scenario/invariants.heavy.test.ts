@@ -2,7 +2,6 @@ import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { runInProcess } from "../campaign/in-process.ts";
 import { faults } from "../faults/index.ts";
-import { invariant, promise } from "../index.ts";
 import type { Protocol } from "../protocol.ts";
 import { prepare } from "../run/prepare.ts";
 import { runOnce } from "../run/simulate.ts";
@@ -196,9 +195,5 @@ describe("the former key promises", () => {
     ],
   ])("cannot be combined with invariants %s", (_, text, place) => {
     expect(() => load(text)).toThrow(`${place} expected either "invariants" or its former name "promises", found both`);
-  });
-
-  it("is still exported as a function", () => {
-    expect(promise).toBe(invariant);
   });
 });

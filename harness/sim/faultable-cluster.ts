@@ -22,7 +22,7 @@ import type {
   ProcessOnly,
   Versions,
 } from "./model/fault-target.ts";
-import { EarlierFaultNames, minStallUs } from "./model/fault-target.ts";
+import { minStallUs } from "./model/fault-target.ts";
 import type { Browsers } from "./model/pages.ts";
 import type { Lives } from "./node/lives.ts";
 import type { SimNode } from "./node/node.ts";
@@ -32,7 +32,7 @@ import type { DelayCoverage, DelayRule } from "./servers/delays.ts";
 import type { DamageOrder } from "./servers/machine.ts";
 import type { Orchestrator } from "./servers/orchestrator.ts";
 
-export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
+export class FaultableCluster implements FaultTarget {
   healed = false;
   plannedHealUs: number | undefined = undefined;
   /** How long clients had waited before the heal while no fault was active, in µs. It counts towards the time to recover. */
@@ -65,7 +65,6 @@ export class FaultableCluster extends EarlierFaultNames implements FaultTarget {
   private readonly stalls: { readonly id: FaultId; readonly node: NodeId; readonly extraUs: number; untilUs: number }[] = [];
 
   constructor(parts: ClusterParts, options: ClusterOptions) {
-    super();
     this.parts = parts;
     this.loop = parts.loop;
     this.monitor = options.monitoring?.id;

@@ -34,14 +34,10 @@ export type Purpose =
 export interface PurposeOptions {
   /** Default: `test`, or `form` if the scenario has that `start`. */
   readonly purpose?: Purpose | undefined;
-  /** @deprecated Use the purpose `start`. */
-  readonly untilReady?: boolean;
 }
 
-export function purposeOf({ start }: Pick<Scenario, "start">, { purpose, untilReady }: PurposeOptions): Purpose {
-  if (purpose !== undefined) return purpose;
-  if (untilReady === true) return { kind: "start" };
-  return { kind: start === "forming" ? "form" : "test" };
+export function purposeOf({ start }: Pick<Scenario, "start">, { purpose }: PurposeOptions): Purpose {
+  return purpose ?? { kind: start === "forming" ? "form" : "test" };
 }
 
 /** Whether the run ends before its plan begins. */

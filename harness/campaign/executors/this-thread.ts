@@ -1,11 +1,11 @@
 /** The executor that works in the calling thread, without a watchdog. Every worker has one too, so all tasks start here. */
 
 import { threadCpuMs } from "../../hosts/live/supervisor/thread-cpu.ts";
-import { inMacrotask } from "../../hosts/nodejs/drain.ts";
 import { withoutExit } from "../../project/foreign-code.ts";
 import type { Run } from "../../run/run.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { type ContractViolation, lateViolations } from "../../sim/index.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { metering, type SimulationCosts } from "../../worlds/reasons.ts";
 import type { Executor, OnCosts } from "./executor.ts";
 import type { TaskObserver } from "./task-observer.ts";

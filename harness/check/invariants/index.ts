@@ -3,21 +3,21 @@
 import type { Invariant, ReportViolation } from "../../protocol.ts";
 import { describeDifference } from "./difference.ts";
 import { type BreachCode, monitorOf } from "./monitors.ts";
-import { type PromiseShape, perOf, promiseName, promiseSentence } from "./promise.ts";
+import { type InvariantShape, perOf, promiseName, promiseSentence } from "./promise.ts";
 import { describeSighting, type Sighting, textOf } from "./sightings.ts";
 
-export type { BreachCode, PromiseShape, Sighting };
+export type { BreachCode, InvariantShape, Sighting };
 
 /** What an invariant may say in its own words. `Data` is the data of the fact. */
-export interface PromiseWording<Data> extends Partial<Pick<Invariant, "name" | "states" | "lemma">> {
+export interface InvariantWording<Data> extends Partial<Pick<Invariant, "name" | "states" | "lemma">> {
   /** The sentence, code and data of a violation, from the two events that contradict each other. */
   tell?(earlier: Sighting<Data>, later: Sighting<Data>, code: BreachCode): Parameters<ReportViolation>;
 }
 
 /** Builds an invariant from the form that a scenario's key `invariants` takes: `invariant({ "at-most-one": "leader", per: "term" })`. */
 export function invariant<Data = Readonly<Record<string, unknown>>>(
-  shape: PromiseShape,
-  { tell, ...wording }: PromiseWording<Data> = {},
+  shape: InvariantShape,
+  { tell, ...wording }: InvariantWording<Data> = {},
 ): Invariant {
   return {
     name: promiseName(shape),
@@ -38,16 +38,13 @@ export function invariant<Data = Readonly<Record<string, unknown>>>(
   };
 }
 
-/** The former name of {@link invariant}. */
-export const promise: typeof invariant = invariant;
-
 /** With these, a report finds both facts in the trace. */
 function dataOf(earlier: Sighting, later: Sighting): Record<string, string | number | undefined> {
   const ofLater = { node: later.node, fact: later.fact, factAtMs: later.atMs };
   return { ...ofLater, other: earlier.node, otherFact: earlier.fact, otherFactAtMs: earlier.atMs };
 }
 
-function sentenceOf(shape: PromiseShape, code: BreachCode, earlier: Sighting, later: Sighting): string {
+function sentenceOf(shape: InvariantShape, code: BreachCode, earlier: Sighting, later: Sighting): string {
   if ("one-at-a-time" in shape && code === "missing") {
     const { profile } = later.data;
     const who = profile === undefined ? "no node" : `no tab of ${profile}`;

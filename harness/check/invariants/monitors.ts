@@ -9,8 +9,8 @@ import {
   type AtMostOne,
   type Before,
   type Eventually,
+  type InvariantShape,
   type OnlyGrows,
-  type PromiseShape,
   perOf,
   type SurvivesRestart,
   splitValue,
@@ -29,7 +29,7 @@ export interface Verdicts {
 }
 
 /** The monitor of one promise for one run. */
-export function monitorOf(shape: PromiseShape, cluster: ClusterView, verdicts: Verdicts): Monitor {
+export function monitorOf(shape: InvariantShape, cluster: ClusterView, verdicts: Verdicts): Monitor {
   if ("at-most-one" in shape) return atMostOne(shape, verdicts);
   if ("equal-at-end" in shape)
     return equalAtEnd(shape, cluster, (...both) => verdicts.broken("different", ...both), verdicts.kept);

@@ -83,7 +83,7 @@ export interface OneAtATime extends Named {
 }
 
 /** One item under `invariants:`. */
-export type PromiseShape =
+export type InvariantShape =
   | AtMostOne
   | Agree
   | OnlyGrows
@@ -95,7 +95,7 @@ export type PromiseShape =
   | OneAtATime;
 
 /** The fields under `per`, as a list. */
-export function perOf(shape: PromiseShape): readonly string[] {
+export function perOf(shape: InvariantShape): readonly string[] {
   return "per" in shape ? [shape.per ?? []].flat() : [];
 }
 
@@ -106,7 +106,7 @@ export function splitValue(value: string): { readonly fact: string | undefined; 
 }
 
 /** The promise's name as a check. */
-export function promiseName(shape: PromiseShape): string {
+export function promiseName(shape: InvariantShape): string {
   const words = (value: unknown): string => (value === true ? "" : ` ${[value].flat().join(" and ")}`);
   const keys = ["at-most-one", "agree", "only-grows", "survives-restart", "never", "after", "eventually", "before", "always"];
   const written = new Map<string, unknown>(Object.entries(shape));
@@ -118,7 +118,7 @@ export function promiseName(shape: PromiseShape): string {
 }
 
 /** The promise in one sentence. */
-export function promiseSentence(shape: PromiseShape): string {
+export function promiseSentence(shape: InvariantShape): string {
   const per = perOf(shape).length === 0 ? "" : ` for each ${perOf(shape).join(" and ")}`;
   if ("never" in shape) return `No node records "${shape.never}".`;
   if ("equal-at-end" in shape) return `After the faults have ended, all members come to have the same ${shape["equal-at-end"]}.`;

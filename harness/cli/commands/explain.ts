@@ -57,7 +57,7 @@ function findExplanations(words: readonly string[], explanations: readonly Expla
   const meant = words.length > 1 || /\s/.test(sentence) ? undefined : closest(sentence, names);
   throw new UsageError(
     meant === undefined
-      ? `expected a code or a message of seedquake, found "${sentence}"; \`seedquake explain\` lists the codes`
+      ? `expected a code or a message of seedquake, found "${sentence}"; a message's code follows it after "what this means", and \`seedquake explain\` lists the codes`
       : `expected a code or a message of seedquake, found "${sentence}"; did you mean "${meant}"?`,
     "unknown-name",
   );

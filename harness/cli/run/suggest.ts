@@ -2,9 +2,9 @@
 
 import type { Campaign } from "../../campaign/campaign.ts";
 import { freshRuns, suggest } from "../../campaign/studies/suggest/suggest.ts";
-import { inMacrotask } from "../../hosts/nodejs/drain.ts";
 import { prepare } from "../../run/prepare.ts";
 import { type Catalogue, flow, fullName } from "../../scenario/index.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { countOf } from "../../text/count.ts";
 
 /** Prints YAML for each campaign; everything but the invariants is a comment. */

@@ -3,7 +3,7 @@
  * from the bundle what its source exports, so that a process has one copy of every class. The package has no other modules.
  */
 
-import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
+import { chmodSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { posix, resolve } from "node:path";
 import type * as Loader from "./loader.ts";
@@ -68,11 +68,6 @@ export function writeEntries(): void {
     );
   }
   chmodSync(command, 0o755);
-  // Earlier releases had `seedquake/app` in these folders.
-  for (const folder of ["dist/harness/worlds/app", "dist/harness/app-common"]) {
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(`${folder}/define.js`, `export * from "${posix.relative(folder, "dist/harness/hosts/common/define.js")}";\n`);
-  }
 }
 
 function textOf({ source, file, before, after }: Entry, names: readonly string[]): string {

@@ -77,9 +77,6 @@ describe("the package", () => {
       "harness/text/issued-secrets.js",
       "harness/text/suggest.js",
       "harness/check/servers/requests.js",
-      // The earlier addresses of seedquake/app.
-      "harness/app-common/define.js",
-      "harness/worlds/app/define.js",
       "bundle/wasi-guest.cjs",
       "bundle/wasi-stack-reader.cjs",
       ...["client", "observer", "preload", "race-agent", "race-setup", "race-supervisor", "stub", "supervisor"].map(
@@ -222,7 +219,7 @@ describe("the package", () => {
       for (const file of ["loads.mjs", "entries.mts", "entries.json"]) rmSync(join(project, file));
     });
 
-    inGate("has the types of every release in its bundled declarations", () => {
+    inGate("has the types of the manual of 0.13.0 in its bundled declarations", () => {
       const entryOf: Record<string, string> = {
         index: "",
         protocol: "/protocol",
@@ -230,16 +227,9 @@ describe("the package", () => {
         define: "/app",
         node: "/node",
       };
-      const released = readdirSync(join(import.meta.dirname, "released")).filter((name) => name.endsWith(".ts"));
-      expect(released).toContain("types-0.3.0.ts");
-      const sources = Object.fromEntries(
-        released.map((name) => [
-          name,
-          readFileSync(join(import.meta.dirname, "released", name), "utf8").replaceAll(
-            /from "\.\.\/[^"]*\/(\w+)\.ts"/g,
-            (_import, file: string) => `from "seedquake${entryOf[file]}"`,
-          ),
-        ]),
+      const program = readFileSync(join(import.meta.dirname, "released/manual/program.ts"), "utf8").replaceAll(
+        /from "\.\.\/[^"]*\/(\w+)\.ts"/g,
+        (_import, file: string) => `from "seedquake${entryOf[file]}"`,
       );
       const compilerOptions = {
         strict: true,
@@ -250,7 +240,7 @@ describe("the package", () => {
         allowImportingTsExtensions: true,
       };
       writeFiles(join(project, "released"), {
-        ...sources,
+        "program.ts": program,
         // The class has private members, so this compiles only if both entry points share its declaration.
         "shared.ts": `import * as main from "seedquake";\nimport * as vitest from "seedquake/vitest";
           export const recorder: main.HistoryRecorder = new vitest.HistoryRecorder();`,

@@ -5,10 +5,10 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { inMacrotask } from "../../hosts/nodejs/drain.ts";
 import { prepareFile, writeFiles } from "../../hosts/nodejs/testing/project.ts";
 import { isThere, replay, startRedis, trafficOf } from "../../hosts/simulated-databases/redis/testing/real.ts";
 import { runOnce, runTraced } from "../../run/simulate.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { installSet, packageSets } from "./packages.ts";
 
 const project = mkdtempSync(join(tmpdir(), "seedquake-clients-"));

@@ -16,7 +16,6 @@ import type {
   LinkGate,
   Versions,
 } from "../../sim/model/fault-target.ts";
-import { EarlierFaultNames } from "../../sim/model/fault-target.ts";
 import type { MembershipTarget } from "../../sim/model/membership.ts";
 import type { Browsers } from "../../sim/model/pages.ts";
 import type { DelayRule } from "../../sim/servers/delays.ts";
@@ -47,7 +46,7 @@ const ends: Readonly<Record<string, string>> = {
   "go online": "go offline",
 };
 
-export class FakeWorld extends EarlierFaultNames implements FaultTarget {
+export class FakeWorld implements FaultTarget {
   nowUs = 0;
   readonly servers: readonly NodeId[];
   readonly clients: readonly NodeId[];
@@ -85,7 +84,6 @@ export class FakeWorld extends EarlierFaultNames implements FaultTarget {
   private timers: { readonly atUs: number; readonly action: () => void }[] = [];
 
   constructor(cluster: Cluster) {
-    super();
     this.servers = cluster.servers.map((server) => server.id);
     this.clients = cluster.clients;
     this.roles = new Map(cluster.servers.map((server) => [server.id, server.role]));

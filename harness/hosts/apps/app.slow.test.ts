@@ -13,7 +13,7 @@ import { catalogueFor, readCases } from "../../project/load.ts";
 import { survey, trial } from "../../run/failure/mutation.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runOnce, runTraced } from "../../run/simulate.ts";
-import { inMacrotask } from "../nodejs/drain.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { writeFiles } from "../nodejs/testing/project.ts";
 
 const server = `import { existsSync, readFileSync, writeFileSync } from "node:fs";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { runTraced } from "../../run/simulate.ts";
-import { inMacrotask } from "../nodejs/drain.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { prepareFile, writeFiles } from "../nodejs/testing/project.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "client-"));

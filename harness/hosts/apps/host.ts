@@ -2,13 +2,13 @@
 
 import { fileURLToPath } from "node:url";
 import { likelyLeaderName } from "../../sim/servers/likely-leader.ts";
+import { canDrain } from "../../sim/tasks/drain.ts";
 import { programsIn, type System, type World } from "../../worlds/world.ts";
 import { selectorOf } from "../common/facts.ts";
 import { likelyLeaderOfServers } from "../machine/network/likely-leader.ts";
 import { starts } from "../machine/restart-invariant.ts";
 import { scanProject } from "../nodejs/coverage/scan.ts";
 import { dropNotices, printNotices } from "../nodejs/diagnostics/notices.ts";
-import { canDrain } from "../nodejs/drain.ts";
 import { learnUsualHeaders } from "../nodejs/fetch/plain-request.ts";
 import { leadGlobals } from "../nodejs/globals.ts";
 import { AppRun } from "./app-run.ts";

@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix, relative } from "node:path";
 import { installCommandOf, mainFileOf, type PlatformApp } from "../../scenario/servers/platform.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { System } from "../../worlds/world.ts";
 import type { App, AppRole, ComposeRole, ExecutableRole, GoRole, ImageRole, PageRole, ServiceRole } from "../common/define.ts";
@@ -25,7 +26,6 @@ import { markFilesLoaded } from "../common/real-files.ts";
 import type { PreparedContainers } from "../containers/common/images.ts";
 import { unsupportedPlatform, unsupportedSystem } from "../executables/limits.ts";
 import { readDefinition } from "../nodejs/describe.ts";
-import { inMacrotask } from "../nodejs/drain.ts";
 import {
   type Bundle,
   BundleError,

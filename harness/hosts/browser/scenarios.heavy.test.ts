@@ -6,8 +6,8 @@ import { causeOf } from "../../report/cause/cause.ts";
 import { isTabFact, profilesSentence } from "../../report/servers/cause/apps/pages.ts";
 import { asDrawn, profilesIn, withProfileLanes } from "../../report/servers/html/profiles.ts";
 import { runOnce } from "../../run/simulate.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { edits } from "../../workloads/edits/index.ts";
-import { inMacrotask } from "../nodejs/drain.ts";
 import { runPage, runPages } from "./testing/pages.ts";
 
 /** A page that keeps its items in IndexedDB. `setUp` runs before the handlers are returned, and may replace `add` and `inspect`. */

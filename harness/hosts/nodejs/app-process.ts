@@ -3,6 +3,7 @@
 import { AsyncResource } from "node:async_hooks";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { MachineEvent, Statement } from "../../sim/model/trace.ts";
+import { drain } from "../../sim/tasks/drain.ts";
 import type { ApiResponse } from "../common/api-client/http.ts";
 import type { NodeHost } from "../common/maelstrom/node.ts";
 import type { Store } from "../common/store.ts";
@@ -14,7 +15,6 @@ import type { UdpStack } from "../machine/network/udp.ts";
 import { StandardInput } from "./builtins/standard-input.ts";
 import { observe } from "./diagnostics/observations.ts";
 import type { DirectedStart, StartWatcher } from "./directed-starts.ts";
-import { drain } from "./drain.ts";
 import { lineToKeep } from "./places.ts";
 
 /** Stands between a socket that a program has opened and its connection. It calls `run` at once or later, and keeps the order. */

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { runTraced } from "../../run/simulate.ts";
-import { inMacrotask } from "../nodejs/drain.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { prepareFile, writeFiles } from "../nodejs/testing/project.ts";
 
 const project = mkdtempSync(join(tmpdir(), "seedquake-outages-"));

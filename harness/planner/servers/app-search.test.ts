@@ -2,9 +2,9 @@
 
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { inMacrotask } from "../../hosts/nodejs/drain.ts";
 import { catalogueFor, readAny } from "../../project/load.ts";
 import { prepare } from "../../run/prepare.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 
 it("adds one lost segment at most to a network that loses 0.1 %, and makes no outage longer than its for", async () => {
   const file = join(import.meta.dirname, "../../dev/testing/fixtures/controls/controls.yaml");

@@ -2,7 +2,7 @@
 
 import { expect, it } from "vitest";
 import { runPage } from "../../hosts/browser/testing/pages.ts";
-import { inMacrotask } from "../../hosts/nodejs/drain.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { itemOf } from "../common/groups.ts";
 
 /** The faults of 44 seeds, for a page that writes and takes no lock. */

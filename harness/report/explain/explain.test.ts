@@ -1,4 +1,4 @@
-/** Every code is used and has its section in docs/reference/errors.md; pasted messages are recognised, also those of released versions. */
+/** Every code is used and has its section in docs/reference/errors.md; pasted messages are recognised. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +6,6 @@ import { describe, expect, it } from "vitest";
 import { codes } from "../../codes.ts";
 import { parseExplanations } from "./explanations.ts";
 import { explanationsOf } from "./pasted.ts";
-import sentences from "./testing/sentences.json" with { type: "json" };
 
 const root = join(import.meta.dirname, "..", "..");
 const page = readFileSync(join(root, "..", "docs", "reference/errors.md"), "utf8");
@@ -98,21 +97,24 @@ describe("the page", () => {
 });
 
 describe("a pasted message", () => {
-  it("is recognised in the words of released versions", () => {
-    const wrong = Object.entries(sentences).flatMap(([code, all]) =>
-      all.filter((sentence) => codesOf(sentence).join() !== code).map((sentence) => `${code}: ${sentence}`),
-    );
-    expect(wrong).toEqual([]);
+  it.each([
+    ["linearizable is violated (seed 2, run 2 of 4)", "linearizable"],
+    ["keeps-edits is violated (seed 2, run 2 of 3)", "keeps-edits"],
+    ["seed 7 violates liveness: n2 is down", "liveness"],
+    ["elected by a majority is violated (seed 2, run 2 of 4)", "invariant"],
+    ["seed 9 violates one owner: two clients hold the lock", "invariant"],
+  ])("is recognised by the check that it names: %s", (message, code) => {
+    expect(codesOf(message)).toEqual([code]);
   });
 
-  it("needs no pattern if it resembles an example", () => {
+  it("is recognised if it resembles an example", () => {
     const message = "shop/orders.yaml:19: the replica db3 is 7 entries behind its leader, and will never catch up; restart it";
     expect(codesOf(message)).toEqual([]);
     expect(codesOf(message, read(sample))).toEqual(["stale"]);
     expect(codesOf("the replica db3 is full; restart it", read(sample))).toEqual([]);
   });
 
-  it("needs no pattern if it comes with the line that names its codes", () => {
+  it("is recognised if it comes with the line that names its codes", () => {
     expect(codesOf("something new\nwhat this means: seedquake explain stale git\nzones")).toEqual(["stale", "git"]);
   });
 

@@ -1,7 +1,7 @@
 /** The key `invariants` and its alias `promises`: their schema and validation. */
 
 import { z } from "zod";
-import { type PromiseShape, perOf, promiseName, splitValue } from "../../check/invariants/promise.ts";
+import { type InvariantShape, perOf, promiseName, splitValue } from "../../check/invariants/promise.ts";
 import type { Protocol } from "../../protocol.ts";
 import { worldOf } from "../catalogue.ts";
 import { doc } from "../fields.ts";
@@ -95,7 +95,7 @@ export function compileInvariants(
   checks: readonly string[],
   settles: boolean,
   report: Report,
-): readonly PromiseShape[] {
+): readonly InvariantShape[] {
   if (file.invariants !== undefined && file.promises !== undefined) {
     const message =
       'expected either "invariants" or its former name "promises", found both; use "invariants" throughout the file and its cases';
@@ -110,7 +110,7 @@ export function compileInvariants(
       report([key, i, ...error[0]], "wrong-value", error[1]);
       return [];
     }
-    const shape = written as PromiseShape;
+    const shape = written as InvariantShape;
     const name = promiseName(shape);
     if (taken.has(name))
       report([key, i], "named-twice", `another check is also called "${name}"; remove this one, or give it another name`);
@@ -146,19 +146,22 @@ function errorOf(
   if (by !== undefined && by !== quorum) return [["by"], `expected "by: ${quorum}" with ${word}, found ${by}`];
   if (by === "all" && once === true)
     return [["once"], 'every server records the fact, so it is repeated; remove "once", or "by: all"'];
-  if (by === "all" && perOf(written as PromiseShape).includes("node"))
+  if (by === "all" && perOf(written as InvariantShape).includes("node"))
     return [["per"], '"by: all" already applies to each node; remove "node"'];
-  if (by !== undefined && perOf(written as PromiseShape).includes("node"))
+  if (by !== undefined && perOf(written as InvariantShape).includes("node"))
     return [["per"], 'a single node cannot form a majority; remove "node", or "by: majority"'];
   if (word === "survives-restart" && typeof once === "boolean")
     return [["once"], `expected sent or the type of a message, found ${once}`];
   if (word !== "survives-restart" && typeof once === "string")
     return [["once"], `expected true or false, found the text "${once}"`];
-  if (word === "at-most-one" && once !== true && perOf(written as PromiseShape).includes("node"))
+  if (word === "at-most-one" && once !== true && perOf(written as InvariantShape).includes("node"))
     return [["per"], 'at most one node for each node always holds; remove "node", or add "once: true"'];
-  if (word === "one-at-a-time" && perOf(written as PromiseShape).includes("node"))
+  if (word === "one-at-a-time" && perOf(written as InvariantShape).includes("node"))
     return [["per"], 'one node at a time for each node always holds; remove "node"'];
-  if (written["at-least-one"] !== undefined && perOf(written as PromiseShape).some((name) => name !== "profile" || !hasProfiles))
+  if (
+    written["at-least-one"] !== undefined &&
+    perOf(written as InvariantShape).some((name) => name !== "profile" || !hasProfiles)
+  )
     return [["per"], 'with "at-least-one", per can only be the profile of a role with `page`; remove one of the two keys'];
   if ((word === "equal-at-end" || (written.at ?? written["at-least-one"]) === "end") && !settles)
     return [
@@ -186,7 +189,7 @@ function errorOfValue(written: Item, word: keyof typeof shapes, showsOnlyFacts: 
     ];
   if (fact === undefined && showsOnlyFacts)
     return [[word], `an app exposes only facts; expected a fact and its field such as saved.${field}, found ${field}`];
-  if (perOf(written as PromiseShape).includes(field))
+  if (perOf(written as InvariantShape).includes(field))
     return [["per"], `${field} is the value itself, so the invariant always holds; remove it from per`];
   if (fact === undefined && (strictly === true || within === "cluster"))
     return [

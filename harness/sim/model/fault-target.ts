@@ -141,7 +141,7 @@ export interface Versions {
  * any fault wants it. The cluster counts the effects of each fault, such as a message that was dropped, or a skewed clock that was read.
  * A fault calls `effect` only for what the cluster cannot observe.
  */
-export interface FaultTarget extends Pick<EarlierFaultNames, "worsen" | "mend" | "ail" | "cure" | "unlie"> {
+export interface FaultTarget {
   readonly nowUs: number;
   /** When the plan heals the faults, if that is known. */
   readonly plannedHealUs?: number | undefined;
@@ -262,36 +262,6 @@ export interface FaultTarget extends Pick<EarlierFaultNames, "worsen" | "mend" |
   effect(id: FaultId): void;
   /** A number in 0..2^32-1 that depends only on the seed, the fault and `purpose`, for decisions that are made during the run. */
   draw(id: FaultId, purpose: string): number;
-}
-
-/** The names that five methods of `FaultTarget` had in earlier releases, which users' faults may still call. */
-export abstract class EarlierFaultNames {
-  abstract degradeLink(id: FaultId, link: Link, change: LinkChange): void;
-  abstract restoreLink(id: FaultId, link: Link): void;
-  abstract addDiskFault(id: FaultId, node: NodeId, defect: DiskFault): void;
-  abstract removeDiskFault(id: FaultId, node: NodeId): void;
-  abstract stopLying(id: FaultId, node: NodeId): void;
-
-  /** @deprecated Use `degradeLink`. */
-  worsen(id: FaultId, link: Link, change: LinkChange): void {
-    this.degradeLink(id, link, change);
-  }
-  /** @deprecated Use `restoreLink`. */
-  mend(id: FaultId, link: Link): void {
-    this.restoreLink(id, link);
-  }
-  /** @deprecated Use `addDiskFault`. */
-  ail(id: FaultId, node: NodeId, defect: DiskFault): void {
-    this.addDiskFault(id, node, defect);
-  }
-  /** @deprecated Use `removeDiskFault`. */
-  cure(id: FaultId, node: NodeId): void {
-    this.removeDiskFault(id, node);
-  }
-  /** @deprecated Use `stopLying`. */
-  unlie(id: FaultId, node: NodeId): void {
-    this.stopLying(id, node);
-  }
 }
 
 /** The time between SIGTERM and SIGKILL unless a scenario or a container states another, in µs. Docker waits as long. */

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { inMacrotask } from "../../hosts/nodejs/drain.ts";
 import { prepareFile } from "../../hosts/nodejs/testing/project.ts";
 import { runOnce } from "../../run/simulate.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { correct, writeApp } from "./testing/apps.ts";
 import { usual } from "./testing/usual-apps.ts";
 

@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { inMacrotask } from "../../hosts/nodejs/drain.ts";
 import { catalogueFor, readCases } from "../../project/load.ts";
 import { shrink } from "../../run/failure/shrink/shrink.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Run } from "../../run/run.ts";
 import { runOnce } from "../../run/simulate.ts";
 import { writeExplicit } from "../../scenario/index.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 import { kills, openApiOf, type SmallApp, stored, writeApp } from "./testing/apps.ts";
 import { guestBook } from "./testing/usual-apps.ts";
 

@@ -2,10 +2,10 @@
 
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { inMacrotask } from "../../hosts/nodejs/drain.ts";
 import { catalogueFor, readScenario } from "../../project/load.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runOnce } from "../../run/simulate.ts";
+import { inMacrotask } from "../../sim/tasks/drain.ts";
 
 const registry = new URL("../../registry.ts", import.meta.url).href;
 

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { type PromiseShape, promiseName } from "../../../check/invariants/promise.ts";
+import { type InvariantShape, promiseName } from "../../../check/invariants/promise.ts";
 import { best } from "./choose.ts";
 
-const chosen = (max: number, ...shapes: PromiseShape[]) =>
+const chosen = (max: number, ...shapes: InvariantShape[]) =>
   best(
     shapes.map((shape) => ({ shape, runs: 100, times: 100 })),
     100,
@@ -22,7 +22,7 @@ it("leaves out what a promise with more keys, or about a majority, implies", () 
 });
 
 it("leaves out what follows by way of a fact in between, unless it says more", () => {
-  const steps: PromiseShape[] = [
+  const steps: InvariantShape[] = [
     { before: "shipped", always: "paid", per: "order" },
     { before: "paid", always: "placed", per: "order" },
   ];

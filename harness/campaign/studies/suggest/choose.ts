@@ -1,9 +1,9 @@
 /** Selects the invariants to print from all that held: the strongest, covering as many different facts as possible. */
 
-import { type Before, type PromiseShape, perOf, splitValue } from "../../../check/invariants/promise.ts";
+import { type Before, type InvariantShape, perOf, splitValue } from "../../../check/invariants/promise.ts";
 
 export interface Suggestion {
-  readonly shape: PromiseShape;
+  readonly shape: InvariantShape;
   /** How often something happened that could have broken it, and in how many runs. */
   times: number;
   runs: number;
@@ -14,7 +14,7 @@ const rarest = 5;
 const fewestRuns = 10;
 
 /** The shape and what it is about, without further keys. */
-function subjectOf(shape: PromiseShape): string {
+function subjectOf(shape: InvariantShape): string {
   const further = ["name", "per", "once", "within", "strictly", "by"];
   return Object.entries(shape)
     .filter(([key]) => !further.includes(key))
@@ -23,21 +23,21 @@ function subjectOf(shape: PromiseShape): string {
 }
 
 /** The fact or the field of the state that a promise binds. */
-function topicOf(shape: PromiseShape): string {
+function topicOf(shape: InvariantShape): string {
   const first = String(Object.values(shape)[0]);
   return "agree" in shape || "only-grows" in shape || "equal-at-end" in shape ? (splitValue(first).fact ?? first) : first;
 }
 
-const hasKeysOf = (one: PromiseShape, other: PromiseShape): boolean => perOf(other).every((key) => perOf(one).includes(key));
+const hasKeysOf = (one: InvariantShape, other: InvariantShape): boolean => perOf(other).every((key) => perOf(one).includes(key));
 
 /** Whether every run that keeps the first promise keeps the second. */
-export function implies(one: PromiseShape, other: PromiseShape): boolean {
+export function implies(one: InvariantShape, other: InvariantShape): boolean {
   if (subjectOf(one) !== subjectOf(other)) return false;
   if ("before" in one) return hasKeysOf(one, other) && ("by" in one || !("by" in other));
   if (!hasKeysOf(other, one) || ("after" in one && !hasKeysOf(one, other))) return false;
-  const isStrict = (shape: PromiseShape) =>
+  const isStrict = (shape: InvariantShape) =>
     ("once" in shape && shape.once === true) || ("strictly" in shape && shape.strictly === true);
-  const reach = (shape: PromiseShape) =>
+  const reach = (shape: InvariantShape) =>
     ["incarnation", "node", "cluster"].indexOf(("within" in shape && shape.within) || "node");
   return (isStrict(one) || !isStrict(other)) && reach(one) >= reach(other);
 }
@@ -58,7 +58,7 @@ function strongest(alive: readonly Suggestion[], runs: number): readonly Suggest
 }
 
 /** How much less a promise is likely to tell: each further key narrows it, and two facts often follow each other by chance. */
-function looseness(shape: PromiseShape): number {
+function looseness(shape: InvariantShape): number {
   if ("before" in shape) return shape.by === undefined ? 3 : 0;
   return "after" in shape ? 3 : 2 * Math.max(0, perOf(shape).length - 1);
 }
@@ -74,7 +74,7 @@ export function best(alive: readonly Suggestion[], runs: number, max: number): r
     left.splice(left.indexOf(next), 1);
     chosen.push(next.one);
     for (const other of left) {
-      const shares = (of: (shape: PromiseShape) => unknown): number => Number(of(other.one.shape) === of(next.one.shape));
+      const shares = (of: (shape: InvariantShape) => unknown): number => Number(of(other.one.shape) === of(next.one.shape));
       other.cost += shares((shape) => Object.keys(shape)[0]) + shares(topicOf) + 2 * shares(subjectOf);
     }
   }

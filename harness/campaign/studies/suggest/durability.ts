@@ -3,7 +3,7 @@
  * it is enough that the code passes that moment in any run.
  */
 
-import { type PromiseShape, perOf, splitValue } from "../../../check/invariants/promise.ts";
+import { type InvariantShape, perOf, splitValue } from "../../../check/invariants/promise.ts";
 import type { Invariant, NodeId } from "../../../protocol.ts";
 import { effectKind, type Observer } from "../../../sim/index.ts";
 import type { StatedFact } from "../../../sim/model/trace.ts";
@@ -70,7 +70,7 @@ export class Durability {
   }
 
   /** Whether the runs so far show that a lost write could break this invariant. */
-  isAtRisk(shape: PromiseShape): boolean {
+  isAtRisk(shape: InvariantShape): boolean {
     if ("survives-restart" in shape) return !this.areRestoredTogether([shape["survives-restart"], ...perOf(shape)]);
     if ("only-grows" in shape) {
       if (shape.within === "incarnation") return false;

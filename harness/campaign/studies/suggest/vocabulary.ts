@@ -1,6 +1,6 @@
 /** Collects which facts and fields of state occur in runs, and lists the invariants that can be written about them. */
 
-import type { PromiseShape } from "../../../check/invariants/promise.ts";
+import type { InvariantShape } from "../../../check/invariants/promise.ts";
 import { textOf } from "../../../check/invariants/sightings.ts";
 import type { Interval, Invariant, NodeId } from "../../../protocol.ts";
 
@@ -59,7 +59,7 @@ export class Vocabulary {
   }
 
   /** A state that only one node has ever had, such as its own name, is exclusive by itself. */
-  private exclusiveStates(): PromiseShape[] {
+  private exclusiveStates(): InvariantShape[] {
     const keySets = [[], ...countersOf(this.state).map((key) => [key])];
     return [...this.holders]
       .filter(([, values]) => values.size <= maxStates)
@@ -71,7 +71,7 @@ export class Vocabulary {
       );
   }
 
-  candidates(): readonly PromiseShape[] {
+  candidates(): readonly InvariantShape[] {
     const facts = [...this.facts].slice(0, maxFacts);
     const ofFacts = facts.flatMap(([fact, fields]) => [
       ...aboutFact(fact, fields, this.shared.has(fact)),
@@ -117,7 +117,7 @@ const upToTwo = (keys: readonly string[]): string[][] => [
   ...keys.flatMap((key, i) => [[key], ...keys.slice(i + 1).map((other) => [key, other])]),
 ];
 
-function aboutFact(fact: string, fields: Fields, isShared: boolean): PromiseShape[] {
+function aboutFact(fact: string, fields: Fields, isShared: boolean): InvariantShape[] {
   const keys = namesOf(fields, ({ isKey }) => isKey);
   const withNode = [...new Set(["node", ...keys])];
   return [
@@ -141,13 +141,13 @@ function aboutFact(fact: string, fields: Fields, isShared: boolean): PromiseShap
 }
 
 /** `isShared`: whether several nodes could state the other fact. */
-function aboutPair(fact: string, fields: Fields, other: string, others: Fields, isShared: boolean): PromiseShape[] {
+function aboutPair(fact: string, fields: Fields, other: string, others: Fields, isShared: boolean): InvariantShape[] {
   const keys = namesOf(fields, ({ isKey }) => isKey).filter((key) => others.has(key));
   const sets = [...upToTwo(keys).slice(1), ...(keys.length > 2 ? [keys] : [])];
   const before = { before: fact, always: other };
   return [
     ...keys.flatMap((key) => [{ once: true }, {}].map((once) => ({ after: fact, eventually: other, per: key, ...once }))),
-    ...sets.flatMap((some): PromiseShape[] => [
+    ...sets.flatMap((some): InvariantShape[] => [
       { ...before, ...per(some) },
       ...(isShared && !some.includes("node")
         ? [
@@ -159,9 +159,9 @@ function aboutPair(fact: string, fields: Fields, other: string, others: Fields, 
   ];
 }
 
-function aboutState(fields: Fields): PromiseShape[] {
+function aboutState(fields: Fields): InvariantShape[] {
   const counters = countersOf(fields);
-  const ofPlainFields = namesOf(fields, ({ isNested }) => !isNested).flatMap((field): PromiseShape[] => {
+  const ofPlainFields = namesOf(fields, ({ isNested }) => !isNested).flatMap((field): InvariantShape[] => {
     const keys = counters.filter((key) => key !== field);
     return [
       ...(counters.includes(field) ? [{ "only-grows": field }, { "only-grows": field, within: "incarnation" } as const] : []),

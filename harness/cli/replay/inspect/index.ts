@@ -1,12 +1,12 @@
 /** Makes a run for the tools that look inside it. */
 
 import { inspectRuns, type OpenRun } from "../../../hosts/apps/open-run.ts";
-import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
 import { readRecorded } from "../../../project/load.ts";
 import { scenarioOfSeed } from "../../../run/seeds.ts";
 import { secretsOf } from "../../../run/servers/secrets.ts";
 import { runTraced } from "../../../run/simulate.ts";
 import { type Catalogue, protocolOf, worldOf } from "../../../scenario/catalogue.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { visible } from "../../../text/data.ts";
 import { didYouMean } from "../../../text/suggest.ts";
 import type { Scenario } from "../../../worlds/scenario.ts";

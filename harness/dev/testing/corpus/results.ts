@@ -1,9 +1,9 @@
 /** Searches one version of a corpus app in the simulation, and reduces the outcome to a result for each route. */
 
-import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
 import { prepareFile } from "../../../hosts/nodejs/testing/project.ts";
 import { rerunsOf } from "../../../run/reruns.ts";
 import { record, runOnce } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { severityOf } from "../../../web/races/checks/severity.ts";
 import { callOf } from "../../../web/races/runner/sequence.ts";
 import type { RaceFinding } from "../../../web/races/search/findings.ts";

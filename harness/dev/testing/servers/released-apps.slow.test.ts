@@ -4,10 +4,10 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
 import { catalogueFor, readAny } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { runTraced } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 
 const folder = join(import.meta.dirname, "../released/apps");
 const registry = new URL("../../../registry.ts", import.meta.url).href;

@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { runOnce } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { idProject } from "../../executables/testing/id-servers.ts";
 import { installedFiles, writeArchive } from "../../images/testing/build.ts";
-import { inMacrotask } from "../../nodejs/drain.ts";
 import { prepareFile } from "../../nodejs/testing/project.ts";
 
 const { folder, build, write, run, read } = idProject();

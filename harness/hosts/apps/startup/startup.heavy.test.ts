@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { runTraced } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { maskOf } from "../../common/env-files.ts";
 import { readHosts, roleOfHost } from "../../common/hosts.ts";
-import { inMacrotask } from "../../nodejs/drain.ts";
 import { prepareFile, writeFiles } from "../../nodejs/testing/project.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "starting-"));

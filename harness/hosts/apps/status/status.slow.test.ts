@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { failoversIn } from "../../../check/servers/failovers.ts";
 import { runTraced } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { project } from "../../live/testing/project.ts";
-import { inMacrotask } from "../../nodejs/drain.ts";
 import { prepareFile } from "../../nodejs/testing/project.ts";
 
 const { folder, write } = project();

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runOnce, runTraced } from "../../../run/simulate.ts";
-import { inMacrotask } from "../../nodejs/drain.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { prepareFile, writeFiles } from "../../nodejs/testing/project.ts";
 
 export interface PageRun {

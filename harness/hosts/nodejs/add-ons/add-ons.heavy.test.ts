@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { hashSync } from "bcryptjs";
 import { afterAll, describe, expect, it } from "vitest";
 import { runOnce } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import type { AppRole } from "../../common/define.ts";
-import { inMacrotask } from "../drain.ts";
 import { prepareFile, printedBy, writeFiles, writeIdleScenario } from "../testing/project.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "add-ons-"));

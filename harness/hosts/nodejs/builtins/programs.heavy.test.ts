@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { logLines } from "../../../report/failure/log.ts";
 import { runTraced } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import type { AppRole } from "../../common/define.ts";
 import { roleFor } from "../../common/hosts.ts";
-import { inMacrotask } from "../drain.ts";
 import { prepareFile, printedBy, writeFiles, writeIdleScenario } from "../testing/project.ts";
 
 const top = mkdtempSync(join(tmpdir(), "programs-"));

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { runOnce, runTraced } from "../../../run/simulate.ts";
-import { inMacrotask } from "../drain.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { prepareFile, writeFiles } from "../testing/project.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-unanswered-"));

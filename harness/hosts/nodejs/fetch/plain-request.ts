@@ -1,6 +1,6 @@
 /** Recognizes simple calls of `fetch`, which need only its default headers and can take the fast path. */
 
-import { drain } from "../drain.ts";
+import { drain } from "../../../sim/tasks/drain.ts";
 import { fetchInFull } from "./dispatcher.ts";
 
 export interface PlainRequest {

@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { catalogueFor, readAny } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { runOnce } from "../../../run/simulate.ts";
-import { inMacrotask } from "../drain.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 
 const file = join(import.meta.dirname, "../../../dev/testing/fixtures/controls/kernel.yaml");
 const catalogue = await catalogueFor(new URL("../../../registry.ts", import.meta.url).href, [file]);

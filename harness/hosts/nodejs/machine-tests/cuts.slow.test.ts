@@ -7,7 +7,7 @@ import { afterAll, expect, it } from "vitest";
 import { catalogueFor, readCases } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { runTraced } from "../../../run/simulate.ts";
-import { inMacrotask } from "../drain.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { writeFiles } from "../testing/project.ts";
 
 const registry = new URL("../../../registry.ts", import.meta.url).href;

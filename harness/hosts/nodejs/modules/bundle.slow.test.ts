@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { runTraced } from "../../../run/simulate.ts";
-import { inMacrotask } from "../drain.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { prepareFile, printedBy, writeFiles, writeIdleScenario } from "../testing/project.ts";
 
 const project = mkdtempSync(join(tmpdir(), "bundle-"));

@@ -6,8 +6,8 @@ import { catalogueFor, readCases } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import { runOnce, runTraced } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import type { AppRole } from "../../common/define.ts";
-import { inMacrotask } from "../drain.ts";
 
 const registry = new URL(`../../../registry.${import.meta.url.slice(-2)}`, import.meta.url).href;
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { runOnce } from "../../../run/simulate.ts";
-import { inMacrotask } from "../../nodejs/drain.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { prepareFile, writeFiles } from "../../nodejs/testing/project.ts";
 
 const project = mkdtempSync(join(tmpdir(), "seedquake-postgres-"));

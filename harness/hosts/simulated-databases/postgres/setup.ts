@@ -3,11 +3,11 @@
 import type { Context } from "../../../protocol.ts";
 import { Cluster } from "../../../sim/cluster.ts";
 import { roots } from "../../../sim/core/chance.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import type { AppRole } from "../../common/define.ts";
 import type { Image } from "../../machine/disk/image.ts";
 import { Machine } from "../../machine/machine.ts";
 import { observe } from "../../nodejs/diagnostics/observations.ts";
-import { inMacrotask } from "../../nodejs/drain.ts";
 import { leadGlobals } from "../../nodejs/globals.ts";
 import { type NodeMachineOptions, withNode } from "../../nodejs/node-process.ts";
 import type { BundledRole, Server } from "../service.ts";

@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { catalogueFor, readCases } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { runOnce } from "../../../run/simulate.ts";
-import { inMacrotask } from "../../nodejs/drain.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { printedBy, writeFiles } from "../../nodejs/testing/project.ts";
 
 const project = mkdtempSync(join(tmpdir(), "sqlite-"));

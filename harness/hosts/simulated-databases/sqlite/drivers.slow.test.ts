@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { installNode, installSet, packageSets } from "../../../dev/testing/packages.ts";
 import { runOnce } from "../../../run/simulate.ts";
-import { inMacrotask } from "../../nodejs/drain.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { prepareFile, printedBy, writeIdleScenario } from "../../nodejs/testing/project.ts";
 
 const given = process.env["SEEDQUAKE_DRIVERS"];

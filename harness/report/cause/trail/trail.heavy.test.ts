@@ -4,10 +4,10 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
 import { prepareFile, writeFiles } from "../../../hosts/nodejs/testing/project.ts";
 import { withoutSecrets } from "../../../run/servers/secrets.ts";
 import { runOnce, runTraced } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { Secrets } from "../../../text/secrets.ts";
 import { causeOf } from "../cause.ts";
 

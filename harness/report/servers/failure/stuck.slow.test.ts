@@ -4,9 +4,9 @@ import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
 import { prepareFile, writeFiles } from "../../../hosts/nodejs/testing/project.ts";
 import { runTraced } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { lastLinesOf } from "./last-lines.ts";
 
 const root = mkdtempSync(join(tmpdir(), "seedquake-stuck-"));

@@ -9,10 +9,10 @@ import { TaskRunner } from "../../../campaign/executors/task-runner.ts";
 import { runCampaign } from "../../../campaign/run-campaign.ts";
 import { runSuite } from "../../../campaign/suite.ts";
 import { resultCache } from "../../../hosts/apps/results/store.ts";
-import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
 import { catalogueFor, readCases } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { searchUntil } from "../../../run/timed-search.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { writeApp } from "../testing/apps.ts";
 
 const root = mkdtempSync(join(tmpdir(), "seedquake-time-"));

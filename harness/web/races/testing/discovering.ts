@@ -1,9 +1,9 @@
 /** Checks the property that whatever `init` reports as working also works in `run`. */
 
-import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import { rerunsOf } from "../../../run/reruns.ts";
 import { record } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { aboutTheServer, type Discovery, discoverRequests } from "../requests/discovery.ts";
 import { ScriptedRunner } from "../runner/scripted-runner.ts";
 

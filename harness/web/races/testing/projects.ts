@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { findServer, initApp } from "../../../cli/init/init-app.ts";
 import { readCodebase } from "../../../cli/init/survey/codebase.ts";
 import { type BuggyApp, copyProject } from "../../../dev/testing/fixtures/buggy-apps/projects.ts";
-import { inMacrotask } from "../../../hosts/nodejs/drain.ts";
 import { catalogueFor, readCases } from "../../../project/load.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { runOnce } from "../../../run/simulate.ts";
+import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { discover, lostOperations } from "./discovering.ts";
 
 const registry = new URL(`../../../registry.${import.meta.url.slice(-2)}`, import.meta.url).href;
