@@ -115,7 +115,7 @@ const knowServers: Readonly<Record<string, string>> = {
     metrics/holders metrics/kinds prepare reruns reruns/caches run seeds`,
   project: "inputs user-bundle user-modules",
   campaign: `campaign dispatch executors/executor executors/masked-results executors/pool executors/tasks executors/this-thread
-    executors/worker expectation findings/hints/places baseline/collect/missing-bugs baseline/collect/remeasure baseline/figures baseline/fixed journal/merge journal/slices
+    executors/worker expectation baseline/collect/missing-bugs baseline/collect/remeasure baseline/figures baseline/fixed journal/merge journal/slices
     journal/writer kinds queue/checkout queue/messages requests rules/checks rules/faults rules/outcomes
     run-campaign suite tally tested unfinished-runs verdict`,
   report: `cause/faults/steps cause/headline cause/kinds cause/stall/index cause/stall/suspect
@@ -147,9 +147,6 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/suite.ts": "time-outs of suites",
   "harness/campaign/tally.ts": "waits for threads",
   "harness/campaign/findings/analyses.ts": "waits for threads",
-  "harness/campaign/findings/hints/add.ts": "waits for threads",
-  "harness/campaign/findings/hints/block-coverage.ts": "V8's inspector",
-  "harness/campaign/findings/hints/places.ts": "source maps",
   "harness/campaign/servers/findings/changed-inputs.ts": "waits for threads",
   "harness/campaign/queue/checkout.ts": "files",
   "harness/campaign/queue/connection.ts": "the network",

@@ -1,14 +1,12 @@
 /** Runs a suite: one campaign after the other, of which the next begins while the failures of the last are shrunk. */
 
 import { reportedHash } from "../project/join-catalogues.ts";
-import type { Failure } from "../run/failure/failure.ts";
 import { type Catalogue, fullName, type Scenario } from "../scenario/index.ts";
 import { describeChanges } from "../sim/servers/inputs.ts";
 import type { Campaign, Suite } from "./campaign.ts";
 import { elapsedIn } from "./clock.ts";
 import type { Executor } from "./executors/executor.ts";
 import { withAnalyses } from "./findings/analyses.ts";
-import { withHints } from "./findings/hints/add.ts";
 import { inTurn } from "./in-turn.ts";
 import type { CampaignOptions, Progress } from "./loop.ts";
 import { pollMs, runCampaign } from "./run-campaign.ts";
@@ -28,8 +26,6 @@ export interface SuiteOptions {
   readonly futures?: number | undefined;
   /** Adds to a finished campaign what needs further runs, before any other callback gets it. */
   readonly examine?: ((campaign: Campaign, executor: Executor) => Promise<Campaign>) | undefined;
-  /** The failures of a campaign that a baseline accepts. They get no hint. */
-  readonly knownIn?: ((campaign: Campaign) => readonly Failure[]) | undefined;
   /** Whether the suite ends with this campaign. */
   readonly endsWith?: ((campaign: Campaign) => boolean) | undefined;
   readonly interrupted: () => boolean;
@@ -87,7 +83,9 @@ export async function runSuite(
     if ("stale" in campaign) return campaign;
     campaigns.push(campaign);
     onCampaign(campaigns);
-    analysed.push(withSimulationCosts(executor, (metered) => analyse(metered, campaign, catalogue, options)));
+    const analyse = async (metered: Executor): Promise<Campaign> =>
+      onAnalysing === undefined ? campaign : withAnalyses(metered, campaign, options.futures);
+    analysed.push(withSimulationCosts(executor, analyse));
     // An error is thrown where all are awaited.
     analysed.at(-1)!.catch(() => {});
     if (endsWith?.(campaign) === true) break;
@@ -102,15 +100,6 @@ export async function runSuite(
     ...(campaigns.length === scenarios.length ? {} : { notRun: scenarios.slice(campaigns.length) }),
     ...(catalogue.own === undefined ? {} : { own: reportedHash(catalogue.own) }),
   };
-}
-
-/** Adds to the failures of a campaign what takes many further runs, and changes no story. */
-async function analyse(executor: Executor, campaign: Campaign, catalogue: Catalogue, options: SuiteOptions): Promise<Campaign> {
-  const { onAnalysing, futures, interrupted, knownIn } = options;
-  const analysed = onAnalysing === undefined ? campaign : await withAnalyses(executor, campaign, futures);
-  if (interrupted() || campaign.failures.length === 0) return analysed;
-  const knownSeeds = (knownIn?.(campaign) ?? []).map(({ seed }) => seed);
-  return await withHints(executor, analysed, catalogue, knownSeeds);
 }
 
 /** Repeats one run of the journal, to see whether the code is still the same. */

@@ -12,7 +12,7 @@ import { argument, folderName, inFolder, raceFileName, replayCommand } from "./w
 import { endedEarly, sizes } from "./words/sizes.ts";
 import { count, visible } from "./words/text.ts";
 
-export type Why = Pick<Failure, "necessity" | "noReturn" | "hint">;
+export type Why = Pick<Failure, "necessity" | "noReturn">;
 
 export interface ReportedRun {
   /** The scenario that the user asked for. */

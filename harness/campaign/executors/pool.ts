@@ -68,7 +68,6 @@ interface Job {
 interface WorkerSlot extends Thread {
   /** The pool that it works for. */
   pool: Pool;
-  readonly measuresCoverage: boolean;
   job: Job | undefined;
   /** The result of its job is no longer needed. */
   unneeded: boolean;
@@ -226,7 +225,7 @@ export class Pool implements Executor {
     this.closed = true;
     await Promise.all(
       this.slots.map((slot) => {
-        if (this.options.endsWorkers === true || slot.measuresCoverage) return slot.worker.terminate();
+        if (this.options.endsWorkers === true) return slot.worker.terminate();
         if (this.hurried || slot.job !== undefined || idleWorkers.size >= maxIdle) return slot.worker.terminate();
         idleWorkers.set(slot, this.describeLoaded());
         slot.worker.unref();
@@ -255,10 +254,9 @@ export class Pool implements Executor {
     }
     const idle = (): number => this.slots.filter(({ job }) => job === undefined).length;
     while (this.queue.length > idle() && this.slots.length < this.workers) this.slots.push(this.startWorker());
-    for (const [place, { job: current }] of this.slots.entries()) {
-      const job = current === undefined ? this.queue.shift() : undefined;
+    for (const slot of this.slots) {
+      const job = slot.job === undefined ? this.queue.shift() : undefined;
       if (job === undefined) continue;
-      const slot = this.workerFor(job.task, place);
       slot.job = job;
       slot.unneeded = false;
       slot.seen = -1;
@@ -267,15 +265,6 @@ export class Pool implements Executor {
       slot.worker.postMessage({ id: job.id, task: job.task, workers: this.workers } satisfies WorkerJob);
     }
     this.updateWaiting();
-  }
-
-  /** Replaces the idle worker in this place if the task is a hint, or if its last one was: only a new thread can measure coverage. */
-  private workerFor(task: Task, place: number): WorkerSlot {
-    const slot = this.slots[place]!;
-    if (task.kind !== "hint" && !slot.measuresCoverage) return slot;
-    this.slots[place] = this.startWorker(task.kind === "hint");
-    void slot.worker.terminate();
-    return this.slots[place];
   }
 
   /**
@@ -296,17 +285,16 @@ export class Pool implements Executor {
     this.waiting.update(performance.now(), queued, running);
   }
 
-  private startWorker(measuresCoverage = false): WorkerSlot {
-    const idle = measuresCoverage ? undefined : this.idleWorker();
+  private startWorker(): WorkerSlot {
+    const idle = this.idleWorker();
     if (idle !== undefined) return idle;
     const thread = takeThread();
     const { worker } = thread;
     const { registry, own, reportsWarnings } = this.options;
-    worker.postMessage({ registry, own, reportsWarnings, measuresCoverage, shared: threadData } satisfies WorkerSetting);
+    worker.postMessage({ registry, own, reportsWarnings, shared: threadData } satisfies WorkerSetting);
     const slot: WorkerSlot = {
       ...thread,
       pool: this,
-      measuresCoverage,
       job: undefined,
       unneeded: false,
       seen: -1,

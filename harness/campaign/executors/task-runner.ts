@@ -16,7 +16,6 @@ import type { Catalogue } from "../../scenario/index.ts";
 import { setGuards } from "../../sim/contract/guards.ts";
 import type { Remark } from "../../sim/model/remarks.ts";
 import type { Plan, Scenario } from "../../worlds/scenario.ts";
-import { findHint } from "../findings/hints/index.ts";
 import { type CampaignKind, campaignKindOf } from "../kinds.ts";
 import { interned } from "./interned.ts";
 import { withMaskedResults } from "./masked-results.ts";
@@ -74,8 +73,6 @@ export class TaskRunner {
         return unfinishedFailure(prepare(task.scenario, this.catalogue), this.catalogue, task);
       case "why":
         return stoppable(outside.interrupted, () => this.why(task, outside)) ?? {};
-      case "hint":
-        return stoppable(outside.interrupted, () => findHint(this.prepared(task.scenario)));
       case "fingerprint":
         return stoppable(outside.interrupted, () => fingerprint(this.prepared(task.scenario)));
       case "recurrence":

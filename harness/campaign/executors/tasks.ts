@@ -3,7 +3,6 @@
 import type { FailureAnalysis } from "../../run/failure/analysis.ts";
 import type { FailureTask, FoundFailure } from "../../run/failure/failure.ts";
 import type { Fingerprint, FingerprintTask, Recurrence, RecurrenceTask } from "../../run/failure/fingerprint.ts";
-import type { Hint } from "../../run/failure/hint.ts";
 import type { SurveyResult, SurveyTask, Trial, TrialTask } from "../../run/failure/mutation.ts";
 import type { UnfinishedTask } from "../../run/failure/unfinished.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
@@ -63,12 +62,6 @@ export interface WhyTask {
   readonly run?: Run | undefined;
 }
 
-/** Where the failing runs near an explicit scenario differ from the passing ones. It needs a thread of its own: see `Pool`. */
-export interface HintTask {
-  readonly kind: "hint";
-  readonly scenario: Scenario;
-}
-
 /** From this seed on, until a violation is found or so many have been run. */
 export interface FindTask {
   readonly kind: "find";
@@ -88,7 +81,6 @@ export type Task =
   | FindTask
   | SearchTask
   | WhyTask
-  | HintTask
   | FingerprintTask
   | RecurrenceTask
   | BatchTask
@@ -111,7 +103,6 @@ interface Results extends ServerResults {
   readonly failure: FoundFailure;
   readonly unfinished: FoundFailure;
   readonly why: FailureAnalysis;
-  readonly hint: Hint | undefined;
   readonly fingerprint: Fingerprint | undefined;
   readonly recurrence: Recurrence | undefined;
   readonly survey: SurveyResult;
@@ -132,7 +123,6 @@ const reasonsByKind: Readonly<Record<Task["kind"], Reason>> = {
   cut: "shrink",
   unfinished: "trace",
   why: "explain",
-  hint: "explain",
   fingerprint: "compare",
   recurrence: "compare",
   nearby: "compare",

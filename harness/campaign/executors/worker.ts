@@ -15,7 +15,6 @@ import { recordLateViolation } from "../../sim/contract/violation.ts";
 import { ContractError, setGuards } from "../../sim/index.ts";
 import { maxRemarks } from "../../sim/model/remarks.ts";
 import type { SimulationCosts } from "../../worlds/reasons.ts";
-import { startBlockCoverage } from "../findings/hints/block-coverage.ts";
 import { FirstRun, type FirstRunEvent } from "../servers/first-run.ts";
 import { beatAt, heartOf, keepLine, keepWait, wideAt } from "./heartbeat.ts";
 import type { Suspicion, TaskObserver } from "./task-observer.ts";
@@ -32,8 +31,6 @@ export interface WorkerSetting {
   readonly shared: ReadonlyMap<string, unknown>;
   /** See `PoolOptions`. */
   readonly reportsWarnings: boolean | undefined;
-  /** Whether it measures block coverage, which has to begin before the user's code is loaded. */
-  readonly measuresCoverage: boolean;
 }
 
 /** Each further message to a worker. */
@@ -90,14 +87,13 @@ function keepWarning(text: string): void {
   if (warnings.size < maxRemarks) warnings.add(text);
 }
 
-async function load({ registry, own, reportsWarnings, shared, measuresCoverage }: WorkerSetting): Promise<ThisThread> {
+async function load({ registry, own, reportsWarnings, shared }: WorkerSetting): Promise<ThisThread> {
   for (const [key, value] of shared) threadData.set(key, value);
   if (reportsWarnings === true) printing.onWarning = keepWarning;
   // Node.js would colour the message of a failed assertion, which enters digests and signatures. A worker has its own copy of the variables.
   delete process.env["FORCE_COLOR"];
   // The host of apps keeps the real clock and timers, so it comes before the traps.
   if (own !== undefined) await import("../../hosts/apps/host.ts");
-  if (measuresCoverage) startBlockCoverage();
   // Before any protocol is loaded: a protocol that saves Math.random or Date.now for later then saves the trap.
   setGuards();
   return new ThisThread(await catalogueFrom(registry, own), observer);

@@ -3,7 +3,6 @@
 import { Option } from "commander";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
-import { hintOf } from "../../campaign/findings/hints/add.ts";
 import { failureOfUnfinished, runBatch, unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { type RecordedDigest, readRecorded } from "../../project/load.ts";
@@ -85,7 +84,7 @@ export const add: Add = (cli, end) => {
     .addOption(new Option("--runs <n>", `with --live: how many times (default: ${usualTries})`).argParser(count(1)))
     .option(
       "--explain",
-      "make further runs to find what a counterexample needs, the nearest run that passes, and where failing runs differ; --futures implies it",
+      "make further runs to find what a counterexample needs, and the nearest run that passes; --futures implies it",
     )
     .addOption(futuresOption())
     .addOption(outOption())
@@ -127,16 +126,9 @@ function canAnalyse({ explicit }: Scenario, run: Run): boolean {
   return violation.check !== "determinism" && !isLate(violation);
 }
 
-/** What the failure of an explicit scenario needs, when it was decided, and where failing runs differ. */
-async function analyse(
-  executor: Executor,
-  scenario: Scenario,
-  catalogue: Catalogue,
-  { futures }: ReplayFlags,
-): Promise<FailureAnalysis> {
-  const analysis = await unlessHung(executor.submit({ kind: "why", scenario, futures }));
-  const hint = await hintOf(executor, scenario, catalogue);
-  return { ...analysis, ...(hint && { hint }) };
+/** What the failure of an explicit scenario needs, and when it was decided. */
+function analyse(executor: Executor, scenario: Scenario, { futures }: ReplayFlags): Promise<FailureAnalysis | undefined> {
+  return unlessHung(executor.submit({ kind: "why", scenario, futures }));
 }
 
 interface Replayed {
@@ -277,7 +269,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     noteProblem(violation === undefined ? bare.unknownCode : codeOf(violation));
     if (violation !== undefined) for (const line of [...violationLines(alone, violation, how, bare.digest), ""]) out(line);
     const stored = earlier?.digest === bare.digest ? readAnalysis(earlier.failure) : undefined;
-    const why = (explains && canAnalyse(scenario, bare) ? await analyse(executor, scenario, catalogue, flags) : stored) ?? {};
+    const why = (explains && canAnalyse(scenario, bare) ? await analyse(executor, scenario, flags) : stored) ?? {};
     for (const line of whyLines(why, traced, width)) out(line);
     for (const line of scoreLines(traced.alerts, width, how.paint)) out(line);
     for (const line of correlationLines(traced, scenario)) out(`tracing   ${line}`);

@@ -101,7 +101,6 @@ export class ScenarioRunner {
       optionsOf: (scenario) => this.campaignOptions(scenario),
       // A shard runs everything, as `merge` needs the results of all shards.
       endsWith: flags.bail === true && shard === undefined ? (campaign) => !gate.lets(campaign) : undefined,
-      knownIn: (campaign) => (gate.isUpdate ? campaign.failures : gate.maybeKnownIn(campaign)),
       interrupted: isStopped,
       futures: flags.futures,
       // With --time, the analyses share the time limit of shrinking.

@@ -264,16 +264,13 @@ const placeAt = (file: string, line: number | string): Place => ({
   isPackage: /[\\/]node_modules[\\/]/.test(file),
 });
 
-/** Whether a program has loaded this file, and it is not seedquake's. `file`: its real path. */
-export const isProgramFile = (file: string): boolean => loaded.has(file) && !nodeModuleFiles.has(file);
-
 function sourceOf(file: string, line: number, column: number): Place | undefined {
   const written = writtenAt(file, line, column);
   return written && placeAt(written.file, written.line);
 }
 
 /** Where the code at this position of a loaded file was written. Lines and columns count from 1. */
-export function writtenAt(file: string, line: number, column: number): { file: string; line: number } | undefined {
+function writtenAt(file: string, line: number, column: number): { file: string; line: number } | undefined {
   const own = loaded.get(file)!;
   if (own.map === undefined) return { file, line };
   own.parsed ??= new SourceMap(JSON.parse(own.map));

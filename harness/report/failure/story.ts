@@ -11,7 +11,6 @@ import { baselineMark } from "../words/sentences.ts";
 import { count } from "../words/text.ts";
 import { fileWidth, wrapped } from "../words/wrap.ts";
 import { allStatementLines, conflictLines, ignoreLines } from "./conflict.ts";
-import { hintLines } from "./hint.ts";
 import { needLines, noReturnSentence } from "./lost.ts";
 import { outlineOf } from "./outline.ts";
 import { type StoryLine, weightOfRank } from "./story-lines.ts";
@@ -88,7 +87,6 @@ export const storyFile: RunFile = {
       title,
       ...storyLines(reported, setting),
       "",
-      ...(reported.why?.hint === undefined ? [] : [...hintLines(reported.why.hint), ""]),
       ...excerpts.flatMap((excerpt) => [...excerptLines(excerpt), ""]),
       `To reproduce: ${replayOf(reported, out)}`,
       "",

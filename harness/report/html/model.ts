@@ -46,8 +46,6 @@ export interface RunPage {
   readonly links?: Links;
   readonly necessity?: readonly Necessity[];
   readonly noReturn?: NoReturnCurve;
-  /** Where failing runs differ from passing ones. */
-  readonly hint?: { readonly title: string; readonly caveat: string; readonly lines: readonly string[] };
   readonly endUs: number;
   /** The unit of the times in `cause`, which the whole page then uses. The default is milliseconds. */
   readonly timeUnit?: "s";

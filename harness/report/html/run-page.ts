@@ -7,7 +7,6 @@ import type { Remark } from "../../sim/model/remarks.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { fullName, type Scenario } from "../../worlds/scenario.ts";
 import { causeFor } from "../cause/index.ts";
-import { hintCaveat, hintTitle, placeLines } from "../failure/hint.ts";
 import { curve, noReturnSentence } from "../failure/lost.ts";
 import { outlineOf } from "../failure/outline.ts";
 import { partOf } from "../missing.ts";
@@ -78,7 +77,6 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     ...(source === undefined ? {} : part("sources", () => sourcePart(trace, cause, source))),
     ...(reported.links === undefined ? {} : { links: reported.links }),
     ...(why?.necessity === undefined ? {} : { necessity: why.necessity }),
-    ...(why?.hint && { hint: { title: hintTitle, caveat: hintCaveat, lines: placeLines(why.hint) } }),
     ...(why?.noReturn === undefined
       ? {}
       : { noReturn: { sentence: noReturnSentence(why.noReturn, run, true) ?? "", ...curve(why.noReturn) } }),

@@ -7,7 +7,6 @@ import { formatUs } from "../../text/units.ts";
 import { withoutVolatile } from "../../text/volatile.ts";
 import { fullName, type Scenario, type ScenarioHead } from "../../worlds/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
-import { hintLines } from "../failure/hint.ts";
 import { needsInShort, noReturnSentence } from "../failure/lost.ts";
 import { storyLines } from "../failure/story.ts";
 import { missingLines } from "../missing.ts";
@@ -160,12 +159,11 @@ function otherSeeds({ otherSeeds: seeds, moreSeeds = 0 }: Failure): string[] {
 }
 
 /** What the failure needs, and the moment that decided it. */
-export function whyLines({ necessity = [], noReturn, hint }: Why, run: TracedRun, width: number): string[] {
+export function whyLines({ necessity = [], noReturn }: Why, run: TracedRun, width: number): string[] {
   const lost = noReturnSentence(noReturn, run);
   return [
     ...(necessity.length === 0 ? [] : wrapped(needsInShort(necessity, run), "needs     ", " ".repeat(10), width)),
     ...(lost === undefined ? [] : [`decided   ${lost}`]),
-    ...hintLines(hint),
   ];
 }
 
@@ -317,7 +315,6 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
       const isBrief = isAlone && campaign.failures.length === 1 && disruption !== undefined && failure.unconfirmed !== true;
       return [
         ...named(failureSentence(isBrief ? visible(describeDamage(disruption)) : headlineFor(own, setting), failure, setting)),
-        ...hintLines(failure.hint).map((line) => `  ${line}`),
         `  report  ${inFolder(out, own.folder, "report.html")}`,
         `  replay  ${paint("cyan", replayOf(own, out))}`,
         ...inspectionHint(own, setting).map((hint) => `  inside  ${hint}`),

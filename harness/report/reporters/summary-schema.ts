@@ -122,23 +122,6 @@ const failure = z.looseObject({
     .describe(
       "How many runs fail that continue from a moment of this one with other random choices, and the event that changed most",
     ),
-  hint: z
-    .looseObject({
-      failing: count.describe("How many nearby runs had the same kind of violation, this one included"),
-      passing: count,
-      places: z.array(
-        z.looseObject({
-          function: z.string(),
-          line: z.string().describe("The file, relative to the working directory, and the line"),
-          node: z.string().describe("Where this run first ran that line"),
-          atUs: us,
-          inFailing: count,
-          inPassing: count,
-        }),
-      ),
-    })
-    .optional()
-    .describe("Code that nearby failing runs have in common, and passing ones mostly lack. The mistake may lie elsewhere"),
   untraced: z.literal(true).optional().describe("The run was not repeated for its trace, so only a replay shows its story"),
   otherSeeds: z.array(count),
   moreSeeds: count.optional().describe("How many further ones are not named"),
@@ -150,13 +133,12 @@ const failure = z.looseObject({
 
 /** The parts of a failure.json that took further runs to find; undefined if it has another form. */
 export function readAnalysis(json: unknown): FailureAnalysis | undefined {
-  const { data } = failure.pick({ necessity: true, noReturn: true, hint: true }).safeParse(json);
+  const { data } = failure.pick({ necessity: true, noReturn: true }).safeParse(json);
   return (
     data &&
     ({
       ...(data.necessity && { necessity: data.necessity }),
       ...(data.noReturn && { noReturn: data.noReturn }),
-      ...(data.hint && { hint: data.hint }),
     } as FailureAnalysis)
   );
 }

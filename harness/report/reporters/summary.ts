@@ -76,7 +76,7 @@ function evidenceFields({ violation, run }: Failure): object | undefined {
 function failureFields(failure: Failure, reported: ReportedRun, setting: Setting): object {
   const { out } = setting;
   const { seed, foundDigest, violation, run, before, after, shrinkRuns, minimal, otherSeeds, moreSeeds } = failure;
-  const { signature, necessity, noReturn, hint } = failure;
+  const { signature, necessity, noReturn } = failure;
   return {
     seed,
     violation: { ...violation, evidence: evidenceFields(failure) },
@@ -94,7 +94,6 @@ function failureFields(failure: Failure, reported: ReportedRun, setting: Setting
     baseline: baselineStatusOf(failure, setting),
     necessity,
     noReturn,
-    hint,
     otherSeeds,
     moreSeeds,
     folder: inFolder(out, reported.folder),

@@ -7,7 +7,6 @@ import type { Prepared } from "../prepared.ts";
 import type { Run } from "../run.ts";
 import { planOf, tracedOf, watchingRuns } from "../simulate.ts";
 import { stoppable } from "../stoppable.ts";
-import type { Hint } from "./hint.ts";
 import { type Need, necessity } from "./necessity.ts";
 import { fewFutures, futuresOf, futuresOfApps, type NoReturn, noReturn } from "./no-return.ts";
 
@@ -16,8 +15,6 @@ export interface FailureAnalysis {
   readonly necessity?: readonly Need[];
   /** From when on the violation was unavoidable. Absent if nothing was removed, or nothing led to it. */
   readonly noReturn?: NoReturn;
-  /** Where nearby runs that fail differ from those that pass. Absent unless the signal is strong. */
-  readonly hint?: Hint;
 }
 
 /** The work that one analysis may take in a world that counts work, in µs. */

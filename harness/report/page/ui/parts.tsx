@@ -13,15 +13,10 @@ interface Props {
 }
 
 export function Parts({ page, onStep }: Props): JSX.Element {
-  const { faults, necessity = [], commands, yaml, about, noReturn, hint, endUs } = page;
+  const { faults, necessity = [], commands, yaml, about, noReturn, endUs } = page;
   const needed = necessity.filter((part) => part.needed).length;
   return (
     <>
-      {hint !== undefined && (
-        <Fold id="hint" title={hint.title} note={hint.caveat} isOpen>
-          <pre class="scroll">{hint.lines.join("\n")}</pre>
-        </Fold>
-      )}
       {faults.length > 0 && page.diagram !== undefined && (
         <Fold id="faults" title="The faults" note={`${faults.length}`}>
           <Faults faults={faults} />
