@@ -8,33 +8,27 @@ import { relative } from "node:path";
 import { decode } from "@jridgewell/sourcemap-codec";
 import { build, type Plugin } from "esbuild";
 import { entries, loaderFile } from "./entries.ts";
+import { bundleLibraries, linkClients, loadOnDemand } from "./libraries.ts";
 
 /** Loaded from node_modules, and only when they are needed. */
 const external = ["esbuild", "libpg-query", "pino", "vitest"];
-/** Libraries that most commands never call, each with the one function or method that we call. Loading them takes a sixth of the start-up. */
-const lazy: Readonly<Record<string, string>> = {
-  pino: "pino",
-  tinyglobby: "globSync",
-  "proper-lockfile": "lockSync",
-  "write-file-atomic": "sync",
-  "tough-cookie": "Cookie.parse",
-  "@prometheus-io/lezer-promql": "parser.parse",
-};
 
 /** Returns the paths of the files that went into it. */
 export async function bundleProgram(): Promise<readonly string[]> {
   // With the code cache, which belongs to the old bundle.
   rmSync("dist/bundle", { recursive: true, force: true });
   const common = { bundle: true, format: "cjs", platform: "node", target: "node20", logLevel: "warning" } as const;
+  // The ES modules of libraries have no wrapper around each file.
+  const preferModules = { conditions: ["import", "module"], mainFields: ["module", "main"] };
+  // For the size of the package. Names stay, for stacks. Node prints the whole line of an uncaught error, so lines are kept short.
+  const compact = { minifyWhitespace: true, lineLimit: 160 };
   // Each entry point is a function, so that only the modules that it needs are evaluated.
   const table = entries.map(({ source }) => `"${source}": () => require("${source}")`);
   const { metafile } = await build({
     ...common,
     stdin: { contents: `module.exports = {\n${table.join(",\n")}\n};`, resolveDir: ".", sourcefile: "entries.js" },
     outfile: "dist/bundle/seedquake.js",
-    // The ES modules of libraries have no wrapper around each file.
-    conditions: ["import", "module"],
-    mainFields: ["module", "main"],
+    ...preferModules,
     // For a debugger in a checkout. The package has no sources, and so not this map.
     sourcemap: true,
     sourcesContent: false,
@@ -53,7 +47,7 @@ export async function bundleProgram(): Promise<readonly string[]> {
       ].join(" "),
     },
     footer: { js: "})" },
-    plugins: [importsByLoader, ownAddresses, lazyLibraries, englishOnly, unmappedLibraries],
+    plugins: [importsByLoader, ownAddresses, lazyLogger, loadOnDemand("dist/bundle"), englishOnly, unmappedLibraries],
   });
   writeLineTable();
   await build({ ...common, entryPoints: ["harness/dev/build/loader.ts"], outfile: loaderFile });
@@ -77,40 +71,19 @@ export async function bundleProgram(): Promise<readonly string[]> {
     { in: "harness/hosts/wasi/guest/main.ts", out: "wasi-guest" },
     { in: "harness/hosts/wasi/guest/stack-reader.ts", out: "wasi-stack-reader" },
   );
-  await build({
+  const ofHelpers = await build({
     ...common,
+    ...compact,
     entryPoints,
     external,
     outdir: "dist/bundle",
     outExtension: { ".js": ".cjs" },
-    // For the size of the package. Names stay, for stacks. Node prints the whole line of an uncaught error, so lines are kept short.
-    minifyWhitespace: true,
-    lineLimit: 160,
-    plugins: [englishOnly],
+    metafile: true,
+    plugins: [loadOnDemand("dist/bundle"), englishOnly],
   });
-  await bundleCookieParser();
-  return Object.keys(metafile.inputs);
-}
-
-/** Each simulated HTTP client loads it. It never looks at domains, so it does without the large list of public suffixes. */
-async function bundleCookieParser(): Promise<void> {
-  const path = "harness/hosts/clients/http/cookie-parser";
-  const withoutSuffixes: Plugin = {
-    name: "without-suffixes",
-    setup({ onResolve, onLoad }) {
-      onResolve({ filter: /^tldts$/ }, ({ path }) => ({ path, namespace: "empty" }));
-      onLoad({ filter: /./, namespace: "empty" }, () => ({ contents: "export const getDomain = () => null;" }));
-    },
-  };
-  await build({
-    entryPoints: [`${path}.ts`],
-    outfile: `dist/${path}.js`,
-    bundle: true,
-    format: "esm",
-    target: "node20",
-    logLevel: "warning",
-    plugins: [withoutSuffixes],
-  });
+  const ofLibraries = await bundleLibraries({ ...common, ...preferModules, ...compact });
+  await linkClients();
+  return [...Object.keys(metafile.inputs), ...Object.keys(ofHelpers.metafile.inputs), ...ofLibraries];
 }
 
 /** Replaces the one module that calls import() with a computed address. */
@@ -136,17 +109,14 @@ const ownAddresses: Plugin = {
   },
 };
 
-/** Replaces each lazy library by a function that loads it at its first call. */
-const lazyLibraries: Plugin = {
-  name: "lazy-libraries",
+/** Most commands write no log, so pino is loaded from node_modules at its first call. */
+const lazyLogger: Plugin = {
+  name: "lazy-logger",
   setup({ onResolve, onLoad }) {
-    const filter = new RegExp(`^(?:${Object.keys(lazy).join("|")})$`);
-    onResolve({ filter, namespace: "file" }, ({ path }) => ({ path, namespace: "lazy" }));
-    onLoad({ filter, namespace: "lazy" }, ({ path }) => {
-      const [name, method] = lazy[path]!.split(".");
-      const call = `(...args) => require("${path}").${lazy[path]}(...args)`;
-      return { contents: `export const ${name} = ${method === undefined ? call : `{ ${method}: ${call} }`};`, resolveDir: "." };
-    });
+    onResolve({ filter: /^pino$/, namespace: "file" }, ({ path }) => ({ path, namespace: "lazy" }));
+    onLoad({ filter: /./, namespace: "lazy" }, () => ({
+      contents: 'export const pino = (...args) => require("pino").pino(...args);',
+    }));
   },
 };
 

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { packedFiles } from "../../cli/init/pack.ts";
+import { onDemandLibraries } from "./libraries.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const copy = mkdtempSync(join(tmpdir(), "seedquake-compiled-"));
@@ -72,17 +73,19 @@ it("does not use code that was compiled in another folder, whose stack traces wo
   expect(uses()[0]).toBe("run");
 });
 
-it("initializes no module of the simulated browser for a protocol", () => {
+it("initializes no module of the simulated browser for a protocol, and loads no library that is loaded on demand", () => {
   writeFileSync(join(copy, "one.yaml"), right);
   const coverage = join(copy, "coverage");
   const args = ["dist/harness/cli.js", "run", "one.yaml", "--runs", "1", "--workers", "1"];
   expect(spawnSync(process.execPath, args, { cwd: copy, env: { ...process.env, NODE_V8_COVERAGE: coverage } }).status).toBe(0);
+  const scripts = readdirSync(coverage).flatMap((name) => JSON.parse(readFileSync(join(coverage, name), "utf8")).result);
   // The bundle names the function that initializes a module by its path.
-  const functions = readdirSync(coverage)
-    .flatMap((name) => JSON.parse(readFileSync(join(coverage, name), "utf8")).result)
-    .flatMap((script) => script.functions);
+  const functions = scripts.flatMap((script) => script.functions);
   const counts = (folder) =>
     functions.filter(({ functionName }) => functionName.startsWith(folder)).map(({ ranges }) => ranges[0].count);
   expect(counts("harness/sim/")).toContain(1);
   expect(new Set(counts("harness/hosts/browser/"))).toEqual(new Set([0]));
+  expect(scripts.map(({ url }) => url).filter((url) => url.includes("/harness/libraries/"))).toEqual([]);
+  const bundle = readFileSync(join(folder, "seedquake.js"), "latin1");
+  expect(onDemandLibraries.filter((name) => bundle.includes(`// node_modules/${name}/`))).toEqual([]);
 });

@@ -9,6 +9,7 @@ import { packedFiles } from "../../cli/init/pack.ts";
 import { lacks } from "../../hosts/live/databases/testing/servers.ts";
 import { writeFiles } from "../../hosts/nodejs/testing/project.ts";
 import { entries } from "../build/entries.ts";
+import { fileOfLibrary, onDemandLibraries } from "../build/libraries.ts";
 import { protocolExample } from "./examples-in-docs.ts";
 
 const root = join(import.meta.dirname, "../../..");
@@ -88,7 +89,10 @@ describe("the package", () => {
       /^(?!testing\/)[^.]+\.ts$/.test(name),
     );
     others.push(...clients.map((name) => `harness/hosts/clients/${name.replace(/ts$/, "js")}`));
-    expect(code.sort()).toEqual([...entries.map(({ file }) => file), ...others.map((path) => `dist/${path}`)].sort());
+    const libraries = onDemandLibraries.map(fileOfLibrary);
+    expect(code.sort()).toEqual(
+      [...entries.map(({ file }) => file), ...libraries, ...others.map((path) => `dist/${path}`)].sort(),
+    );
   });
 
   it("has one declaration file for each entry point, and at most as many that they share", gate, () => {

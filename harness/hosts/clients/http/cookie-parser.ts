@@ -1,4 +1,4 @@
-/** Parses a Set-Cookie field. The build replaces this module by a bundle, since the package does not install tough-cookie. */
+/** Parses a Set-Cookie field. */
 
 import { Cookie } from "tough-cookie";
 
