@@ -14,6 +14,8 @@ import { globSync } from "tinyglobby";
 
 export const onDemandLibraries: readonly string[] = [
   "@prometheus-io/lezer-promql",
+  "entities/decode",
+  "parse5",
   "proper-lockfile",
   "tinyglobby",
   "tough-cookie",

@@ -63,6 +63,17 @@ it("takes the fields of the form that has the given ones", () => {
 });
 
 it.each([
+  ['<form method=post><input type=hidden name=name value="x&plus;y"></form>', "x+y"],
+  ["<form method=post><textarea name=name>a < b</textarea></form>", "a < b"],
+  ["<form method=post><textarea name=name>a\r\nb</textarea></form>", "a\r\nb"],
+  ['<form method=post><input type=hidden name=name value="?a=1&copy=2"></form>', "?a=1&copy=2"],
+  ["<table><form method=post><tr><td><input name=name value=1></td></tr></form></table><input name=name value=2>", "1"],
+  ["<form method=post><template><input name=name value=1></template><noscript><input name=name value=2></noscript>", "2"],
+])("sends the field of %s as a browser without scripts does", (page, value) => {
+  expect(extrasIn(page, "/", "/", ["name"]).fields).toEqual([["name", value]]);
+});
+
+it.each([
   ['"state": "envoyé/1"', '{"name":"sq0000001x","state":"envoy\\u00e9\\/1"}'],
   ["<l'été>", "sq0000001x &lt;l&#039;&eacute;t&#xE9;&gt;"],
   ["a &amp; b", "sq0000001x a &amp; b"],

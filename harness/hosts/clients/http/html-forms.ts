@@ -1,16 +1,19 @@
 /** Reads the forms of an HTML page, with the fields that a browser would send if nobody changed them. */
 
-import { decodeEntities } from "./escapes.ts";
+import { type DefaultTreeAdapterMap, type DefaultTreeAdapterTypes, defaultTreeAdapter, Parser } from "parse5";
 
 export type Field = readonly [name: string, value: string];
 type Attributes = Readonly<Record<string, string | undefined>>;
 
+type Element = DefaultTreeAdapterTypes.Element;
+
 interface Tag {
-  /** It is in lower case, and begins with "/" in an end tag. */
+  /** It is in lower case. */
   readonly name: string;
   readonly attributes: Attributes;
-  /** This is the text up to the next tag. */
-  readonly text: string;
+  readonly element: Element;
+  /** This is the form whose end tag was still to come. In a table, that form is not around its controls. */
+  readonly openForm: Element | null;
 }
 
 export interface Form {
@@ -24,34 +27,36 @@ export interface Form {
   readonly buttons: (Field | undefined)[];
 }
 
-/** Markup inside these belongs to no form. */
-const inert = /<!--.*?(?:-->|$)|<(script|style|template)(?=[\s>]).*?(?:<\/\1\s*>|$)/gis;
-const tag = /<(\/?[a-z][\w-]*)(?=[\s/>])((?:"[^"]*"|'[^']*'|[^<>"'])*)>([^<]*)/gi;
-const attribute = /([^\s=/]+)(?:\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S+)))?/g;
-
-function attributesIn(text: string): Attributes {
-  const pairs = [...text.matchAll(attribute)].map(([, key, a, b, c]) => [key!.toLowerCase(), decodeEntities(a ?? b ?? c ?? "")]);
-  return Object.fromEntries(pairs);
+function ancestorsOf(element: Element): object[] {
+  const ancestors: object[] = [];
+  for (let node = element.parentNode; node; node = defaultTreeAdapter.getParentNode(node as Element)) ancestors.push(node);
+  return ancestors;
 }
 
+const textOf = ({ element }: Tag): string => element.childNodes.map((node) => ("value" in node ? node.value : "")).join("");
+
+/** Returns the elements of a page in the order of its text, without the contents of templates. */
 export function tagsIn(html: string): Tag[] {
-  return [...html.replace(inert, "").matchAll(tag)].map(([, name, attributes, text]) => ({
-    name: name!.toLowerCase(),
-    attributes: attributesIn(attributes!),
-    text: text!,
-  }));
+  const tags: Tag[] = [];
+  const createElement: typeof defaultTreeAdapter.createElement = (name, namespace, list) => {
+    const element = defaultTreeAdapter.createElement(name, namespace, list);
+    const attributes = Object.fromEntries(list.map((one) => [one.name, one.value]));
+    tags.push({ name, attributes, element, openForm: parser.formElement });
+    return element;
+  };
+  const treeAdapter = { ...defaultTreeAdapter, createElement };
+  const parser: Parser<DefaultTreeAdapterMap> = new Parser({ scriptingEnabled: false, treeAdapter });
+  parser.tokenizer.write(html, true);
+  return tags.filter(({ element }) => ancestorsOf(element).at(-1) === parser.document);
 }
 
-/** Returns the values of the `select` at this index. */
-function selectedIn(tags: readonly Tag[], at: number): string[] {
-  const options: Tag[] = [];
-  for (let i = at + 1; i < tags.length && !/^\/?select$/.test(tags[i]!.name); i++)
-    if (tags[i]!.name === "option") options.push(tags[i]!);
+function selectedIn(select: Tag, tags: readonly Tag[]): string[] {
+  const options = tags.filter(({ name, element }) => name === "option" && ancestorsOf(element).includes(select.element));
   const selected = options.filter(({ attributes }) => "selected" in attributes);
   const enabled = (some: readonly Tag[]): Tag[] => some.filter(({ attributes }) => !("disabled" in attributes));
-  const isMultiple = "multiple" in tags[at]!.attributes;
+  const isMultiple = "multiple" in select.attributes;
   const chosen = isMultiple || selected.length > 0 ? enabled(selected) : enabled(options).slice(0, 1);
-  return chosen.map(({ attributes, text }) => attributes["value"] ?? decodeEntities(text.trim()));
+  return chosen.map((option) => option.attributes["value"] ?? textOf(option).trim());
 }
 
 function typeOf({ name, attributes }: Tag): string {
@@ -59,46 +64,41 @@ function typeOf({ name, attributes }: Tag): string {
 }
 
 /** An empty field that a person would fill in is left out, since a service may require it only if it is sent. */
-function valuesOf(tags: readonly Tag[], at: number): string[] {
-  const { name, attributes, text } = tags[at]!;
+function valuesOf(control: Tag, tags: readonly Tag[]): string[] {
+  const { name, attributes } = control;
   const { value } = attributes;
-  if (name === "select") return selectedIn(tags, at).filter(Boolean);
-  if (name === "textarea") return [decodeEntities(text.replace(/^\r?\n/, ""))].filter(Boolean);
+  if (name === "select") return selectedIn(control, tags).filter(Boolean);
+  if (name === "textarea") return [textOf(control).replaceAll("\n", "\r\n")].filter(Boolean);
   if (name !== "input") return [];
-  const type = typeOf(tags[at]!);
+  const type = typeOf(control);
   if (type === "checkbox" || type === "radio") return "checked" in attributes ? [value ?? "on"] : [];
   if (type === "hidden") return [value ?? ""];
   return value && !["submit", "button", "reset", "image", "file"].includes(type) ? [value] : [];
 }
 
-function addControl(form: Form, tags: readonly Tag[], at: number, isInDisabledSet: boolean): void {
-  const control = tags[at]!;
+function addControl(form: Form, control: Tag, tags: readonly Tag[], isInDisabledSet: boolean): void {
   const { name, value = "", disabled } = control.attributes;
   if (name) form.names.add(name);
   if (name && typeOf(control) === "hidden") form.hidden.set(name, value);
   if (disabled !== undefined || isInDisabledSet) return;
   if (["input", "button"].includes(control.name) && typeOf(control) === "submit")
     form.buttons.push(name ? [name, value] : undefined);
-  if (name) for (const one of valuesOf(tags, at)) form.fields.push([name, one]);
+  if (name) for (const one of valuesOf(control, tags)) form.fields.push([name, one]);
 }
 
 /** A control belongs to the form that its attribute `form` names, or else to the one around it. */
 export function formsIn(tags: readonly Tag[]): Form[] {
-  const forms = new Map<Tag, Form>();
-  const byId = new Map<string | undefined, Form>();
-  for (const one of tags.filter(({ name }) => name === "form")) {
-    forms.set(one, { attributes: one.attributes, names: new Set(), fields: [], hidden: new Map(), buttons: [] });
-    byId.set(one.attributes["id"], forms.get(one)!);
-  }
-  let open: Form | undefined;
-  /** For each `fieldset` around the current tag, it has whether that is disabled. */
-  const sets: boolean[] = [];
-  for (const [at, one] of tags.entries()) {
-    const owner = "form" in one.attributes ? byId.get(one.attributes["form"]) : open;
-    if (one.name === "form" || one.name === "/form") open = forms.get(one);
-    else if (one.name === "fieldset") sets.push("disabled" in one.attributes);
-    else if (one.name === "/fieldset") sets.pop();
-    else if (owner !== undefined) addControl(owner, tags, at, sets.includes(true));
-  }
-  return [...forms.values()];
+  const disabledSets = tags.filter(({ name, attributes }) => name === "fieldset" && "disabled" in attributes);
+  return tags
+    .filter(({ name }) => name === "form")
+    .map(({ attributes, element }) => {
+      const form: Form = { attributes, names: new Set(), fields: [], hidden: new Map(), buttons: [] };
+      const isOwn = (one: Tag): boolean =>
+        "form" in one.attributes ? one.attributes["form"] === attributes["id"] : one.openForm === element;
+      for (const control of tags.filter(isOwn)) {
+        const isInDisabledSet = disabledSets.some((set) => ancestorsOf(control.element).includes(set.element));
+        addControl(form, control, tags, isInDisabledSet);
+      }
+      return form;
+    });
 }

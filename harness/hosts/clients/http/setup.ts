@@ -1,11 +1,11 @@
 /** Sends the requests of `setup` after the first start, in one session, and saves values from their responses. */
 
+import { decodeHTMLStrict } from "entities/decode";
 import { IssuedSecrets } from "../../../text/issued-secrets.ts";
 import { PermanentError } from "../errors.ts";
 import { sleep } from "../primaries.ts";
 import type { Source, Step, Target } from "../target.ts";
 import { Browser, getOf, PageError, type Send } from "./browser.ts";
-import { decodeEntities } from "./escapes.ts";
 import { isMove } from "./moves.ts";
 import { fillFields, fillStep, hasPlaceholder, type SavedValue, withVariableNames } from "./placeholders.ts";
 import { redirectTargetOf } from "./redirects.ts";
@@ -44,7 +44,7 @@ function valueIn({ body, headers }: Response, source: Source): SavedValue | unde
   const match = pattern === undefined || whole === undefined ? [whole] : new RegExp(pattern).exec(whole);
   const text = match?.[1] ?? match?.[0];
   if (text === undefined) return undefined;
-  return { text: header === undefined && /html/i.test(headers["content-type"] ?? "") ? decodeEntities(text) : text };
+  return { text: header === undefined && /html/i.test(headers["content-type"] ?? "") ? decodeHTMLStrict(text) : text };
 }
 
 function describeSource(source: Source): string {
