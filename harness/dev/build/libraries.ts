@@ -16,6 +16,7 @@ export const onDemandLibraries: readonly string[] = [
   "@prometheus-io/lezer-promql",
   "entities/decode",
   "parse5",
+  "postal-mime",
   "proper-lockfile",
   "tinyglobby",
   "tough-cookie",

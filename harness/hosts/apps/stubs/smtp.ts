@@ -1,11 +1,17 @@
 /** `smtp()` as a service: an SMTP server (RFC 5321) that accepts any credentials and any message, and delivers nothing. */
 
 import type { Socket } from "node:net";
+import PostalMime from "postal-mime";
 import { smtpPorts } from "../../common/hosts.ts";
 import { builtinOf, serveRecord } from "../../common/stub-record.ts";
 import type { AppProcess } from "../../nodejs/app-process.ts";
 import type { Service } from "../../simulated-databases/service.ts";
-import { decodeMail, type MailText } from "./mail-text.ts";
+
+interface MailText {
+  readonly subject: string;
+  /** The plain text, and then the HTML. Attachments are left out. */
+  readonly text: string;
+}
 
 interface Mail extends MailText {
   readonly from: string;
@@ -36,6 +42,13 @@ export function serveSmtp(proc: Pick<AppProcess, "globals">, offersTls: boolean,
   serveRecord(proc, "/messages", mails);
 }
 
+/** `raw` has one character for each byte. The promise needs only microtasks, so it takes no virtual time. */
+export async function decodeMail(raw: string): Promise<MailText> {
+  // The text of a forwarded message would have its date in the locale of the machine.
+  const { subject = "", text, html } = await PostalMime.parse(Buffer.from(raw, "latin1"), { forceRfc822Attachments: true });
+  return { subject, text: [text, html].flatMap((part) => part?.replaceAll("\r\n", "\n").trimEnd() ?? []).join("\n") };
+}
+
 function converse(socket: Socket, offersTls: boolean, accept: (mail: Mail) => void): void {
   let envelope: { readonly from: string; readonly to: string[] } | undefined;
   /** The lines of the message, while DATA is being read. */
@@ -44,11 +57,12 @@ function converse(socket: Socket, offersTls: boolean, accept: (mail: Mail) => vo
   let challenges: string[] = [];
   let isSecure = false;
 
-  const replyTo = (line: string): string | undefined => {
+  const replyTo = async (line: string): Promise<string | undefined> => {
     if (data !== undefined) {
       if (line !== ".") return void data.push(line.replace(/^\./, ""));
-      accept({ ...envelope!, ...decodeMail(`${data.join("\r\n")}\r\n`) });
+      const [addresses, raw] = [envelope!, `${data.join("\r\n")}\r\n`];
       [envelope, data] = [undefined, undefined];
+      accept({ ...addresses, ...(await decodeMail(raw)) });
       return "250 accepted";
     }
     if (challenges.length > 0) return challenges.shift();
@@ -89,16 +103,18 @@ function converse(socket: Socket, offersTls: boolean, accept: (mail: Mail) => vo
     }
   };
 
+  const respond = async (line: string): Promise<void> => {
+    const reply = socket.writableEnded ? undefined : await replyTo(line).catch((error: Error) => `554 ${error.message}`);
+    if (reply?.startsWith("221") === true) socket.end(`${reply}\r\n`);
+    else if (reply !== undefined) socket.write(`${reply}\r\n`);
+  };
   let rest = "";
+  let responded = Promise.resolve();
   socket.on("error", () => {});
   socket.on("data", (chunk: Buffer) => {
     const lines = (rest + chunk.toString("latin1")).split("\r\n");
     rest = lines.pop()!;
-    for (const line of lines) {
-      const reply = socket.writableEnded ? undefined : replyTo(line);
-      if (reply?.startsWith("221") === true) socket.end(`${reply}\r\n`);
-      else if (reply !== undefined) socket.write(`${reply}\r\n`);
-    }
+    for (const line of lines) responded = responded.then(() => respond(line));
   });
   socket.write("220 seedquake ESMTP\r\n");
 }

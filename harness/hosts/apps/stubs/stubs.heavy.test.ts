@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { runTraced } from "../../../run/simulate.ts";
 import { inMacrotask } from "../../../sim/tasks/drain.ts";
 import { prepareFile, writeFiles } from "../../nodejs/testing/project.ts";
-import { decodeMail } from "./mail-text.ts";
+import { decodeMail } from "./smtp.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "stubs-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -63,7 +63,7 @@ describe("httpStub()", () => {
 describe("smtp()", () => {
   it("is found by a Resolver, accepts any log-in, and lists the mail", async () => {
     const said = ["EHLO a", "DATA", "AUTH LOGIN", "dQ==", "cA==", "MAIL FROM:<a@x.test>", "RCPT TO:<b@x.test>", "DATA"];
-    const script = `${[...said, "Subject: Hi", "", "..dot", ".", "QUIT"].join("\r\n")}\r\n`;
+    const script = `${[...said, "Subject: =?ISO-8859-1?Q?caf=E9?=", "", "..dot", ".", "QUIT"].join("\r\n")}\r\n`;
     const { lines } = await run(
       'mail: smtp({ hosts: ["smtp.x.test"] })',
       `import { Resolver } from "node:dns/promises"; import { connect } from "node:net"; import { text } from "node:stream/consumers";
@@ -73,16 +73,17 @@ describe("smtp()", () => {
       ${print("http://mail:8025/messages")}`,
     );
     expect(lines[0]).toBe("220 250 503 334 334 235 250 250 354 250 221");
-    expect(JSON.parse(lines[1]!)).toEqual([{ from: "a@x.test", to: ["b@x.test"], subject: "Hi", text: ".dot" }]);
+    expect(JSON.parse(lines[1]!)).toEqual([{ from: "a@x.test", to: ["b@x.test"], subject: "café", text: ".dot" }]);
   });
 
-  it("decodes the subject and the text parts, and leaves out attachments", () => {
+  it("decodes the subject and the text parts, and leaves out attachments", async () => {
     const raw = [
-      ...["Subject: =?UTF-8?Q?Gr=C3?=", " =?UTF-8?B?vA==?= you", "Content-Type: multipart/mixed;", ' boundary="b"', ""],
-      ...["--b", "Content-Type: text/plain", "Content-Transfer-Encoding: quoted-printable", "", "go?t=3D1=", "2"],
-      ...["--b", "Content-Type: text/html", "Content-Transfer-Encoding: base64", "", "PHA+"],
+      ...["Subject: =?UTF-8?Q?Gr=C3?=", " =?UTF-8?Q?=BC?= you", "Content-Type: multipart/mixed;", ' boundary="b"', ""],
+      ...["--b", "Content-Type: multipart/alternative; boundary=c", ""],
+      ...["--c", "Content-Type: text/plain", "Content-Transfer-Encoding: quoted-printable", "", "go?t=3D1=", "2"],
+      ...["--c", "Content-Type: text/html", "Content-Transfer-Encoding: base64", "", "PHA+", "--c--"],
       ...["--b", "Content-Type: text/csv", "Content-Disposition: attachment", "", "a,b", "--b--", ""],
     ].join("\r\n");
-    expect(decodeMail(raw)).toEqual({ subject: "Grü you", text: "go?t=12\n<p>" });
+    expect(await decodeMail(raw)).toEqual({ subject: "Grü you", text: "go?t=12\n<p>" });
   });
 });
