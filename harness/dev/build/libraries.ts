@@ -15,6 +15,7 @@ import { globSync } from "tinyglobby";
 export const onDemandLibraries: readonly string[] = [
   "@prometheus-io/lezer-promql",
   "entities/decode",
+  "http-parser-js",
   "parse5",
   "postal-mime",
   "proper-lockfile",

@@ -1,8 +1,8 @@
 /** Finds the HTTP requests and the mails in the bytes of a connection that an app has opened. */
 
 import { orElse } from "../../../text/or-else.ts";
+import { type HttpMessage, MessageReader } from "../../clients/http/message-reader.ts";
 import { splitName } from "../../common/store.ts";
-import { type HttpMessage, HttpReader } from "../../nodejs/scraper/http-reader.ts";
 
 export interface OutgoingCall {
   /** The HTTP method, or "MAIL". */
@@ -26,7 +26,7 @@ export const isSafeMethod = (verb: string): boolean => ["GET", "HEAD", "OPTIONS"
 export class CallReader {
   private protocol: "http" | "smtp" | "other" | undefined;
   private readonly listener: CallListener;
-  private readonly http = new HttpReader((message) => this.add(httpCall(message)));
+  private readonly http = new MessageReader("REQUEST", (message) => this.add(httpCall(message)));
   private readonly pending: OutgoingCall[] = [];
   /** The SMTP commands and the message of the current mail. */
   private mail = "";
@@ -62,14 +62,13 @@ export class CallReader {
   }
 }
 
-function httpCall({ first, headers, body }: HttpMessage): OutgoingCall {
-  const [verb = "", target = ""] = first.split(" ");
+function httpCall({ method: verb, url: target, headers, body }: HttpMessage): OutgoingCall {
   const [path = "", query] = target.split(/\?(.*)/s);
   const { pattern, values } = splitName(path, "/");
   const row = {
     ...(values.length > 0 && { path: values.join("/") }),
     ...(query !== undefined && { query: fieldsOf(query) }),
-    body: bodyOf(headers["content-type"] ?? "", Buffer.from(body, "latin1").toString()),
+    body: bodyOf(headers["content-type"] ?? "", Buffer.concat(body).toString()),
   };
   return {
     verb,

@@ -94,7 +94,7 @@ export class Connection {
     const { reader, sentMs, finish } = this.exchange;
     const crossingMs = crossing.ms + crossing.handshakes * (this.handshakeMs ?? 0);
     const status = reader.status === 0 ? "" : `HTTP ${reader.status}, but `;
-    if (cause === undefined && reader.endsAtClose) finish();
+    if (cause === undefined && reader.end()) finish();
     else if (reader.hasBytes) finish(new Error(`${status}the response was cut short`, { cause }));
     else finish(cause ?? new ClosedError(performance.now() - sentMs > crossingMs));
   }

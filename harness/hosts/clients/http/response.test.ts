@@ -23,10 +23,27 @@ it.each([
 
 it.each([
   ["-ERR", "a status line"],
-  ["HTTP/1.1 200 OK|Content-Length: 1|Content-Length: 2||", "Content-Length"],
-  ["HTTP/1.1 200 OK|Transfer-Encoding: chunked||x|", "the size of a chunk"],
-  ["HTTP/1.1 200 OK|Transfer-Encoding: chunked||1|ab|", "the end of a chunk"],
+  ["HTTP/1.1 200 OK|Content-Length: 1|Content-Length: 2||", "CONTENT_LENGTH"],
+  ["HTTP/1.1 200 OK|Transfer-Encoding: chunked||x|", "CHUNK_SIZE"],
+  ["HTTP/1.1 200 OK|Transfer-Encoding: chunked||1|ab|", "Expected empty line"],
 ])("refuses %j", (text, expected) => expect(() => new ResponseReader(4).add(bytesOf(text))).toThrow(expected));
+
+it.each([
+  ["HTTP/1.1 200 OK||ab", true],
+  ["HTTP/1.1 200 OK|Content-Length: 3||ab", false],
+  ["HTTP/1.1 200 OK|Transfer-Encoding: chunked||2|ab|", false],
+  ["HTTP/1.1 200 OK|Content-", false],
+  ["HTTP/1.1 100 Continue||", false],
+])("after the end of the connection, %j is complete: %s", (text, isComplete) => {
+  const reader = new ResponseReader(4);
+  expect([reader.add(bytesOf(text)), reader.end()]).toEqual([false, isComplete]);
+});
+
+it.each(["x", "HTTP/1.1 408 Timeout|Content-Length: 1||b", "not HTTP||"])("does not reuse a connection after %j", (extra) => {
+  const reader = new ResponseReader(4);
+  expect(reader.add(bytesOf(`HTTP/1.1 200 OK|Content-Length: 1||a${extra}`))).toBe(true);
+  expect([reader.response.status, reader.response.body, reader.reusableForMs]).toEqual([200, "a", 0]);
+});
 
 it("shows a page as one line of safe text", () => {
   const body = "<html><style>a { b: c }</style><h1>No\x1b\n\u202edatabase</h1> today";

@@ -6,9 +6,9 @@ import type { ScrapeJob } from "../../../alerts/monitoring/settings.ts";
 import type { Context, NodeId } from "../../../protocol.ts";
 import { leaveHandler } from "../../../sim/contract/guards.ts";
 import type { MachineContext, MachineOrder } from "../../../sim/servers/machine.ts";
+import { type HttpMessage, MessageReader } from "../../clients/http/message-reader.ts";
 import { EventLoop } from "../../machine/loop.ts";
 import { type Connection, type Segment, type SocketEnd, TcpStack } from "../../machine/network/tcp.ts";
-import { type HttpMessage, HttpReader } from "./http-reader.ts";
 
 /** The port of OTLP over HTTP. */
 export const collectorPort = 4318;
@@ -82,8 +82,10 @@ export class AppMonitor extends Monitor {
         else done(scraped);
       };
       const fail = (why: string): void => end({ error: `GET ${node}:${port}${path} ${why}` });
-      const reader = new HttpReader((response) => {
-        const status = Number(response.first.split(" ")[1]);
+      let hasResponse = false;
+      const reader = new MessageReader("RESPONSE", (response) => {
+        hasResponse = true;
+        const { status } = response;
         const { location = "", "content-type": type = "" } = response.headers;
         if (status >= 300 && status < 400 && location.startsWith("/") && redirects < maxRedirects) {
           connection!.close();
@@ -97,7 +99,10 @@ export class AppMonitor extends Monitor {
         ...deaf,
         connected: () => void connection!.write(Buffer.from(request)),
         data: (bytes) => reader.read(bytes),
-        ended: () => reader.end() || fail("was closed without an answer"),
+        ended: () => {
+          reader.end();
+          if (!hasResponse) fail("was closed without an answer");
+        },
         failed: (code) => fail(`failed with ${code}`),
       });
     };
@@ -108,9 +113,9 @@ export class AppMonitor extends Monitor {
 
   /** Accepts every export, and keeps those of spans. */
   private collect(connection: Connection): void {
-    const reader = new HttpReader((request) => {
+    const reader = new MessageReader("REQUEST", (request) => {
       const isJson = request.headers["content-type"]?.includes("json") === true;
-      if (request.first.includes("/v1/traces")) {
+      if (request.url.includes("/v1/traces")) {
         const body = bodyOf(request).toString("latin1");
         this.run.log.push({ kind: "spans", atMs: this.run.nowMs(), node: connection.peer, isJson, body });
       }
@@ -129,7 +134,7 @@ const deaf: SocketEnd = { connected() {}, data() {}, ended() {}, failed() {}, dr
 
 /** Bytes that cannot be unpacked stay as they are, and fail where they are read. */
 function bodyOf({ headers, body }: HttpMessage): Buffer {
-  const bytes = Buffer.from(body, "latin1");
+  const bytes = Buffer.concat(body);
   try {
     return headers["content-encoding"] === "gzip" ? gunzipSync(bytes) : bytes;
   } catch {
