@@ -13,6 +13,8 @@ import { type BuildOptions, build, type Plugin } from "esbuild";
 import { globSync } from "tinyglobby";
 
 export const onDemandLibraries: readonly string[] = [
+  "@peculiar/asn1-schema",
+  "@peculiar/asn1-x509",
   "@prometheus-io/lezer-promql",
   "entities/decode",
   "http-parser-js",

@@ -1,14 +1,8 @@
 /** Makes the certificates of stand-in Secrets. Anyone can compute their keys, which are always the same. */
 
-import {
-  checkPrimeSync,
-  createHash,
-  createPrivateKey,
-  createPublicKey,
-  type KeyObject,
-  sign,
-  X509Certificate,
-} from "node:crypto";
+import { checkPrimeSync, createHash, createPrivateKey, type KeyObject } from "node:crypto";
+import * as x509 from "@peculiar/asn1-x509";
+import { type Extension, issueCertificate } from "../../../../common/certificate.ts";
 
 /** Each is in PEM. */
 export interface Certificates {
@@ -33,7 +27,7 @@ function inverse(value: bigint, modulus: bigint): bigint {
   return value === 1n ? 1n : modulus - (inverse(modulus % value, value) * modulus - 1n) / value;
 }
 
-function bytesOf(value: bigint | number): Buffer {
+function bytesOf(value: bigint): Buffer {
   const digits = value.toString(16);
   return Buffer.from(digits.length % 2 === 0 ? digits : `0${digits}`, "hex");
 }
@@ -50,55 +44,25 @@ function keyOf(name: string): KeyObject {
   return keys.get(name)!;
 }
 
-/** These are the tags of DER and X.509. */
-const tags = { integer: 2, bits: 3, octets: 4, text: 12, shortTime: 23, time: 24, sequence: 48, set: 49 };
-const fieldTags = { keyId: 0x80, host: 0x82, address: 0x87, version: 0xa0, extensions: 0xa3 };
-
-function encode(tag: number, ...parts: (Buffer | string)[]): Buffer {
-  const body = Buffer.concat(parts.map((part) => Buffer.from(part)));
-  const length = bytesOf(body.length);
-  const head = body.length < 128 ? [tag] : [tag, 128 + length.length];
-  return Buffer.concat([Buffer.from(head), length, body]);
-}
-
-const sequence = (...parts: Buffer[]): Buffer => encode(tags.sequence, ...parts);
-const hex = (digits: string): Buffer => Buffer.from(digits, "hex");
-
-const sha256WithRsa = hex("300d06092a864886f70d01010b0500");
-const isAuthority = hex("300f0603551d130101ff040530030101ff");
-const signsCertificates = hex("300e0603551d0f0101ff040403020106");
-const ids = { commonName: "0603550403", hosts: "0603551d11", ownKey: "0603551d0e", issuersKey: "0603551d23" };
-
-const extension = (id: string, value: Buffer): Buffer => sequence(hex(id), encode(tags.octets, value));
-const nameOf = (name: string): Buffer => sequence(encode(tags.set, sequence(hex(ids.commonName), encode(tags.text, name))));
-
-/** The result is valid on every `date`. */
-function issue(name: string, serial: number, extensions: readonly Buffer[]): string {
-  const keyIds = [
-    extension(ids.ownKey, encode(tags.octets, name)),
-    extension(ids.issuersKey, sequence(encode(fieldTags.keyId, authorityName))),
-  ];
-  const body = sequence(
-    encode(fieldTags.version, encode(tags.integer, bytesOf(2))),
-    encode(tags.integer, bytesOf(serial)),
-    sha256WithRsa,
-    nameOf(authorityName),
-    sequence(encode(tags.shortTime, "750101000000Z"), encode(tags.time, "22250101000000Z")),
-    nameOf(name),
-    createPublicKey(keyOf(name)).export({ type: "spki", format: "der" }),
-    encode(fieldTags.extensions, sequence(...keyIds, ...extensions)),
-  );
-  const signature = encode(tags.bits, Buffer.of(0), sign("sha256", body, keyOf(authorityName)));
-  return new X509Certificate(sequence(body, sha256WithRsa, signature)).toString();
+function issue(name: string, serial: number, extensions: readonly Extension[]): string {
+  const keyIdentifier = new x509.KeyIdentifier(Buffer.from(authorityName));
+  return issueCertificate({ name, key: keyOf(name) }, { name: authorityName, key: keyOf(authorityName) }, serial, [
+    [x509.id_ce_subjectKeyIdentifier, new x509.SubjectKeyIdentifier(Buffer.from(name))],
+    [x509.id_ce_authorityKeyIdentifier, new x509.AuthorityKeyIdentifier({ keyIdentifier })],
+    ...extensions,
+  ]);
 }
 
 /** The certificate serves clients and servers, under these names and on the loopback interface. */
 export function certificatesFor(hosts: readonly string[]): Certificates {
-  const names = ["localhost", ...hosts].map((host) => encode(fieldTags.host, host));
-  const loopback = encode(fieldTags.address, Buffer.of(127, 0, 0, 1));
+  const names = [...["localhost", ...hosts].map((dNSName) => ({ dNSName })), { iPAddress: "127.0.0.1" }];
+  const alternatives = new x509.SubjectAlternativeName(names.map((name) => new x509.GeneralName(name)));
   return {
-    authority: issue(authorityName, 1, [isAuthority, signsCertificates]),
-    certificate: issue(serverName, 2, [extension(ids.hosts, sequence(...names, loopback))]),
+    authority: issue(authorityName, 1, [
+      [x509.id_ce_basicConstraints, new x509.BasicConstraints({ cA: true }), true],
+      [x509.id_ce_keyUsage, new x509.KeyUsage(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign), true],
+    ]),
+    certificate: issue(serverName, 2, [[x509.id_ce_subjectAltName, alternatives]]),
     key: keyOf(serverName).export({ type: "pkcs8", format: "pem" }) as string,
   };
 }
