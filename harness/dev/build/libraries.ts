@@ -16,6 +16,7 @@ export const onDemandLibraries: readonly string[] = [
   "@peculiar/asn1-schema",
   "@peculiar/asn1-x509",
   "@prometheus-io/lezer-promql",
+  "bson",
   "entities/decode",
   "http-parser-js",
   "parse5",

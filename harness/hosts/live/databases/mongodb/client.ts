@@ -1,7 +1,8 @@
 /** seedquake's own connection to a MongoDB server that it has started, which requires no password. */
 
+import { deserialize } from "bson";
 import { OwnConnection, type Target } from "../connection.ts";
-import { type Document, decode, elementsOf, fieldOf } from "./bson.ts";
+import { type Document, decode } from "./bson.ts";
 import { errorOf, messageLength, sectionsOf, toMessage } from "./wire.ts";
 
 export interface MongoClient {
@@ -21,18 +22,18 @@ export function mongoClient(target: Target): MongoClient {
       return receive();
     });
     const { body } = sectionsOf(reply);
-    if (fieldOf(body, "errmsg") === undefined && fieldOf(body, "writeErrors") === undefined) return body;
+    const { errmsg, writeErrors } = deserialize(body, { raw: true, validation: { utf8: false } });
+    if (errmsg === undefined && writeErrors === undefined) return body;
     throw new Error(errorOf(decode(body)));
   };
   const all: MongoClient["all"] = async (command) => {
     let documents: Buffer[] = [];
     for (let next = command; ; ) {
-      const cursor = fieldOf(await run(next), "cursor")!;
-      const batch = fieldOf(cursor, "firstBatch") ?? fieldOf(cursor, "nextBatch")!;
-      documents = documents.concat(elementsOf(batch).map(({ bytes }) => bytes));
-      const id = fieldOf(cursor, "id")!.readBigInt64LE();
+      // The documents stay bytes, because they are written back unchanged.
+      const { cursor } = deserialize(await run(next), { useBigInt64: true, fieldsAsRaw: { firstBatch: true, nextBatch: true } });
+      const { id, ns: namespace, firstBatch, nextBatch } = cursor;
+      documents = documents.concat(firstBatch ?? nextBatch);
       if (id === 0n) return documents;
-      const namespace = fieldOf(cursor, "ns")!.subarray(4, -1).toString();
       next = { getMore: id, collection: namespace.slice(namespace.indexOf(".") + 1), $db: command["$db"] };
     }
   };

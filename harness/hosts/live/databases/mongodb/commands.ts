@@ -27,7 +27,7 @@ const routine = /^(?:\$.*|lsid|ordered|writeConcern|readConcern|apiVersion|maxTi
 
 /**
  * The command in a message of the client, if it reads or writes documents. A text says why the message is not supported.
- * @throws RangeError if it is malformed
+ * @throws if it is malformed
  */
 export function commandOf(message: Buffer): MongoCommand | string | undefined {
   // Drivers use the older OP_QUERY only for the handshake, and the server offers no compression.
@@ -58,7 +58,7 @@ export function commandOf(message: Buffer): MongoCommand | string | undefined {
   };
 }
 
-/** For the server's reply to such a command. @throws RangeError if it is malformed */
+/** For the server's reply to such a command. @throws if it is malformed */
 export function outcomeOf(message: Buffer): Pick<Statement, "result" | "rowCount" | "error"> {
   const reply = documentOf(message);
   const error = errorOf(reply);

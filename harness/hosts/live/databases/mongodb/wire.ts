@@ -1,6 +1,7 @@
 /** The messages of MongoDB's wire protocol. */
 
-import { type Document, decode, encode, int32 } from "./bson.ts";
+import { serialize } from "bson";
+import { type Document, decode } from "./bson.ts";
 
 export const opcodes = { query: 2004, compressed: 2012, message: 2013 } as const;
 const flagBits = { hasChecksum: 1, moreToCome: 2 } as const;
@@ -44,18 +45,20 @@ function sized(bytes: Buffer, at: number): Buffer {
   return bytes.subarray(at, at + length);
 }
 
-/** The command or reply in an OP_MSG. @throws RangeError */
+/** The command or reply in an OP_MSG. @throws if it is malformed */
 export function documentOf(message: Buffer): Document {
   const { body, lists } = sectionsOf(message);
   return { ...decode(body), ...Object.fromEntries([...lists].map(([name, documents]) => [name, documents.map(decode)])) };
 }
+
+const int32 = (value: number): Buffer => Buffer.from(Int32Array.of(value).buffer);
 
 /** An OP_MSG. `documents` are encoded already, and become the field of that name. */
 export function toMessage(command: Document, documents: readonly Buffer[] = []): Buffer {
   const list = Buffer.concat([Buffer.from("documents\0"), ...documents]);
   const sections = [
     Buffer.from([0]),
-    encode(command),
+    serialize(command),
     ...(documents.length > 0 ? [Buffer.from([1]), int32(list.length + 4), list] : []),
   ];
   const rest = Buffer.concat([int32(1), int32(0), int32(opcodes.message), int32(0), ...sections]);
