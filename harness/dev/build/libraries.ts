@@ -22,6 +22,7 @@ export const onDemandLibraries: readonly string[] = [
   "parse5",
   "postal-mime",
   "proper-lockfile",
+  "protobufjs",
   "tinyglobby",
   "tough-cookie",
 ];
