@@ -1,6 +1,7 @@
 /** How the kernel of a container differs from that of a plain executable. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { NameRecord } from "../common/dns-query.ts";
 import type { Files } from "../machine/disk/files.ts";
 import type { Locks } from "./files/locks.ts";
 import { userId } from "./limits.ts";
@@ -55,11 +56,6 @@ export interface MountPoint {
   readonly isReadOnly: boolean;
   readonly isTmpfs?: boolean;
 }
-
-export type NameRecord =
-  | { readonly type: "A"; readonly address: string }
-  | { readonly type: "PTR"; readonly name: string }
-  | { readonly type: "SRV"; readonly name: string; readonly port: number };
 
 /** The name server of a platform, as one container sees it. Names are in lower case. */
 export interface NameDirectory {

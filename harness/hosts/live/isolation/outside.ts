@@ -2,6 +2,7 @@
 
 import dgram from "node:dgram";
 import { existsSync, readFileSync } from "node:fs";
+import { parseQuery } from "../../common/dns-query.ts";
 import { isolatedVariable } from "./availability.ts";
 
 /** What has been refused since the sandbox started. */
@@ -20,43 +21,6 @@ export interface Outside {
 
 // The guard of a process under Node replaces these.
 const { bind, send } = dgram.Socket.prototype;
-
-const headerBytes = 12;
-const typeA = 1;
-const nameError = 3;
-
-/** The name that a DNS query asks for, and the response. Undefined if it is no query. `addressOf` returns an IPv4 address. */
-function respond(
-  query: Buffer,
-  addressOf: (host: string) => string | undefined,
-): { readonly host: string; readonly isKnown: boolean; readonly response: Buffer } | undefined {
-  const labels: string[] = [];
-  let at = headerBytes;
-  for (; at < query.length && query[at] !== 0; at += query[at]! + 1)
-    labels.push(query.toString("latin1", at + 1, at + 1 + query[at]!));
-  if (at + 5 > query.length || query[2]! >= 0x80) return undefined;
-  const host = labels.join(".").toLowerCase();
-  const address = addressOf(host);
-  const hasRecord = address !== undefined && query.readUInt16BE(at + 1) === typeA;
-  const header = [
-    query[0]!,
-    query[1]!,
-    0x85,
-    0x80 | (address === undefined ? nameError : 0),
-    0,
-    1,
-    0,
-    Number(hasRecord),
-    0,
-    0,
-    0,
-    0,
-  ];
-  // A pointer to the name in the question, the type and class, no time to live, and four bytes of data.
-  const record = hasRecord ? [0xc0, headerBytes, 0, typeA, 0, 1, 0, 0, 0, 0, 0, 4, ...address.split(".").map(Number)] : [];
-  const response = Buffer.concat([Buffer.from(header), query.subarray(headerBytes, at + 5), Buffer.from(record)]);
-  return { host, isKnown: address !== undefined, response };
-}
 
 function counters(): Pick<Refusals, "unroutable" | "closedPorts"> {
   const rows = readFileSync("/proc/net/snmp", "latin1")
@@ -81,12 +45,14 @@ export async function watchOutside(addressOf: (host: string) => string | undefin
   const lookup = (address: string, _options: unknown, done: (error: null, address: string, family: number) => void): void =>
     process.nextTick(done, null, address, 4);
   const socket = dgram.createSocket({ type: "udp4", lookup });
-  socket.on("message", (query, from) => {
-    const found = respond(query, addressOf);
-    if (found === undefined) return;
+  socket.on("message", (bytes, from) => {
+    const query = parseQuery(bytes);
+    if (query === undefined) return;
+    const address = addressOf(query.name);
     // Reverse lookups precede no connection.
-    if (!found.isKnown && !found.host.endsWith(".arpa")) hosts.push(found.host.replace(/[^\w.-]/g, "?"));
-    Reflect.apply(send, socket, [found.response, from.port, from.address]);
+    if (address === undefined && !query.name.endsWith(".arpa")) hosts.push(query.name.replace(/[^\w.-]/g, "?"));
+    const response = query.respond(address === undefined ? [] : [{ type: "A", address }], 0);
+    Reflect.apply(send, socket, [response, from.port, from.address]);
   });
   await new Promise((done, fail) => Reflect.apply(bind, socket.on("error", fail), [53, "127.0.0.1", done]));
   socket.unref();

@@ -1,7 +1,8 @@
 /** The cluster's name server, as the Kubernetes DNS specification and CoreDNS's plug-ins `kubernetes` and `cache` have it. */
 
 import type { NodeId } from "../../../../protocol.ts";
-import type { NameDirectory, NameRecord } from "../../../syscalls/container.ts";
+import type { NameRecord } from "../../../common/dns-query.ts";
+import type { NameDirectory } from "../../../syscalls/container.ts";
 import { reversedAddressOf } from "../../../syscalls/sockets/dns.ts";
 import type { RunView } from "../../common/platform.ts";
 import { apiAddress, clusterDomain, dnsAddress, type Manifests, type PodSpec, type Service } from "../manifests/model.ts";
