@@ -18,6 +18,7 @@ export const onDemandLibraries: readonly string[] = [
   "@prometheus-io/lezer-promql",
   "bson",
   "entities/decode",
+  "eventsource-parser",
   "http-parser-js",
   "parse5",
   "postal-mime",

@@ -1,5 +1,6 @@
 /** EventSource, as the HTML standard defines it, on the page's `fetch`. */
 
+import { createParser } from "eventsource-parser";
 import { defineHandlers, dispatch, eventClasses, PageTarget } from "../apis/events.ts";
 import type { PageLoad } from "../page-load.ts";
 import type { PageFetch } from "./fetch.ts";
@@ -8,61 +9,14 @@ const states = { CONNECTING: 0, OPEN: 1, CLOSED: 2 } as const;
 /** Chromium's wait before it reconnects, unless the server asks for another, in ms. */
 const defaultRetryMs = 3_000;
 
-interface StreamEvent {
-  readonly type: string;
-  readonly data: string;
-  readonly lastEventId: string;
-}
-
-/** Parses the text of event streams. It keeps what must survive a reconnection. */
-export class EventStreamParser {
-  lastEventId = "";
-  retryMs = defaultRetryMs;
-  private rest = "";
-  /** Whether the last character was a CR, to which an LF may belong. */
-  private followsCr = false;
-  private fields = { id: "", type: "", data: [] as string[] };
-
-  /** Discards an unfinished event. */
-  restart(): void {
-    this.rest = "";
-    this.followsCr = false;
-    this.fields = { id: this.lastEventId, type: "", data: [] };
-  }
-
-  /** Returns the events that this text completes. */
-  read(text: string): StreamEvent[] {
-    if (text === "") return [];
-    const lines = (this.rest + (this.followsCr ? text.replace(/^\n/, "") : text)).split(/\r\n|\r|\n/);
-    this.followsCr = text.endsWith("\r");
-    this.rest = lines.pop()!;
-    return lines.flatMap((line) => this.readLine(line) ?? []);
-  }
-
-  private readLine(line: string): StreamEvent | undefined {
-    const { fields } = this;
-    if (line === "") {
-      const { id, type, data } = fields;
-      this.lastEventId = id;
-      this.fields = { id, type: "", data: [] };
-      return data.length === 0 ? undefined : { type: type || "message", data: data.join("\n"), lastEventId: id };
-    }
-    const [, name, value = ""] = /^([^:]*)(?:: ?(.*))?$/s.exec(line)!;
-    if (name === "event") fields.type = value;
-    else if (name === "data") fields.data.push(value);
-    else if (name === "id" && !value.includes("\0")) fields.id = value;
-    else if (name === "retry" && /^\d+$/.test(value)) this.retryMs = Math.min(Number(value), 2 ** 29);
-    return undefined;
-  }
-}
-
 class PageEventSource extends PageTarget {
   readonly url: string;
   readonly withCredentials: boolean;
   #state: number = states.CONNECTING;
   readonly #load: PageLoad;
   readonly #fetch: PageFetch;
-  readonly #parser = new EventStreamParser();
+  #lastEventId = "";
+  #retryMs = defaultRetryMs;
   #request = new AbortController();
 
   constructor(load: PageLoad, fetch: PageFetch, url: unknown, withCredentials: boolean) {
@@ -99,7 +53,7 @@ class PageEventSource extends PageTarget {
     this.#request = new AbortController();
     const end = (retries: boolean): void => {
       this.#announce(retries ? states.CONNECTING : states.CLOSED, new Event("error"));
-      if (retries) this.#load.queueTask(() => this.#load.isUnloaded || this.#connect(), Math.max(1, this.#parser.retryMs));
+      if (retries) this.#load.queueTask(() => this.#load.isUnloaded || this.#connect(), Math.max(1, this.#retryMs));
       else this.#request.abort();
     };
     this.#read().then(end, () => end(true));
@@ -107,9 +61,7 @@ class PageEventSource extends PageTarget {
 
   /** Resolves when the stream has ended, or to false if the response is no stream. */
   async #read(): Promise<boolean> {
-    const parser = this.#parser;
-    const { lastEventId } = parser;
-    const resumes = lastEventId !== "" && { "last-event-id": Buffer.from(lastEventId).toString("latin1") };
+    const resumes = this.#lastEventId !== "" && { "last-event-id": Buffer.from(this.#lastEventId).toString("latin1") };
     const response = await this.#fetch(this.url, {
       headers: { accept: "text/event-stream", "cache-control": "no-cache", ...resumes },
       credentials: this.withCredentials ? "include" : "same-origin",
@@ -118,11 +70,14 @@ class PageEventSource extends PageTarget {
     if (response.status !== 200 || !/^text\/event-stream\s*(?:;|$)/i.test(response.headers.get("content-type") ?? ""))
       return false;
     this.#announce(states.OPEN, new Event("open"));
-    parser.restart();
     const [decoder, { origin }] = [new TextDecoder(), new URL(response.url)];
-    for await (const chunk of response.body as AsyncIterable<Uint8Array>)
-      for (const { type, ...init } of parser.read(decoder.decode(chunk, { stream: true })))
-        this.#announce(states.OPEN, new eventClasses.MessageEvent(type, { ...init, origin }));
+    const parser = createParser({
+      onId: (id) => (this.#lastEventId = id),
+      onRetry: (ms) => (this.#retryMs = Math.min(ms, 2 ** 29)),
+      onEvent: ({ event = "message", data }) =>
+        this.#announce(states.OPEN, new eventClasses.MessageEvent(event, { data, lastEventId: this.#lastEventId, origin })),
+    });
+    for await (const chunk of response.body as AsyncIterable<Uint8Array>) parser.feed(decoder.decode(chunk, { stream: true }));
     return true;
   }
 }
