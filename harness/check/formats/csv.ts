@@ -3,7 +3,7 @@
 import { parse } from "csv-parse/sync";
 import { type EventReader, FormatError, type Sink } from "./event.ts";
 import { countKnownNames, type Fields, fieldsOf } from "./fields.ts";
-import { parseAnyJson, refuseDeepNesting } from "./json-text.ts";
+import { refuseDeepNesting, tryParseJson } from "./json-text.ts";
 import { isEvent, type RecordOptions, Records, type Row } from "./records.ts";
 
 const delimiters = [",", ";", "\t", "|"] as const;
@@ -126,9 +126,9 @@ function cellValue(cell: string, line: number): unknown {
   const number = Number(text);
   if (String(number) === text && Number.isFinite(number) && (!Number.isInteger(number) || Number.isSafeInteger(number)))
     return number;
-  const pair = /^[[(]\s*(-?\d+|null|nil)[\s,;]+(-?\d+|null|nil)\s*[\])]$/.exec(text);
+  const pair = /^[[(]\s*(-?\d+|null|nil|None)[\s,;]+(-?\d+|null|nil|None)\s*[\])]$/.exec(text);
   if (pair !== null) return [cellValue(pair[1]!, line), cellValue(pair[2]!, line)];
-  if (!/^(?:[[{]|\(.*,)/.test(text)) return text;
+  if (!/^[[{]/.test(text)) return text;
   refuseDeepNesting(text, line);
-  return parseAnyJson(text) ?? text;
+  return tryParseJson(text) ?? text;
 }

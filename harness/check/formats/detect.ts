@@ -2,7 +2,7 @@
 
 import { headerOf } from "./csv.ts";
 import { hasJepsenLines } from "./jepsen-text.ts";
-import { parseAnyJson } from "./json-text.ts";
+import { tryParseJson } from "./json-text.ts";
 
 /** The formats, by the name that --format takes. */
 export const formatNames = ["jsonl", "json", "csv", "edn", "jepsen-text", "etcd-log", "kv-log"] as const;
@@ -30,7 +30,7 @@ export function detectFormat(beginning: string, isWhole = false): FormatName | u
 function isJsonLines(text: string, isWhole: boolean): boolean {
   const end = text.indexOf("\n");
   if (end === -1 && !isWhole) return !text.startsWith("[");
-  const value = parseAnyJson(end === -1 ? text : text.slice(0, end));
+  const value = tryParseJson(end === -1 ? text : text.slice(0, end));
   if (value !== undefined) return !Array.isArray(value) && !isWrapper(value as object);
   // A line that was cut off is still a line; an object that goes on in the next one is not.
   return /^\{\s*"[^\n]*[^\s{[,][^\S\n]*$/m.test(text.slice(0, end === -1 ? undefined : end)) && !text.startsWith("[");

@@ -7,29 +7,15 @@ import type { Row } from "./records.ts";
 const LONG = /\d{16}/;
 const TOKEN = /"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 
-/** As JSON.parse does, except that a whole number too large for a double stays text, as in EDN: two of them are never taken for one. */
+/**
+ * As JSON.parse does, except that a whole number too large for a double stays text, as in EDN: two of them are never taken for one.
+ * lossless-json takes 1.7 times as long for the usual line, which has no such number.
+ */
 export function parseJson(text: string): unknown {
   if (!LONG.test(text)) return JSON.parse(text);
   return JSON.parse(
     text.replace(TOKEN, (token) => (/^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token)),
   );
-}
-
-const LOOSE =
-  /"(?:[^"\\]|\\.)*"|'((?:[^'\\]|\\.)*)'|,(?=\s*[}\])])|[()]|([A-Za-z_$][\w$]*)(?=\s*:)|-?\bInfinity\b|\b(?:None|True|False|NaN|undefined)\b/g;
-const inJson: Readonly<Record<string, string>> = {
-  ...{ None: "null", True: "true", False: "false", undefined: "null" },
-  ...{ "(": "[", ")": "]", ",": "" },
-  ...{ NaN: '"NaN"', Infinity: '"Infinity"', "-Infinity": '"-Infinity"' },
-};
-
-/** The same for objects and lists as Python and JavaScript print them, and for JSON with a comma too many. @throws SyntaxError */
-function parseLooseJson(text: string): unknown {
-  const json = text.replace(LOOSE, (token, quoted: string | undefined, name: string | undefined) => {
-    if (quoted !== undefined) return JSON.stringify(quoted.replace(/\\(['\\])/g, "$1"));
-    return name === undefined ? (inJson[token] ?? token) : JSON.stringify(name);
-  });
-  return parseJson(json);
 }
 
 /** Values are compared and printed recursively, so deeper ones would overflow the stack. `line`: where the text begins. @throws FormatError */
@@ -41,9 +27,9 @@ export function refuseDeepNesting(text: string, line: number): void {
     if (character === "\n") at++;
     else if (character === "\\") i++;
     else if (quote !== "") quote = character === quote ? "" : quote;
-    else if (character === '"' || character === "'") quote = character;
-    else if ("]})".includes(character)) depth--;
-    else if ("[{(".includes(character) && ++depth > DEEPEST)
+    else if (character === '"') quote = character;
+    else if ("]}".includes(character)) depth--;
+    else if ("[{".includes(character) && ++depth > DEEPEST)
       throw new FormatError(at, `values nested at most ${DEEPEST} deep`, "more");
   }
 }
@@ -51,7 +37,7 @@ export function refuseDeepNesting(text: string, line: number): void {
 /** The object that a text holds. @throws FormatError */
 export function parseRow(text: string, line: number): Row {
   refuseDeepNesting(text, line);
-  const value = parseAnyJson(text);
+  const value = tryParseJson(text);
   if (value === undefined)
     throw new FormatError(line, 'a JSON object such as {"process":0,"type":"invoke","f":"read","value":null}', excerpt(text));
   if (typeof value === "object" && value !== null && !Array.isArray(value)) return value as Row;
@@ -62,16 +48,13 @@ export function parseRow(text: string, line: number): Row {
   );
 }
 
-/** Parses a text as strict JSON if possible, otherwise leniently. Undefined if both fail. */
-export function parseAnyJson(text: string): unknown {
-  for (const parse of [parseJson, parseLooseJson]) {
-    try {
-      return parse(text);
-    } catch {
-      // The next one may understand it.
-    }
+/** Undefined if the text is not JSON. */
+export function tryParseJson(text: string): unknown {
+  try {
+    return parseJson(text);
+  } catch {
+    return undefined;
   }
-  return undefined;
 }
 
 /** The beginning of a text, for a sentence. */
