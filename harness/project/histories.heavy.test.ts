@@ -134,12 +134,12 @@ describe("reading histories and models", () => {
     [
       "Latin-1",
       Buffer.from(`\n${japanese.replace("日本", "")}`, "latin1"),
-      ":2: expected text in UTF-8 or UTF-16, found bytes that are not UTF-8, as in Latin-1 or Windows-1252; convert the file from its encoding first (iconv -f WINDOWS-1252 -t UTF-8 FILE)",
+      ":2: expected text in UTF-8 or UTF-16, found bytes that are not UTF-8; unpack an archive, save a workbook as CSV, or convert another encoding (iconv -f WINDOWS-1252 -t UTF-8 FILE)",
     ],
     [
       "a workbook",
-      Buffer.from("PK\u0003\u0004...."),
-      ": expected a history as text, found a zip archive or an Excel workbook; unpack it, or save the sheet as CSV",
+      Buffer.from("504b03041400060008000000210062ee9d68", "hex"),
+      ":1: expected text in UTF-8 or UTF-16, found bytes that are not UTF-8; unpack an archive, save a workbook as CSV",
     ],
     [
       "half a gzip archive",

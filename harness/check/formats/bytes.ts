@@ -2,23 +2,12 @@
 
 import { FormatError } from "./event.ts";
 
-/** Files that are no text in UTF-8 or UTF-16, by their first bytes. */
-const archives: readonly { readonly begins: readonly number[]; readonly what: string }[] = [
-  { begins: [0x50, 0x4b, 0x03, 0x04], what: "a zip archive or an Excel workbook; unpack it, or save the sheet as CSV" },
-  { begins: [0xd0, 0xcf, 0x11, 0xe0], what: "an old Excel workbook; save the sheet as CSV" },
-  { begins: [0x28, 0xb5, 0x2f, 0xfd], what: "a zstd archive; unpack it first (zstd -dc FILE | seedquake check -)" },
-  { begins: [0xfd, 0x37, 0x7a, 0x58], what: "an xz archive; unpack it first (xz -dc FILE | seedquake check -)" },
-  { begins: [0xff, 0xfe, 0x00, 0x00], what: "UTF-32; convert it to UTF-8 first (iconv -f UTF-32 -t UTF-8 FILE)" },
-  { begins: [0x00, 0x00, 0xfe, 0xff], what: "UTF-32; convert it to UTF-8 first (iconv -f UTF-32 -t UTF-8 FILE)" },
-  { begins: [0x42, 0x5a, 0x68], what: "a bzip2 archive; unpack it first (bzip2 -dc FILE | seedquake check -)" },
-];
-
 /** True for the first bytes of a gzip archive. */
 export function isGzip(bytes: Uint8Array): boolean {
   return bytes[0] === 0x1f && bytes[1] === 0x8b;
 }
 
-/** Decodes one file, in pieces of any size but the first, which has at least four bytes if the file has. */
+/** Decodes one file, in pieces of any size but the first, which has at least two bytes if the file has. */
 export class TextDecoding {
   #decoder: InstanceType<typeof TextDecoder> | undefined;
   /** Node decodes UTF-8 much faster where it need not keep the beginning of a character for the next piece. */
@@ -48,22 +37,18 @@ export class TextDecoding {
     } catch {
       const before = new TextDecoder(decoder.encoding).decode(bytes).split("\ufffd", 1)[0]!;
       const line = this.#line + countLineEnds(before);
-      const found = `bytes that are not ${decoder.encoding.toUpperCase()}, as in Latin-1 or Windows-1252`;
-      throw new FormatError(
-        line,
-        "text in UTF-8 or UTF-16",
-        `${found}; convert the file from its encoding first (iconv -f WINDOWS-1252 -t UTF-8 FILE)`,
-      );
+      const found = `bytes that are not ${decoder.encoding.toUpperCase()}`;
+      const advice =
+        "unpack an archive, save a workbook as CSV, or convert another encoding (iconv -f WINDOWS-1252 -t UTF-8 FILE)";
+      throw new FormatError(line, "text in UTF-8 or UTF-16", `${found}; ${advice}`);
     }
     this.#line += countLineEnds(text);
     return text;
   }
 }
 
-/** By the byte order mark, or by the zero byte in the first character. */
-function encodingOf(bytes: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
-  const archive = archives.find(({ begins }) => begins.every((byte, i) => bytes[i] === byte));
-  if (archive !== undefined) throw new FormatError(0, "a history as text", archive.what);
+/** By the byte order mark, or by the zero byte in the first character. Windows PowerShell writes UTF-16. */
+export function encodingOf(bytes: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
   const [first, second] = bytes;
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0 && second !== undefined) ? "utf-16be" : "utf-8";
