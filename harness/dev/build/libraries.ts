@@ -17,6 +17,7 @@ export const onDemandLibraries: readonly string[] = [
   "@peculiar/asn1-x509",
   "@prometheus-io/lezer-promql",
   "bson",
+  "dotenv",
   "entities/decode",
   "eventsource-parser",
   "http-parser-js",
