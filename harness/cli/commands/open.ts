@@ -1,8 +1,8 @@
 /** seedquake open: opens the newest report in a browser. */
 
-import { spawn } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
+import open from "open";
 import type { Add } from "../command.ts";
 import { folderToRead } from "../reports-folder.ts";
 import { exit, out } from "../terminal.ts";
@@ -22,10 +22,11 @@ Examples:
   seedquake open reports/raft-harsh-408
   seedquake open --print`,
     )
-    .action((folder: string, { print }: { print?: boolean }) => {
+    .action(async (folder: string, { print }: { print?: boolean }) => {
       const page = findNewestPage(folderToRead(folder));
       out(page);
-      if (print !== true) openInBrowser(page);
+      if (print !== true)
+        await open(page).catch((error: Error) => out(`(cannot open a browser: ${error.message}; open the file yourself)`));
       end(exit.asExpected);
     });
 };
@@ -54,17 +55,4 @@ export function findNewestPage(folder: string): string {
   const page = found.find(({ at }) => last - at < 1_000) ?? found[0];
   if (page === undefined) throw new UsageError(`${wanted}, found none in it; \`seedquake run\` writes one`, "no-report");
   return resolve(page.path);
-}
-
-/** Opens the page with the system's default program. */
-function openInBrowser(page: string): void {
-  const [command, ...args] =
-    process.platform === "darwin"
-      ? ["open", page]
-      : process.platform === "win32"
-        ? ["cmd", "/c", "start", "", page]
-        : ["xdg-open", page];
-  const child = spawn(command!, args, { detached: true, stdio: "ignore" });
-  child.on("error", () => out(`(cannot open a browser: there is no ${command} on this system; open the file yourself)`));
-  child.unref();
 }

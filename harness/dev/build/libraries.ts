@@ -21,6 +21,7 @@ export const onDemandLibraries: readonly string[] = [
   "entities/decode",
   "eventsource-parser",
   "http-parser-js",
+  "open",
   "parse5",
   "postal-mime",
   "proper-lockfile",
