@@ -29,7 +29,7 @@ export function didYouMean(word: string, known: readonly string[]): string {
   return known.length === 0 ? "there is none" : `expected ${known.length === 1 ? known[0] : `one of ${known.join(", ")}`}`;
 }
 
-/** Letters inserted, left out, changed, or swapped with their neighbour, to make `a` into `b`. */
+/** Letters inserted, left out, changed, or swapped with their neighbour, to make `a` into `b`. leven counts a swap as two changes. */
 function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);

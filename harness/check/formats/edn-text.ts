@@ -1,4 +1,8 @@
-/** A small reader of EDN text, as much of it as Jepsen writes: one form from a string. */
+/**
+ * A small reader of EDN text, as much of it as Jepsen writes: one form from a string.
+ *
+ * edn-data takes six times as long, rounds large whole numbers, and returns a value for broken text instead of an error with its line.
+ */
 
 import { FormatError } from "./event.ts";
 

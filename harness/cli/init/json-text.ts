@@ -1,4 +1,8 @@
-/** Adds entries to the text of a JSON file, and leaves everything else as the user wrote it. */
+/**
+ * Adds entries to the text of a JSON file, and leaves everything else as the user wrote it.
+ *
+ * jsonc-parser would format the lines around a new entry again.
+ */
 
 import { isMap, isScalar, type Pair, parseDocument, type YAMLMap } from "yaml";
 

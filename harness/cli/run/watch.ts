@@ -152,7 +152,10 @@ class CauseQueue {
   }
 }
 
-/** Watches folders. Reports changes after a short pause, because editors write a file in several steps. */
+/**
+ * Watches folders. Reports changes after a short pause, because editors write a file in several steps.
+ * chokidar examines every file first, which takes 25 times as long, and the folders are chosen again in every round.
+ */
 class FolderWatcher {
   private watchers: FSWatcher[] = [];
   private changed = new Set<string>();

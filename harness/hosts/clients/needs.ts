@@ -27,7 +27,7 @@ export function findNeed<Row extends Pick<Need, "sign">>(rows: readonly Row[], e
   return rows.find(({ sign }) => sign?.test(text));
 }
 
-/** Compares the numbers of two versions, such as "6.2.0-beta.1" and "6.10". */
+/** Compares the numbers of two versions, such as "6.2.0-beta.1" and "6.10". compare-versions throws for those of PostgreSQL, such as "17beta1". */
 export function isOlder(version: string, oldest: string): boolean {
   const numbersOf = (text: string): number[] => (/\d+(?:\.\d+)*/.exec(text)?.[0] ?? "").split(".").map(Number);
   const own = numbersOf(version);

@@ -1,4 +1,8 @@
-/** A minimal XML writer for JUnit files. */
+/**
+ * A minimal XML writer for JUnit files.
+ *
+ * fast-xml-builder writes the characters that XML forbids, and line breaks in attributes, as they are. Escaping is most of this file.
+ */
 
 /** An element; attributes that are undefined are left out. Text and attributes are escaped here and nowhere else. */
 export interface Element {

@@ -1,4 +1,8 @@
-/** Breaks text into lines that fit a terminal. */
+/**
+ * Breaks text into lines that fit a terminal.
+ *
+ * wrap-ansi would split a command in backquotes.
+ */
 
 /** What a terminal shows without breaking lines itself. */
 export const usualWidth = 80;

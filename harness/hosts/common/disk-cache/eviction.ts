@@ -1,4 +1,8 @@
-/** Keeps a folder of the cache near its size limit, by removing the least recently used entries. */
+/**
+ * Keeps a folder of the cache near its size limit, by removing the least recently used entries.
+ *
+ * cacache has no size limit, and removes entries only asynchronously.
+ */
 
 import { lstatSync, readdirSync, statSync, unlinkSync, utimesSync } from "node:fs";
 import { join } from "node:path";

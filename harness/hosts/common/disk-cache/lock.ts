@@ -1,4 +1,8 @@
-/** A lock file, which holds its owner's process id and grows while the owner makes progress. */
+/**
+ * A lock file, which holds its owner's process id and grows while the owner makes progress.
+ *
+ * proper-lockfile renews its lock with a timer, which cannot fire during the owner's synchronous work, so it would lose the lock.
+ */
 
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { ifPossible } from "./if-possible.ts";

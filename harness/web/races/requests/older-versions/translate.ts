@@ -1,6 +1,9 @@
 /**
  * Translates the paths and components of Swagger 2 and OpenAPI 3.0 to OpenAPI 3.1. Requests are generated from the result, responses are
  * validated against it, and the learner copies parts of it into its own file.
+ *
+ * @scalar/openapi-upgrader loses the form fields of a path item, renames a property called `example`, and does not allow null for a
+ * nullable `allOf` or `oneOf`. Correcting that takes as much code as this folder has.
  */
 
 import { isRecord } from "../../call.ts";
